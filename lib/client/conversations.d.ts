@@ -3,10 +3,23 @@
  *
  * @module
  */
+import type { Message } from "@bufbuild/protobuf";
 import { type Client } from "@connectrpc/connect";
-import type { ConversationMessage as WireMessage, ConversationService, ConversationSummary as WireSummary, ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.js";
+import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
 import type { SendCall } from "./integrity-calls.js";
 import { type PointInTime } from "./selection.js";
+declare const renamed: {
+    readonly contextId: "context";
+    readonly timeNs: "time";
+    readonly startedAtNs: "started";
+    readonly updatedAtNs: "updated";
+};
+type ReadableName<Name> = Name extends keyof typeof renamed ? (typeof renamed)[Name] : Name;
+type ReadableField<Name, Value> = Name extends `${string}Ns` ? Date | undefined : Name extends `${string}Tokens` ? number : Readable<Value>;
+/** A message of the API as the client, plain HTTP and `--json` give it: times are dates, and tokens are numbers. */
+type Readable<Value> = Value extends readonly (infer Item)[] ? Readable<Item>[] : Value extends Message ? {
+    readonly [Name in keyof Value as ReadableName<Exclude<Name, keyof Message>>]: ReadableField<Name, Value[Name]>;
+} : Value;
 export interface ConversationsOptions {
     readonly prefix?: string | undefined;
     readonly user?: string | undefined;
@@ -25,80 +38,23 @@ export interface ConversationsOptions {
     readonly pageToken?: string | undefined;
     /** Returns after this many of the server's pages, even if the page is not full. */
     readonly pagesMax?: number | undefined;
-    /** Called with each of the server's pages, which may be short or empty. */
-    readonly onPage?: ((page: ConversationPage) => void) | undefined;
+    /** Awaited after each of the server's pages, with the number of contexts that it has looked at so far. */
+    readonly onProgress?: ((examined: number) => unknown) | undefined;
     readonly signal?: AbortSignal | undefined;
 }
-export interface ConversationPage {
-    readonly conversations: ConversationSummary[];
-    /** Empty on the last page. */
-    readonly nextPageToken: string;
-    /** Why conversations may be lacking. Empty if none is. */
-    readonly gaps: string[];
-}
-/** See docs/conversations.md. A text that the source does not have is empty. */
-export interface ConversationSummary {
-    readonly id: string;
-    readonly source: string;
-    readonly user: string;
-    readonly firstQuestion: string;
-    readonly turns: number;
-    readonly toolCalls: number;
-    readonly failures: number;
-    readonly inputTokens: number;
-    readonly outputTokens: number;
-    readonly cost: number | undefined;
-    readonly started: Date | undefined;
-    readonly updated: Date | undefined;
-    readonly erasedEntries: number;
-    /** Why the other fields may be incomplete. */
-    readonly problem: string;
-}
-export interface Transcript extends ConversationSummary {
-    /** The contexts that belong to the conversation, the main one first. */
-    readonly members: {
-        context: string;
-        role: string;
-        size: bigint;
-        sharedWith: string[];
-    }[];
-    readonly messages: TranscriptMessage[];
-}
-export interface TranscriptMessage {
-    readonly context: string;
-    readonly sequence: bigint;
-    readonly role: string;
-    readonly time: Date | undefined;
-    readonly model: string;
-    /** The subgraph or subagent. */
-    readonly agent: string;
-    /** `removed` or `branch`, if the framework's history no longer has the message. */
-    readonly dropped: string;
-    readonly inputTokens: number;
-    readonly outputTokens: number;
-    readonly parts: TranscriptPart[];
-}
-export interface TranscriptPart {
-    /** `text`, `reasoning`, `call`, `result` (one without a call), `file`, `data`, `notice` or `gap`. */
-    readonly kind: string;
-    /** Of a call its arguments, and of a file its address. */
-    readonly text: string;
-    readonly name: string;
-    readonly callId: string;
-    readonly failed: boolean;
-    readonly result: {
-        context: string;
-        sequence: bigint;
-        text: string;
-    } | undefined;
-}
+export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined">;
+export type ConversationSummary = Readable<wire.ConversationSummary>;
+export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
+export type TranscriptMessage = Readable<wire.ConversationMessage>;
+export type TranscriptPart = Readable<wire.MessagePart>;
 export interface ConversationCalls {
     /** Returns a page of conversations, the newest first. It is full unless it is the last. */
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
 }
-export declare function conversationCalls(service: Client<typeof ConversationService>, call: SendCall): ConversationCalls;
-export declare function readableSummary(summary: WireSummary): ConversationSummary;
-export declare function readableTranscript(responses: readonly ReadConversationResponse[]): Transcript;
-export declare function readableMessage(message: WireMessage): TranscriptMessage;
+export declare function conversationCalls(service: Client<typeof wire.ConversationService>, call: SendCall): ConversationCalls;
+export declare function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript;
+export declare function readable<Value>(value: Value): Readable<Value>;
+export declare function readableName(name: string): string;
+export {};

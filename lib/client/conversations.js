@@ -2,29 +2,35 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
 import { boundOf } from "./selection.js";
+const renamed = {
+    contextId: "context",
+    timeNs: "time",
+    startedAtNs: "started",
+    updatedAtNs: "updated",
+};
 export function conversationCalls(service, call) {
     return {
         async conversations({ limit = limits.conversationsDefault, pageToken = "", ...options } = {}) {
             if (!(limit >= 1 && Math.floor(limit) === limit))
                 throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
-            const { prefix = "", user = "", source = "", failed = false, byId = false } = options;
+            const { prefix = "", user = "", source = "", failed = false, byId = false, signal } = options;
             if (options.user === "")
                 throw new RangeError("user is empty: give a user's id, or leave it out");
             const [sinceNs, untilNs] = [boundOf("since", options.since), boundOf("until", options.until)];
             const filters = { prefix, user, source, failed, byId, sinceNs, untilNs };
             const conversations = [];
             const gaps = new Set();
-            let { pagesMax: pagesLeft = Infinity } = options;
+            let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
             do {
                 const size = Math.min(limit - conversations.length, limits.conversationsMax);
                 const request = { ...filters, limit: size, pageToken };
-                const page = await call(options.signal, (how) => service.listConversations(request, how)).catch(explain);
-                const found = page.conversations.map(readableSummary);
-                pageToken = page.nextPageToken;
-                options.onPage?.({ conversations: found, nextPageToken: pageToken, gaps: page.gaps });
-                conversations.push(...found);
+                const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
+                conversations.push(...readable(page.conversations));
                 for (const gap of page.gaps)
                     gaps.add(gap);
+                pageToken = page.nextPageToken;
+                examined += page.examined;
+                await options.onProgress?.(examined);
             } while (pageToken !== "" && conversations.length < limit && (pagesLeft -= 1) > 0);
             return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
         },
@@ -36,62 +42,32 @@ export function conversationCalls(service, call) {
         }).catch(explain),
     };
 }
-export function readableSummary(summary) {
-    const { id, source, user, firstQuestion, turns, toolCalls, failures, cost, erasedEntries, problem } = summary;
-    return {
-        id,
-        source,
-        user,
-        firstQuestion,
-        turns,
-        toolCalls,
-        failures,
-        ...tokensOf(summary),
-        cost,
-        started: dateOf(summary.startedAtNs),
-        updated: dateOf(summary.updatedAtNs),
-        erasedEntries,
-        problem,
-    };
-}
 export function readableTranscript(responses) {
     const [first] = responses;
     if (first?.summary === undefined)
         throw new Error("the answer does not describe a conversation");
-    return {
-        ...readableSummary(first.summary),
-        members: first.members.map(({ contextId, role, size, sharedWith }) => withJsonNumbers({ context: contextId, role, size, sharedWith })),
-        messages: responses.flatMap(({ messages }) => messages.map(readableMessage)),
-    };
+    const messages = responses.flatMap((response) => readable(response.messages));
+    return { ...readable(first.summary), members: readable(first.members), messages };
 }
-export function readableMessage(message) {
-    const { contextId, sequence, role, timeNs, model, agent, dropped } = message;
-    const parts = message.parts.map(({ kind, text, name, callId, failed, result }) => ({
-        kind,
-        text,
-        name,
-        callId,
-        failed,
-        result: result && withJsonNumbers({ context: result.contextId, sequence: result.sequence, text: result.text }),
-    }));
-    const time = dateOf(timeNs);
-    return withJsonNumbers({
-        context: contextId,
-        sequence,
-        role,
-        time,
-        model,
-        agent,
-        dropped,
-        ...tokensOf(message),
-        parts,
-    });
+export function readable(value) {
+    if (Array.isArray(value))
+        return value.map(readable);
+    if (typeof value !== "object" || value === null)
+        return value;
+    const fields = Object.entries(value)
+        .filter(([name]) => !name.startsWith("$"))
+        .map(([name, field]) => [readableName(name), readableField(name, field)]);
+    return withJsonNumbers(Object.fromEntries(fields));
 }
-function tokensOf(counted) {
-    return { inputTokens: Number(counted.inputTokens), outputTokens: Number(counted.outputTokens) };
+export function readableName(name) {
+    return name in renamed ? renamed[name] : name;
 }
-function dateOf(ns) {
-    return ns === 0n ? undefined : new Date(Number(ns / 1000000n));
+function readableField(name, value) {
+    if (typeof value !== "bigint")
+        return readable(value);
+    if (name.endsWith("Ns"))
+        return value === 0n ? undefined : new Date(Number(value / 1000000n));
+    return name.endsWith("Tokens") ? Number(value) : value;
 }
 function explain(error) {
     if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)

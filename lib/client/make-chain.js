@@ -1,6 +1,5 @@
-import { ByteWriter } from "../core/byte-writer.js";
 import { causesOf, referenceText } from "../core/causes.js";
-import { writeRecord } from "../core/entry.js";
+import { recordOf } from "../core/entry.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { refused } from "../core/reasons.js";
@@ -32,7 +31,7 @@ export async function proveChain(client, entry, options) {
         subject,
         evidence: made.map(({ text }) => text),
         entries: entries.map((read) => ({
-            record: recordOf(read, hasher),
+            record: recordOf(read.contextId, read, hasher),
             payload: read.payload,
             hashes: pathOf(read),
         })),
@@ -99,9 +98,4 @@ async function pathsOf({ client, signal }, entries, sizes, hasher) {
         paths.set(run, await runPaths(run, size, hasher, ask));
     });
     return ({ run, sequence }) => paths.get(run)?.(sequence) ?? [];
-}
-function recordOf(entry, hasher) {
-    const writer = new ByteWriter(512);
-    writeRecord(writer, entry.contextId, entry, hasher.sha256(entry.payload));
-    return writer.copy();
 }

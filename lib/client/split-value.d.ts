@@ -4,9 +4,11 @@
  *
  * @module
  */
+import { joinBytes } from "../core/join-bytes.js";
 import type { CauseMessage, EntryReference } from "./causes.js";
 import { type Payload } from "./entry.js";
 import { type EntryMessage, type NewEntry } from "./new-entry.js";
+export { joinBytes };
 /** A payload of any size, or a source of one: a file, a web stream, a stream of Node. */
 export type Value = Payload | Blob | ReadableStream<Uint8Array | string> | AsyncIterable<Uint8Array | string>;
 export type NewValue = Omit<NewEntry, "payload"> & {
@@ -43,4 +45,3 @@ export declare const partsKeyPrefix = "parts:";
 export declare function splitValue(value: NewValue): AsyncGenerator<SplitEntry, void>;
 /** Like `splitValue`, but a value that is in memory and fits is returned as its entry, without the cost of an iteration. */
 export declare function entriesOfValue(value: NewValue, options?: SplitOptions): SplitEntry | AsyncGenerator<SplitEntry, void>;
-export declare function joinBytes(pieces: readonly Uint8Array[]): Uint8Array;

@@ -1,4 +1,5 @@
 import { quote } from "../core/errors.js";
+import { joinBytes } from "../core/join-bytes.js";
 import { limits } from "../core/limits.js";
 import { typeName } from "../core/readable-payload.js";
 import { encodeUtf8, utf8Length } from "../core/utf8.js";
@@ -6,6 +7,7 @@ import { checkAppend } from "../core/validate.js";
 import { payloadOf } from "./entry.js";
 import { entryMessage } from "./new-entry.js";
 import { randomId } from "./random-id.js";
+export { joinBytes };
 export const partListType = "application/vnd.converge-ledger.parts+json";
 export const partsKeyPrefix = "parts:";
 const partBytes = 1024 * 1024;
@@ -71,15 +73,6 @@ function checkBeforeParts({ key, metadata, idempotencyKey, receivedLamport = 0n 
     const bytes = utf8Length(idempotencyKey);
     if (bytes > idempotencyKeyBytesMax)
         throw new RangeError(`idempotencyKey has ${bytes} bytes: use at most ${idempotencyKeyBytesMax} for a value that is split`);
-}
-export function joinBytes(pieces) {
-    const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-    let at = 0;
-    for (const piece of pieces) {
-        joined.set(piece, at);
-        at += piece.length;
-    }
-    return joined;
 }
 function typeOfBlob(value) {
     return value instanceof Blob && value.type !== "" ? { [typeName]: value.type } : {};

@@ -39,8 +39,7 @@ export declare const recordHeader: Uint8Array<ArrayBufferLike>;
 export declare function sortMetadata(pairs: Iterable<readonly [string, string]>): Metadata;
 /** Appends the canonical record of an entry to `writer`. */
 export declare function writeRecord(writer: ByteWriter, contextId: string, entry: Entry, payloadHash: Hash): void;
-/** Returns the size of the record of an entry. */
-export declare function recordBytes(contextId: string, { id, key, metadata }: Omit<Entry, "payload">): number;
+export declare function recordOf(contextId: string, entry: Entry, hasher: Hasher): Uint8Array;
 /**
  * Returns SHA-256(0x00 ‖ record): the entry's hash and its leaf hash.
  * [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1)

@@ -21,17 +21,11 @@ const recordedPairs = lastResult((metadata) => {
         pairsWriter.text(name).text(value);
     return pairsWriter.view();
 });
-export function recordBytes(contextId, { id, key, metadata }) {
-    const numbers = 3 * 8 + 4 + 8 + 32;
-    let bytes = recordHeader.length + textBytes(contextId) + textBytes(id) + textBytes(key) + numbers;
-    for (const [name, value] of metadata)
-        bytes += textBytes(name) + textBytes(value);
-    return bytes;
-}
-function textBytes(text) {
-    return 4 + utf8Length(text);
-}
 const scratch = new ByteWriter(1024);
+export function recordOf(contextId, entry, hasher) {
+    writeRecord(scratch.reset(), contextId, entry, hasher.sha256(entry.payload));
+    return scratch.copy();
+}
 export function contentHash(contextId, entry, hasher) {
     writeRecord(scratch.reset().u8(0), contextId, entry, hasher.sha256(entry.payload));
     return hasher.sha256(scratch.view());

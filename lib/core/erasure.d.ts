@@ -38,6 +38,8 @@ export declare function erasureRecord({ from, to, lastAtNs, isWhole, erasedAtNs,
 export declare function recordedErasure(entry: Contents & {
     readonly sequence: number;
 }): RecordedErasure | undefined;
+export declare function isSequence(value: unknown): value is number;
+export declare function isText(value: unknown): value is string;
 /** Tells if an erasure is the one that the tombstone at `sequence` speaks of. */
 export declare function accountsFor(erasure: Erasure | undefined, sequence: number, mark: ErasedMark): boolean;
 /** Returns who erased an entry, when and why, as JSON for people has it. */

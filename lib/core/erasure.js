@@ -44,10 +44,10 @@ function fieldsOf(payload) {
         return {};
     }
 }
-function isSequence(value) {
+export function isSequence(value) {
     return typeof value === "number" && Number.isSafeInteger(value) && value >= 1;
 }
-function isText(value) {
+export function isText(value) {
     return typeof value === "string" && value.isWellFormed();
 }
 export function accountsFor(erasure, sequence, mark) {

@@ -36,3 +36,5 @@ export declare function quote(text: string): string;
 export declare function asError(reason: unknown): Error;
 /** Returns what the system says of a call that failed, without the call and its path: `ENOENT: no such file or directory`. */
 export declare function systemErrorText(error: unknown): string;
+/** Returns the code of an error that the system or a driver threw, such as `ENOENT` or `SQLITE_FULL`; otherwise "". */
+export declare function errorCode(error: unknown): string;

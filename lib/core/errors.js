@@ -18,3 +18,6 @@ export function systemErrorText(error) {
     const { message } = asError(error);
     return /^E[A-Z0-9]+: [^,]*(?=, \w+)/.exec(message)?.[0] ?? message;
 }
+export function errorCode(error) {
+    return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "";
+}

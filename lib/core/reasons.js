@@ -267,3 +267,8 @@ export function refused(reason, message, facts = {}, options) {
     // Once more at the end: what the case says counts, and stands where it always stood.
     return new LedgerError(code, message, { reason, ...facts, ...common, ...facts }, options);
 }
+export function asLedgerError(error) {
+    if (error instanceof LedgerError)
+        return error;
+    return refused("INTERNAL", "internal server error", {}, { cause: error });
+}

@@ -17,6 +17,14 @@ export function decodeTextFile(bytes) {
         return new TextDecoder(encoding, { fatal: true }).decode(bytes);
     return decodeUtf8(withoutByteOrderMark(bytes));
 }
+export function fileText(bytes) {
+    try {
+        return decodeTextFile(bytes);
+    }
+    catch {
+        return undefined;
+    }
+}
 export function withoutByteOrderMark(bytes) {
     return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }

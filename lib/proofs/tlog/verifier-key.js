@@ -1,3 +1,4 @@
+import { joinBytes } from "../../core/join-bytes.js";
 import { refused } from "../../core/reasons.js";
 import { assert } from "../../core/assert.js";
 import { base64, unbase64 } from "../../core/base64.js";
@@ -40,10 +41,7 @@ export function parseVerifierKey(received, hasher, type = keyTypes.log) {
 }
 export function keyIdOf(name, publicKey, hasher, type = keyTypes.log) {
     assert(publicKey.length === publicKeyBytes, "an Ed25519 public key has 32 bytes");
-    const nameLine = encodeUtf8(`${name}\n`);
-    const named = new Uint8Array(nameLine.length + 1 + publicKey.length);
-    named.set(nameLine);
-    named.set(typedKey(publicKey, type), nameLine.length);
+    const named = joinBytes([encodeUtf8(`${name}\n`), typedKey(publicKey, type)]);
     return new DataView(hasher.sha256(named).buffer).getUint32(0);
 }
 export function formatKeyId(keyId) {
@@ -53,10 +51,7 @@ export function isKeyName(name) {
     return name !== "" && name.isWellFormed() && !/[+\p{White_Space}\p{Cc}]/u.test(name);
 }
 function typedKey(publicKey, type) {
-    const typed = new Uint8Array(1 + publicKey.length);
-    typed[0] = type;
-    typed.set(publicKey, 1);
-    return typed;
+    return joinBytes([Uint8Array.of(type), publicKey]);
 }
 function invalidKey(text, fault) {
     return refused("VERIFIER_KEY_INVALID", `verifier key ${quote(text)} ${fault}`, {

@@ -88,6 +88,12 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
      * @generated from field: repeated string gaps = 3;
      */
     gaps: string[];
+    /**
+     * The number of contexts that were looked at for this page.
+     *
+     * @generated from field: uint32 examined = 4;
+     */
+    examined: number;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsResponse.
