@@ -46,7 +46,9 @@ export function entriesOfRecording({ contexts }: Pick<TraceRecording, "contexts"
     Object.entries(contexts).map(([contextId, items]) => [
       contextId,
       items.map(({ key, json }, at) =>
-        create(EntrySchema, { key, metadata,
+        create(EntrySchema, {
+          key,
+          metadata,
           sequence: BigInt(at + 1),
           payload: new TextEncoder().encode(JSON.stringify(json)),
         }),
