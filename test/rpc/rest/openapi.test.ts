@@ -80,7 +80,7 @@ test("the fields of refusals and of erased entries are described", async () => {
     ...((await ofCursor.json()) as object),
   });
   expect(fields).toContainValues(["line", "appended", "sequence"]);
-  expect(schemas.Problem.properties).toContainKeys(fields as (keyof typeof schemas.Problem.properties)[]);
+  expect(schemas.Problem.properties).toContainKeys(fields);
   const mark = {
     erasedAtNs: 0n,
     by: "",

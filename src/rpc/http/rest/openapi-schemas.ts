@@ -64,6 +64,31 @@ const pairs = { type: "object", additionalProperties: text };
 const sums = { type: "object", additionalProperties: { type: "number" } };
 const anyObject = { type: "object", additionalProperties: true };
 
+type ObjectSchema = Json & { readonly properties: Json };
+
+function list(items: unknown): Json {
+  return { type: "array", items };
+}
+
+/** A field is required unless its name ends with `?`. */
+function object(fields: Json): ObjectSchema {
+  const required = Object.keys(fields).filter((name) => !name.endsWith("?"));
+  const properties = Object.entries(fields).map(([name, schema]) => [name.replace("?", ""), schema] as const);
+  return {
+    type: "object",
+    ...(required.length > 0 && { required }),
+    properties: Object.fromEntries(properties),
+  };
+}
+
+function described(description: string, fields: Json): ObjectSchema {
+  return { description, ...object(fields) };
+}
+
+function extension(base: string, fields: Json): ObjectSchema {
+  return { allOf: [ref(base)], ...object(fields) };
+}
+
 function exportRequest(resources: string): Json {
   return {
     ...anyObject,
@@ -82,7 +107,7 @@ function readableFields({ fields }: DescMessage): Json {
   const properties = fields.map(({ localName, fieldKind, message, scalar = 0 }) => {
     const plain = localName.endsWith("Ns") ? time : ((scalars as Json)[scalar] ?? { type: "integer" });
     const items = message === undefined ? plain : { type: "object", properties: readableFields(message) };
-    return [readableName(localName), fieldKind === "list" ? { type: "array", items } : items] as const;
+    return [readableName(localName), fieldKind === "list" ? list(items) : items] as const;
   });
   return Object.fromEntries(properties);
 }
@@ -91,102 +116,63 @@ const { conversations, gaps } = readableFields(wire.ListConversationsResponseSch
 const { members, messages } = readableFields(wire.ReadConversationResponseSchema);
 
 export const schemas = {
-  Entry: {
-    type: "object",
-    description: "The payload is one of json, text and payload; or the entry is erased.",
-    required: ["sequence", "time", "key", "id", "hash", "lamport"],
-    properties: {
-      sequence: whole,
-      time,
-      key: text,
-      json: { description: "The payload, if it is JSON." },
-      text: { type: "string", description: "The payload, if it is text." },
-      payload: { type: "string", description: "Any other payload, in base64." },
-      erased: ref("Erased"),
-      metadata: pairs,
-      causes: { type: "array", items: entryName },
-      id: text,
-      hash: sha256,
-      lamport,
+  Entry: described("The payload is one of json, text and payload; or the entry is erased.", {
+    sequence: whole,
+    time,
+    key: text,
+    "json?": { description: "The payload, if it is JSON." },
+    "text?": { type: "string", description: "The payload, if it is text." },
+    "payload?": { type: "string", description: "Any other payload, in base64." },
+    "erased?": ref("Erased"),
+    "metadata?": pairs,
+    "causes?": list(entryName),
+    id: text,
+    hash: sha256,
+    lamport,
+  }),
+  Counts: described("If next is there, the answer was cut: add the answers up.", {
+    count: whole,
+    sums,
+    skipped: {
+      type: "object",
+      additionalProperties: whole,
+      description: "Values that are no numbers, by field.",
     },
-  },
-  Counts: {
-    type: "object",
-    description: "If next is there, the answer was cut: add the answers up.",
-    required: ["count", "sums", "skipped", "groups", "complete", "gaps"],
-    properties: {
-      count: whole,
-      sums,
-      skipped: {
-        type: "object",
-        additionalProperties: whole,
-        description: "Values that are no numbers, by field.",
-      },
-      groups: { type: "array", items: ref("CountGroup") },
-      complete: { type: "boolean" },
-      gaps: { type: "array", items: text },
-      next,
-    },
-  },
-  Conversations: {
-    type: "object",
-    required: ["conversations", "gaps"],
-    properties: { conversations, gaps, next },
-  },
+    groups: list(ref("CountGroup")),
+    complete: { type: "boolean" },
+    gaps: list(text),
+    "next?": next,
+  }),
+  Conversations: object({ conversations, gaps, "next?": next }),
   Transcript: {
     type: "object",
     required: ["id", "source", "members", "messages"],
     properties: { ...readableFields(wire.ConversationSummarySchema), members, messages },
   },
-  Activity: {
-    type: "object",
-    required: ["counts", "gaps"],
-    properties: { counts: { type: "array", items: whole }, gaps: { type: "array", items: text } },
-  },
-  Folders: {
-    type: "object",
-    required: ["folders", "more", "gaps"],
-    properties: {
-      folders: { type: "array", items: ref("Folder") },
-      more: { type: "boolean", description: "True if there may be further folders." },
-      gaps: { type: "array", items: text },
-    },
-  },
-  Folder: {
-    type: "object",
-    required: ["prefix", "contexts", "entries", "more"],
-    properties: {
-      prefix: text,
-      contexts: whole,
-      entries: whole,
-      more: { type: "boolean", description: "True if the counts are lower bounds." },
-    },
-  },
-  Preview: {
-    type: "object",
-    required: ["text", "gaps"],
-    properties: { text, gaps: { type: "array", items: text } },
-  },
-  CountGroup: {
-    type: "object",
-    required: ["group", "count", "sums"],
-    properties: {
-      group: { type: "object", additionalProperties: { type: ["string", "null"] } },
-      count: whole,
-      sums,
-    },
-  },
-  Erased: {
-    type: "object",
-    description: "When, by whom and why an entry was erased.",
-    required: ["time", "by", "reason", "record"],
-    properties: {
-      time,
-      by: text,
-      reason: text,
-      record: { ...whole, description: "Sequence of the record of the erasure." },
-    },
-  },
+  Activity: object({ counts: list(whole), gaps: list(text) }),
+  Folders: object({
+    folders: list(ref("Folder")),
+    more: { type: "boolean", description: "True if there may be further folders." },
+    gaps: list(text),
+  }),
+  Folder: object({
+    prefix: text,
+    contexts: whole,
+    entries: whole,
+    more: { type: "boolean", description: "True if the counts are lower bounds." },
+  }),
+  Preview: object({ text, gaps: list(text) }),
+  CountGroup: object({
+    group: { type: "object", additionalProperties: { type: ["string", "null"] } },
+    count: whole,
+    sums,
+  }),
+  Erased: described("When, by whom and why an entry was erased.", {
+    time,
+    by: text,
+    reason: text,
+    record: { ...whole, description: "Sequence of the record of the erasure." },
+  }),
   Line: {
     type: "object",
     description:
@@ -205,89 +191,60 @@ export const schemas = {
       causes: { type: "array", items: entryName, maxItems: limits.causesMax },
     },
   },
-  Entries: {
-    type: "object",
-    required: ["entries", "latest"],
-    properties: { entries: { type: "array", items: ref("Entry") }, latest: whole, next },
-  },
+  Entries: object({ entries: list(ref("Entry")), latest: whole, "next?": next }),
   Parameters: {
     ...anyObject,
     description:
       "The parameters of GET. A list repeats a parameter; the members of meta, json and span are filters.",
   },
-  Hits: {
-    type: "object",
-    required: ["hits", "complete"],
-    properties: {
-      hits: { type: "array", items: ref("Hit") },
-      complete: { type: "boolean", description: "False if entries were not searched." },
-      gaps: { type: "array", items: text, description: "Why entries were not searched." },
-      next,
+  Hits: object({
+    hits: list(ref("Hit")),
+    complete: { type: "boolean", description: "False if entries were not searched." },
+    "gaps?": { ...list(text), description: "Why entries were not searched." },
+    "next?": next,
+  }),
+  Hit: extension("Found", {
+    context: text,
+    score: { type: "number" },
+    "steps?": list(pairs),
+    "before?": list(ref("Found")),
+    "after?": list(ref("Found")),
+  }),
+  Found: extension("Entry", {
+    excerpt: text,
+    "shortened?": {
+      type: "boolean",
+      description: "Payload and metadata are left out because of their size.",
     },
-  },
-  Hit: {
-    allOf: [ref("Found")],
-    type: "object",
-    required: ["context", "score"],
-    properties: {
-      context: text,
-      score: { type: "number" },
-      steps: { type: "array", items: { type: "object", additionalProperties: text } },
-      before: { type: "array", items: ref("Found") },
-      after: { type: "array", items: ref("Found") },
-    },
-  },
-  Found: {
-    allOf: [ref("Entry")],
-    type: "object",
-    required: ["excerpt"],
-    properties: {
-      excerpt: text,
-      shortened: { type: "boolean", description: "Payload and metadata are left out because of their size." },
-    },
-  },
-  Walk: {
-    type: "object",
-    required: ["entries", "complete", "gaps", "depth", "limit"],
-    properties: {
-      entries: { type: "array", items: ref("LinkedEntry") },
-      complete: { type: "boolean" },
-      gaps: { type: "array", items: text, description: "Why entries may be lacking." },
-      depth: { ...whole, description: "The bound that was in force." },
-      limit: { ...whole, description: "The bound that was in force." },
-    },
-  },
-  LinkedEntry: {
-    type: "object",
-    description: "An entry that was not read has no time and lamport, and its key, by and excerpt are empty.",
-    required: ["context", "sequence", "state", "depth", "links", "more", "key", "by", "excerpt", "hash"],
-    properties: {
+  }),
+  Walk: object({
+    entries: list(ref("LinkedEntry")),
+    complete: { type: "boolean" },
+    gaps: { ...list(text), description: "Why entries may be lacking." },
+    depth: { ...whole, description: "The bound that was in force." },
+    limit: { ...whole, description: "The bound that was in force." },
+  }),
+  LinkedEntry: described(
+    "An entry that was not read has no time and lamport, and its key, by and excerpt are empty.",
+    {
       context: text,
       sequence: whole,
       state: { type: "string", enum: ["stored", "erased", "forbidden", "missing", "differs", "unavailable"] },
       depth: { ...whole, description: "The least number of links from the first entry." },
-      links: {
-        type: "array",
-        items: whole,
-        description: "Its causes, or its effects, as positions in entries.",
-      },
-      inferred: {
-        type: "array",
-        items: whole,
-        description: "Like links, for those that no author has named.",
-      },
-      role: { ...text, description: "With inferred=true, of an entry of a conversation." },
-      text: { ...text, description: "With a role: the message, tool call or result in words." },
+      links: { ...list(whole), description: "Its causes, or its effects, as positions in entries." },
+      "inferred?": { ...list(whole), description: "Like links, for those that no author has named." },
+      "role?": { ...text, description: "With inferred=true, of an entry of a conversation." },
+      "text?": { ...text, description: "With a role: the message, tool call or result in words." },
       more: { type: "boolean", description: "True if a bound may have cut off further links." },
       key: text,
-      time,
-      lamport,
+      "time?": time,
+      "lamport?": lamport,
       by: text,
       excerpt: text,
       hash: sha256,
-      erased: ref("Erased"),
+      "erased?": ref("Erased"),
     },
-  },
+  ),
   // One schema for both: programs that are made from this have trouble with answers of more than one kind.
   Receipt: {
     type: "object",
@@ -311,91 +268,52 @@ export const schemas = {
       },
     },
   },
-  Context: {
-    type: "object",
-    required: ["context", "latest", "bytes", "created", "changed"],
-    properties: { context: text, latest: whole, bytes: whole, created: time, changed: time },
-  },
-  Consumer: {
-    type: "object",
-    required: ["name", "prefix", "key", "cursor", "saved"],
-    properties: { name: text, prefix: text, key: text, cursor: text, saved: time, lag: ref("Lag") },
-  },
-  Lag: {
-    type: "object",
-    required: ["entries", "lowerBound", "seconds"],
-    properties: {
-      entries: { ...whole, description: "Entries below the prefix that follow the saved position." },
-      lowerBound: { type: "boolean", description: "True if there may be more." },
-      seconds: { type: "number", description: "The age of the first of them." },
-    },
-  },
-  Consumers: {
-    type: "object",
-    required: ["consumers"],
-    properties: { consumers: { type: "array", items: ref("Consumer") }, next },
-  },
-  Contexts: {
-    type: "object",
-    required: ["contexts"],
-    properties: {
-      contexts: { type: "array", items: ref("Context") },
-      next,
-      unanswered: { type: "array", items: text, description: "Nodes whose contexts may be missing." },
-    },
-  },
-  Problem: {
-    type: "object",
-    required: ["title", "status", "detail", "code", "reason"],
-    properties: {
-      title: text,
-      status: { type: "integer" },
-      detail: text,
-      code: text,
-      reason: { type: "string", description: "Stable: what programs compare." },
-      field: text,
-      value: { type: ["string", "number"] },
-      limit: { type: ["string", "number"] },
-      remedy: text,
-      sequence: { ...whole, description: "Where to continue, for errors about a position in a context." },
-      line: { ...whole, description: "Of lines: the number of the one that was refused." },
-      appended: { ...whole, description: "Of lines: how many entries were stored before the refusal." },
-    },
-  },
+  Context: object({ context: text, latest: whole, bytes: whole, created: time, changed: time }),
+  Consumer: object({ name: text, prefix: text, key: text, cursor: text, saved: time, "lag?": ref("Lag") }),
+  Lag: object({
+    entries: { ...whole, description: "Entries below the prefix that follow the saved position." },
+    lowerBound: { type: "boolean", description: "True if there may be more." },
+    seconds: { type: "number", description: "The age of the first of them." },
+  }),
+  Consumers: object({ consumers: list(ref("Consumer")), "next?": next }),
+  Contexts: object({
+    contexts: list(ref("Context")),
+    "next?": next,
+    "unanswered?": { ...list(text), description: "Nodes whose contexts may be missing." },
+  }),
+  Problem: object({
+    title: text,
+    status: { type: "integer" },
+    detail: text,
+    code: text,
+    reason: { type: "string", description: "Stable: what programs compare." },
+    "field?": text,
+    "value?": { type: ["string", "number"] },
+    "limit?": { type: ["string", "number"] },
+    "remedy?": text,
+    "sequence?": { ...whole, description: "Where to continue, for errors about a position in a context." },
+    "line?": { ...whole, description: "Of lines: the number of the one that was refused." },
+    "appended?": { ...whole, description: "Of lines: how many entries were stored before the refusal." },
+  }),
   TracesExport: exportRequest("resourceSpans"),
   LogsExport: exportRequest("resourceLogs"),
-  ExportResult: {
-    type: "object",
-    properties: {
-      partialSuccess: {
-        type: "object",
-        required: ["errorMessage"],
-        properties: { rejectedSpans: text, rejectedLogRecords: text, errorMessage: text },
-      },
-    },
-  },
-  Status: {
-    type: "object",
-    description: "A google.rpc.Status.",
-    required: ["code", "message"],
-    properties: { code: { type: "integer" }, message: text },
-  },
+  ExportResult: object({
+    "partialSuccess?": object({ "rejectedSpans?": text, "rejectedLogRecords?": text, errorMessage: text }),
+  }),
+  Status: described("A google.rpc.Status.", { code: { type: "integer" }, message: text }),
   McpMessage: {
-    type: "object",
-    description: "A request or notification of JSON-RPC 2.0.",
-    required: ["jsonrpc", "method"],
-    additionalProperties: false,
-    properties: {
+    ...described("A request or notification of JSON-RPC 2.0.", {
       jsonrpc: { const: "2.0" },
-      id: {
+      "id?": {
         anyOf: [
           { type: "string", maxLength: 254 },
           { type: "integer", minimum: -Number.MAX_SAFE_INTEGER, maximum: Number.MAX_SAFE_INTEGER },
         ],
       },
       method: text,
-      params: anyObject,
-    },
+      "params?": anyObject,
+    }),
+    additionalProperties: false,
   },
 };
 
