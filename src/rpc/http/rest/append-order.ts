@@ -17,14 +17,12 @@ const lamportParameter = "received_lamport";
 export const orderParameters: readonly QueryParameter[] = [
   {
     name: "cause",
-    schema: { type: "string" },
     isList: true,
     guesses: ["causes", "caused_by", "because", "parent"],
     description: `an entry that led to this one, as CONTEXT@SEQUENCE; up to ${limits.causesMax}`,
   },
   {
     name: lamportParameter,
-    schema: { type: "string" },
     guesses: ["lamport", "clock"],
     description: "a Lamport time that the sender has seen: the entry gets a higher one",
   },

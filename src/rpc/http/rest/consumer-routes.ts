@@ -9,7 +9,7 @@ import { limits } from "../../../core/limits.ts";
 import { timeText } from "../../../json-lines/readable-line.ts";
 import { jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
-import { wrongParameter } from "./parameters.ts";
+import { upTo, wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
 const consumer = {
@@ -24,15 +24,10 @@ export const consumerRoutes: readonly Route[] = [
     name: "listConsumers",
     summary: "List consumers and their lags in the byte order of their names",
     parameters: [
-      { name: "after", schema: { type: "string" }, description: "only consumers after this name" },
+      { name: "after", description: "only consumers after this name" },
       {
         name: "limit",
-        schema: {
-          type: "integer",
-          minimum: 1,
-          maximum: limits.listConsumersMax,
-          default: limits.listConsumersMax,
-        },
+        schema: upTo(limits.listConsumersMax, limits.listConsumersMax),
         description: "at most this many consumers on a page",
       },
     ],
@@ -57,15 +52,10 @@ export const consumerRoutes: readonly Route[] = [
     name: "saveConsumer",
     summary: "Save the position of a consumer, and create the consumer if necessary",
     parameters: [
-      {
-        name: "prefix",
-        schema: { type: "string" },
-        description: "of the contexts that the consumer follows",
-      },
-      { name: "key", schema: { type: "string" }, description: "of the entries that the consumer takes" },
+      { name: "prefix", description: "of the contexts that the consumer follows" },
+      { name: "key", description: "of the entries that the consumer takes" },
       {
         name: "cursor",
-        schema: { type: "string" },
         guesses: ["after", "position"],
         description:
           "a cursor of a watch of the prefix, now for the end of the ledger, or empty for its beginning",

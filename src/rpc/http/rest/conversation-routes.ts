@@ -5,47 +5,27 @@
  */
 
 import { limits } from "../../../core/limits.ts";
-import type { QueryParameter } from "./parameters.ts";
+import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 
-const text = { type: "string" } as const;
-
 const parameters: readonly QueryParameter[] = [
-  { name: "prefix", schema: text, description: "only conversations whose ids begin with this" },
-  { name: "user", schema: text, guesses: ["user_id", "userId"], description: "only those of this user" },
-  { name: "source", schema: text, description: "only those of this source, such as langgraph or otel" },
-  {
-    name: "since",
-    schema: text,
-    description: "only those last changed since 2d ago, or a time like 2026-12-24T18:30",
-  },
-  { name: "until", schema: text, description: "only those last changed before this time" },
-  {
-    name: "failed",
-    schema: { ...text, enum: ["true", "false"] },
-    description: "true: only those with a failure",
-  },
+  { name: "prefix", description: "only conversations whose ids begin with this" },
+  { name: "user", guesses: ["user_id", "userId"], description: "only those of this user" },
+  { name: "source", description: "only those of this source, such as langgraph or otel" },
+  { name: "since", description: "only those last changed since 2d ago, or a time like 2026-12-24T18:30" },
+  { name: "until", description: "only those last changed before this time" },
+  { name: "failed", schema: flag, description: "true: only those with a failure" },
   {
     name: "order",
-    schema: { ...text, enum: ["recent", "id"] },
+    schema: { type: "string", enum: ["recent", "id"] },
     description: "id: by id, which misses no conversation that grows between two pages",
   },
   {
     name: "limit",
-    schema: {
-      type: "integer",
-      minimum: 1,
-      maximum: limits.conversationsMax,
-      default: limits.conversationsDefault,
-    },
+    schema: upTo(limits.conversationsMax, limits.conversationsDefault),
     description: "at most this many",
   },
-  {
-    name: "after",
-    schema: text,
-    guesses: ["cursor", "page_token"],
-    description: "the value that `next` has",
-  },
+  { name: "after", guesses: ["cursor", "page_token"], description: "the value that `next` has" },
 ];
 
 export const conversationRoutes: readonly Route[] = [

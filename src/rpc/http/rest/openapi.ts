@@ -165,12 +165,12 @@ const narrowed: Readonly<Record<string, Json>> = {
 };
 
 function queryParameter(operation: string, parameter: QueryParameter): Json {
-  const { name, description, isList, isFamily } = parameter;
+  const { name, description, isList, isFamily, schema: value = text } = parameter;
   if (isFamily === true) {
-    const schema = { type: "object", additionalProperties: parameter.schema };
+    const schema = { type: "object", additionalProperties: value };
     return { name, in: "query", style: "deepObject", explode: true, schema, description };
   }
-  const schema = isList === true ? { type: "array", items: parameter.schema } : parameter.schema;
+  const schema = isList === true ? { type: "array", items: value } : value;
   return { name, in: "query", schema, description, ...narrowed[`${operation} ${name}`] };
 }
 

@@ -10,36 +10,22 @@ import { checkContextId } from "../../../core/validate.ts";
 import { HitReader } from "../../../search/hit-reader.ts";
 import { listFolders } from "../../../search/overview/folders.ts";
 import { previewOf } from "../../../search/overview/preview.ts";
-import { type QueryParameter, wrongParameter } from "./parameters.ts";
+import { prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
-
-const prefix: QueryParameter = {
-  name: "prefix",
-  schema: { type: "string" },
-  description: "only contexts whose ids begin with this",
-};
 
 /** The end of the year 9999. */
 const timeMsMax = 253_402_300_799_999;
 
 const activityParameters: readonly QueryParameter[] = [
-  prefix,
+  prefixParameter,
   {
     name: "from_ms",
     schema: { type: "integer", minimum: 0, maximum: timeMsMax },
     guesses: ["since", "from"],
     description: "the start of the first period, in milliseconds since 1970",
   },
-  {
-    name: "step_ms",
-    schema: { type: "integer", minimum: 1, maximum: timeMsMax },
-    description: "the length of a period",
-  },
-  {
-    name: "steps",
-    schema: { type: "integer", minimum: 1, maximum: limits.histogramStepsMax },
-    description: "the number of periods",
-  },
+  { name: "step_ms", schema: upTo(timeMsMax), description: "the length of a period" },
+  { name: "steps", schema: upTo(limits.histogramStepsMax), description: "the number of periods" },
 ];
 
 export const overviewRoutes: readonly Route[] = [
@@ -61,7 +47,7 @@ export const overviewRoutes: readonly Route[] = [
     operation: "ListContexts",
     name: "listFolders",
     summary: "List the folders directly below a prefix, with counts",
-    parameters: [prefix],
+    parameters: [prefixParameter],
     answers: { 200: { description: "Up to 50 folders.", content: { "application/json": "Folders" } } },
     answer: answerFolders,
   },
@@ -71,7 +57,7 @@ export const overviewRoutes: readonly Route[] = [
     operation: "Get",
     name: "previewContext",
     summary: "Get one line of the newest text in a context",
-    parameters: [{ name: "context", schema: { type: "string" }, description: "the id of the context" }],
+    parameters: [{ name: "context", description: "the id of the context" }],
     answers: { 200: { description: "Decoded text, or a key.", content: { "application/json": "Preview" } } },
     answer: answerPreview,
   },

@@ -19,13 +19,26 @@ type ValueSchema =
     };
 
 export interface QueryParameter extends Parameter {
-  readonly schema: ValueSchema;
+  /** Without it, the value is any text. */
+  readonly schema?: ValueSchema;
   readonly description: string;
   /** True if it may be given several times. */
   readonly isList?: boolean;
-  /** True if it stands for all names that continue with a dot, such as `json.role`. */
+  /** True if it stands for all names that continue with a dot, such as `json.role`. Each may be given several times. */
   readonly isFamily?: boolean;
 }
+
+export const flag: ValueSchema = { type: "string", enum: ["true", "false"] };
+
+/** A whole number from 1. */
+export function upTo(maximum: number, initial?: number): ValueSchema {
+  return { type: "integer", minimum: 1, maximum, ...(initial !== undefined && { default: initial }) };
+}
+
+export const prefixParameter: QueryParameter = {
+  name: "prefix",
+  description: "only contexts whose ids begin with this",
+};
 
 /** Begins the names of metadata in a query. */
 export const metadataPrefix = "meta.";
@@ -76,7 +89,7 @@ export function checkParameters(
       known.isFamily === true ? name.startsWith(`${known.name}.`) : known.name === name,
     );
     if (parameter === undefined && !isMetadata) throw unknown(name, parameters, takesMetadata);
-    if (texts.has(name) && parameter?.isList !== true)
+    if (texts.has(name) && parameter?.isList !== true && parameter?.isFamily !== true)
       throw wrongParameter(name, value, "is given twice", "give it once");
     if (parameter !== undefined) check(parameter, value);
     texts.set(name, value);
@@ -96,7 +109,7 @@ export function listValues({ pairs }: QueryValues, parameter: string): string[] 
 }
 
 function check({ name, schema }: QueryParameter, value: string): void {
-  if (schema.type === "integer") {
+  if (schema?.type === "integer") {
     const { minimum, maximum } = schema;
     const number = /^\d{1,20}$/.test(value) ? Number(value) : Number.NaN;
     if (!(number >= minimum && number <= maximum))
@@ -106,7 +119,7 @@ function check({ name, schema }: QueryParameter, value: string): void {
         "is not accepted",
         `give a whole number from ${minimum} to ${maximum}`,
       );
-  } else if (schema.enum !== undefined && !schema.enum.includes(value)) {
+  } else if (schema?.enum !== undefined && !schema.enum.includes(value)) {
     throw wrongParameter(name, value, "is not accepted", `give ${schema.enum.join(" or ")}`);
   }
 }

@@ -14,7 +14,7 @@ import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { listedPrefix, refusePattern } from "../context-pattern.ts";
 import { timeText } from "../../../json-lines/readable-line.ts";
 import { entryJson, isKnown, jsonAnswer } from "./answers.ts";
-import { acceptsLines, type QueryParameter, wrongParameter } from "./parameters.ts";
+import { acceptsLines, prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
 import { checkReadable, encoded, joined, used } from "../../large/large-message.ts";
 import type { Asked } from "./routes.ts";
@@ -23,34 +23,36 @@ const pageEntries = 100;
 const pageEntriesMax = 1000;
 /** Entries of one page are cut here, so that an answer is made quickly. */
 const pageBytes = 2 * 1024 * 1024;
-const count = { type: "integer", minimum: 1, maximum: pageEntriesMax } as const;
 
 /** What `GET /v1/contexts/{context}/entries` can be asked. */
 export const entriesParameters: readonly QueryParameter[] = [
-  { name: "last", schema: count, guesses: ["tail", "newest"], description: "the last N entries, in order" },
+  {
+    name: "last",
+    schema: upTo(pageEntriesMax),
+    guesses: ["tail", "newest"],
+    description: "the last N entries, in order",
+  },
   {
     name: "after",
-    schema: { type: "string" },
     guesses: ["from", "from_sequence", "after_sequence", "start", "offset", "cursor"],
     description: "only entries after this sequence, or after the id of an event",
   },
   {
     name: "before",
-    schema: { type: "integer", minimum: 1, maximum: limits.sequenceMax },
+    schema: upTo(limits.sequenceMax),
     guesses: ["before_sequence", "until", "to", "end"],
     description: "only entries before this sequence",
   },
   {
     name: "since",
-    schema: { type: "string" },
     guesses: ["time", "from_time", "start_time"],
     description:
       "only entries appended since a time: 30m, 1h or 2d ago, or a time like 2026-12-24T18:30, in UTC unless it names an offset",
   },
-  { name: "key", schema: { type: "string" }, description: "only entries with this key" },
+  { name: "key", description: "only entries with this key" },
   {
     name: "limit",
-    schema: { ...count, default: pageEntries },
+    schema: upTo(pageEntriesMax, pageEntries),
     guesses: ["n", "count", "size", "per_page", "max"],
     description: "at most this many entries on a page",
   },
@@ -272,10 +274,9 @@ export async function readPayloadOf({
 
 /** What `GET /v1/contexts` can be asked. */
 export const contextsParameters: readonly QueryParameter[] = [
-  { name: "prefix", schema: { type: "string" }, description: "only contexts whose ids begin with this" },
+  prefixParameter,
   {
     name: "after",
-    schema: { type: "string" },
     guesses: ["start_after", "from", "cursor"],
     description: "only contexts after this id, in byte order; with order=recent, the value that `next` has",
   },
@@ -287,12 +288,7 @@ export const contextsParameters: readonly QueryParameter[] = [
   },
   {
     name: "limit",
-    schema: {
-      type: "integer",
-      minimum: 1,
-      maximum: limits.listContextsMax,
-      default: limits.listContextsDefault,
-    },
+    schema: upTo(limits.listContextsMax, limits.listContextsDefault),
     guesses: ["n", "count", "size", "per_page", "max"],
     description: "at most this many contexts on a page",
   },

@@ -5,12 +5,9 @@
  */
 
 import { delimiterNames } from "../../../search/scan/output/csv.ts";
-import type { QueryParameter } from "./parameters.ts";
+import { flag, type QueryParameter } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 import { selectionParameters } from "./selection-parameters.ts";
-
-const text = { type: "string" } as const;
-const flag = { type: "string", enum: ["true", "false"] } as const;
 
 const allowGaps: QueryParameter = {
   name: "allow_gaps",
@@ -27,7 +24,6 @@ const entriesParameters: readonly QueryParameter[] = [
   },
   {
     name: "columns",
-    schema: text,
     isList: true,
     guesses: ["column", "fields", "select"],
     description:
@@ -47,7 +43,6 @@ const countParameters: readonly QueryParameter[] = [
   ...selectionParameters,
   {
     name: "group_by",
-    schema: text,
     isList: true,
     guesses: ["group", "groupBy", "per"],
     description:
@@ -55,23 +50,16 @@ const countParameters: readonly QueryParameter[] = [
   },
   {
     name: "sum",
-    schema: text,
     isList: true,
     guesses: ["sums"],
     description: "fields to add up, with commas between them",
   },
   {
     name: "time_zone",
-    schema: text,
     guesses: ["tz", "timezone", "zone"],
     description: "of the groups by time, such as Europe/Berlin or +05:30; UTC by default",
   },
-  {
-    name: "after",
-    schema: text,
-    guesses: ["cursor", "page_token"],
-    description: "the value that `next` has",
-  },
+  { name: "after", guesses: ["cursor", "page_token"], description: "the value that `next` has" },
   allowGaps,
 ];
 

@@ -11,18 +11,16 @@ import { readableLamport, timeText } from "../../../json-lines/readable-line.ts"
 import type { FoundEntry, Hit } from "../../../search/search-port.ts";
 import { entryJson } from "./answers.ts";
 import { readBodyParameters } from "./body-parameters.ts";
-import type { QueryParameter, QueryValues } from "./parameters.ts";
+import { flag, type QueryParameter, type QueryValues, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 import { readSelection, selectionParameters } from "./selection-parameters.ts";
 import { readVector, vectorParameters, withShortVector } from "./vector-parameters.ts";
-
-const truth = { type: "string", enum: ["true", "false"] } as const;
 
 const searchParameters: readonly QueryParameter[] = [
   ...selectionParameters,
   {
     name: "limit",
-    schema: { type: "integer", minimum: 1, maximum: limits.searchHitsMax, default: limits.searchHitsDefault },
+    schema: upTo(limits.searchHitsMax, limits.searchHitsDefault),
     guesses: ["n", "k", "top_k", "count", "size", "max"],
     description: "at most this many hits on a page",
   },
@@ -31,12 +29,11 @@ const searchParameters: readonly QueryParameter[] = [
     schema: { type: "integer", minimum: 0, maximum: limits.searchAroundMax, default: 0 },
     description: "entries on each side of every hit",
   },
-  { name: "newest", schema: truth, description: "true: only the newest entry of each key in a context" },
-  { name: "near", schema: truth, description: "false: rank each entry without the words of its neighbours" },
+  { name: "newest", schema: flag, description: "true: only the newest entry of each key in a context" },
+  { name: "near", schema: flag, description: "false: rank each entry without the words of its neighbours" },
   ...vectorParameters,
   {
     name: "page",
-    schema: { type: "string" },
     guesses: ["page_token", "after", "cursor", "offset"],
     description: "the value that `next` has",
   },

@@ -10,67 +10,34 @@ import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { ContextPart, Selection } from "../../../search/selection.ts";
 import { contextPartOf } from "../../selection-message.ts";
 import { listedPrefix, patternAdvice } from "../context-pattern.ts";
-import { type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
+import { prefixParameter, type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
 
-const text = { type: "string" } as const;
 const timeForms = "30m, 1h or 2d ago, or a time like 2026-12-24T18:30, in UTC unless it names an offset";
 
 export const selectionParameters: readonly QueryParameter[] = [
-  { name: "context", schema: text, guesses: ["context_id", "contextId"], description: "only this context" },
-  { name: "prefix", schema: text, description: "only contexts whose ids begin with this" },
+  { name: "context", guesses: ["context_id", "contextId"], description: "only this context" },
+  prefixParameter,
   {
     name: "q",
-    schema: text,
     guesses: ["query", "text", "search", "words"],
     description: 'plain text: any word may occur, and a "quoted phrase" must',
   },
-  { name: "key", schema: text, isList: true, description: "only entries with this key" },
+  { name: "key", isList: true, description: "only entries with this key" },
   {
     name: "by",
-    schema: text,
     isList: true,
     guesses: ["author", "user"],
     description: "only entries of this author",
   },
-  {
-    name: "cause",
-    schema: text,
-    isList: true,
-    description: "only entries that name this CONTEXT@SEQUENCE as a cause",
-  },
-  {
-    name: "meta",
-    schema: text,
-    isFamily: true,
-    isList: true,
-    description: "meta.NAME=VALUE filters by metadata",
-  },
-  {
-    name: "json",
-    schema: text,
-    isFamily: true,
-    isList: true,
-    description: "json.PATH=VALUE filters by a field of the payload",
-  },
-  {
-    name: "span",
-    schema: text,
-    isFamily: true,
-    isList: true,
-    description: "span.NAME=VALUE filters OpenTelemetry spans",
-  },
-  {
-    name: "step",
-    schema: text,
-    isFamily: true,
-    isList: true,
-    description: "step.NAME=VALUE filters the steps of conversations",
-  },
-  { name: "since", schema: text, guesses: ["from", "start"], description: `only entries from ${timeForms}` },
-  { name: "until", schema: text, guesses: ["to", "end"], description: `only entries before ${timeForms}` },
+  { name: "cause", isList: true, description: "only entries that name this CONTEXT@SEQUENCE as a cause" },
+  { name: "meta", isFamily: true, description: "meta.NAME=VALUE filters by metadata" },
+  { name: "json", isFamily: true, description: "json.PATH=VALUE filters by a field of the payload" },
+  { name: "span", isFamily: true, description: "span.NAME=VALUE filters OpenTelemetry spans" },
+  { name: "step", isFamily: true, description: "step.NAME=VALUE filters the steps of conversations" },
+  { name: "since", guesses: ["from", "start"], description: `only entries from ${timeForms}` },
+  { name: "until", guesses: ["to", "end"], description: `only entries before ${timeForms}` },
   {
     name: "time",
-    schema: text,
     guesses: ["time_field"],
     description: "the field that has an entry's time, such as meta.time, in place of the time of the append",
   },

@@ -6,12 +6,11 @@
 
 import { plainBase64 } from "../../../core/base64.ts";
 import { quantized, type Vector, vectorBase64, vectorFromBytes } from "../../../core/vector.ts";
-import { type Pair, type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
+import { flag, type Pair, type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
 
 export const vectorParameters: readonly QueryParameter[] = [
   {
     name: "vector",
-    schema: { type: "string" },
     isList: true,
     guesses: ["embedding"],
     description:
@@ -19,13 +18,12 @@ export const vectorParameters: readonly QueryParameter[] = [
   },
   {
     name: "vector-model",
-    schema: { type: "string" },
     guesses: ["model", "vector_model", "vectorModel"],
     description: "the model that made `vector`, as the metadata `vector-model` of entries names it",
   },
   {
     name: "meaning",
-    schema: { type: "string", enum: ["true", "false"] },
+    schema: flag,
     description: "false: rank by words alone, and send nothing to the server's embedding endpoint",
   },
 ];

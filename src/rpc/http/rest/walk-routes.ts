@@ -10,30 +10,25 @@ import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
-import type { QueryParameter } from "./parameters.ts";
+import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
 const parameters: readonly QueryParameter[] = [
   {
     name: "depth",
-    schema: { type: "integer", minimum: 1, maximum: limits.walkDepthMax, default: limits.walkDepthDefault },
+    schema: upTo(limits.walkDepthMax, limits.walkDepthDefault),
     guesses: ["levels", "hops", "max_depth"],
     description: "at most this many links from the entry",
   },
   {
     name: "limit",
-    schema: {
-      type: "integer",
-      minimum: 1,
-      maximum: limits.walkEntriesMax,
-      default: limits.walkEntriesDefault,
-    },
+    schema: upTo(limits.walkEntriesMax, limits.walkEntriesDefault),
     guesses: ["n", "count", "size", "max"],
     description: "at most this many entries, with the first",
   },
   {
     name: "inferred",
-    schema: { type: "string", enum: ["true", "false"] },
+    schema: flag,
     guesses: ["infer"],
     description: "true to also follow the links that are inferred from conversations, traces and recall",
   },
