@@ -5,6 +5,8 @@ import { readableLine } from "../../../json-lines/readable-line.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { callCode, challenge, toConnectError } from "../../connect-error.ts";
+import type { SchemaName } from "./openapi-schemas.ts";
+import type { Route } from "./routes.ts";
 
 /** Reasons that have a status of their own in HTTP. */
 const statuses = new Map([
@@ -55,6 +57,11 @@ export function problem(thrown: unknown): Response {
 export function jsonAnswer(body: unknown, status = 200): Response {
   const headers = { "content-type": "application/json", "cache-control": "no-store" };
   return new Response(`${withoutControls(JSON.stringify(body))}\n`, { status, headers });
+}
+
+/** Describes a route's answer in JSON. */
+export function answersJson(schema: SchemaName, description: string, status = 200): Route["answers"] {
+  return { [status]: { description, content: { "application/json": schema } } };
 }
 
 /** Tells if a client has what this tag stands for. [If-None-Match](https://www.rfc-editor.org/rfc/rfc9110#section-13.1.2) */

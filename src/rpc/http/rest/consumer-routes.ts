@@ -7,14 +7,12 @@
 import type { ConsumerInfo } from "../../../consumers/consumers.ts";
 import { limits } from "../../../core/limits.ts";
 import { timeText } from "../../../json-lines/readable-line.ts";
-import { jsonAnswer } from "./answers.ts";
+import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import { upTo, wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
-const consumer = {
-  200: { description: "The consumer.", content: { "application/json": "Consumer" } },
-} as const;
+const consumer = answersJson("Consumer", "The consumer.");
 
 export const consumerRoutes: readonly Route[] = [
   {
@@ -31,7 +29,7 @@ export const consumerRoutes: readonly Route[] = [
         description: "at most this many consumers on a page",
       },
     ],
-    answers: { 200: { description: "A page of consumers.", content: { "application/json": "Consumers" } } },
+    answers: answersJson("Consumers", "A page of consumers."),
     answer: listConsumers,
   },
   {

@@ -5,6 +5,7 @@
  */
 
 import { limits } from "../../../core/limits.ts";
+import { answersJson } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 
@@ -37,9 +38,7 @@ export const conversationRoutes: readonly Route[] = [
     summary: "List conversations, the newest first",
     description: "A page before the last may be short or empty.",
     parameters,
-    answers: {
-      200: { description: "A page of conversations.", content: { "application/json": "Conversations" } },
-    },
+    answers: answersJson("Conversations", "A page of conversations."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerList(asked),
   },
   {
@@ -49,9 +48,7 @@ export const conversationRoutes: readonly Route[] = [
     name: "readConversation",
     summary: "Read the conversation that a context belongs to",
     parameters: [],
-    answers: {
-      200: { description: "The whole conversation.", content: { "application/json": "Transcript" } },
-    },
+    answers: answersJson("Transcript", "The whole conversation."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerTranscript(asked),
   },
 ];

@@ -10,6 +10,7 @@ import { checkContextId } from "../../../core/validate.ts";
 import { HitReader } from "../../../search/hit-reader.ts";
 import { listFolders } from "../../../search/overview/folders.ts";
 import { previewOf } from "../../../search/overview/preview.ts";
+import { answersJson } from "./answers.ts";
 import { prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
@@ -36,9 +37,7 @@ export const overviewRoutes: readonly Route[] = [
     name: "countActivity",
     summary: "Count entries by period, from the search index",
     parameters: activityParameters,
-    answers: {
-      200: { description: "A count for each period.", content: { "application/json": "Activity" } },
-    },
+    answers: answersJson("Activity", "A count for each period."),
     answer: answerActivity,
   },
   {
@@ -48,7 +47,7 @@ export const overviewRoutes: readonly Route[] = [
     name: "listFolders",
     summary: "List the folders directly below a prefix, with counts",
     parameters: [prefixParameter],
-    answers: { 200: { description: "Up to 50 folders.", content: { "application/json": "Folders" } } },
+    answers: answersJson("Folders", "Up to 50 folders."),
     answer: answerFolders,
   },
   {
@@ -58,7 +57,7 @@ export const overviewRoutes: readonly Route[] = [
     name: "previewContext",
     summary: "Get one line of the newest text in a context",
     parameters: [{ name: "context", description: "the id of the context" }],
-    answers: { 200: { description: "Decoded text, or a key.", content: { "application/json": "Preview" } } },
+    answers: answersJson("Preview", "Decoded text, or a key."),
     answer: answerPreview,
   },
 ];

@@ -39,7 +39,7 @@ import { walkRoutes } from "./walk-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
 import { otlpPath, otlpRefusal } from "./otlp.ts";
-import { jsonAnswer, PartlyDone, problem } from "./answers.ts";
+import { answersJson, jsonAnswer, PartlyDone, problem } from "./answers.ts";
 import {
   contextsParameters,
   describeContext,
@@ -117,7 +117,7 @@ export const routes: readonly Route[] = [
     name: "listContexts",
     summary: "List contexts by id, or by last change",
     parameters: contextsParameters,
-    answers: { 200: { description: "A page of contexts.", content: { "application/json": "Contexts" } } },
+    answers: answersJson("Contexts", "A page of contexts."),
     answer: listContexts,
   },
   {
@@ -127,13 +127,10 @@ export const routes: readonly Route[] = [
     name: "readEntries",
     summary: "Read entries, oldest first unless asked otherwise",
     parameters: entriesParameters,
-    answers: {
-      200: {
-        description:
-          "A page of entries. With Accept: application/x-ndjson instead all entries that were asked for, one Entry a line.",
-        content: { "application/json": "Entries" },
-      },
-    },
+    answers: answersJson(
+      "Entries",
+      "A page of entries. With Accept: application/x-ndjson instead all entries that were asked for, one Entry a line.",
+    ),
     answer: readEntries,
   },
   {
@@ -151,14 +148,8 @@ export const routes: readonly Route[] = [
       "application/x-ndjson": "Line",
     },
     answers: {
-      201: {
-        description: "It is on disk.",
-        content: { "application/json": "Receipt" },
-      },
-      200: {
-        description: "It was there before, by its idempotency key.",
-        content: { "application/json": "Receipt" },
-      },
+      ...answersJson("Receipt", "It is on disk.", 201),
+      ...answersJson("Receipt", "It was there before, by its idempotency key."),
     },
     answer: append,
   },
@@ -183,7 +174,7 @@ export const routes: readonly Route[] = [
     name: "describeContext",
     summary: "Describe a context",
     parameters: [],
-    answers: { 200: { description: "The context.", content: { "application/json": "Context" } } },
+    answers: answersJson("Context", "The context."),
     answer: describeContext,
   },
   ...searchRoutes,

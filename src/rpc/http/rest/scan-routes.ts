@@ -5,6 +5,7 @@
  */
 
 import { delimiterNames } from "../../../search/scan/output/csv.ts";
+import { answersJson } from "./answers.ts";
 import { flag, type QueryParameter } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 import { selectionParameters } from "./selection-parameters.ts";
@@ -88,7 +89,7 @@ export const scanRoutes: readonly Route[] = [
     name: "countEntries",
     summary: "Count the selected entries and add up their fields, in groups",
     parameters: countParameters,
-    answers: { 200: { description: "Counts and sums.", content: { "application/json": "Counts" } } },
+    answers: answersJson("Counts", "Counts and sums."),
     answer: async (asked) => await (await import("./count-answer.ts")).answerCount(asked),
   },
 ];

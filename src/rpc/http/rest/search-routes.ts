@@ -9,7 +9,7 @@ import { limits } from "../../../core/limits.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
 import type { FoundEntry, Hit } from "../../../search/search-port.ts";
-import { entryJson } from "./answers.ts";
+import { answersJson, entryJson } from "./answers.ts";
 import { readBodyParameters } from "./body-parameters.ts";
 import { flag, type QueryParameter, type QueryValues, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
@@ -39,12 +39,7 @@ const searchParameters: readonly QueryParameter[] = [
   },
 ];
 
-const answers = {
-  200: {
-    description: "The best hits first; without q and vector, the newest first.",
-    content: { "application/json": "Hits" },
-  },
-} as const;
+const answers = answersJson("Hits", "The best hits first; without q and vector, the newest first.");
 
 export const searchRoutes: readonly Route[] = [
   {

@@ -10,6 +10,7 @@ import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
+import { answersJson } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
@@ -34,12 +35,7 @@ const parameters: readonly QueryParameter[] = [
   },
 ];
 
-const answers = {
-  200: {
-    description: "The entry, then the others by their distance from it.",
-    content: { "application/json": "Walk" },
-  },
-} as const;
+const answers = answersJson("Walk", "The entry, then the others by their distance from it.");
 
 export const walkRoutes: readonly Route[] = [
   {
