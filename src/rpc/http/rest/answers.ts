@@ -53,10 +53,19 @@ export function problem(thrown: unknown): Response {
   return new Response(`${withoutControls(text)}\n`, { status, headers });
 }
 
+export function jsonText(value: unknown): string {
+  return withoutControls(JSON.stringify(value));
+}
+
+/** `next` is the path of the next page. */
+export function jsonHeaders(next?: string): Record<string, string> {
+  const headers = { "content-type": "application/json", "cache-control": "no-store" };
+  return next === undefined ? headers : { ...headers, link: `<${next}>; rel="next"` };
+}
+
 /** Answers with JSON that ends a line of a terminal too. */
 export function jsonAnswer(body: unknown, status = 200): Response {
-  const headers = { "content-type": "application/json", "cache-control": "no-store" };
-  return new Response(`${withoutControls(JSON.stringify(body))}\n`, { status, headers });
+  return new Response(`${jsonText(body)}\n`, { status, headers: jsonHeaders() });
 }
 
 /** Describes a route's answer in JSON. */

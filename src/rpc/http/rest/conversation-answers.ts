@@ -2,11 +2,11 @@ import { readable, readableTranscript } from "../../../client/conversations.ts";
 import { listConversations } from "../../../conversations/list.ts";
 import { streamConversation } from "../../../conversations/scan-reader.ts";
 import { parsePageToken } from "../../../core/recent-position.ts";
-import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
+import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { ReadConversationResponse } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
-import { jsonAnswer } from "./answers.ts";
+import { jsonAnswer, jsonHeaders, jsonText } from "./answers.ts";
 import { wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
@@ -47,7 +47,7 @@ export async function answerTranscript(asked: Asked): Promise<Response> {
   const { request, ledger, holder, scans, contextId } = asked;
   const responses = streamConversation({ pool: scans, ledger, holder, signal: request.signal }, contextId);
   const { value: first } = await responses.next();
-  const headers = { "content-type": "application/json", "cache-control": "no-store" };
+  const headers = jsonHeaders();
   if (request.method !== "HEAD" && first !== undefined)
     return new Response(streamOf(pieces(first, responses)), { headers });
   await responses.return();
@@ -58,11 +58,10 @@ async function* pieces(
   first: ReadConversationResponse,
   rest: AsyncGenerator<ReadConversationResponse, void>,
 ): AsyncGenerator<Uint8Array, void> {
-  const json = (value: unknown): string => withoutControls(JSON.stringify(value));
   try {
     // The messages are the last field.
-    yield encodeUtf8(json(readableTranscript([first])).slice(0, -"]}".length));
-    for await (const { messages } of rest) yield encodeUtf8(`,${json(readable(messages)).slice(1, -1)}`);
+    yield encodeUtf8(jsonText(readableTranscript([first])).slice(0, -"]}".length));
+    for await (const { messages } of rest) yield encodeUtf8(`,${jsonText(readable(messages)).slice(1, -1)}`);
     yield encodeUtf8("]}\n");
   } finally {
     await rest.return();

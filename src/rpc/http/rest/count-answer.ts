@@ -1,6 +1,7 @@
 import { countsJson, countsOf } from "../../../core/counts.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { countEntries } from "../../../search/scan/count.ts";
+import { jsonHeaders } from "./answers.ts";
 import { listValues } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { readSelection } from "./selection-parameters.ts";
@@ -24,9 +25,6 @@ export async function answerCount({ query, request, ledger, holder, scans, path 
     nextPageToken === ""
       ? undefined
       : `${path}?${pairs.map((pair) => pair.map(encodeURIComponent).join("=")).join("&")}`;
-  const headers = new Headers({ "content-type": "application/json", "cache-control": "no-store" });
-  if (next !== undefined) headers.set("link", `<${next}>; rel="next"`);
-  return new Response(`${withoutControls(countsJson(countsOf(tally, groupBy, sums), gaps, next))}\n`, {
-    headers,
-  });
+  const body = withoutControls(countsJson(countsOf(tally, groupBy, sums), gaps, next));
+  return new Response(`${body}\n`, { headers: jsonHeaders(next) });
 }

@@ -5,12 +5,11 @@
  */
 
 import { limits } from "../../../core/limits.ts";
-import { withoutControls } from "../../../core/utf8.ts";
 import { checkContextId } from "../../../core/validate.ts";
 import { HitReader } from "../../../search/hit-reader.ts";
 import { listFolders } from "../../../search/overview/folders.ts";
 import { previewOf } from "../../../search/overview/preview.ts";
-import { answersJson } from "./answers.ts";
+import { answersJson, jsonAnswer } from "./answers.ts";
 import { prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
@@ -69,12 +68,12 @@ async function answerActivity({ query, searcher, pass, request }: Asked): Promis
     return value;
   };
   const periods = { fromMs: required("from_ms"), stepMs: required("step_ms"), steps: required("steps") };
-  return uncached(await searcher.histogram(pass, query.text("prefix") ?? "", periods, request.signal));
+  return jsonAnswer(await searcher.histogram(pass, query.text("prefix") ?? "", periods, request.signal));
 }
 
 async function answerFolders({ query, ledger, scans, holder, request }: Asked): Promise<Response> {
   using slot = scans.open(holder, request.signal);
-  return uncached(await listFolders(ledger, query.text("prefix") ?? "", () => slot.pause()));
+  return jsonAnswer(await listFolders(ledger, query.text("prefix") ?? "", () => slot.pause()));
 }
 
 async function answerPreview({ query, ledger, answers, holder, request }: Asked): Promise<Response> {
@@ -84,11 +83,5 @@ async function answerPreview({ query, ledger, answers, holder, request }: Asked)
   await ledger.turns.next(holder);
   using account = answers.open();
   const reader = new HitReader(ledger, (bytes) => account.add(bytes), request.signal);
-  return uncached({ text: await previewOf(reader, contextId), gaps: [...reader.gaps] });
-}
-
-function uncached(answer: object): Response {
-  return new Response(`${withoutControls(JSON.stringify(answer))}\n`, {
-    headers: { "content-type": "application/json", "cache-control": "no-store" },
-  });
+  return jsonAnswer({ text: await previewOf(reader, contextId), gaps: [...reader.gaps] });
 }

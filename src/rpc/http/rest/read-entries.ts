@@ -13,7 +13,7 @@ import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { listedPrefix, refusePattern } from "../context-pattern.ts";
 import { timeText } from "../../../json-lines/readable-line.ts";
-import { entryJson, isKnown, jsonAnswer } from "./answers.ts";
+import { entryJson, isKnown, jsonAnswer, jsonHeaders } from "./answers.ts";
 import { acceptsLines, prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
 import { checkReadable, encoded, joined, used } from "../../large/large-message.ts";
@@ -124,8 +124,7 @@ async function answerPage(read: Asked, range: Range, isTurned: boolean): Promise
   const next = nextPath(read, range, page);
   const entries = isTurned ? page.entries.toReversed() : page.entries;
   const end = `],"latest":${page.latestSequence}${next === undefined ? "" : `,"next":${JSON.stringify(next)}`}}\n`;
-  const headers = new Headers({ "content-type": "application/json", "cache-control": "no-store" });
-  if (next !== undefined) headers.set("link", `<${next}>; rel="next"`);
+  const headers = jsonHeaders(next);
   const texts = pageTexts(entries, end);
   if (outgoing.isLarge)
     return new Response(streamOf(new TakenBody(encoded(joined(texts)), outgoing)), { headers });

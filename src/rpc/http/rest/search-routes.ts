@@ -6,10 +6,9 @@
 
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
-import { withoutControls } from "../../../core/utf8.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
 import type { FoundEntry, Hit } from "../../../search/search-port.ts";
-import { answersJson, entryJson } from "./answers.ts";
+import { answersJson, entryJson, jsonHeaders, jsonText } from "./answers.ts";
 import { readBodyParameters } from "./body-parameters.ts";
 import { flag, type QueryParameter, type QueryValues, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
@@ -96,7 +95,7 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
   };
   const lines = hits.map((hit) => `\n${hitJson(hit, request.around > 0)}`).join(",");
   const body = `{"hits":[${lines}${lines === "" ? "" : "\n"}],${membersOf(rest)}}\n`;
-  return new Response(body, { headers: { "content-type": "application/json", "cache-control": "no-store" } });
+  return new Response(body, { headers: jsonHeaders() });
 }
 
 function hitJson({ contextId, found, score, steps, before, after }: Hit, hasNeighbours: boolean): string {
@@ -116,5 +115,5 @@ function foundMembers({ entry, stored, excerpt, isShortened }: FoundEntry): stri
 
 /** Returns the JSON of an object without its braces. */
 function membersOf(value: object): string {
-  return withoutControls(JSON.stringify(value)).slice(1, -1);
+  return jsonText(value).slice(1, -1);
 }

@@ -8,9 +8,8 @@ import type { LinkedEntry } from "../../../causes/walk-port.ts";
 import { readableMark } from "../../../core/erasure.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
-import { withoutControls } from "../../../core/utf8.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
-import { answersJson } from "./answers.ts";
+import { answersJson, jsonHeaders, jsonText } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 
@@ -71,11 +70,9 @@ async function walk(asked: Asked, effects: boolean): Promise<Response> {
     { contextId, sequence, effects, inferred: query.text("inferred") === "true", ...bounds, hold },
     request.signal,
   );
-  const lines = entries.map((entry) => withoutControls(JSON.stringify(readableEntry(entry)))).join(",\n");
-  const rest = withoutControls(JSON.stringify({ complete: gaps.length === 0, gaps, depth, limit }));
-  return new Response(`{"entries":[\n${lines}\n],${rest.slice(1)}\n`, {
-    headers: { "content-type": "application/json", "cache-control": "no-store" },
-  });
+  const lines = entries.map((entry) => jsonText(readableEntry(entry))).join(",\n");
+  const rest = jsonText({ complete: gaps.length === 0, gaps, depth, limit });
+  return new Response(`{"entries":[\n${lines}\n],${rest.slice(1)}\n`, { headers: jsonHeaders() });
 }
 
 function readableEntry(entry: LinkedEntry): object {
