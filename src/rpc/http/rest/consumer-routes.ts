@@ -60,7 +60,7 @@ export const consumerRoutes: readonly Route[] = [
       },
     ],
     answers: { 204: { description: "The position is on disk." } },
-    answer: saveConsumer,
+    answer: changing(saveConsumer),
   },
   {
     method: "DELETE",
@@ -70,7 +70,7 @@ export const consumerRoutes: readonly Route[] = [
     summary: "Delete a consumer",
     parameters: [],
     answers: { 204: { description: "There is no such consumer any more." } },
-    answer: deleteConsumer,
+    answer: changing(({ consumers, pass, consumerName }) => consumers.delete(pass, consumerName)),
   },
 ];
 
@@ -82,15 +82,16 @@ async function listConsumers({ consumers, pass, query, request }: Asked): Promis
   return jsonAnswer({ consumers: page.consumers.map(describe), next });
 }
 
-async function saveConsumer({
-  consumers,
-  pass,
-  consumerName,
-  query,
-  request,
-  corsOrigins,
-}: Asked): Promise<Response> {
-  refuseForeignPage(request, corsOrigins);
+/** Returns the answer of a route that changes a consumer. */
+function changing(change: (asked: Asked) => Promise<unknown>): Route["answer"] {
+  return async (asked) => {
+    refuseForeignPage(asked.request, asked.corsOrigins);
+    await change(asked);
+    return new Response(null, { status: 204 });
+  };
+}
+
+async function saveConsumer({ consumers, pass, consumerName, query, request }: Asked): Promise<void> {
   const cursor = query.text("cursor");
   // A cursor that was sent in the body must not send the consumer back to the beginning.
   if (cursor === undefined) throw wrongParameter("cursor", "", "is missing", "add ?cursor= to the address");
@@ -101,19 +102,6 @@ async function saveConsumer({
     cursor,
   };
   await consumers.save(pass, input, request.signal);
-  return new Response(null, { status: 204 });
-}
-
-async function deleteConsumer({
-  consumers,
-  pass,
-  consumerName,
-  request,
-  corsOrigins,
-}: Asked): Promise<Response> {
-  refuseForeignPage(request, corsOrigins);
-  await consumers.delete(pass, consumerName);
-  return new Response(null, { status: 204 });
 }
 
 function describe({ name, prefix, key, cursor, savedAtNs, lag }: ConsumerInfo): object {
