@@ -117,8 +117,8 @@ const server = {
     "address for HTTP, Connect, gRPC-Web, health and metrics; port 0 chooses a free one",
   ),
   /** Set together with `tlsKey` or not at all. */
-  tlsCert: setting(path("FILE"), undefined, "certificate chain in PEM for both ports; needs --tls-key"),
-  tlsKey: setting(path("FILE"), undefined, "private key in PEM; needs --tls-cert"),
+  tlsCert: file("certificate chain in PEM for both ports; needs --tls-key"),
+  tlsKey: file("private key in PEM; needs --tls-cert"),
   auth: setting(
     oneOf("remote", "always", "off"),
     "remote",
@@ -129,64 +129,37 @@ const server = {
     false,
     "let anyone who reaches the server do everything, unless --auth is given; also allow gossip off loopback without a key",
   ),
-  tlsClientCa: setting(
-    path("FILE"),
-    undefined,
-    "accept client certificates of these authorities, in PEM; needs --tls-client-scopes",
-  ),
-  tlsClientScopes: setting(
-    path("FILE"),
-    undefined,
-    "scopes of client certificates: lines like CN=planner read:team/*",
-  ),
-  oidcIssuer: setting(
-    issuerUrl,
-    undefined,
-    "accept tokens of this OpenID Connect issuer; needs --oidc-audience",
-  ),
-  oidcAudience: setting(anyName, undefined, "the audience that those tokens must be for"),
+  tlsClientCa: file("accept client certificates of these authorities, in PEM; needs --tls-client-scopes"),
+  tlsClientScopes: file("scopes of client certificates: lines like CN=planner read:team/*"),
+  oidcIssuer: optional(issuerUrl, "accept tokens of this OpenID Connect issuer; needs --oidc-audience"),
+  oidcAudience: optional(anyName, "the audience that those tokens must be for"),
   oidcClaim: setting(anyName, "scope", "the claim that holds their scopes"),
-  oidcScopes: setting(
-    path("FILE"),
-    undefined,
-    "scopes by their subject: lines like sub=system:serviceaccount:ci:job append:ci/*",
-  ),
+  oidcScopes: file("scopes by their subject: lines like sub=system:serviceaccount:ci:job append:ci/*"),
   limit: setting(
     quotaRules,
     [],
     "limit the writes of a prefix or token, like 'team/* entries/s=100 bytes=10GiB overhead=5GiB'",
   ),
-  limitsFile: setting(
-    path("FILE"),
-    undefined,
-    "further limits, one rule on each line; read again when it changes",
-  ),
+  limitsFile: file("further limits, one rule on each line; read again when it changes"),
   /** May hold a password. */
-  store: setting(
+  store: optional(
     postgresUrl,
-    undefined,
     "keep the ledger in this PostgreSQL database, which several servers may share, and not in the data directory",
   ),
-  storePasswordFile: setting(
-    path("FILE"),
-    undefined,
+  storePasswordFile: file(
     "the password of the database; by default it is taken from the address, PGPASSWORD or ~/.pgpass",
   ),
-  keyFile: setting(
-    path("FILE"),
-    undefined,
+  keyFile: file(
     "keys that sign checkpoints, the same for all servers of a database; without it node.key in the data directory",
   ),
   /** Undefined if this node does not gossip. */
-  gossip: setting(
+  gossip: optional(
     hostPort,
-    undefined,
     "address for gossip with other nodes, UDP and TCP; without it or --join the server is in no cluster",
   ),
   /** Undefined if others are told where it listens. */
-  gossipAdvertise: setting(
+  gossipAdvertise: optional(
     hostPort,
-    undefined,
     "gossip address for other nodes, if they reach this one at another address than --gossip; port 0 is the port of --gossip",
   ),
   /** HOST:PORT, an IPv6 address in brackets. */
@@ -196,9 +169,7 @@ const server = {
     "a node of the cluster to join, retried until it answers; a name stands for all of its addresses",
     clusterNodes,
   ),
-  gossipKeyFile: setting(
-    path("FILE"),
-    undefined,
+  gossipKeyFile: file(
     "keys that encrypt gossip, one in base64 on each line; the first encrypts, all decrypt; keygen --gossip makes one",
   ),
   /** Empty for none. */
@@ -238,9 +209,8 @@ const server = {
     limits.otlpRequestMibDefault,
     "size of the largest OpenTelemetry request, also when it is decompressed",
   ),
-  memoryMib: setting(
+  memoryMib: optional(
     wholeNumber("MiB", 64, 16_777_216),
-    undefined,
     "memory that the server may use; without it, the limit of its cgroup, or else the machine's memory",
   ),
   logName: setting(
@@ -249,9 +219,8 @@ const server = {
     "first part of the names of this node's logs, in checkpoints and verifier keys",
   ),
   /** Undefined if it is to be derived from the data directory. */
-  nodeName: setting(
+  nodeName: optional(
     nameOfLog("no slashes"),
-    undefined,
     "name of this node; without it one is derived from the data directory",
   ),
   logIntervalMs: setting(
@@ -259,9 +228,7 @@ const server = {
     10_000,
     "how often contexts that have grown are added to the log of logs, which is then signed",
   ),
-  witnessPolicy: setting(
-    path("FILE"),
-    undefined,
+  witnessPolicy: file(
     "have the log of logs cosigned by the witnesses of this tlog-policy; read again when it changes",
   ),
   witnessIntervalMs: setting(wholeNumber("ms", 100, 3_600_000), 60_000, "how often the witnesses are asked"),
@@ -270,16 +237,10 @@ const server = {
     [],
     "contexts that the witnesses cosign one by one, in each round in which they have grown",
   ),
-  witnessLogs: setting(
-    path("FILE"),
-    undefined,
+  witnessLogs: file(
     "be a witness for the logs whose keys are in this file, and for the other nodes of a cluster; read again when it changes",
   ),
-  timestampUrl: setting(
-    authorityUrl,
-    undefined,
-    "get trusted times for the log of logs from this RFC 3161 authority",
-  ),
+  timestampUrl: optional(authorityUrl, "get trusted times for the log of logs from this RFC 3161 authority"),
   timestampIntervalMs: setting(
     wholeNumber("ms", 100, 86_400_000),
     3_600_000,
@@ -313,21 +274,15 @@ const server = {
     [],
     "contexts whose texts, and questions about them, are sent to --embed-url for search by meaning; none deletes the embeddings",
   ),
-  embedUrl: setting(endpointUrl, undefined, "an endpoint of the form /v1/embeddings"),
-  embedModel: setting(
-    anyName,
-    undefined,
-    "the model that --embed-url is asked for; a change embeds all entries again",
-  ),
-  embedDimensions: setting(
+  embedUrl: optional(endpointUrl, "an endpoint of the form /v1/embeddings"),
+  embedModel: optional(anyName, "the model that --embed-url is asked for; a change embeds all entries again"),
+  embedDimensions: optional(
     wholeNumber("dimensions", 1, limits.vectorDimensionsMax),
-    undefined,
     "the length of the embeddings, for a model that can shorten them",
   ),
-  embedKeyFile: setting(path("FILE"), undefined, "the key for --embed-url; read again when it changes"),
-  embedKeyHeader: setting(
+  embedKeyFile: file("the key for --embed-url; read again when it changes"),
+  embedKeyHeader: optional(
     keyHeaderName,
-    undefined,
     "the header that has this key, such as api-key for Azure; without it, the key is a bearer token",
   ),
   logLevel: setting(
@@ -351,18 +306,12 @@ const client = {
     30_000,
     "how long one call may take; streams have no limit",
   ),
-  tokenFile: setting(
-    path("FILE"),
-    undefined,
+  tokenFile: file(
     `file with the token to send; without it ${tokenVariable}, or admin.token of the data directory`,
   ),
-  ca: setting(path("FILE"), undefined, "trust only these authorities, in PEM, for the server's certificate"),
-  clientCert: setting(path("FILE"), undefined, "client certificate in PEM to show to the server"),
-  clientKey: setting(
-    path("FILE"),
-    undefined,
-    "its private key in PEM; without it the key is in the same file",
-  ),
+  ca: file("trust only these authorities, in PEM, for the server's certificate"),
+  clientCert: file("client certificate in PEM to show to the server"),
+  clientKey: file("its private key in PEM; without it the key is in the same file"),
 };
 
 /** Times are in milliseconds where the name says so. */
@@ -389,6 +338,15 @@ function setting<Value, Initial extends Value | undefined>(
   ...envAliases: readonly EnvAlias[]
 ): Described<Value, Initial> {
   return { kind, default: initial, description, envAliases };
+}
+
+/** A setting that is off until it is given. */
+function optional<Value>(kind: Kind<Value>, description: string): Described<Value, undefined> {
+  return setting(kind, undefined, description);
+}
+
+function file(description: string): Described<string, undefined> {
+  return optional(path("FILE"), description);
 }
 
 /** Every setting there is. */
