@@ -100,7 +100,7 @@ export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Re
     .map((field) => resolveField(field, input, table, problems));
   if (problems.length === 0 && scope === "server") problems.push(...crossCheck(given));
   if (problems.length > 0) throw new ConfigError(problems);
-  const settings = withImpliedAuth(withImpliedGossip(given));
+  const settings = scope === "server" ? withImpliedAuth(withImpliedGossip(given)) : given;
   const config = Object.fromEntries(settings.map(({ field, value }) => [field.name, Object.freeze(value)]));
   const warnings = [...warningsOf(input.env), ...(scope === "server" ? unusedGossipSettings(settings) : [])];
   const [data = ""] = fields

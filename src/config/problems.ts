@@ -1,4 +1,4 @@
-import type { Setting } from "./fields.ts";
+import type { ServerConfig, Setting } from "./fields.ts";
 import { quote } from "../core/errors.ts";
 import { noIndex, normalPatterns } from "../core/index-patterns.ts";
 import { limits } from "../core/limits.ts";
@@ -63,41 +63,39 @@ const companions = [
   ["embedKeyHeader", "embedKeyFile"],
 ] as const;
 
+/** All settings of a server, each with the type of its value. */
+type ByName = { readonly [Name in keyof ServerConfig]: Setting & { readonly value: ServerConfig[Name] } };
+
+function byName(settings: readonly Setting[]): ByName {
+  return Object.fromEntries(settings.map((setting) => [setting.field.name, setting])) as ByName;
+}
+
 /** Returns what is wrong with server settings that are all right one by one. */
 export function crossCheck(settings: readonly Setting[]): ConfigProblem[] {
-  const byName = new Map(settings.map((setting) => [setting.field.name, setting]));
-  const problems = companions.flatMap(([name, needs]) => {
-    const [given, needed] = [byName.get(name), byName.get(needs)];
-    return given?.value !== undefined && needed?.from === "default" ? [alone(given, needed.field.flag)] : [];
-  });
+  const given = byName(settings);
+  const { embed, embedUrl, grpc, http, store, witnessLogs, witnessContexts, witnessPolicy } = given;
+  const problems = companions
+    .filter(([name, needs]) => given[name].value !== undefined && given[needs].from === "default")
+    .map(([name, needs]) => alone(given[name], given[needs].field.flag));
 
-  problems.push(...embedWithoutUrl(byName.get("embed"), byName.get("embedUrl")));
+  if (embed.value.some((pattern) => pattern !== noIndex) && embedUrl.value === undefined)
+    problems.push(alone(embed, "--embed-url"));
 
-  const listeners = [byName.get("grpc"), byName.get("http")].filter((setting) => setting !== undefined);
-  problems.push(...callersWithoutAuth(withImpliedAuth(settings)));
-  problems.push(...longLogName(byName.get("logName"), byName.get("nodeName")));
-  const hasStore = byName.get("store")?.value !== undefined;
-  problems.push(...(hasStore ? clusterBesideStore(settings) : gossipProblems(byName)));
-  const witnessLogs = byName.get("witnessLogs");
-  if (hasStore && witnessLogs?.value !== undefined) {
+  problems.push(...callersWithoutAuth(byName(withImpliedAuth(settings))));
+  problems.push(...longLogName(given));
+  const hasStore = store.value !== undefined;
+  problems.push(...(hasStore ? clusterBesideStore(settings) : gossipProblems(given)));
+  if (hasStore && witnessLogs.value !== undefined) {
     const said =
       "a witness keeps its key and its state in a data directory, which servers with --store do not share";
     problems.push(settingProblem(witnessLogs, said, "run the witness as a server without --store"));
   }
-  const witnessContexts = byName.get("witnessContexts");
-  const hasPatterns = normalPatterns((witnessContexts?.value ?? []) as readonly string[]).length > 0;
-  if (witnessContexts !== undefined && hasPatterns && byName.get("witnessPolicy")?.value === undefined)
+  if (normalPatterns(witnessContexts.value).length > 0 && witnessPolicy.value === undefined)
     problems.push(
       settingProblem(witnessContexts, "there are no witnesses to ask", "give --witness-policy too"),
     );
-  const gossip = withImpliedGossip(settings).find(({ field }) => field.name === "gossip");
-  problems.push(...portClashes(gossip === undefined ? listeners : [...listeners, gossip]));
+  problems.push(...portClashes([grpc, http, byName(withImpliedGossip(settings)).gossip]));
   return problems;
-}
-
-function embedWithoutUrl(embed: Setting | undefined, url: Setting | undefined): ConfigProblem[] {
-  const isOn = Array.isArray(embed?.value) && embed.value.some((pattern) => pattern !== noIndex);
-  return embed !== undefined && isOn && url?.value === undefined ? [alone(embed, "--embed-url")] : [];
 }
 
 function alone(setting: Setting, missing: string): ConfigProblem {
@@ -107,47 +105,34 @@ function alone(setting: Setting, missing: string): ConfigProblem {
 
 /** Unless `auth` is given, turns it off for what ran without tokens in released versions: `insecure`, and a proxy before loopback. */
 export function withImpliedAuth(settings: readonly Setting[]): readonly Setting[] {
-  const named = (name: string): Setting | undefined => settings.find(({ field }) => field.name === name);
+  const { grpc, http, tlsClientCa, oidcIssuer, insecure, allowHost, auth } = byName(settings);
   const isLocal =
-    ["grpc", "http"].every((name) => isLoopbackHost(parseHostPort(named(name)?.text ?? "")?.host ?? "")) &&
-    ["tlsClientCa", "oidcIssuer"].every((name) => named(name)?.value === undefined);
-  const cause =
-    named("insecure")?.value === true ? named("insecure") : isLocal ? named("allowHost") : undefined;
-  if (!cause?.text) return settings;
-  const implied = { value: "off", text: "off", from: cause.from, source: cause.source };
-  return settings.map((setting) =>
-    setting.field.name === "auth" && setting.from === "default" ? { ...setting, ...implied } : setting,
-  );
+    [grpc, http].every(({ value }) => isLoopbackHost(value.host)) &&
+    [tlsClientCa, oidcIssuer].every(({ value }) => value === undefined);
+  const cause = insecure.value ? insecure : isLocal ? allowHost : undefined;
+  if (!cause?.text || auth.from !== "default") return settings;
+  const implied = { ...auth, value: "off", text: "off", from: cause.from, source: cause.source };
+  return settings.with(settings.indexOf(auth), implied);
 }
 
 /** Such a server would look protected, and be open. */
-function callersWithoutAuth(settings: readonly Setting[]): ConfigProblem[] {
-  const auth = settings.find(({ field }) => field.name === "auth");
-  if (auth?.value !== "off") return [];
-  return settings
-    .filter(({ field, value }) => ["tlsClientCa", "oidcIssuer"].includes(field.name) && value !== undefined)
-    .map((setting) =>
-      settingProblem(
-        setting,
-        `${auth.source} lets everybody in without credentials`,
-        "give --auth remote or --auth always",
-      ),
-    );
+function callersWithoutAuth({ auth, tlsClientCa, oidcIssuer }: ByName): ConfigProblem[] {
+  if (auth.value !== "off") return [];
+  const said = `${auth.source} lets everybody in without credentials`;
+  return [tlsClientCa, oidcIssuer]
+    .filter(({ value }) => value !== undefined)
+    .map((setting) => settingProblem(setting, said, "give --auth remote or --auth always"));
 }
 
 /** A derived node name is this long. */
 const derivedNodeNameLength = 10;
 
-function longLogName(logName: Setting | undefined, nodeName: Setting | undefined): ConfigProblem[] {
-  if (logName === undefined) return [];
-  const { text: first = "" } = logName;
-  const length = first.length + 1 + (nodeName?.text?.length ?? derivedNodeNameLength);
+function longLogName({ logName, nodeName }: ByName): ConfigProblem[] {
+  const length = logName.value.length + 1 + (nodeName.value?.length ?? derivedNodeNameLength);
   if (length <= limits.logNameBytesMax) return [];
   const said = `${logName.field.flag} and the node's name make ${length} characters, more than ${limits.logNameBytesMax}`;
   return [settingProblem(logName, said, "choose shorter names")];
 }
-
-type ByName = ReadonlyMap<string, Setting>;
 
 const impliedGossip: HostPort = { host: "127.0.0.1", port: defaultGossipPort };
 /** Say nothing while gossip is off. */
@@ -155,24 +140,16 @@ const details: readonly string[] = ["gossipAdvertise", "gossipKeyFile", "gossipL
 
 /** Returns the settings with gossip turned on if only `join` asks for it: on loopback, where nobody else is reached. */
 export function withImpliedGossip(settings: readonly Setting[]): readonly Setting[] {
-  const join = settings.find(({ field }) => field.name === "join");
-  if (join === undefined || addressesOf(join).length === 0) return settings;
+  const { join, gossip } = byName(settings);
+  if (join.value.length === 0 || gossip.value !== undefined) return settings;
   const { from, source } = join;
-  const implied = { value: impliedGossip, text: formatHostPort(impliedGossip), from, source };
-  return settings.map((setting) =>
-    setting.field.name === "gossip" && setting.value === undefined ? { ...setting, ...implied } : setting,
-  );
+  const implied = { ...gossip, value: impliedGossip, text: formatHostPort(impliedGossip), from, source };
+  return settings.with(settings.indexOf(gossip), implied);
 }
 
 /** Returns what is wrong with settings of gossip that are all right one by one. Before {@link withImpliedGossip}. */
 function gossipProblems(settings: ByName): ConfigProblem[] {
-  const gossip = settings.get("gossip");
-  if (gossip === undefined) return [];
-  return [
-    ...openGossip(gossip, settings),
-    ...unreachable(gossip, settings.get("join")),
-    ...notAPlace(settings.get("gossipAdvertise")),
-  ];
+  return [...openGossip(settings), ...unreachable(settings), ...notAPlace(settings)];
 }
 
 function clusterBesideStore(settings: readonly Setting[]): ConfigProblem[] {
@@ -185,17 +162,15 @@ function clusterBesideStore(settings: readonly Setting[]): ConfigProblem[] {
 
 /** Returns a sentence for each setting that says how to gossip while gossip is off. */
 export function unusedGossipSettings(settings: readonly Setting[]): string[] {
-  const gossip = settings.find(({ field }) => field.name === "gossip");
-  if (gossip?.value !== undefined) return [];
+  if (byName(settings).gossip.value !== undefined) return [];
   return settings
     .filter(({ field, from }) => details.includes(field.name) && from !== "default")
     .map(({ source }) => `${source} is not used: there is no gossip without --gossip or --join`);
 }
 
-function openGossip(gossip: Setting, settings: ByName): ConfigProblem[] {
-  const at = gossip.value as HostPort | undefined;
-  const isAllowed =
-    settings.get("insecure")?.value === true || settings.get("gossipKeyFile")?.value !== undefined;
+function openGossip({ gossip, insecure, gossipKeyFile }: ByName): ConfigProblem[] {
+  const at = gossip.value;
+  const isAllowed = insecure.value || gossipKeyFile.value !== undefined;
   if (at === undefined || isLoopbackHost(at.host) || isAllowed) return [];
   const said = `refused to gossip on ${gossip.text}, which other machines can reach, without a key`;
   const remedy =
@@ -204,10 +179,10 @@ function openGossip(gossip: Setting, settings: ByName): ConfigProblem[] {
 }
 
 /** A node on loopback reaches nobody else. Names are believed if the operator has said where to gossip. */
-function unreachable(gossip: Setting, join: Setting | undefined): ConfigProblem[] {
-  const at = gossip.value as HostPort | undefined;
-  if (join === undefined || (at !== undefined && !isLoopbackHost(at.host))) return [];
-  const outside = addressesOf(join).find((address) => {
+function unreachable({ gossip, join }: ByName): ConfigProblem[] {
+  const at = gossip.value;
+  if (at !== undefined && !isLoopbackHost(at.host)) return [];
+  const outside = join.value.find((address) => {
     const host = parseHostPort(address)?.host ?? "";
     return !isLoopbackHost(host) && (at === undefined || isIpAddress(host));
   });
@@ -222,16 +197,10 @@ function unreachable(gossip: Setting, join: Setting | undefined): ConfigProblem[
   ];
 }
 
-function notAPlace(advertise: Setting | undefined): ConfigProblem[] {
-  const at = advertise?.value as HostPort | undefined;
-  if (advertise === undefined || at === undefined) return [];
-  if (!isWildcardHost(at.host)) return [];
+function notAPlace({ gossipAdvertise: advertise }: ByName): ConfigProblem[] {
+  if (advertise.value === undefined || !isWildcardHost(advertise.value.host)) return [];
   const said = `no node can be reached at ${advertise.text}`;
   return [settingProblem(advertise, said, "give the address under which others reach this node")];
-}
-
-function addressesOf(join: Setting): readonly string[] {
-  return (join.value as readonly string[] | undefined) ?? [];
 }
 
 /** Tells if a host stands for every address of the machine. */
