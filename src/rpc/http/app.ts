@@ -12,7 +12,7 @@ import { type Check, isReady, type Readiness } from "../health-service.ts";
 import { afterBody, allOf, BodyReader, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
-import { rawPath, inWords, methodWrong, refuseGrpc, refusePath } from "./refusals.ts";
+import { rawPath, inWords, methodWrong, refuseGrpc, refusePath, withAllow } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
 import { refusePacked, type Rest, toConsole } from "./rest/routes.ts";
@@ -146,11 +146,11 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
 
 async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Promise<Response> {
   refuseForeignPage(request, parts.corsOrigins);
-  if (request.method !== "POST") {
-    const refusal = problem(methodWrong(request.method, "connect an MCP client with Streamable HTTP"));
-    refusal.headers.set("allow", "POST");
-    return refusal;
-  }
+  if (request.method !== "POST")
+    return withAllow(
+      problem(methodWrong(request.method, "connect an MCP client with Streamable HTTP")),
+      "POST",
+    );
   refusePacked(request, "send the message without content-encoding");
   const { answerMcp } = await import("../../mcp/http.ts");
   return await answerMcp(request, {

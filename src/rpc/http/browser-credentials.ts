@@ -11,7 +11,7 @@ import { parseToken } from "../../access/token-text.ts";
 import { Token } from "../../access/token.ts";
 import { refused } from "../../core/reasons.ts";
 import { readQuery } from "./query.ts";
-import { methodWrong, rawPath } from "./refusals.ts";
+import { methodWrong, rawPath, withAllow } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
 
 export const sessionPath = "/v1/session";
@@ -45,11 +45,8 @@ function isOwnPage(headers: Headers): boolean {
 export function answerSession(request: Request, { caller }: Pass): Response {
   const { method, headers } = request;
   if (method === "DELETE") return withCookie(request, "", 0);
-  if (method !== "POST") {
-    const refusal = problem(methodWrong(method, "send POST or DELETE"));
-    refusal.headers.set("allow", "POST, DELETE");
-    return refusal;
-  }
+  if (method !== "POST")
+    return withAllow(problem(methodWrong(method, "send POST or DELETE")), "POST, DELETE");
   const text = bearerOf(headers.get("authorization") ?? undefined);
   if (text === undefined || caller.id === "") return new Response(null, { status: 204 });
   const endMs = Math.min(Date.now() + sessionMs, caller.expiresAtMs ?? Infinity);

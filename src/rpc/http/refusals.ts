@@ -82,7 +82,7 @@ export function inWords(request: Request, answer: Response): Response {
   return answer.status === 405 ? withAllow(told, "POST") : told;
 }
 
-function withAllow(response: Response, methods: string): Response {
+export function withAllow(response: Response, methods: string): Response {
   response.headers.set("allow", methods);
   return response;
 }

@@ -21,7 +21,7 @@ import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
-import { methodWrong } from "../refusals.ts";
+import { methodWrong, withAllow } from "../refusals.ts";
 import { appendEntry, appendParameters, appendLines, refuseForeignPage } from "./append.ts";
 import {
   sendsLines,
@@ -310,9 +310,7 @@ async function refuseMethod(
     method === "POST" && path.startsWith("/v1/contexts")
       ? `to append an entry, send it to ${entriesPath(path)}?key=facts`
       : `send ${allowed.replace(", ", " or ")}`;
-  const response = problem(methodWrong(method, remedy));
-  response.headers.set("allow", allowed);
-  return response;
+  return withAllow(problem(methodWrong(method, remedy)), allowed);
 }
 
 /** Returns where entries of the context are appended that a path is about. */
