@@ -5,7 +5,6 @@ import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { contentType } from "../../../core/readable-payload.ts";
 import { formatPageToken, parsePageToken } from "../../../core/recent-position.ts";
-import { parseTime, timeAdvice } from "../../../core/time-text.ts";
 import { sequenceBefore } from "../../../core/windows-from-end.ts";
 import { decodeStored, decodeUnerased } from "../../../ledger/data-loss.ts";
 import type { ContextInfo, GetRequest, LedgerApi } from "../../../ledger/ledger-api.ts";
@@ -14,10 +13,11 @@ import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { listedPrefix, refusePattern } from "../context-pattern.ts";
 import { timeText } from "../../../json-lines/readable-line.ts";
 import { entryJson, isKnown, jsonAnswer, jsonHeaders } from "./answers.ts";
-import { acceptsLines, prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
+import { acceptsLines, prefixParameter, type QueryParameter, upTo } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
 import { checkReadable, encoded, joined, used } from "../../large/large-message.ts";
 import type { Asked } from "./routes.ts";
+import { timeOf } from "./selection-parameters.ts";
 
 const pageEntries = 100;
 const pageEntriesMax = 1000;
@@ -88,11 +88,11 @@ export async function readEntries(read: Asked): Promise<Response> {
 
 /** Returns where to begin: after a sequence, after an entry that is named with its hash, as `next` does, or at a time; the later counts. */
 async function startOf(read: Asked): Promise<Pick<Range, "afterSequence" | "resumeToken">> {
-  const since = read.query.text("since");
   const after = read.query.text("after");
   const noToken = new Uint8Array(0);
   const { sequence, beyond, hashPrefix } = parseEventId(after ?? "0", "after");
-  const beforeTime = since === undefined ? 0n : await sequenceAt(read, since);
+  const sinceNs = timeOf(read.query, "since");
+  const beforeTime = sinceNs === undefined ? 0n : await sequenceAt(read, sinceNs);
   if (beyond === undefined && sequence !== "latest" && beforeTime > sequence)
     return { afterSequence: beforeTime, resumeToken: noToken };
   if (typeof sequence === "number" && hashPrefix !== undefined)
@@ -102,10 +102,7 @@ async function startOf(read: Asked): Promise<Pick<Range, "afterSequence" | "resu
 }
 
 /** Returns the newest sequence before a time. */
-async function sequenceAt({ ledger, contextId, request }: Asked, since: string): Promise<bigint> {
-  const timeNs = parseTime(since, Date.now());
-  if (timeNs === undefined)
-    throw wrongParameter("since", since, "is no time", `${timeAdvice}; in a URL, + is written %2B`);
+async function sequenceAt({ ledger, contextId, request }: Asked, timeNs: bigint): Promise<bigint> {
   const all = { contextId, key: "", afterSequence: 0n, minSequence: 0n, resumeToken: new Uint8Array(0) };
   const search = sequenceBefore(timeNs);
   let step = search.next();
