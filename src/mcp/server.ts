@@ -16,8 +16,8 @@ import { quote } from "../core/errors.ts";
 import { withoutControls } from "../core/utf8.ts";
 import { answerText } from "./answer-size.ts";
 import { listContexts } from "./list-contexts.ts";
-import type { Call } from "./tool.ts";
-import { dataNotice, recall, tools } from "./tools.ts";
+import { type Call, dataNotice } from "./tool.ts";
+import { recall, tools } from "./tools.ts";
 
 export interface McpParts extends Omit<Call, "signal"> {
   /** Of the program. */
