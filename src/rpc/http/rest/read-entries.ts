@@ -7,7 +7,7 @@ import { contentType } from "../../../core/readable-payload.ts";
 import { formatPageToken, parsePageToken } from "../../../core/recent-position.ts";
 import { sequenceBefore } from "../../../core/windows-from-end.ts";
 import { decodeStored, decodeUnerased } from "../../../ledger/data-loss.ts";
-import type { ContextInfo, GetRequest, LedgerApi } from "../../../ledger/ledger-api.ts";
+import type { ContextInfo, GetRequest } from "../../../ledger/ledger-api.ts";
 import type { GetResult } from "../../../ledger/reader.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
 import { listedPrefix, refusePattern } from "../context-pattern.ts";
@@ -290,13 +290,12 @@ export const contextsParameters: readonly QueryParameter[] = [
   },
 ];
 
-export async function listContexts({ ledger, query }: Asked): Promise<Response> {
+export async function listContexts(asked: Asked): Promise<Response> {
+  const { ledger, query } = asked;
   const prefix = await listedPrefix(ledger, query.text("prefix") ?? "");
   const limit = query.number("limit") ?? limits.listContextsDefault;
-  const order = query.text("order") ?? "";
-  const listPage = order === "recent" ? pageByLastChange : pageById;
-  const page = await listPage(ledger, { prefix, after: query.text("after") ?? "", limit });
-  const values = { prefix, order, limit: String(limit), after: page.after };
+  const page = await listPage(asked, prefix, limit);
+  const values = { prefix, order: query.text("order") ?? "", limit: String(limit), after: page.after };
   const next = Object.entries(values).flatMap(([name, value]) =>
     value === "" ? [] : [`${name}=${encodeURIComponent(value)}`],
   );
@@ -308,12 +307,6 @@ export async function listContexts({ ledger, query }: Asked): Promise<Response> 
   return jsonAnswer(body);
 }
 
-interface ListQuery {
-  readonly prefix: string;
-  readonly after: string;
-  readonly limit: number;
-}
-
 interface ListedPage {
   readonly contexts: readonly ContextInfo[];
   readonly unanswered?: readonly string[];
@@ -321,14 +314,14 @@ interface ListedPage {
   readonly after: string;
 }
 
-async function pageById(ledger: LedgerApi, { prefix, after, limit }: ListQuery): Promise<ListedPage> {
+async function listPage({ ledger, query }: Asked, prefix: string, limit: number): Promise<ListedPage> {
+  const after = query.text("after") ?? "";
+  if (query.text("order") === "recent") {
+    const page = await ledger.listRecent({ prefix, before: parsePageToken(after, "after"), limit });
+    return { ...page, after: formatPageToken(page.next) };
+  }
   const page = await ledger.list({ prefix, startAfter: after, limit });
   return { ...page, after: (page.more ? page.contexts.at(-1)?.contextId : undefined) ?? "" };
-}
-
-async function pageByLastChange(ledger: LedgerApi, { prefix, after, limit }: ListQuery): Promise<ListedPage> {
-  const page = await ledger.listRecent({ prefix, before: parsePageToken(after, "after"), limit });
-  return { ...page, after: formatPageToken(page.next) };
 }
 
 export async function describeContext({ ledger, contextId }: Asked): Promise<Response> {
