@@ -1,15 +1,8 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { isJson } from "../payload/is-json.ts";
-import {
-  hasMembers,
-  isString,
-  type Json,
-  lineOf,
-  membersOf,
-  textOf,
-  trimmed,
-} from "../../src/core/json-view.ts";
+import { isString, type Json, textOf } from "../../src/core/json-view.ts";
+import { hasMembers, lineOf, membersOf, trimmed } from "../payload/json.ts";
 import { Branch, Tree } from "../payload/tree.tsx";
 
 /** A value with more members or bytes begins folded. */

@@ -11,7 +11,8 @@ import type { Part } from "../../src/conversations/message.ts";
 import { messagesIn } from "../../src/conversations/formats/plain/reader.ts";
 import { count, size } from "../shell/format.ts";
 import { isJson } from "./is-json.ts";
-import { isAmbiguous, lineOf, shortened, trimmed } from "../../src/core/json-view.ts";
+import { shortened } from "../../src/core/json-view.ts";
+import { isAmbiguous, lineOf, trimmed } from "./json.ts";
 import { duration, spansOf } from "./spans.ts";
 
 export type View = "Conversation" | "Trace" | "JSON" | "Text" | "Image" | "Hex";

@@ -5,7 +5,8 @@
  */
 
 import { roughly } from "../shell/format.ts";
-import { fieldsOf, itemsOf, type Json, lineOf } from "../../src/core/json-view.ts";
+import type { Json } from "../../src/core/json-view.ts";
+import { fieldsOf, itemsOf, lineOf } from "./json.ts";
 
 export interface Span {
   readonly json: Json;

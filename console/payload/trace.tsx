@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Fold, Paged } from "./bounded.tsx";
-import { fieldsOf, itemsOf, lineOf } from "../../src/core/json-view.ts";
+import { fieldsOf, itemsOf, lineOf } from "./json.ts";
 import { duration, type Row, rowsOf, type Span } from "./spans.ts";
 import { Branch } from "./tree.tsx";
 

@@ -1,15 +1,8 @@
 import type { JSX } from "preact";
 import { Badge, Text } from "../shell/parts.tsx";
 import { Fold, LongText, Paged } from "./bounded.tsx";
-import {
-  hasMembers,
-  isString,
-  type Json,
-  lineLengthMax,
-  lineOf,
-  membersOf,
-  textOf,
-} from "../../src/core/json-view.ts";
+import { isString, type Json, lineLengthMax, textOf } from "../../src/core/json-view.ts";
+import { hasMembers, lineOf, membersOf } from "./json.ts";
 
 /** The members of a value, each folded to a line. */
 export function Tree({ of, step = 100 }: { readonly of: Json; readonly step?: number }): JSX.Element {

@@ -14,7 +14,8 @@ import {
 } from "../../src/search/documents/telemetry-record.ts";
 import { asList, asObject, parseJson } from "../../src/conversations/formats/values.ts";
 import { factsOf, type SpanFacts } from "../../src/conversations/formats/otel/span.ts";
-import { shortened, trimmed } from "../../src/core/json-view.ts";
+import { shortened } from "../../src/core/json-view.ts";
+import { trimmed } from "../payload/json.ts";
 import { readingOf } from "../payload/reading.ts";
 import { type Span, spansOf } from "../payload/spans.ts";
 
