@@ -76,7 +76,7 @@ export class WalkGraph {
     ];
     this.keep(texts.reduce((sum, text = "") => sum + Buffer.byteLength(text), nodeOverheadBytes));
     this.#nodes.push(node);
-    if (this.#byName.get(nameOf(node))?.push(node) === undefined) this.#byName.set(nameOf(node), [node]);
+    this.#byName.getOrInsert(nameOf(node), []).push(node);
     return node;
   }
 

@@ -52,8 +52,7 @@ export class LedgerPort implements ConversationPort {
   }
 
   async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
-    const context = this.#contexts.get(contextId) ?? { entries: [], resumeToken: new Uint8Array(0) };
-    this.#contexts.set(contextId, context);
+    const context = this.#contexts.getOrInsert(contextId, { entries: [], resumeToken: new Uint8Array(0) });
     for (let at = 0; ; at++) {
       await this.#call.pause();
       if (at === context.entries.length) await (context.page ??= this.#readPage(contextId, context));

@@ -124,7 +124,7 @@ export class ConversationLinks {
     this.#threads.set(isBranch ? branchName : name, opened);
     if (isSubagent && trunk === undefined && main?.last !== undefined) {
       opened.request = main.last;
-      listIn(this.#delegates, main.last).push(opened);
+      this.#delegates.getOrInsert(main.last, []).push(opened);
     }
     return opened;
   }
@@ -183,9 +183,7 @@ export class ConversationLinks {
   }
 
   #nodesAt(contextId: string, sequence: number): LinkNode[] {
-    const nodes = this.#nodes.get(contextId) ?? new Map<number, LinkNode[]>();
-    this.#nodes.set(contextId, nodes);
-    return listIn(nodes, sequence);
+    return this.#nodes.getOrInsertComputed(contextId, () => new Map()).getOrInsert(sequence, []);
   }
 }
 
@@ -229,10 +227,4 @@ function link(effect: LinkNode, cause: LinkNode | undefined): void {
   if (cause === undefined || cause.effects.at(-1) === effect) return;
   effect.causes.push(cause);
   cause.effects.push(effect);
-}
-
-function listIn<Key, Item>(lists: Map<Key, Item[]>, key: Key): Item[] {
-  const list = lists.get(key) ?? [];
-  lists.set(key, list);
-  return list;
 }

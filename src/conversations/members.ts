@@ -240,7 +240,11 @@ function hasContents({ erased, metadata }: Entry): boolean {
   return erased === undefined && !(erasesMetadataName in metadata);
 }
 
-async function unlessDenied<Result>(read: Promise<Result>, isTolerated = true): Promise<Result | undefined> {
+/** Returns undefined if the caller lacks the scope. */
+export async function unlessDenied<Result>(
+  read: Promise<Result>,
+  isTolerated = true,
+): Promise<Result | undefined> {
   try {
     return await read;
   } catch (error) {

@@ -10,8 +10,9 @@ import { rangesOfValue } from "../../client/value-calls.ts";
 import type { ConversationSource, Member } from "../../conversations/conversation.ts";
 import { userOf } from "../../conversations/formats/otel/span.ts";
 import type { PlacedRecord, Span, Trace } from "../../conversations/formats/otel/trace.ts";
+import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import { ifAllowed, nameIn, type Reader, type State } from "./reads.ts";
+import { nameIn, type Reader, type State } from "./reads.ts";
 
 interface Range {
   from: bigint;
@@ -104,7 +105,7 @@ export async function copiesOf(
 /** Returns the selected entries with the parts of their values. */
 async function selected(reader: Reader, role: Part["role"], selection: SelectionOptions): Promise<Part[]> {
   const { client, signal, onGap } = reader;
-  const found = await ifAllowed(
+  const found = await unlessDenied(
     Array.fromAsync(client.scan({ ...selection, keepParts: true, signal, onGap })),
   );
   if (found === undefined)

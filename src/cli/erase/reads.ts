@@ -9,6 +9,8 @@ import { readFailure } from "../../client/failure.ts";
 import { clientPort } from "../../conversations/client-port.ts";
 import type { ConversationPort } from "../../conversations/conversation.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
+import { percentDecoded } from "../../conversations/formats/values.ts";
+import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Session } from "../session.ts";
 
@@ -46,27 +48,13 @@ export async function tracesNaming({ client, signal, onGap }: Reader, contextId:
   const prefix = /^(.*?)[^/]+\/[^/]+$/s.exec(contextId)?.[1];
   if (prefix === undefined || tracePrefixOf(contextId) !== undefined) return [];
   const selection = { prefix: `${prefix}traces/`, where: { "span.conversation": nameIn(contextId) } };
-  const counts = await ifAllowed(client.count({ ...selection, groupBy: ["context"], signal, onGap }));
+  const counts = await unlessDenied(client.count({ ...selection, groupBy: ["context"], signal, onGap }));
   return counts?.groups.flatMap(({ group }) => group["context"] ?? []) ?? [];
 }
 
 /** Returns the id that the application gave a conversation, or the end of the context's id if that has only its hash. */
 export function nameIn(contextId: string): string {
   const segment = conversationSegmentOf(contextId);
-  try {
-    // The receiver of traces encodes fewer characters than the adapters do.
-    return idOf(segment) ?? decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
-}
-
-/** Returns undefined if the caller lacks the scope. */
-export async function ifAllowed<Result>(read: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await read;
-  } catch (error) {
-    if (readFailure(error).code === "PERMISSION_DENIED") return undefined;
-    throw error;
-  }
+  // The receiver of traces encodes fewer characters than the adapters do.
+  return idOf(segment) ?? percentDecoded(segment);
 }

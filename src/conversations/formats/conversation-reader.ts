@@ -5,11 +5,12 @@
  */
 
 import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
+import { firstIndexWhere } from "../../core/bisect.ts";
 import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { FormatReader, History, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
-import { asObject, countWhile, firstText, parseJson } from "./values.ts";
+import { asObject, firstText, parseJson } from "./values.ts";
 
 export interface Conversation {
   /** A message that has not changed is the same object in each result. */
@@ -128,8 +129,8 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     const { from, to } = asObject(parseJson(record.payload));
     if (typeof from !== "number" || typeof to !== "number") return;
     const sequences = this.#sequences;
-    const low = countWhile(sequences, (sequence) => sequence < from);
-    const high = countWhile(sequences, (sequence) => sequence <= to);
+    const low = firstIndexWhere(sequences.length, (at) => (sequences[at] ?? 0n) >= from);
+    const high = firstIndexWhere(sequences.length, (at) => (sequences[at] ?? 0n) > to);
     for (const sequence of sequences.splice(low, high - low)) this.#erasedLater.add(sequence);
     if (high > low) this.#isStale = true;
   }

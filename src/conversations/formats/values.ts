@@ -30,19 +30,17 @@ export function firstText(...values: unknown[]): string | undefined {
   return values.find((value): value is string => typeof value === "string" && value !== "");
 }
 
-/** Returns the number of leading items that pass, by a binary search. No later item may pass. */
-export function countWhile<Item>(sorted: readonly Item[], passes: (item: Item) => boolean): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (passes(sorted[middle] as Item)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Takes an ISO time, which is UTC without an offset, or a number since 1970. */
 export function timeNsOf(value: unknown): bigint | undefined {
   const timeNs = fieldTimeNs(scalarText(value) ?? "") ?? 0n;
   return timeNs > 0n ? timeNs : undefined;
+}
+
+/** Returns a text as it is unless all its escapes are valid. */
+export function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }

@@ -62,7 +62,7 @@ export async function conversationSteps(
     rows.push(row);
     const requested = step.request?.contextId === contextId ? step.request.sequence : sequence;
     for (const place of new Set([sequence, requested].map((each) => `${contextId}@${each}`)))
-      if (byPlace.get(place)?.push(row) === undefined) byPlace.set(place, [row]);
+      byPlace.getOrInsert(place, []).push(row);
   }
   return { id, source, rows, byPlace };
 }

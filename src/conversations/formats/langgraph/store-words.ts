@@ -6,6 +6,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
+import { percentDecoded } from "../values.ts";
 import { type FrameworkEntry, metadataValue } from "../words.ts";
 
 export const versionKinds: ReadonlySet<string> = new Set(["indexeditem", "plainitem", "indexedtext"]);
@@ -16,16 +17,8 @@ export function langGraphStoreEntry(entry: Entry, json: unknown): FrameworkEntry
   if (kind === "deleteditem" && entry.payload.length === "{}".length)
     return { framework, contents: [], header: [] };
   if (!versionKinds.has(kind) || version === undefined) return undefined;
-  const header = [decodedKey(metadataValue(entry, "key") ?? entry.key)];
+  // A long key may be cut inside an escape.
+  const header = [percentDecoded(metadataValue(entry, "key") ?? entry.key)];
   const content = { value: json, messageId: version, isUnique: kind === "indexeditem" };
   return { framework, contents: [content], header, isVerbatim: true };
-}
-
-/** A long key may be cut inside an escape. */
-function decodedKey(key: string): string {
-  try {
-    return decodeURIComponent(key);
-  } catch {
-    return key;
-  }
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { firstIndexWhere } from "../../../core/bisect.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
 import type { Message } from "../../message.ts";
 import {
@@ -19,7 +20,7 @@ import {
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { messageOf } from "../message-of.ts";
-import { asList, countWhile, firstText, parseJson } from "../values.ts";
+import { asList, firstText, parseJson } from "../values.ts";
 import { openAiAgentsEntry } from "./words.ts";
 
 interface Item {
@@ -91,8 +92,8 @@ class OpenAiAgentsReader implements FormatReader {
     const taken: Item[][] = [];
     for (const [from, to] of ranges.map(asList).toReversed()) {
       if (typeof from !== "number" || typeof to !== "number") continue;
-      const first = countWhile(this.#staged, ({ sequence }) => sequence < from);
-      const end = countWhile(this.#staged, ({ sequence }) => sequence <= to);
+      const first = firstIndexWhere(this.#staged.length, (at) => (this.#staged[at]?.sequence ?? 0) >= from);
+      const end = firstIndexWhere(this.#staged.length, (at) => (this.#staged[at]?.sequence ?? 0) > to);
       taken.push(this.#staged.splice(first, end - first));
     }
     return taken.toReversed().flat();
