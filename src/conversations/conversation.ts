@@ -5,10 +5,10 @@
  */
 
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import type { StoredMessage } from "./formats/format-reader.ts";
 import type { MemberRole } from "./formats/format.ts";
 import type { Span } from "./formats/otel/trace.ts";
 import type { Format } from "./formats/recognise.ts";
+import type { StoredMessage } from "./message.ts";
 
 export type ConversationSource = Format | "otel";
 

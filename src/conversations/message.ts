@@ -27,6 +27,18 @@ export interface Message {
   readonly dropped?: "removed" | "branch" | undefined;
 }
 
+export interface StoredMessage extends Message {
+  readonly sequence: bigint;
+}
+
+/** The entry that a message is read from. */
+export interface Source {
+  readonly sequence: bigint;
+  /** The entries of its parts. */
+  readonly alsoIn?: readonly bigint[] | undefined;
+  readonly timeNs: bigint;
+}
+
 export interface Tokens {
   readonly input: number;
   readonly output: number;
@@ -87,4 +99,17 @@ export interface Notice {
 /** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */
 export function jsonOf(value: unknown): Json {
   return new TextEncoder().encode(JSON.stringify(value ?? null));
+}
+
+/** A message's own time is preferred to that of its entry. */
+export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: Source): StoredMessage {
+  return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
+}
+
+export function noticeOf(text: string, isError = false): Message {
+  return { role: "system", parts: [{ kind: "notice", text, isError }] };
+}
+
+export function dataPart(label: string, value: unknown): Part {
+  return { kind: "data", label, value: jsonOf(value) };
 }

@@ -9,7 +9,8 @@ import { firstIndexWhere } from "../../core/bisect.ts";
 import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import type { FormatReader, History, Outcome, StoredMessage, StoredValue } from "./format-reader.ts";
+import type { StoredMessage } from "../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "./format-reader.ts";
 import { asObject, firstText, parseJson } from "./values.ts";
 
 export interface Conversation {

@@ -4,26 +4,14 @@
  * @module
  */
 
-import { jsonOf, type Message, type Part } from "../message.ts";
-
-export interface StoredMessage extends Message {
-  readonly sequence: bigint;
-}
-
-export type Dropped = NonNullable<Message["dropped"]>;
+import type { Source, StoredMessage } from "../message.ts";
 
 /** An entry that is not erased, with the whole payload of a split value. */
-export interface StoredValue {
+export interface StoredValue extends Source {
   readonly key: string;
   readonly metadata: Readonly<Record<string, string>>;
   readonly payload: Uint8Array;
-  readonly sequence: bigint;
-  /** The entries of its parts. */
-  readonly alsoIn?: readonly bigint[] | undefined;
-  readonly timeNs: bigint;
 }
-
-export type Source = Pick<StoredValue, "sequence" | "alsoIn" | "timeNs">;
 
 /** `foreign`: the entry is not the framework's. `unreadable`: it has the framework's key, but its payload cannot be decoded. */
 export type Outcome = "read" | "foreign" | "unreadable";
@@ -41,17 +29,4 @@ export interface History {
 export interface FormatReader {
   add(value: StoredValue): Outcome;
   history(): History;
-}
-
-/** A message's own time is preferred to that of its entry. */
-export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: Source): StoredMessage {
-  return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
-}
-
-export function noticeOf(text: string, isError = false): Message {
-  return { role: "system", parts: [{ kind: "notice", text, isError }] };
-}
-
-export function dataPart(label: string, value: unknown): Part {
-  return { kind: "data", label, value: jsonOf(value) };
 }

@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Message } from "../message.ts";
-import type { Dropped, StoredMessage } from "./format-reader.ts";
+import type { Message, StoredMessage } from "../message.ts";
 
 const decoder = new TextDecoder();
 const droppedCopies = new WeakMap<StoredMessage, StoredMessage>();
@@ -25,7 +24,7 @@ export function interleaved<Item>(byAge: Iterable<Item>, current: ReadonlySet<It
 }
 
 /** Gives the same object for the same arguments, so that the page does not draw the message again. */
-export function marked(message: StoredMessage, dropped: Dropped | undefined): StoredMessage {
+export function marked(message: StoredMessage, dropped: Message["dropped"]): StoredMessage {
   if (dropped === undefined) return message;
   const known = droppedCopies.get(message);
   if (known?.dropped === dropped) return known;

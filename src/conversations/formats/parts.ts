@@ -5,8 +5,7 @@
  */
 
 import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
-import { type Attachment, jsonOf, type Part, type ToolCall } from "../message.ts";
-import { dataPart } from "./format-reader.ts";
+import { type Attachment, dataPart, jsonOf, type Part, type ToolCall } from "../message.ts";
 import { asList, asObject, firstText } from "./values.ts";
 
 const textType = /^(?:(?:input_|output_)?text|refusal)$/;

@@ -6,16 +6,8 @@
 
 import { idOf } from "../../../adapters/names.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import type { Part } from "../../message.ts";
-import {
-  dataPart,
-  type FormatReader,
-  type History,
-  type Outcome,
-  type StoredMessage,
-  storedMessage,
-  type StoredValue,
-} from "../format-reader.ts";
+import { dataPart, type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { tokensOf, userIn } from "../message-of.ts";

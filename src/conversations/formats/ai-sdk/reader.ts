@@ -6,15 +6,8 @@
  */
 
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import type { Message, Part } from "../../message.ts";
-import {
-  dataPart,
-  type FormatReader,
-  type History,
-  type Outcome,
-  type StoredMessage,
-  type StoredValue,
-} from "../format-reader.ts";
+import { dataPart, type Message, type Part, type StoredMessage } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, outcomeParts, partsOf } from "../parts.ts";

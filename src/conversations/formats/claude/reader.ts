@@ -5,16 +5,8 @@
  */
 
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import type { Message } from "../../message.ts";
-import {
-  type FormatReader,
-  type History,
-  noticeOf,
-  type Outcome,
-  type StoredMessage,
-  storedMessage,
-  type StoredValue,
-} from "../format-reader.ts";
+import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { marked } from "../history-order.ts";
 import { costOf, messageOf } from "../message-of.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";

@@ -8,14 +8,8 @@
 import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
 import { idOf } from "../../../adapters/names.ts";
 import { isJsonObject } from "../../../search/documents/payload.ts";
-import {
-  type Dropped,
-  type FormatReader,
-  type History,
-  type Outcome,
-  type Source,
-  type StoredValue,
-} from "../format-reader.ts";
+import type { Source } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { PieceDecoder } from "./piece-decoder.ts";
@@ -99,7 +93,7 @@ class LangGraphReader implements FormatReader {
       if (version.message.agent !== agent) version.message = { ...version.message, agent };
       const isOnBranch = rootId > oldest && rootId < this.#newestId && !ancestors.has(rootId);
       const wasInState = !lacksBeginning && slot.channels.has(this.#channel ?? "");
-      const dropped: Dropped | undefined = isOnBranch ? "branch" : wasInState ? "removed" : undefined;
+      const dropped = isOnBranch ? "branch" : wasInState ? "removed" : undefined;
       return [marked(version.message, current.has(slot) ? undefined : dropped)];
     });
     return { messages, users: this.#users, lacksBeginning };

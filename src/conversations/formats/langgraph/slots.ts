@@ -4,8 +4,7 @@
  * @module
  */
 
-import type { Message } from "../../message.ts";
-import { type Source, type StoredMessage, storedMessage } from "../format-reader.ts";
+import { type Message, type Source, type StoredMessage, storedMessage } from "../../message.ts";
 import { asObject, firstText } from "../values.ts";
 
 /** One message with all its edits. */

@@ -7,8 +7,8 @@
 import { unpacked } from "./msgpack.ts";
 import { recordValue } from "./words.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import type { Message } from "../../message.ts";
-import { noticeOf, type StoredValue } from "../format-reader.ts";
+import { type Message, noticeOf } from "../../message.ts";
+import type { StoredValue } from "../format-reader.ts";
 import { fieldsOf, messageOf } from "../message-of.ts";
 import { asList, asObject, firstText, parseJson } from "../values.ts";
 

@@ -6,17 +6,8 @@
 
 import { firstIndexWhere } from "../../../core/bisect.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import type { Message } from "../../message.ts";
-import {
-  dataPart,
-  type FormatReader,
-  type History,
-  noticeOf,
-  type Outcome,
-  type StoredMessage,
-  storedMessage,
-  type StoredValue,
-} from "../format-reader.ts";
+import { dataPart, type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { messageOf } from "../message-of.ts";

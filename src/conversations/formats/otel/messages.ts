@@ -5,8 +5,7 @@
  */
 
 import type { PlacedMessage } from "../../conversation.ts";
-import { jsonOf, type Message, type Part } from "../../message.ts";
-import { noticeOf } from "../format-reader.ts";
+import { jsonOf, type Message, noticeOf, type Part } from "../../message.ts";
 import { asObject, firstText } from "../values.ts";
 import { type Call, callKinds, callsOf, idOf } from "./calls.ts";
 import { conversationSegmentOf } from "./pointers.ts";

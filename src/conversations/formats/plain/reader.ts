@@ -5,16 +5,8 @@
  */
 
 import { defined } from "../../../core/defined.ts";
-import type { Message } from "../../message.ts";
-import {
-  dataPart,
-  type FormatReader,
-  type History,
-  type Outcome,
-  type StoredMessage,
-  storedMessage,
-  type StoredValue,
-} from "../format-reader.ts";
+import { dataPart, type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
 import { partsOf } from "../parts.ts";

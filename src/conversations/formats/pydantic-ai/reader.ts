@@ -7,16 +7,8 @@
 
 import { idOf } from "../../../adapters/names.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import type { Message, Part } from "../../message.ts";
-import {
-  dataPart,
-  type FormatReader,
-  type History,
-  type Outcome,
-  type StoredMessage,
-  storedMessage,
-  type StoredValue,
-} from "../format-reader.ts";
+import { dataPart, type Message, type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, fileOf, prose, resultParts } from "../parts.ts";
