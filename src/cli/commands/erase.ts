@@ -1,14 +1,13 @@
 import { Command, Option } from "commander";
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
 import { type CliIo, ClosedPipeError } from "../cli-io.ts";
-import type { ConversationOptions } from "../erase/erase-conversations.ts";
-import { Erasures, rangeText } from "../erase/erasures.ts";
+import { type ErasureOptions, Erasures, rangeText } from "../erase/erasures.ts";
 import { UsageError } from "../errors.ts";
 import { sequence } from "../options.ts";
 import { serverCommand, type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
-interface EraseOptions extends ConversationOptions {
+interface EraseOptions extends ErasureOptions {
   readonly from?: bigint;
   readonly to?: bigint;
   readonly whole?: boolean;

@@ -16,30 +16,24 @@ import type { Session } from "../session.ts";
 import { countText, escapeText, scopesText } from "../text.ts";
 import { type ErasureOptions, Erasures } from "./erasures.ts";
 import type { Part } from "./parts.ts";
-import { type Plan, planOf, type PlanOptions } from "./plan.ts";
+import { type Plan, planOf } from "./plan.ts";
 import { planJson, planText } from "./plan-output.ts";
 import { type Reader, readerOf, stateOf } from "./reads.ts";
 import { relatedContexts } from "./related.ts";
 
-export interface ConversationOptions extends ErasureOptions, PlanOptions {
-  readonly dryRun?: boolean;
-}
-
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
 
-export async function eraseConversations(session: Session, options: ConversationOptions): Promise<void> {
+export async function eraseConversations(session: Session, options: ErasureOptions): Promise<void> {
   const { client, signal, io, json } = session;
   const { conversation = "", user } = options;
   if (user === "") throw new UsageError("--user is empty; give the user's id");
   const gaps = new Set<string>();
-  const reader = readerOf(session, (gap) => gaps.add(gap));
+  const reader = readerOf(session, (gap) => gaps.add(gap), options);
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
   const plans =
-    user === undefined
-      ? [await planOfGiven(reader, conversation, options)]
-      : await plansOfUser(reader, user, options);
-  const stays = await relatedContexts(reader, plans, user);
+    user === undefined ? [await planOfGiven(reader, conversation)] : await plansOfUser(reader, user);
+  const stays = await relatedContexts(reader, plans);
   await io.stdout.write(json ? planJson(plans, stays, [...gaps]) : planText(plans, stays));
   const tellLimits = async (): Promise<void> => {
     const readable = covers(scopes, onAll("read")) ? "" : ", and contexts that this token may not read,";
@@ -64,7 +58,7 @@ export async function eraseConversations(session: Session, options: Conversation
       if (round === roundsMax)
         return reader.onGap(`${first.id} keeps getting entries; stop its writer, and repeat the command`);
       await eraseParts(reader, erasures, parts);
-      const next = await planOf(reader, first, options);
+      const next = await planOf(reader, first);
       requireScopes(scopes, [next]);
       parts = next.parts.filter(({ isErased }) => !isErased);
     }
@@ -77,14 +71,14 @@ export async function eraseConversations(session: Session, options: Conversation
   if (gaps.size > 0) throw new Ended(1);
 }
 
-async function planOfGiven(reader: Reader, id: string, options: PlanOptions): Promise<Plan> {
+async function planOfGiven(reader: Reader, id: string): Promise<Plan> {
   const { id: main = id, source } = (await identify(reader.port, id)) ?? {};
   const given = JSON.stringify(id);
   if (main !== id)
     throw new UsageError(
       `${given} is a part of the conversation ${JSON.stringify(main)}; give that to --conversation`,
     );
-  const plan = await planOf(reader, { id, source }, options);
+  const plan = await planOf(reader, { id, source });
   if (source !== undefined || plan.parts.some(({ role, isErased }) => role !== "main" || isErased))
     return plan;
   if (plan.parts.length === 0)
@@ -92,10 +86,10 @@ async function planOfGiven(reader: Reader, id: string, options: PlanOptions): Pr
   throw new UsageError(`${given} is no conversation; to erase the context, leave out --conversation`);
 }
 
-async function plansOfUser(reader: Reader, user: string, options: PlanOptions): Promise<Plan[]> {
+async function plansOfUser(reader: Reader, user: string): Promise<Plan[]> {
   const plans = new Map<string, Plan>();
   for (const id of await conversationsOf(reader, user)) {
-    const plan = await planOf(reader, { id }, options);
+    const plan = await planOf(reader, { id });
     // What is too large or too damaged to be read can be erased.
     const read = await readConversation(reader.port, id).catch(() => reader.signal.throwIfAborted());
     plans.set(plan.id, { ...plan, otherUsers: read?.users.filter((other) => other !== user) ?? [] });

@@ -8,6 +8,8 @@ import { escapeText } from "../text.ts";
 export interface ErasureOptions {
   readonly conversation?: string;
   readonly user?: string;
+  readonly wholeTraces?: boolean;
+  readonly dryRun?: boolean;
   readonly reason?: string;
   readonly yes?: boolean;
 }

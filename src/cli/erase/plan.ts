@@ -29,12 +29,7 @@ export interface Plan extends Start {
   readonly otherUsers?: readonly string[];
 }
 
-export interface PlanOptions {
-  readonly user?: string;
-  readonly wholeTraces?: boolean;
-}
-
-export async function planOf(reader: Reader, start: Start, options: PlanOptions): Promise<Plan> {
+export async function planOf(reader: Reader, start: Start): Promise<Plan> {
   const { id } = start;
   // The list also has a trace as a conversation if the pointers to it are gone.
   const named = tracePrefixOf(id) === undefined ? [] : (await readTrace(reader.port, id)).conversations;
@@ -42,17 +37,15 @@ export async function planOf(reader: Reader, start: Start, options: PlanOptions)
     reader.onGap(`${id} has records of ${named.join(", ")}; give one of these to --conversation`);
     return { id, parts: [] };
   }
-  if (named[0] !== undefined)
-    return await planOf(reader, { id: named[0], source: "otel", trace: id }, options);
+  if (named[0] !== undefined) return await planOf(reader, { id: named[0], source: "otel", trace: id });
 
   const source = start.source ?? (await identify(reader.port, id))?.source;
-  const members = await membersOf(reader, { ...start, source }, options);
+  const members = await membersOf(reader, { ...start, source });
   const userTraces = members.filter(({ userAt }) => userAt !== undefined);
   const userTrace = userTraces.find(({ userAt }) => userAt?.includes(id)) ?? userTraces[0];
   // A repeated `--user` starts from the service whose trace names the user, so the order must too.
   const [service = id] = userTrace?.userAt?.includes(id) ? [] : (userTrace?.userAt ?? []);
-  if (service !== id)
-    return await planOf(reader, { id: service, source, trace: userTrace?.contextId }, options);
+  if (service !== id) return await planOf(reader, { id: service, source, trace: userTrace?.contextId });
   // That trace leads `--user` to the rest. A shared one does so only while its pointer exists.
   const rank = (part: Part): number =>
     part === userTrace ? (part.sharedWith?.length ? 1 : 3) : part.role === "main" ? 2 : 0;
@@ -65,11 +58,7 @@ export async function planOf(reader: Reader, start: Start, options: PlanOptions)
 }
 
 /** Also finds the traces whose pointers are erased, or were never written. */
-async function membersOf(
-  reader: Reader,
-  { id, source, trace }: Start,
-  options: PlanOptions,
-): Promise<Part[]> {
+async function membersOf(reader: Reader, { id, source, trace }: Start): Promise<Part[]> {
   const states = new Map([[id, await stateOf(reader, id)]]);
   const portFor = (layout: ConversationSource): ConversationPort => ({
     ...reader.port,
@@ -80,14 +69,15 @@ async function membersOf(
       if (layout === "otel") yield* (await tracesNaming(reader, contextId)).map(pointerTo);
     },
   });
+  const { user, wholeTraces } = reader.options;
   const segment = conversationSegmentOf(id);
   const facts = new Map<string, Partial<Part>>();
   const onTrace = (found: Trace): void => {
     const own = found.conversations.filter((each) => conversationSegmentOf(each) === segment);
     const users = usersOfSpans(spansOfConversation(id, [found]));
     facts.set(found.contextId, {
-      ...(users.some((user) => user === options.user) && { userAt: own }),
-      ...(own.length < found.conversations.length && !options.wholeTraces && ownRecords(found, segment)),
+      ...(users.some((each) => each === user) && { userAt: own }),
+      ...(own.length < found.conversations.length && !wholeTraces && ownRecords(found, segment)),
     });
   };
   const members = new Map<string, Part>();

@@ -13,9 +13,11 @@ import { percentDecoded } from "../../conversations/formats/values.ts";
 import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Session } from "../session.ts";
+import type { ErasureOptions } from "./erasures.ts";
 
 export interface Reader extends Pick<Session, "client" | "signal" | "io"> {
   readonly port: ConversationPort;
+  readonly options: ErasureOptions;
   /** Called with each reason why something was not read. */
   readonly onGap: (gap: string) => void;
 }
@@ -25,11 +27,15 @@ export interface State {
   readonly isErased: boolean;
 }
 
-export function readerOf({ client, signal, io }: Session, onGap: Reader["onGap"]): Reader {
+export function readerOf(
+  { client, signal, io }: Session,
+  onGap: Reader["onGap"],
+  options: ErasureOptions = {},
+): Reader {
   const onUnanswered = (nodes: readonly string[]): void => {
     for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);
   };
-  return { client, signal, io, onGap, port: clientPort(client, { signal, onUnanswered }) };
+  return { client, signal, io, onGap, options, port: clientPort(client, { signal, onUnanswered }) };
 }
 
 /** Returns undefined if the context has no entries. */

@@ -9,16 +9,12 @@ export interface Related {
 }
 
 /** Returns the contexts that stay although they may be about the same chat or person, each with the reason. */
-export async function relatedContexts(
-  { port }: Reader,
-  plans: readonly Plan[],
-  user: string | undefined,
-): Promise<Related[]> {
+export async function relatedContexts({ port, options }: Reader, plans: readonly Plan[]): Promise<Related[]> {
   const parts = plans.flatMap((plan) => plan.parts).filter(({ ranges }) => ranges === undefined);
   const erased = new Set(parts.map(({ contextId }) => contextId));
   const names = new Set(plans.map(({ id }) => nameIn(id)));
   const adkUsers = new Set(plans.map(({ id }) => adkUserPrefixOf(id)));
-  const segment = user && (await nameOf(user));
+  const segment = options.user && (await nameOf(options.user));
   const related: Related[] = [];
   for await (const contextId of port.contexts("")) {
     if (erased.has(contextId)) continue;
