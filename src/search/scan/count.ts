@@ -9,22 +9,19 @@ import type { Entry } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { Tally, totalsOf } from "../../core/tally.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
-import { checkFieldName, checkSelection, fieldValues, Matcher } from "../documents/matcher.ts";
+import { checkFieldName, checkSelection, fieldValues } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
-import { isAboutSteps } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import { StepMatcher } from "../steps/step-matcher.ts";
 import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
-import { Gaps } from "./gaps.ts";
 import { type Counted, Grouping } from "./grouping.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import { repeatedUsageIn } from "./repeated-usage.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 import type { ScanCall } from "./scan.ts";
 import {
-  appendTimes,
   lanes,
   type Page,
   pageBytesMax,
@@ -33,7 +30,6 @@ import {
   SelectionReader,
   type Unread,
 } from "./selection-reader.ts";
-import { matchesInSlot } from "./slot-match.ts";
 import { countedSteps } from "./step-count.ts";
 import { formatCountToken, parseCountToken } from "./tokens.ts";
 
@@ -80,7 +76,7 @@ export async function countEntries(
   const count = new Count(call.ledger, slot, { ...request, selection }, bounds);
   const unread = await count.run(token?.unread);
   const nextPageToken = unread === undefined ? "" : formatCountToken({ sinceNs, untilNs, unread });
-  return { tally: count.tally, gaps: count.gaps.take(), nextPageToken };
+  return { tally: count.tally, gaps: count.reader.gaps.take(), nextPageToken };
 }
 
 /** A context with its first page; without one if none of its entries can match. */
@@ -91,42 +87,25 @@ interface Opened {
 
 class Count {
   readonly tally: Tally;
-  readonly gaps: Gaps;
+  readonly reader: SelectionReader;
   readonly #request: CountRequest;
   readonly #bounds: CountBounds;
-  readonly #slot: ScanSlot;
-  readonly #reader: SelectionReader;
-  readonly #matcher: Matcher;
   readonly #joiner: ValueJoiner;
   readonly #grouping: Grouping;
-  readonly #times: ReturnType<typeof appendTimes>;
   readonly #readsPayloads: boolean;
-  /** Set if steps are counted in place of entries. */
-  readonly #steps: StepMatcher | undefined;
   #entries = 0;
   #bytes = 0;
 
   constructor(ledger: ScannedLedger, slot: ScanSlot, request: CountRequest, bounds: CountBounds) {
     const { groupBy, sums } = request;
     this.tally = new Tally(sums.length);
-    this.gaps = new Gaps(request.allowGaps);
-    const call = {
-      ...slot.reading,
-      ledger,
-      onGap: this.gaps.onGap,
-      onRead: (bytes: number) => this.#onRead(bytes),
-    };
-    if (isAboutSteps(request.selection, [...groupBy, ...sums]))
-      this.#steps = new StepMatcher(call, request.selection);
-    const selection = this.#steps?.entries ?? request.selection;
     this.#request = request;
     this.#bounds = bounds;
-    this.#slot = slot;
-    this.#reader = new SelectionReader(ledger, selection, slot, this.gaps);
-    this.#matcher = new Matcher(selection);
-    this.#joiner = new ValueJoiner(this.#reader, slot, selection);
+    const onRead = (bytes: number): void => this.#onRead(bytes);
+    this.reader = new SelectionReader({ ledger, onRead }, slot, request, [...groupBy, ...sums]);
+    this.#joiner = new ValueJoiner(this.reader);
     this.#grouping = new Grouping(groupBy, request.timeZone);
-    this.#times = appendTimes(selection);
+    const { selection } = this.reader;
     const fields = [...groupBy, ...sums, selection.timeField, ...selection.filters.map(({ field }) => field)];
     this.#readsPayloads =
       selection.text !== "" || fields.some((field) => /^(?:json\.|span\.|meta\.content-type$)/.test(field));
@@ -134,17 +113,17 @@ class Count {
 
   /** Counts from a place on. Returns the place at which it was cut, or undefined at the end. */
   async run(from: Unread | undefined): Promise<Unread | undefined> {
-    if (this.#steps !== undefined) return await this.#countSteps(this.#steps, from?.contextId);
+    if (this.reader.steps !== undefined) return await this.#countSteps(this.reader.steps, from?.contextId);
     if (from !== undefined && from.after < from.through) {
       const cut = await this.#countContext({
         unread: from,
-        page: await this.#reader.page(from, pageEntriesMax),
+        page: await this.reader.page(from, pageEntriesMax),
       });
       if (cut !== undefined) return cut;
     }
-    for await (const contexts of this.#reader.contexts(from?.contextId))
-      for (const group of inRounds(contexts, this.#times.fromNs)) {
-        if (this.#slot.mustPause) await this.#slot.pause();
+    for await (const contexts of this.reader.contexts(from?.contextId))
+      for (const group of inRounds(contexts, this.reader.times.fromNs)) {
+        if (this.reader.slot.mustPause) await this.reader.slot.pause();
         for (const opened of await Promise.all(group.map((context) => this.#open(context)))) {
           const isSpent = this.#isSpent;
           this.#entries += opened.page === undefined ? 1 : contextWork;
@@ -158,14 +137,14 @@ class Count {
   /** A count of steps is cut only between contexts. */
   async #countSteps(matcher: StepMatcher, startAfter: string | undefined): Promise<Unread | undefined> {
     let last: Unread | undefined;
-    for await (const contexts of this.#reader.contexts(startAfter))
+    for await (const contexts of this.reader.contexts(startAfter))
       for (const { contextId, head } of contexts) {
         if (last !== undefined && this.#isSpent) return last;
         last = { contextId, after: head.latest, afterHash: undefined, through: head.latest };
         this.#entries += 1;
-        if (head.appendedAtNs < this.#times.fromNs) continue;
-        for await (const step of countedSteps(matcher, this.#request, this.gaps, contextId)) {
-          if (this.#slot.mustPause) await this.#slot.pause();
+        if (head.appendedAtNs < this.reader.times.fromNs) continue;
+        for await (const step of countedSteps(matcher, this.#request, this.reader, contextId)) {
+          if (this.reader.slot.mustPause) await this.reader.slot.pause();
           this.#add(step);
         }
       }
@@ -182,26 +161,27 @@ class Count {
     const isFull = tally.size >= countGroupsMax || tally.valueLength >= limits.countValuesLengthMax;
     const bytes =
       (this.#bytes + this.#joiner.readBytes) * (this.#request.selection.text === "" ? 1 : textWork);
-    const isLate = this.#entries > 0 && this.#slot.workMs >= limits.searchWorkMsMax;
+    const isLate = this.#entries > 0 && this.reader.slot.workMs >= limits.searchWorkMsMax;
     return isFull || isLate || this.#entries >= countEntriesMax || bytes >= countBytesMax;
   }
 
   async #open(context: ContextInfo): Promise<Opened> {
     const { contextId, head } = context;
-    const { fromNs, untilNs } = this.#times;
+    const { fromNs, untilNs } = this.reader.times;
     const all: Unread = { contextId, after: 0, afterHash: undefined, through: head.latest };
     const start =
       fromNs === 0n
         ? { unread: all, timeNs: 0n }
-        : await findStart(this.#reader, context, (entry) => entry.appendedAtNs < fromNs);
+        : await findStart(this.reader, context, (entry) => entry.appendedAtNs < fromNs);
     if (start === undefined || start.timeNs >= untilNs)
       return { unread: { ...all, after: head.latest }, page: undefined };
-    return { unread: start.unread, page: await this.#reader.page(start.unread, pageEntriesMax) };
+    return { unread: start.unread, page: await this.reader.page(start.unread, pageEntriesMax) };
   }
 
   /** Returns the rest of the context if the count is cut in it. One entry at least is counted, so that every call gets further. */
   async #countContext({ unread, page: first }: Opened): Promise<Unread | undefined> {
-    const [slot, reader, { contextId }] = [this.#slot, this.#reader, unread];
+    const { reader } = this;
+    const [{ slot, matcher }, { contextId }] = [reader, unread];
     const sumsTokens = this.#request.sums.some((field) => spanTokens.test(field));
     let repeated: ReadonlySet<number> | undefined;
     const add = (entry: Entry): void =>
@@ -209,7 +189,7 @@ class Count {
         {
           contextId,
           sequence: entry.sequence,
-          timeNs: () => this.#matcher.timeOf(entry),
+          timeNs: () => matcher.timeOf(entry),
           valuesOf: (field) => fieldValues(entry, field),
         },
         repeated?.has(entry.sequence),
@@ -220,16 +200,15 @@ class Count {
       page = page.rest && (await reader.page(page.rest, pageEntriesMax))
     ) {
       for (const { entry, stored } of page.entries) {
-        if (entry.appendedAtNs >= this.#times.untilNs) return undefined;
+        if (entry.appendedAtNs >= this.reader.times.untilNs) return undefined;
         if (slot.mustPause) await slot.pause();
-        if (sumsTokens && entry.key === "span")
-          repeated ??= await repeatedUsageIn(unread, reader, this.#matcher, slot);
+        if (sumsTokens && entry.key === "span") repeated ??= await repeatedUsageIn(unread, reader);
         if (mayBeSplit(entry) && (this.#readsPayloads || isPart(entry))) {
           const whole = await this.#joiner.matching(contextId, entry);
           if (whole !== undefined) add(whole);
-        } else if (needsSteps(this.#matcher, entry)) {
-          if (await matchesInSlot(this.#matcher, entry, slot)) add(entry);
-        } else if (this.#matcher.matches(entry)) add(entry);
+        } else if (needsSteps(matcher, entry)) {
+          if (await reader.matches(entry)) add(entry);
+        } else if (matcher.matches(entry)) add(entry);
         this.#onRead(stored.wire.length);
         if (this.#isSpent && stored.sequence < unread.through)
           return { ...unread, after: stored.sequence, afterHash: stored.contentHash };

@@ -9,10 +9,7 @@ import { limits } from "../../core/limits.ts";
 import { typeName, typeOf, utf8Of } from "../../core/readable-payload.ts";
 import { Matcher } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
-import type { Selection } from "../selection.ts";
-import type { ScanSlot } from "./scan-pool.ts";
 import type { SelectionReader, Unread } from "./selection-reader.ts";
-import { matchesInSlot } from "./slot-match.ts";
 
 const partListType = "application/vnd.converge-ledger.parts+json";
 /** Every part but the last is a mebibyte, less the bytes of a cut character. */
@@ -41,13 +38,12 @@ export class ValueJoiner {
   /** Of all parts that were read for lists. */
   readBytes = 0;
   readonly #reader: SelectionReader;
-  readonly #slot: ScanSlot;
   readonly #filters: Matcher;
   readonly #text: Matcher;
 
-  constructor(reader: SelectionReader, slot: ScanSlot, selection: Selection) {
+  constructor(reader: SelectionReader) {
     this.#reader = reader;
-    this.#slot = slot;
+    const { selection } = reader;
     this.#filters = new Matcher({ ...selection, text: "" });
     this.#text = new Matcher({ ...selection, filters: [], sinceNs: undefined, untilNs: undefined });
   }
@@ -70,7 +66,7 @@ export class ValueJoiner {
 
   async #ifMatches(entry: Entry, hasText: boolean): Promise<Entry | undefined> {
     if (!this.#filters.matches(entry)) return undefined;
-    return hasText || (await matchesInSlot(this.#text, entry, this.#slot)) ? entry : undefined;
+    return hasText || (await this.#reader.matches(entry, this.#text)) ? entry : undefined;
   }
 
   /** Other entries may have the key and the metadata of a part too. */
@@ -82,11 +78,11 @@ export class ValueJoiner {
 
   async #join(before: Unread, list: PartList): Promise<Joined | undefined> {
     if (list.bytes > limits.scanValueBytesMax) return undefined;
-    this.#slot.hold("value", list.bytes);
+    this.#reader.slot.hold("value", list.bytes);
     const payload = new Uint8Array(list.bytes);
     let [filled, parts, hasText] = [0, 0, false];
     for (let unread: Unread | undefined = before; unread !== undefined && filled < list.bytes; parts += 1) {
-      await this.#slot.pause();
+      await this.#reader.slot.pause();
       const { entries, rest } = await this.#reader.page(unread, 1, list.partsKey);
       const part = entries[0]?.entry;
       this.readBytes += part?.payload.length ?? 0;
@@ -96,7 +92,7 @@ export class ValueJoiner {
       if (filled + part.payload.length > list.bytes) return undefined;
       payload.set(part.payload, filled);
       filled += part.payload.length;
-      hasText ||= await matchesInSlot(this.#text, part, this.#slot);
+      hasText ||= await this.#reader.matches(part, this.#text);
       unread = rest;
     }
     return filled < list.bytes ? undefined : { payload, hasText };

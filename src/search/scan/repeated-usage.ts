@@ -1,10 +1,7 @@
 import { repeatingSpans } from "../../conversations/formats/otel/calls.ts";
 import { factsOf, type SpanFacts } from "../../conversations/formats/otel/span.ts";
-import type { Matcher } from "../documents/matcher.ts";
 import { telemetryRecordOf } from "../documents/telemetry-record.ts";
-import type { ScanSlot } from "./scan-pool.ts";
 import { pageEntriesMax, type SelectionReader, type Unread } from "./selection-reader.ts";
-import { matchesInSlot } from "./slot-match.ts";
 
 const spanBytes = 1024;
 
@@ -12,23 +9,21 @@ const spanBytes = 1024;
 export async function repeatedUsageIn(
   { contextId, through }: Unread,
   reader: SelectionReader,
-  matcher: Matcher,
-  slot: ScanSlot,
 ): Promise<Set<number>> {
   const spans: (SpanFacts & { readonly sequence: number })[] = [];
   let unread: Unread | undefined = { contextId, after: 0, afterHash: undefined, through };
   while (unread !== undefined) {
     const { entries, rest } = await reader.page(unread, pageEntriesMax, "span");
     for (const { entry } of entries) {
-      if (slot.mustPause) await slot.pause();
+      if (reader.slot.mustPause) await reader.slot.pause();
       const record = telemetryRecordOf(entry);
       if (record === undefined) continue;
       const facts = factsOf(record, entry.appendedAtNs);
       // A span that is not counted only links its parent and its children.
-      const isCounted = facts.tokens !== undefined && (await matchesInSlot(matcher, entry, slot));
+      const isCounted = facts.tokens !== undefined && (await reader.matches(entry));
       spans.push({ ...facts, sequence: entry.sequence, ...(!isCounted && { kind: "other" }) });
     }
-    slot.hold("steps", spans.length * spanBytes);
+    reader.slot.hold("steps", spans.length * spanBytes);
     unread = rest;
   }
   return new Set(Array.from(repeatingSpans(spans), ({ sequence }) => sequence));

@@ -11,18 +11,15 @@ import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
-import { checkSelection, Matcher } from "../documents/matcher.ts";
-import { isAboutSteps, type StepFields } from "../documents/step-fields.ts";
+import { checkSelection } from "../documents/matcher.ts";
+import type { StepFields } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
-import { StepMatcher } from "../steps/step-matcher.ts";
 import { CursorTable } from "./cursor-table.ts";
 import { findStart, type Start } from "./find-start.ts";
-import { Gaps } from "./gaps.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanPool, ScanSlot } from "./scan-pool.ts";
-import { appendTimes, lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
-import { matchesInSlot } from "./slot-match.ts";
+import { lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
 import { TimeMerge } from "./time-merge.ts";
 import { formatScanToken, parseScanToken, type Position } from "./tokens.ts";
 
@@ -89,11 +86,7 @@ export async function* scanEntries(
 class Scan {
   readonly #request: ScanRequest;
   readonly #bounds: ScanBounds;
-  readonly #slot: ScanSlot;
-  readonly #gaps: Gaps;
   readonly #reader: SelectionReader;
-  readonly #matcher: Matcher;
-  readonly #steps: StepMatcher | undefined;
   readonly #table = new CursorTable();
   #merge: TimeMerge | undefined;
   #horizonNs = -1n;
@@ -105,14 +98,8 @@ class Scan {
 
   constructor(ledger: ScannedLedger, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
     this.#bounds = bounds;
-    this.#slot = slot;
-    this.#gaps = new Gaps(request.allowGaps);
-    if (isAboutSteps(request.selection))
-      this.#steps = new StepMatcher({ ...slot.reading, ledger, onGap: this.#gaps.onGap }, request.selection);
-    const selection = this.#steps?.entries ?? request.selection;
-    this.#request = { ...request, selection };
-    this.#reader = new SelectionReader(ledger, selection, slot, this.#gaps);
-    this.#matcher = new Matcher(selection);
+    this.#request = request;
+    this.#reader = new SelectionReader({ ledger }, slot, request);
     slot.onEndWhileWaiting(() => {
       this.#table.clear();
       this.#merge?.clear();
@@ -123,7 +110,7 @@ class Scan {
     this.#last = last;
     if (horizonNs === undefined) yield* this.#findHorizon();
     else this.#horizonNs = horizonNs;
-    const { fromNs } = appendTimes(this.#request.selection);
+    const { fromNs } = this.#reader.times;
     let after: Position | undefined = last ?? { timeNs: fromNs, contextId: "", sequence: 0 };
     for (; after !== undefined; after = this.#passEnd) {
       yield* this.#fillTable(after);
@@ -137,12 +124,12 @@ class Scan {
     for await (const contexts of this.#reader.contexts()) {
       for (const { head } of contexts)
         if (head.appendedAtNs > this.#horizonNs) this.#horizonNs = head.appendedAtNs;
-      if (this.#slot.isSilent) yield this.#takeBatch();
+      if (this.#reader.slot.isSilent) yield this.#takeBatch();
     }
   }
 
   async *#fillTable(after: Position): AsyncGenerator<ScanBatch, void> {
-    const [table, slot] = [this.#table, this.#slot];
+    const [table, slot] = [this.#table, this.#reader.slot];
     table.clear();
     this.#passEnd = undefined;
     const startOf = (context: ContextInfo): Promise<Start | undefined> =>
@@ -176,12 +163,12 @@ class Scan {
   }
 
   async *#mergeTable(): AsyncGenerator<ScanBatch, void> {
-    const [slot, reader, matcher] = [this.#slot, this.#reader, this.#matcher];
+    const reader = this.#reader;
+    const { slot, matcher } = reader;
     const isJoined = (entry: Entry): boolean => !this.#request.keepParts && mayBeSplit(entry);
-    const joiner = new ValueJoiner(reader, slot, this.#request.selection);
+    const joiner = new ValueJoiner(reader);
     const merge = new TimeMerge({
       reader,
-      slot,
       table: this.#table,
       bufferBytesMax: this.#bounds.scanBufferBytesMax,
       accepts: (entry) => isJoined(entry) || needsSteps(matcher, entry) || matcher.matches(entry),
@@ -197,9 +184,8 @@ class Scan {
         const { contextId, timeNs, stored } = merged;
         const entry = isJoined(merged.entry) ? await joiner.matching(contextId, merged.entry) : merged.entry;
         const isUnchecked = !isJoined(merged.entry) && needsSteps(matcher, merged.entry);
-        const isMatch = !isUnchecked || (await matchesInSlot(matcher, merged.entry, slot));
-        const steps =
-          this.#steps && entry && isMatch ? await this.#steps.stepsAt(contextId, entry.sequence) : undefined;
+        const isMatch = !isUnchecked || (await reader.matches(merged.entry));
+        const steps = entry && isMatch ? await reader.steps?.stepsAt(contextId, entry.sequence) : undefined;
         this.#last = { timeNs, contextId, sequence: stored.sequence };
         if (entry !== undefined && isMatch && steps?.length !== 0) {
           this.#entries.push({ contextId, entry, contentHash: stored.contentHash, ...(steps && { steps }) });
@@ -212,7 +198,7 @@ class Scan {
   }
 
   #isPastEnd(timeNs: bigint, contextId: string): boolean {
-    if (timeNs > this.#horizonNs || timeNs >= appendTimes(this.#request.selection).untilNs) return true;
+    if (timeNs > this.#horizonNs || timeNs >= this.#reader.times.untilNs) return true;
     return this.#passEnd !== undefined && compare({ timeNs, contextId, sequence: 0 }, this.#passEnd) >= 0;
   }
 
@@ -221,7 +207,7 @@ class Scan {
     this.#entries = [];
     this.#bytes = 0;
     const resumeToken = last === undefined ? "" : formatScanToken({ horizonNs: this.#horizonNs, last });
-    return { entries, gaps: this.#gaps.take(), resumeToken };
+    return { entries, gaps: this.#reader.gaps.take(), resumeToken };
   }
 }
 

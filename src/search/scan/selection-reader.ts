@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { encodeResumeToken } from "../../core/cursor.ts";
 import type { Entry } from "../../core/entry.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
@@ -14,8 +15,12 @@ import { decodeStored } from "../../ledger/data-loss.ts";
 import type { ContextInfo, LedgerApi } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
+import { Matcher } from "../documents/matcher.ts";
+import { isAboutSteps } from "../documents/step-fields.ts";
+import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
-import { type Gaps, gapsRemedy } from "./gaps.ts";
+import { StepMatcher } from "../steps/step-matcher.ts";
+import { Gaps, gapsRemedy } from "./gaps.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 
 export type ScannedLedger = Pick<LedgerApi, "get" | "list" | "describe">;
@@ -51,33 +56,57 @@ const listedContexts = 500;
 const noToken = new Uint8Array(0);
 
 export class SelectionReader {
+  readonly slot: ScanSlot;
+  readonly gaps: Gaps;
+  /** Set if the call is about steps. */
+  readonly steps: StepMatcher | undefined;
+  /** The entries that are read: the selected ones, or those that can bring a selected step. */
+  readonly selection: Selection;
+  readonly matcher: Matcher;
+  /** The range of append times that can match, from inclusive to exclusive. */
+  readonly times: { readonly fromNs: bigint; readonly untilNs: bigint };
   readonly #ledger: ScannedLedger;
-  readonly #selection: Selection;
-  readonly #slot: ScanSlot;
-  readonly #gaps: Gaps;
   /** The one key that the selection asks for, which the store has an index of; otherwise empty. */
   readonly #key: string;
 
-  constructor(ledger: ScannedLedger, selection: Selection, slot: ScanSlot, gaps: Gaps) {
-    this.#ledger = ledger;
-    this.#selection = selection;
-    this.#slot = slot;
-    this.#gaps = gaps;
+  /** `fields` are those that the call uses besides its selection. */
+  constructor(
+    call: Pick<ReadingCall, "onRead"> & { readonly ledger: ScannedLedger },
+    slot: ScanSlot,
+    request: { readonly selection: Selection; readonly allowGaps: boolean },
+    fields: readonly string[] = [],
+  ) {
+    this.#ledger = call.ledger;
+    this.slot = slot;
+    this.gaps = new Gaps(request.allowGaps);
+    if (isAboutSteps(request.selection, fields))
+      this.steps = new StepMatcher({ ...slot.reading, ...call, onGap: this.gaps.onGap }, request.selection);
+    const selection = this.steps?.entries ?? request.selection;
+    this.selection = selection;
+    this.matcher = new Matcher(selection);
+    const { sinceNs = 0n, untilNs = 2n ** 63n } = selection.timeField === "" ? selection : {};
+    this.times = { fromNs: sinceNs, untilNs };
     const filter = selection.filters.find(({ field, values }) => field === "key" && values.length === 1);
     this.#key = keyToRead(filter?.values[0] ?? "");
   }
 
+  /** As `matcher.matches`, within the time slices of the scan. */
+  async matches(entry: Entry, matcher = this.matcher): Promise<boolean> {
+    if (needsSteps(matcher, entry)) await findInSteps(matcher, entry, this.slot.reading);
+    return matcher.matches(entry);
+  }
+
   /** Yields the selected contexts after `startAfter`, in pages and in the byte order of their ids. */
   async *contexts(startAfter: string = ""): AsyncGenerator<readonly ContextInfo[], void> {
-    const { id, isPrefix } = this.#selection.contexts;
+    const { id, isPrefix } = this.selection.contexts;
     if (!isPrefix) return yield startAfter === "" ? await this.#described(id) : [];
     const isOwnNamed = id.startsWith(reservedPrefix);
     for (let last: string | undefined = startAfter; last !== undefined;) {
-      if (this.#slot.mustPause) await this.#slot.pause();
+      if (this.slot.mustPause) await this.slot.pause();
       const page = await this.#ledger.list({ prefix: id, startAfter: last, limit: listedContexts });
       for (const node of page.unanswered ?? []) {
         const text = `node ${node} did not answer, so contexts stored only there are missing`;
-        this.#gaps.add(text, refused("SCAN_INCOMPLETE", text, { remedy: `retry later, or ${gapsRemedy}` }));
+        this.gaps.add(text, refused("SCAN_INCOMPLETE", text, { remedy: `retry later, or ${gapsRemedy}` }));
       }
       yield page.contexts.filter(({ contextId }) => isOwnNamed || !isOwnContext(contextId));
       last = page.more ? page.contexts.at(-1)?.contextId : undefined;
@@ -90,7 +119,7 @@ export class SelectionReader {
     if (page.damage === undefined) return page;
     const { code, facts } = page.damage;
     const text = `entry ${facts.sequence} of context ${quote(unread.contextId)} is damaged in the server's storage`;
-    this.#gaps.add(
+    this.gaps.add(
       text,
       new LedgerError(code, text, { ...facts, remedy: `tell the operator, and ${gapsRemedy}` }),
     );
@@ -187,13 +216,4 @@ function historyReplaced(contextId: string): LedgerError {
       remedy: "start again from the beginning",
     },
   );
-}
-
-/** Returns the range of append times that can match, from inclusive to exclusive. */
-export function appendTimes({ sinceNs, untilNs, timeField }: Selection): { fromNs: bigint; untilNs: bigint } {
-  const isBounded = timeField === "";
-  return {
-    fromNs: (isBounded ? sinceNs : undefined) ?? 0n,
-    untilNs: (isBounded ? untilNs : undefined) ?? 2n ** 63n,
-  };
 }

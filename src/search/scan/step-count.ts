@@ -11,22 +11,21 @@ import { fieldValues } from "../documents/matcher.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import type { CountRequest } from "./count.ts";
-import type { Gaps } from "./gaps.ts";
 import type { Counted } from "./grouping.ts";
-import { appendTimes } from "./selection-reader.ts";
+import type { SelectionReader } from "./selection-reader.ts";
 import { timeUnits } from "./time-buckets.ts";
 
 /** The entry of a step is read only if the count uses it. */
 export async function* countedSteps(
   matcher: StepMatcher,
   { groupBy, sums }: CountRequest,
-  gaps: Gaps,
+  { gaps, times }: SelectionReader,
   contextId: string,
 ): AsyncGenerator<Counted, void> {
   const needsEntry = matcher.needsEntry || [...groupBy, ...sums].some(isOfEntry);
   const countsElsewhere = async (id: string): Promise<boolean> => {
     const main = id === contextId ? undefined : await matcher.firstContext(id);
-    return main?.contextId === id && main.head.appendedAtNs >= appendTimes(matcher.entries).fromNs;
+    return main?.contextId === id && main.head.appendedAtNs >= times.fromNs;
   };
   const owner = await matcher.conversations.ownerOf(contextId);
   if (owner === undefined || (await countsElsewhere(owner))) return;

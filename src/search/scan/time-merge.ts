@@ -9,7 +9,6 @@
 import type { Entry } from "../../core/entry.ts";
 import { RowHeap } from "../../core/row-heap.ts";
 import type { CursorTable } from "./cursor-table.ts";
-import type { ScanSlot } from "./scan-pool.ts";
 import {
   lanes,
   type Page,
@@ -28,7 +27,6 @@ export interface MergedEntry extends ReadEntry {
 
 export interface MergeParts {
   readonly reader: SelectionReader;
-  readonly slot: ScanSlot;
   readonly table: CursorTable;
   readonly bufferBytesMax: number;
   readonly accepts: (entry: Entry) => boolean;
@@ -79,10 +77,10 @@ export class TimeMerge {
 
   /** Takes in the rows of the table. */
   async begin(): Promise<void> {
-    const { table, slot } = this.#parts;
+    const { table, reader } = this.#parts;
     for (let row = 0; row < table.size; row += 1) {
       this.#waiting.push(row);
-      if (row % 1024 === 0 && slot.mustPause) await slot.pause();
+      if (row % 1024 === 0 && reader.slot.mustPause) await reader.slot.pause();
     }
   }
 
@@ -103,14 +101,14 @@ export class TimeMerge {
 
   /** Reads the first waiting contexts. */
   async read(): Promise<void> {
-    const { reader, slot, table } = this.#parts;
+    const { reader, table } = this.#parts;
     const reads = this.#plan();
     const pages = await Promise.all(reads.map(({ unread, entries }) => reader.page(unread, entries)));
     for (const [index, page] of pages.entries()) {
       const read = reads[index];
       if (read !== undefined) await this.#keep(read, page, index === 0);
     }
-    slot.hold("contexts", table.bytes + this.#bufferedBytes);
+    reader.slot.hold("contexts", table.bytes + this.#bufferedBytes);
   }
 
   /** Frees the buffers. */
@@ -119,9 +117,12 @@ export class TimeMerge {
   }
 
   #plan(): PlannedRead[] {
-    const { table, slot } = this.#parts;
+    const { table, reader } = this.#parts;
     // Other scans keep room.
-    const bufferBytesMax = Math.min(this.#parts.bufferBytesMax, (this.#bufferedBytes + slot.freeBytes) / 2);
+    const bufferBytesMax = Math.min(
+      this.#parts.bufferBytesMax,
+      (this.#bufferedBytes + reader.slot.freeBytes) / 2,
+    );
     const reads: PlannedRead[] = [];
     let freeBytes = Math.max(0, bufferBytesMax - this.#bufferedBytes);
     // Buffers are half empty on average.
@@ -155,7 +156,7 @@ export class TimeMerge {
 
   /** Buffers the matching entries of a page that there is room for. The first context of a round always has room for its due entry. */
   async #keep({ row, unread, entries, allowance }: PlannedRead, page: Page, isFirst: boolean): Promise<void> {
-    const { table, slot, accepts, isPastEnd, bufferBytesMax } = this.#parts;
+    const { table, reader, accepts, isPastEnd, bufferBytesMax } = this.#parts;
     const { contextId } = unread;
     const dueNs = table.time(row);
     const kept: MergedEntry[] = [];
@@ -167,7 +168,7 @@ export class TimeMerge {
         rest = undefined;
         break;
       }
-      if (slot.mustPause) await slot.pause();
+      if (reader.slot.mustPause) await reader.slot.pause();
       if (accepts(entry)) {
         const bytes = bytesOf(read);
         const isDue = kept.length === 0 && timeNs === dueNs;
