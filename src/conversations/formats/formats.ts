@@ -8,12 +8,12 @@ import type { Entry } from "../../core/entry.ts";
 import { telemetryEntry } from "./otel/words.ts";
 import { adk } from "./adk/reader.ts";
 import { aiSdk } from "./ai-sdk/reader.ts";
-import { claude } from "./claude/format.ts";
+import { claude } from "./claude/reader.ts";
 import type { FrameworkFormat } from "./format.ts";
 import { langGraph } from "./langgraph/reader.ts";
 import { langGraphStoreEntry } from "./langgraph/store-words.ts";
 import { openAiAgents } from "./openai-agents/reader.ts";
-import { pydanticAi } from "./pydantic-ai/format.ts";
+import { pydanticAi } from "./pydantic-ai/reader.ts";
 import type { FrameworkEntry } from "./words.ts";
 
 export const frameworks = {

@@ -4,13 +4,15 @@
  * @module
  */
 
+import { encodeName } from "../../../adapters/names.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
 import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import type { FrameworkFormat } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { costOf, messageOf } from "../message-of.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
-import { summaryKey } from "./words.ts";
+import { claudeEntry, summaryKey } from "./words.ts";
 
 interface Line {
   readonly parent: Line | undefined;
@@ -20,7 +22,10 @@ interface Line {
   message: StoredMessage | undefined;
 }
 
-export class ClaudeReader implements FormatReader {
+/** Stands between the context of a session and the rest of a subagent's name. */
+const subagents = `/${encodeName("subagents/")}`;
+
+class ClaudeReader implements FormatReader {
   /** By uuid. */
   readonly #lines = new Map<string, Line>();
   /** The line that has the tokens of a response. Each block of a response is a line, and each repeats the usage. */
@@ -92,6 +97,28 @@ export class ClaudeReader implements FormatReader {
     return { messages };
   }
 }
+
+export const claude: FrameworkFormat = {
+  recognises: ({ key }) => /^line:(?:user|assistant|attachment|queue-operation)$/.test(key),
+  Reader: ClaudeReader,
+  wordsOf: claudeEntry,
+  layout: {
+    ownerOf(contextId) {
+      const end = contextId.lastIndexOf("/");
+      return end > 0 && contextId.startsWith(subagents, end)
+        ? { prefix: contextId.slice(0, end) }
+        : undefined;
+    },
+    candidatesOf: (contextId) => [{ contextId: contextId + subagents, role: "subagent", isPrefix: true }],
+    // A list leaves out the transcripts that the caller may not read.
+    pointerIn(contextId, { key, payload }) {
+      const { toolUseResult } = asObject(key === "line:user" ? parseJson(payload) : undefined);
+      const id = firstText(asObject(toolUseResult)["agentId"]) ?? "";
+      if (!/^[\w-]{1,64}$/.test(id) || contextId.includes(subagents)) return undefined;
+      return { contextId: `${contextId}${subagents}agent-${id}`, role: "subagent" };
+    },
+  },
+};
 
 function lineMessage(line: JsonObject): Message | undefined {
   const { type, subtype, isMeta, isCompactSummary } = line;

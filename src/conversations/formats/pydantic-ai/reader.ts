@@ -9,11 +9,12 @@ import { idOf } from "../../../adapters/names.ts";
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
 import { dataPart, type Message, type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import type { FrameworkFormat } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, fileOf, prose, resultParts } from "../parts.ts";
 import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
-import { mediaKind } from "./words.ts";
+import { mediaKind, pydanticAiEntry } from "./words.ts";
 
 interface Link {
   readonly parent: Link | undefined;
@@ -23,7 +24,9 @@ interface Link {
   readonly messages: readonly StoredMessage[];
 }
 
-export class PydanticAiReader implements FormatReader {
+const decoder = new TextDecoder();
+
+class PydanticAiReader implements FormatReader {
   readonly #links = new Map<string, Link>();
   /** By time and content. */
   readonly #messages = new Map<string, StoredMessage>();
@@ -98,6 +101,38 @@ export class PydanticAiReader implements FormatReader {
     this.#messages.set(key, stored);
     return stored;
   }
+}
+
+/** The conversation store and the step store share their prefix, and the ids of conversations. */
+export const pydanticAi: FrameworkFormat = {
+  recognises: ({ key, payload }) =>
+    /^message:[\da-f-]{36,64}$/.test(key) && decoder.decode(payload.subarray(0, 9)) === '{"parent"',
+  Reader: PydanticAiReader,
+  wordsOf: pydanticAiEntry,
+  layout: {
+    ownerOf(contextId, { key, payload }) {
+      const [prefix, folder, name] = segmentsOf(contextId);
+      if (folder === "histories") return { prefix: `${prefix}conversations/${name}` };
+      const isOfRun = folder === "runs" && /^(?:run|event|snapshot)$/.test(key);
+      const id = isOfRun ? firstText(asObject(parseJson(payload))["conversation_id"]) : undefined;
+      return id === undefined ? undefined : { prefix: `${prefix}histories/`, id };
+    },
+    candidatesOf(contextId) {
+      const [prefix, folder, name] = segmentsOf(contextId);
+      return folder === "conversations" ? [{ contextId: `${prefix}histories/${name}`, role: "history" }] : [];
+    },
+    pointerIn(contextId, { metadata: { run = "" } }) {
+      const [prefix, folder] = segmentsOf(contextId);
+      const isPointer = folder === "histories" && /^[\w.%~-]{1,256}$/.test(run);
+      return isPointer ? { contextId: `${prefix}runs/${run}`, role: "run" } : undefined;
+    },
+  },
+};
+
+function segmentsOf(contextId: string): [prefix: string, folder: string, name: string] {
+  const [, prefix = "", folder = "", name = ""] =
+    /^(.*)(conversations|histories|runs)\/([^/]+)$/s.exec(contextId) ?? [];
+  return [prefix, folder, name];
 }
 
 /** A request has parts of several roles. Every request repeats the instructions, which have no time and so are shown once. */
