@@ -7,7 +7,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { tokensText } from "../conversation/turn.tsx";
-import { totalsOf, turnsOf } from "../../src/conversations/turns.ts";
+import { isFailure, totalsOf, turnsOf } from "../../src/conversations/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
@@ -29,7 +29,7 @@ export function Totals({
   // As on the page and in evidence, a result counts with its call.
   const messages = useMemo(() => turnsOf(conversation.messages).length, [conversation]);
   const failed = useMemo(
-    () => conversation.messages.filter((message) => totalsOf([message]).failures.length > 0),
+    () => conversation.messages.filter((message) => message.parts.some(isFailure)),
     [conversation],
   );
   const facts = [
@@ -53,7 +53,7 @@ export function Totals({
           })}
           title="Go to the next failure"
         >
-          {count(failures.length)} failed
+          {count(failures)} failed
         </a>
       )}
     </span>

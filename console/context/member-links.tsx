@@ -103,7 +103,7 @@ function totalsText({ calls, failures, input, output }: Totals): string {
   const facts = [
     counted(calls, "tool call"),
     input + output > 0 && tokensText(input, output),
-    failures.length > 0 && `${count(failures.length)} failed`,
+    failures > 0 && `${count(failures)} failed`,
   ];
   return facts.filter(Boolean).join(" · ");
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { MemberRole } from "./formats/format.ts";
 import type { Span } from "./formats/otel/trace.ts";
 import type { Format } from "./formats/recognise.ts";
@@ -42,13 +43,7 @@ export interface Member {
   readonly sharedWith: readonly string[];
 }
 
-export interface ReadMember extends Member {
-  /** The last sequence that was read. */
-  readonly size: bigint;
-  readonly erased: number;
-  /** The sequences of the framework's entries that cannot be decoded. */
-  readonly unreadable: readonly bigint[];
-}
+export type ReadMember = Member & Pick<Contents, "size" | "erased" | "unreadable">;
 
 export interface PlacedMessage extends StoredMessage {
   readonly contextId: string;

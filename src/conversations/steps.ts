@@ -6,7 +6,7 @@
  */
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
-import type { Part, Tokens, ToolCall, ToolResult } from "./message.ts";
+import type { Part, Tokens, ToolResult } from "./message.ts";
 
 export interface Step {
   /** `run` is a failure that belongs to no call of a model or tool. */
@@ -57,8 +57,10 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
       const key = (part.kind === "call" ? part.id : part.callId) || `name ${part.name}`;
       const positions = waiting.get(key) ?? [];
       waiting.set(key, positions);
-      if (part.kind === "call") positions.push(steps.push(callStep(part, message)) - 1);
-      else {
+      if (part.kind === "call") {
+        const call = { tool: part.name, id: part.id || undefined, message, request: message };
+        positions.push(steps.push({ kind: "tool", status: "pending", ...call }) - 1);
+      } else {
         const position = positions.pop() ?? steps.length;
         steps[position] = resultStep(part, message, steps[position]);
       }
@@ -98,11 +100,6 @@ function joined(first: Step | undefined, next: Step): Step | undefined {
     cost: first.cost ?? next.cost,
     error,
   };
-}
-
-function callStep(call: ToolCall, message: PlacedMessage): Step {
-  const id = call.id || undefined;
-  return { kind: "tool", status: "pending", message, request: message, tool: call.name, id };
 }
 
 function resultStep(result: ToolResult, message: PlacedMessage, called: Step | undefined): Step {

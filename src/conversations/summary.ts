@@ -29,7 +29,7 @@ export function summaryOf(conversation: Conversation, updatedAtNs: bigint): Conv
     firstQuestion: question?.kind === "text" ? shortened(question.text.trim()).replaceAll(/\s+/g, " ") : "",
     turns: questions.length,
     toolCalls: calls,
-    failures: failures.length,
+    failures,
     inputTokens: unsigned(input),
     outputTokens: unsigned(output),
     cost: costs.length === 0 ? undefined : costs.reduce((sum, cost) => sum + cost),

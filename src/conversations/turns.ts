@@ -21,10 +21,9 @@ export interface Turn {
 }
 
 export interface Totals {
-  readonly messages: number;
   readonly calls: number;
-  /** The sequence of each failed call or run. */
-  readonly failures: readonly bigint[];
+  /** Of calls and of runs. */
+  readonly failures: number;
   readonly input: number;
   readonly output: number;
 }
@@ -58,10 +57,10 @@ export function isFailure(part: Part): boolean {
 
 /** Dropped messages count too: their tokens were spent. */
 export function totalsOf(messages: readonly Message[]): Totals {
-  const totals = { messages: messages.length, calls: 0, failures: [] as bigint[], input: 0, output: 0 };
-  for (const { parts, tokens, sequence = 0n } of messages) {
+  const totals = { calls: 0, failures: 0, input: 0, output: 0 };
+  for (const { parts, tokens } of messages) {
     totals.calls += parts.filter(({ kind }) => kind === "call").length;
-    for (const part of parts) if (isFailure(part)) totals.failures.push(sequence);
+    totals.failures += parts.filter(isFailure).length;
     totals.input += tokens?.input ?? 0;
     totals.output += tokens?.output ?? 0;
   }

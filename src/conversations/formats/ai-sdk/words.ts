@@ -6,7 +6,7 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, scalarText } from "../../../search/documents/payload.ts";
-import { type Content, type FrameworkEntry, metadataValue } from "../words.ts";
+import { type FrameworkEntry, metadataValue } from "../words.ts";
 
 export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   if (entry.key === "chunks" && Array.isArray(json)) {
@@ -15,7 +15,7 @@ export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefi
       return undefined;
     return {
       framework: "ai-sdk",
-      contents: joinedEvents(json).map(withoutId),
+      contents: joinedEvents(json).map((value) => ({ value, messageId: "" })),
       header: [],
       stream: Number(producer),
     };
@@ -47,8 +47,4 @@ function joinedEvents(events: readonly unknown[]): unknown[] {
       joined.push(event);
   }
   return [...joined, text];
-}
-
-function withoutId(value: unknown): Content {
-  return { value, messageId: "" };
 }

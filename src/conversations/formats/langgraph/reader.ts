@@ -222,12 +222,10 @@ class LangGraphReader implements FormatReader {
   #ancestry(): string[] {
     const ids = new Set<string>();
     let id: string | undefined = this.#newestId;
-    for (
-      ;
-      id !== undefined && this.#checkpoints.has(id) && !ids.has(id);
-      id = this.#checkpoints.get(id)?.parent
-    )
+    while (id !== undefined && this.#checkpoints.has(id) && !ids.has(id)) {
       ids.add(id);
+      id = this.#checkpoints.get(id)?.parent;
+    }
     return [...ids];
   }
 

@@ -77,13 +77,9 @@ function attributeContents(attributes: JsonObject, messageId: string): Content[]
   for (const [name, value] of Object.entries(attributes)) {
     if (settings.test(name)) continue;
     const [, list, position = "", member = ""] = messageMember.exec(name) ?? [];
-    if (list !== undefined) {
-      const messages = lists.get(list) ?? new Map<string, Map<string, unknown>>();
-      lists.set(
-        list,
-        messages.set(position, (messages.get(position) ?? new Map<string, unknown>()).set(member, value)),
-      );
-    } else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
+    if (list !== undefined)
+      lists.getOrInsert(list, new Map()).getOrInsert(position, new Map()).set(member, value);
+    else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
     else if (ofModels.test(name))
       contents.push({ value: unquoted(value), label: property.exec(name)?.[1] ?? "", messageId });
     else contents.push({ value, label: name, messageId, isUnique: true });
