@@ -140,7 +140,7 @@ class Count {
     for await (const contexts of this.reader.contexts(startAfter))
       for (const { contextId, head } of contexts) {
         if (last !== undefined && this.#isSpent) return last;
-        last = { contextId, after: head.latest, afterHash: undefined, through: head.latest };
+        last = { contextId, after: head.latest, through: head.latest };
         this.#entries += 1;
         if (head.appendedAtNs < this.reader.times.fromNs) continue;
         for await (const step of countedSteps(matcher, this.#request, this.reader, contextId)) {
@@ -168,7 +168,7 @@ class Count {
   async #open(context: ContextInfo): Promise<Opened> {
     const { contextId, head } = context;
     const { fromNs, untilNs } = this.reader.times;
-    const all: Unread = { contextId, after: 0, afterHash: undefined, through: head.latest };
+    const all: Unread = { contextId, after: 0, through: head.latest };
     const start =
       fromNs === 0n
         ? { unread: all, timeNs: 0n }

@@ -20,16 +20,11 @@ export async function findStart(
   let [before, first, timeNs] = [0, head.latest, head.appendedAtNs];
   // Most contexts are wanted from their beginning, so that is tried first.
   for (let middle = 1; first - before > 1; middle = Math.floor((before + first) / 2)) {
-    const entry = await firstDated(reader, {
-      contextId,
-      after: middle - 1,
-      afterHash: undefined,
-      through: first - 1,
-    });
+    const entry = await firstDated(reader, { contextId, after: middle - 1, through: first - 1 });
     if (entry !== undefined && isBefore(entry)) before = entry.sequence;
     else [first, timeNs] = [middle, entry?.appendedAtNs ?? timeNs];
   }
-  return { unread: { contextId, after: before, afterHash: undefined, through: head.latest }, timeNs };
+  return { unread: { contextId, after: before, through: head.latest }, timeNs };
 }
 
 /** Passes over damaged entries, and over their tombstones, which have no time. */

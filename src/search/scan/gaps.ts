@@ -21,8 +21,8 @@ export class Gaps {
   }
 
   /** Like `add`, for a failure that says nothing of gaps itself. */
-  readonly onGap = (text: string, { code, facts }: LedgerError): void =>
-    this.add(text, new LedgerError(code, text, { ...facts, remedy: gapsRemedy }));
+  readonly onGap = (text: string, { code, facts }: LedgerError, remedy = gapsRemedy): void =>
+    this.add(text, new LedgerError(code, text, { ...facts, remedy }));
 
   /** Returns the gaps that were added since the last call. */
   take(): string[] {

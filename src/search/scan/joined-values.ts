@@ -53,7 +53,7 @@ export class ValueJoiner {
    * unless the value is over `scanValueBytesMax`, or a part has been erased.
    */
   async matching(contextId: string, entry: Entry): Promise<Entry | undefined> {
-    const before: Unread = { contextId, after: 0, afterHash: undefined, through: entry.sequence };
+    const before: Unread = { contextId, after: 0, through: entry.sequence };
     if (isPart(entry))
       return (await this.#isOfValue(before, entry)) ? undefined : await this.#ifMatches(entry, false);
     const list = partListOf(entry);

@@ -11,7 +11,7 @@ export async function repeatedUsageIn(
   reader: SelectionReader,
 ): Promise<Set<number>> {
   const spans: (SpanFacts & { readonly sequence: number })[] = [];
-  let unread: Unread | undefined = { contextId, after: 0, afterHash: undefined, through };
+  let unread: Unread | undefined = { contextId, after: 0, through };
   while (unread !== undefined) {
     const { entries, rest } = await reader.page(unread, pageEntriesMax, "span");
     for (const { entry } of entries) {

@@ -31,7 +31,7 @@ export interface Unread {
   /** Exclusive. */
   readonly after: number;
   /** The hash of entry `after`, or its first 8 bytes. It shows that the history has not been replaced. */
-  readonly afterHash: Uint8Array | undefined;
+  readonly afterHash?: Uint8Array | undefined;
   readonly through: number;
 }
 
@@ -117,12 +117,8 @@ export class SelectionReader {
   async page(unread: Unread, entriesMax: number, key: string = this.#key): Promise<Page> {
     const page = await this.read(unread, key, entriesMax);
     if (page.damage === undefined) return page;
-    const { code, facts } = page.damage;
-    const text = `entry ${facts.sequence} of context ${quote(unread.contextId)} is damaged in the server's storage`;
-    this.gaps.add(
-      text,
-      new LedgerError(code, text, { ...facts, remedy: `tell the operator, and ${gapsRemedy}` }),
-    );
+    const text = `entry ${page.damage.facts.sequence} of context ${quote(unread.contextId)} is damaged in the server's storage`;
+    this.gaps.onGap(text, page.damage, `tell the operator, and ${gapsRemedy}`);
     return page;
   }
 

@@ -64,9 +64,7 @@ export class TimeZone {
 
   #hourOffset(hour: number): number {
     if (this.#hourOffsets.size >= cachedHoursMax) this.#hourOffsets.clear();
-    let offsetMs = this.#hourOffsets.get(hour);
-    if (offsetMs === undefined) this.#hourOffsets.set(hour, (offsetMs = this.#exactOffset(hour * hourMs)));
-    return offsetMs;
+    return this.#hourOffsets.getOrInsertComputed(hour, () => this.#exactOffset(hour * hourMs));
   }
 
   #exactOffset(timeMs: number): number {
