@@ -23,54 +23,39 @@ const pageMax = 500;
 
 /** Adds an entry and its effects to the graph, the nearest first. The index only names candidates: each is read, and its links checked. */
 export async function walkToEffects(parts: EffectsParts, first: ReadEntry): Promise<void> {
-  const walk = new EffectsWalk(parts);
-  walk.add(first, 0);
-  while (walk.added.length > 0) {
-    const level = walk.added.splice(0);
-    for (let at = 0; at < level.length; at += groupMax) await walk.expand(level.slice(at, at + groupMax));
-  }
-}
-
-class EffectsWalk {
+  const { graph, reader, index, scope, signal } = parts;
   /** The entries from which the walk goes on. */
-  readonly added: GraphNode[] = [];
-  readonly #parts: EffectsParts;
-
-  constructor(parts: EffectsParts) {
-    this.#parts = parts;
-  }
+  const added: GraphNode[] = [];
 
   /** Returns undefined for a new node that there is no room for. */
-  add(read: ReadEntry, depth: number): GraphNode | undefined {
-    const { graph } = this.#parts;
+  function add(read: ReadEntry, depth: number): GraphNode | undefined {
     const known = graph.find(read);
     if (known !== undefined || (depth > 0 && graph.room(depth) === 0)) return known;
     const node = graph.add(read, depth);
-    if (read.state !== "differs") this.added.push(node);
+    if (read.state !== "differs") added.push(node);
     return node;
   }
 
   /** Links entries of one depth to their effects, the oldest first. A bound keeps the newest. */
-  async expand(group: readonly GraphNode[]): Promise<void> {
-    const isWhole = await this.#linkAll(new Map(group.map((node) => [referenceText(node), node])));
+  async function expand(group: readonly GraphNode[]): Promise<void> {
+    const isWhole = await linkAll(new Map(group.map((node) => [referenceText(node), node])));
     for (const node of group) {
       node.links.reverse();
-      if (!(await this.#infer(node)) || !isWhole) this.#parts.graph.cutOff(node);
+      if (!(await infer(node)) || !isWhole) graph.cutOff(node);
     }
   }
 
   /** Links an entry to the messages that follow from it, and to the results of `recall` that have it. Returns false at a bound. */
-  async #infer(node: GraphNode): Promise<boolean> {
-    const { reader } = this.#parts;
+  async function infer(node: GraphNode): Promise<boolean> {
     const { inference } = reader;
     if (inference === undefined) return true;
     const linkTo = (effects: readonly LinkNode[]): Promise<boolean> =>
-      reader.infer(node, effects, (read) => this.add(read, node.depth + 1));
+      reader.infer(node, effects, (read) => add(read, node.depth + 1));
     if (!(await linkTo(node.part?.effects ?? []))) return false;
     const [reference, time] = [referenceText(node), timeOf(node)];
     const required = [...new Set(wordsOf(`${reference} ${time}`))].map((word) => [word]);
     const checked = new Set<string>();
-    return await this.#visit(required, async (candidates) => {
+    return await visit(required, async (candidates) => {
       for (const { contextId } of candidates) {
         if (checked.has(contextId)) continue;
         checked.add(contextId);
@@ -81,19 +66,18 @@ class EffectsWalk {
   }
 
   /** Returns false at a bound. */
-  async #linkAll(group: ReadonlyMap<string, GraphNode>): Promise<boolean> {
-    return await this.#visit([[...group.keys()].map(causeTerm)], async (candidates) => {
-      const reads = await inLanes(candidates, lanesMax, (each) => this.#parts.reader.at(each));
-      return reads.every((read) => typeof read === "string" || this.#link(group, read));
+  async function linkAll(group: ReadonlyMap<string, GraphNode>): Promise<boolean> {
+    return await visit([[...group.keys()].map(causeTerm)], async (candidates) => {
+      const reads = await inLanes(candidates, lanesMax, (each) => reader.at(each));
+      return reads.every((read) => typeof read === "string" || link(group, read));
     });
   }
 
   /** Passes the candidates to `check` a few at a time, the newest first. Returns false at a bound, or as soon as `check` does. */
-  async #visit(
+  async function visit(
     required: IndexQuery["required"],
     check: (candidates: readonly Candidate[]) => Promise<boolean>,
   ): Promise<boolean> {
-    const { graph, index, scope, signal } = this.#parts;
     const query = { ...scope, required, limit: pageMax, fromMs: undefined, throughMs: undefined };
     for (let before: EntryPlace | undefined; !graph.hasReadEnough;) {
       const { candidates, gaps } = await index.find(
@@ -110,15 +94,21 @@ class EffectsWalk {
   }
 
   /** Returns false if there is no room for the effect. */
-  #link(group: ReadonlyMap<string, GraphNode>, effect: ReadEntry): boolean {
+  function link(group: ReadonlyMap<string, GraphNode>, effect: ReadEntry): boolean {
     for (const named of effect.causes) {
       const cause = group.get(referenceText(named));
       if (cause === undefined) continue;
       const state = sameBytes(named.contentHash, cause.contentHash) ? "stored" : "differs";
-      const node = this.add({ ...effect, state }, cause.depth + 1);
+      const node = add({ ...effect, state }, cause.depth + 1);
       if (node === undefined) return false;
       if (cause.links.at(-1) !== node.position) cause.links.push(node.position);
     }
     return true;
+  }
+
+  add(first, 0);
+  while (added.length > 0) {
+    const level = added.splice(0);
+    for (let at = 0; at < level.length; at += groupMax) await expand(level.slice(at, at + groupMax));
   }
 }
