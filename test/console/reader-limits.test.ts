@@ -134,3 +134,16 @@ test("a result on an abandoned branch does not pass for the answer to a current 
   ]);
   expect([first?.answers.get(call)?.result, second?.message.dropped]).toEqual([result(2), "branch"]);
 });
+
+test("the AI SDK's tokens count also if the last step of an answer is empty", () => {
+  const usage = { inputTokens: 300, outputTokens: 3 };
+  const chunks = [
+    { type: "start-step" },
+    { type: "tool-input-available", toolCallId: "fern", toolName: "water", input: {} },
+    { type: "start-step" },
+    { type: "finish", messageMetadata: { totalUsage: usage } },
+  ];
+  const metadata = { producer: "1", batch: "1" };
+  const { messages } = conversationOf(numbered([{ key: "chunks", metadata, payload: bytesOf(chunks) }]));
+  expect(messages.flatMap(({ tokens }) => tokens ?? [])).toEqual([{ input: 300, output: 3 }]);
+});

@@ -64,7 +64,8 @@ class AiSdkReader implements FormatReader {
       };
       return step.message;
     });
-    return { messages: messages.filter(({ parts }) => parts.length > 0), users: this.#users };
+    const told = messages.filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined);
+    return { messages: told, users: this.#users };
   }
 
   /** The page's copy of a message adds the results of the tools that ran in the page. */
