@@ -13,7 +13,7 @@ import { checkFieldName, checkSelection, fieldValues } from "../documents/matche
 import { isPart } from "../documents/split-values.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
-import { StepMatcher } from "../steps/step-matcher.ts";
+import type { StepMatcher } from "../steps/step-matcher.ts";
 import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
 import { type Counted, Grouping } from "./grouping.ts";
