@@ -5,12 +5,12 @@
  */
 
 import { type EntryReference, referenceText } from "../core/causes.ts";
-import { type Entry, type ErasedMark, sortMetadata } from "../core/entry.ts";
+import type { Entry, ErasedMark } from "../core/entry.ts";
 import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.ts";
 import type { Hash } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import { checkChainBound } from "../proofs/tlog/chain-file.ts";
-import type { LedgerEntry } from "./entry.ts";
+import { type LedgerEntry, storedFields } from "./entry.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { Run } from "./run-paths.ts";
 
@@ -62,7 +62,7 @@ export class ChainReader {
     // A record that was re-appended after a fork is elsewhere than the entry says.
     const range = { after: BigInt(sequence), key: erasureKey, signal: this.#signal };
     for await (const entry of this.#client.get(contextId, range)) {
-      if (!accountsFor(recordedErasure(fieldsOf(entry)), sequence, mark)) continue;
+      if (!accountsFor(recordedErasure(storedFields(entry)), sequence, mark)) continue;
       const first = Number(entry.sequence);
       return (
         this.at({ contextId, sequence: first }) ??
@@ -76,32 +76,11 @@ export class ChainReader {
     this.#payloadBytes += entry.payload.length;
     // The file has them in base64.
     checkChainBound((this.#payloadBytes * 4) / 3, limits.chainBytesMax, "bytes");
-    const read = { ...fieldsOf(entry), contextId, contentHash: new Uint8Array(entry.contentHash), run };
+    const [payload, contentHash] = [new Uint8Array(entry.payload), new Uint8Array(entry.contentHash)];
+    const read = { ...storedFields(entry), payload, contextId, contentHash, run };
     this.#entries.set(referenceText(read), read);
     return read;
   }
-}
-
-function fieldsOf({
-  id,
-  key,
-  payload,
-  sequence,
-  appendedAtNs,
-  lamport,
-  metadata,
-  erased,
-}: LedgerEntry): Entry {
-  return {
-    id,
-    key,
-    payload: new Uint8Array(payload),
-    sequence: Number(sequence),
-    appendedAtNs,
-    lamport,
-    metadata: sortMetadata(Object.entries(metadata)),
-    erased,
-  };
 }
 
 interface WantedRun {

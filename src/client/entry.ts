@@ -1,6 +1,6 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { parseCauses, referenceText } from "../core/causes.ts";
-import { causesMetadataName, withoutSalt } from "../core/entry.ts";
+import { causesMetadataName, type Entry as StoredFields, sortMetadata, withoutSalt } from "../core/entry.ts";
 import { type ReadableMark, readableMark } from "../core/erasure.ts";
 import { hex } from "../core/hex.ts";
 import { readPayload, typeName } from "../core/readable-payload.ts";
@@ -179,6 +179,13 @@ function asEntry(view: EntryView): Entry {
 export function ledgerEntry(entry: Entry, context: string): LedgerEntry {
   const View = causesMetadataName in entry.metadata ? LinkedEntryView : EntryView;
   return new View(entry, context) as unknown as LedgerEntry;
+}
+
+/** Returns the fields of a message in the form in which they are hashed. */
+export function storedFields(entry: Entry): StoredFields {
+  const { id, key, payload, appendedAtNs, lamport, erased } = entry;
+  const metadata = sortMetadata(Object.entries(entry.metadata));
+  return { id, key, payload, sequence: Number(entry.sequence), appendedAtNs, lamport, metadata, erased };
 }
 
 /** What a payload can be made of: bytes as they are, whatever array they are in, text as UTF-8, anything else as JSON. */

@@ -4,6 +4,7 @@ import type { Hasher } from "../core/hasher.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { verifyInclusion } from "../proofs/merkle/inclusion-proof.ts";
 import type { CheckpointFollower } from "./checkpoint-follower.ts";
+import { storedFields } from "./entry.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import { VerificationError } from "./verification-error.ts";
 import { verifiedHash } from "./verified-history.ts";
@@ -46,12 +47,7 @@ export class ProvenErasures {
         key: erasureKey,
         ...defined({ signal }),
       })) {
-        const erasure = recordedErasure({
-          key: record.key,
-          payload: record.payload,
-          sequence: Number(record.sequence),
-          metadata: Object.entries(record.metadata),
-        });
+        const erasure = recordedErasure(storedFields(record));
         if (erasure === undefined || !accountsFor(erasure, Number(sequence), erased)) continue;
         await this.#prove(record);
         this.#proven.push(erasure);

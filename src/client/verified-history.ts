@@ -5,8 +5,9 @@
  * @module
  */
 
+import { storedFields } from "./entry.ts";
 import { VerificationError } from "./verification-error.ts";
-import { contentHash, sortMetadata } from "../core/entry.ts";
+import { contentHash } from "../core/entry.ts";
 import { type Frontier, type Hash, hashBytes, type Hasher, packHashes } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
@@ -94,10 +95,8 @@ function leafOf(contextId: string, entry: Entry, hasher: Hasher): Hash {
 
 /** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export function verifiedHash(contextId: string, entry: Entry, hasher: Hasher): Hash {
-  const { id, key, payload, appendedAtNs, lamport, sequence } = entry;
-  const metadata = sortMetadata(Object.entries(entry.metadata));
-  const fields = { id, key, payload, sequence: Number(sequence), appendedAtNs, metadata, lamport };
-  const hash = contentHash(contextId, fields, hasher);
+  const { sequence } = entry;
+  const hash = contentHash(contextId, storedFields(entry), hasher);
   if (sameBytes(hash, entry.contentHash) && entry.erased === undefined) return hash;
   throw new VerificationError(
     "entry-changed",

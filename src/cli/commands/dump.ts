@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
+import { storedFields } from "../../client/entry.ts";
 import type { ScannedEntry } from "../../client/scan.ts";
-import { sortMetadata } from "../../core/entry.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { encodeUtf8, withoutControls } from "../../core/utf8.ts";
@@ -79,8 +79,9 @@ async function dump(session: Session, contexts: string | undefined, options: Dum
     await (file ?? io.stdout).write(bytes);
   };
   for await (const scanned of client.scan({ ...selection, keepParts, signal })) {
-    if (!keepParts && scanned.entry.metadata[typeName] === partListType) await tellUnjoined(session, scanned);
-    text += lineOf(format, scanned);
+    const { entry } = scanned;
+    if (!keepParts && entry.metadata[typeName] === partListType) await tellUnjoined(session, scanned);
+    text += format.line({ ...scanned, entry: storedFields(entry), contentHash: entry.contentHash });
     entries += 1;
     if (text.length >= writeLength) await flush();
   }
@@ -105,13 +106,6 @@ async function formatOf({ format, columns = [], delimiter, output = "" }: DumpOp
   } catch (error) {
     throw error instanceof LedgerError ? new UsageError(error.message) : error;
   }
-}
-
-function lineOf(format: EntryFormat, { contextId, entry: message, steps }: ScannedEntry): string {
-  const { id, key, payload, appendedAtNs, lamport, contentHash } = message;
-  const metadata = sortMetadata(Object.entries(message.metadata));
-  const entry = { id, key, payload, sequence: Number(message.sequence), appendedAtNs, metadata, lamport };
-  return format.line({ contextId, entry, contentHash, steps });
 }
 
 async function tellUnjoined(session: Session, { contextId, entry }: ScannedEntry): Promise<void> {
