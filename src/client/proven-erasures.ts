@@ -2,12 +2,11 @@ import { defined } from "../core/defined.ts";
 import { accountsFor, erasureKey, type RecordedErasure, recordedErasure } from "../core/erasure.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import { verifyInclusion } from "../proofs/merkle/inclusion-proof.ts";
 import type { CheckpointFollower } from "./checkpoint-follower.ts";
 import { storedFields } from "./entry.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import { VerificationError } from "./verification-error.ts";
-import { verifiedHash } from "./verified-history.ts";
+import { provenTree, verifiedHash } from "./verified-history.ts";
 
 export interface ProvenErasuresParts {
   readonly client: LedgerClient;
@@ -70,16 +69,6 @@ export class ProvenErasures {
       { sequence, treeSize: sequence },
       defined({ signal }),
     );
-    const size = Number(sequence);
-    if (
-      proof === undefined ||
-      !verifyInclusion(
-        { index: size - 1, size, leaf, root: proof.root, hashes: proof.hashes },
-        "rfc6962",
-        hasher,
-      )
-    )
-      throw new VerificationError("proof-invalid", `entry ${size} is not proven to be in its tree`, sequence);
-    await follower.confirm({ size, root: proof.root }, signal);
+    await follower.confirm(provenTree(record, leaf, proof, hasher), signal);
   }
 }

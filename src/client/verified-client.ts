@@ -15,16 +15,15 @@ import type { AppendOptions, CallOptions, LedgerClient } from "./ledger-client.t
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { ProvenErasures } from "./proven-erasures.ts";
 import { VerificationError } from "./verification-error.ts";
-import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
+import { provenTree, receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
 import type { WatchItem, WatchOptions, WatchVerifier } from "./watch.ts";
 import { causesText, parseCauses } from "../core/causes.ts";
 import { defined } from "../core/defined.ts";
 import { causesMetadataName, clientMetadata } from "../core/entry.ts";
 import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import type { Entry, InclusionProof, WatchEvent } from "../gen/converge/context/v1/context_pb.ts";
-import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.ts";
-import { verifyInclusion } from "../proofs/merkle/inclusion-proof.ts";
+import type { Entry, WatchEvent } from "../gen/converge/context/v1/context_pb.ts";
+import { emptyFrontier } from "../proofs/merkle/frontier.ts";
 
 export interface VerifiedClientOptions {
   /**
@@ -90,7 +89,8 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
         throw new VerificationError("entry-erased", what, added.sequence);
       }
       checkSent(added, sent);
-      checkInclusion(contextId, added, proof, hasher);
+      const isOfEntry = proof?.leafIndex === added.sequence - 1n && proof.treeSize === added.sequence;
+      provenTree(added, verifiedHash(contextId, added, hasher), isOfEntry ? proof : undefined, hasher);
       return added;
     },
 
@@ -109,13 +109,9 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
         await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
         unconfirmed = 0;
       }
-      const { frontier } = history;
       if (unconfirmed > 0 || after.size > 0)
-        await follower.confirm(
-          { size: frontier.size, root: frontierRoot(frontier, "rfc6962", hasher) },
-          signal,
-        );
-      return frontier;
+        await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+      return history.frontier;
     },
 
     watch(contextId, { after = emptyFrontier, ...rest } = {}) {
@@ -225,30 +221,5 @@ function hasCauses(added: Entry, sent: readonly CauseMessage[]): boolean {
           (contentHash.length === 0 || sameBytes(cause.contentHash, contentHash)),
       ),
     )
-  );
-}
-
-function checkInclusion(
-  contextId: string,
-  entry: Entry,
-  proof: InclusionProof | undefined,
-  hasher: Hasher,
-): void {
-  const leaf = verifiedHash(contextId, entry, hasher);
-  const size = Number(entry.sequence);
-  const isProven =
-    proof !== undefined &&
-    proof.leafIndex === entry.sequence - 1n &&
-    proof.treeSize === entry.sequence &&
-    verifyInclusion(
-      { index: size - 1, size, root: proof.root, leaf, hashes: proof.hashes },
-      "rfc6962",
-      hasher,
-    );
-  if (isProven) return;
-  throw new VerificationError(
-    "proof-invalid",
-    `entry ${size} is not proven to be in its tree`,
-    entry.sequence,
   );
 }

@@ -10,8 +10,9 @@ import { VerificationError } from "./verification-error.ts";
 import { contentHash } from "../core/entry.ts";
 import { type Frontier, type Hash, hashBytes, type Hasher, packHashes } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Entry, InclusionProof } from "../gen/converge/context/v1/context_pb.ts";
 import { emptyFrontier, frontierRoot, oneBits } from "../proofs/merkle/frontier.ts";
+import { verifyInclusion } from "../proofs/merkle/inclusion-proof.ts";
 
 export class VerifiedHistory {
   readonly #contextId: string;
@@ -103,6 +104,19 @@ export function verifiedHash(contextId: string, entry: Entry, hasher: Hasher): H
     `entry ${sequence} does not have the hash it came with`,
     sequence,
   );
+}
+
+/** Returns the tree that ends with an entry, whose hash is `leaf`. Throws VerificationError unless `proof` shows that. */
+export function provenTree(
+  { sequence }: Entry,
+  leaf: Hash,
+  proof: InclusionProof | undefined,
+  hasher: Hasher,
+): { readonly size: number; readonly root: Hash } {
+  const size = Number(sequence);
+  if (proof !== undefined && verifyInclusion({ ...proof, index: size - 1, size, leaf }, "rfc6962", hasher))
+    return { size, root: proof.root };
+  throw new VerificationError("proof-invalid", `entry ${size} is not proven to be in its tree`, sequence);
 }
 
 /** Returns a frontier as the server sends it. Throws VerificationError if it is none. */
