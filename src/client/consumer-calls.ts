@@ -1,10 +1,9 @@
-import { type CallOptions, type Client, Code, ConnectError } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import { quote } from "../core/errors.ts";
 import type { Consumer, ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
-
-interface Abortable {
-  readonly signal?: AbortSignal;
-}
+import { explainUnimplemented } from "./failure.ts";
+import type { SendCall } from "./integrity-calls.ts";
+import type { CallOptions } from "./ledger-client.ts";
 
 export interface SavedPosition {
   /** As for `consume`. */
@@ -16,19 +15,20 @@ export interface SavedPosition {
 
 export interface ConsumerCalls {
   /** Lists consumers and their lags in the byte order of their names. */
-  list(options?: Abortable): AsyncGenerator<Consumer, void>;
+  list(options?: CallOptions): AsyncGenerator<Consumer, void>;
   /** Throws NOT_FOUND if there is no such consumer. */
-  get(name: string, options?: Abortable): Promise<Consumer>;
+  get(name: string, options?: CallOptions): Promise<Consumer>;
   /** Sets the position, and creates the consumer if necessary. A running worker overwrites it with its next save. */
-  save(name: string, position: SavedPosition, options?: Abortable): Promise<void>;
+  save(name: string, position: SavedPosition, options?: CallOptions): Promise<void>;
   /** Returns false if there is no such consumer. */
-  delete(name: string, options?: Abortable): Promise<boolean>;
+  delete(name: string, options?: CallOptions): Promise<boolean>;
 }
 
-type Call = <T>(signal: AbortSignal | undefined, send: (how: CallOptions) => Promise<T>) => Promise<T>;
-
-export function consumerCalls(service: Client<typeof ConsumerService>, callWithRetries: Call): ConsumerCalls {
-  const call: Call = (signal, send) => callWithRetries(signal, send).catch(explain);
+export function consumerCalls(
+  service: Client<typeof ConsumerService>,
+  callWithRetries: SendCall,
+): ConsumerCalls {
+  const call: SendCall = (signal, send) => callWithRetries(signal, send).catch(explain);
   return {
     async *list({ signal } = {}) {
       for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
@@ -54,9 +54,6 @@ export function consumerCalls(service: Client<typeof ConsumerService>, callWithR
   };
 }
 
-function explain(error: unknown): never {
-  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw error;
-  const text =
-    "the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address";
-  throw new ConnectError(text, Code.Unimplemented);
-}
+const explain = explainUnimplemented(
+  "the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address",
+);

@@ -5,10 +5,11 @@
  */
 
 import type { Message } from "@bufbuild/protobuf";
-import { type Client, Code, ConnectError } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
+import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { boundOf, type PointInTime } from "./selection.ts";
 
@@ -137,10 +138,6 @@ function readableField(name: string, value: unknown): unknown {
   return name.endsWith("Tokens") ? Number(value) : value;
 }
 
-function explain(error: unknown): never {
-  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw error;
-  throw new ConnectError(
-    "the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address",
-    Code.Unimplemented,
-  );
-}
+const explain = explainUnimplemented(
+  "the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address",
+);

@@ -1,6 +1,6 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
 import type { ContextInfo, ListRecentContextsResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import { explainUnimplemented } from "./failure.ts";
 
 export interface ListRecentOptions {
   readonly prefix?: string;
@@ -40,10 +40,6 @@ export async function listRecent(
   return { contexts, nextPageToken: pageToken, unanswered: [...unanswered] };
 }
 
-function explain(error: unknown): never {
-  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw error;
-  throw new ConnectError(
-    "the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address",
-    Code.Unimplemented,
-  );
-}
+const explain = explainUnimplemented(
+  "the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address",
+);
