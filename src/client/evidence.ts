@@ -14,8 +14,9 @@ import { checkCosignedContext } from "./cosigned-context.ts";
 import { checkQuorum, type Cosigner } from "./cosigners.ts";
 import type { EntryRecord } from "../core/entry.ts";
 import { defined } from "../core/defined.ts";
-import { LedgerError } from "../core/errors.ts";
+import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
+import { refused } from "../core/reasons.ts";
 import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
 import {
   type EvidencePart,
@@ -124,12 +125,7 @@ export async function verifyEvidence(
 }
 
 function mismatch(part: EvidencePart, message: string): LedgerError {
-  const facts = {
-    reason: "EVIDENCE_MISMATCH",
-    field: part,
-    ...(part === "key" ? { remedy: keyRemedy } : {}),
-  };
-  return new LedgerError("FAILED_PRECONDITION", message, facts);
+  return refused("EVIDENCE_MISMATCH", message, { field: part, ...(part === "key" && { remedy: keyRemedy }) });
 }
 
 const keyRemedy =

@@ -396,12 +396,7 @@ function readAppend(given: AppendArguments): [NewEntry, AppendOptions] {
 
 async function* listPages(
   { prefix = "", startAfter = "", limit = Infinity, withErased = false, onUnanswered }: ListOptions,
-  list: (request: {
-    prefix: string;
-    startAfter: string;
-    limit: number;
-    withErased: boolean;
-  }) => Promise<ListContextsResponse>,
+  list: (request: Required<Omit<ListOptions, "signal" | "onUnanswered">>) => Promise<ListContextsResponse>,
 ): AsyncGenerator<ContextInfo, void> {
   let left = limit;
   while (left > 0) {

@@ -17,6 +17,7 @@ import type { EntryReference } from "./causes.ts";
 import { ChainReader, inBatches, type ReadEntry } from "./chain-reader.ts";
 import { provenChain, type ProvenChain, treeOf } from "./chain.ts";
 import type { LedgerClient } from "./ledger-client.ts";
+import type { Source } from "./make-evidence.ts";
 import { type Run, runPaths } from "./run-paths.ts";
 import { type ProveOptions, twoStepEvidence } from "./when-cosigned.ts";
 import type { LinkedEntry } from "./why.ts";
@@ -36,11 +37,6 @@ export interface MadeChain {
 }
 
 type ChainClient = Pick<LedgerClient, "why" | "get" | "integrity">;
-
-interface Source {
-  readonly client: ChainClient;
-  readonly signal: AbortSignal;
-}
 
 interface Members {
   /** The subject first. Erasure records are among them. */

@@ -84,25 +84,18 @@ function* itemsOf(
 
 function changeBetween(before: Member | undefined, after: Member): MemberChangeKind | undefined {
   if (before === undefined) return MemberChangeKind.JOINED;
-  if (before.state !== after.state) return changeTo(after.state, before.state);
+  if (before.state === MemberState.SUSPECT && after.state === MemberState.ALIVE)
+    return MemberChangeKind.RECOVERED;
+  if (before.state !== after.state) return changesTo[after.state] ?? MemberChangeKind.UPDATED;
   // A server that was restarted has seen everybody since then.
   const { stateSinceNs } = after;
   return equals(MemberSchema, { ...before, stateSinceNs }, after) ? undefined : MemberChangeKind.UPDATED;
 }
 
-function changeTo(state: MemberState, before: MemberState): MemberChangeKind {
-  switch (state) {
-    case MemberState.ALIVE:
-      return before === MemberState.SUSPECT ? MemberChangeKind.RECOVERED : MemberChangeKind.JOINED;
-    case MemberState.SUSPECT:
-      return MemberChangeKind.SUSPECTED;
-    case MemberState.DEAD:
-      return MemberChangeKind.DIED;
-    case MemberState.LEFT:
-      return MemberChangeKind.LEFT;
-    case MemberState.UNSPECIFIED:
-      break;
-  }
-  // A state that this version does not know.
-  return MemberChangeKind.UPDATED;
-}
+/** A state that this version does not know has none. */
+const changesTo: Readonly<Partial<Record<MemberState, MemberChangeKind>>> = {
+  [MemberState.ALIVE]: MemberChangeKind.JOINED,
+  [MemberState.SUSPECT]: MemberChangeKind.SUSPECTED,
+  [MemberState.DEAD]: MemberChangeKind.DIED,
+  [MemberState.LEFT]: MemberChangeKind.LEFT,
+};

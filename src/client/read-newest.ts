@@ -6,7 +6,7 @@
  */
 
 import { encodeResumeToken } from "../core/cursor.ts";
-import { type Window, windowsFromEnd } from "../core/windows-from-end.ts";
+import { windowsFromEnd } from "../core/windows-from-end.ts";
 import { type GetResponse, Read } from "../gen/converge/context/v1/context_pb.ts";
 import { ledgerEntry, type LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
@@ -78,26 +78,14 @@ async function newestOf(
     wanted,
     isFiltered,
   )) {
-    found = [...(await readWindow(contextId, range, window, get)), ...found];
+    const bounds = { after: BigInt(window.after), limit: window.through - window.after };
+    const older: LedgerEntry[] = [];
+    for await (const entry of readPages(contextId, { ...range, ...bounds }, get)) {
+      if (entry.sequence > window.through) break;
+      older.push(entry);
+    }
+    found = [...older, ...found];
     if (found.length >= wanted) break;
   }
   return found.slice(-wanted).toReversed();
-}
-
-async function readWindow(
-  contextId: string,
-  range: PageRange,
-  { after, through }: Window,
-  get: (request: PageRequest) => Promise<GetResponse>,
-): Promise<LedgerEntry[]> {
-  const found: LedgerEntry[] = [];
-  for await (const entry of readPages(
-    contextId,
-    { ...range, after: BigInt(after), limit: through - after },
-    get,
-  )) {
-    if (entry.sequence > through) break;
-    found.push(entry);
-  }
-  return found;
 }
