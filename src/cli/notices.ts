@@ -39,6 +39,18 @@ export function tellRateLimit(listener: Listener): (failure: Failure) => void {
   };
 }
 
+/** Returns what says once, and only to people, that a command waits for witnesses. */
+export function tellWitnessWait({ io, json }: Listener): () => void {
+  let isSilent = json;
+  return () => {
+    if (isSilent) return;
+    isSilent = true;
+    io.stderr
+      .write("waiting for the next round of the witnesses; --unwitnessed does without them\n")
+      .catch(() => {});
+  };
+}
+
 /** Returns what tells of erased entries: programs of all, people once a minute. */
 export function tellErased(listener: Listener): (notice: ErasedNotice) => unknown {
   if (!listener.json)

@@ -18,6 +18,8 @@ export interface WrittenText {
   readonly facts: object;
   /** The name under which programs get the text if it goes into no file. */
   readonly field: string;
+  /** Lines for people, which follow on standard error. */
+  readonly notes?: readonly string[];
 }
 
 /**

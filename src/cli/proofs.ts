@@ -6,20 +6,23 @@
 
 import type { ProvenEvidence } from "../client/evidence.ts";
 import { readCheckpoint } from "../client/growth.ts";
-import { entryName, evidenceOf } from "../client/make-evidence.ts";
+import { proveChain, type ProveChainOptions } from "../client/make-chain.ts";
+import { entryName, type EntryName, evidenceOf } from "../client/make-evidence.ts";
 import { chosenEvidence } from "../client/prove-entry.ts";
 import type { ProveOptions } from "../client/when-cosigned.ts";
+import { referenceText } from "../core/causes.ts";
 import { defined } from "../core/defined.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { verifyConsistency } from "../proofs/merkle/consistency-proof.ts";
+import { claimInWords } from "../proofs/tlog/chain-in-words.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
+import { chainCounts, unprovenFacts } from "./chain-text.ts";
 import type { ProofChoice } from "./commands/prove.ts";
 import type { WrittenText } from "./output.ts";
 import { logChoice, type Session } from "./session.ts";
 import { escapeText } from "./text.ts";
-import { tellingOfWaits } from "./witness-wait.ts";
 
 /** Asks the server for a signed checkpoint of a context, or of the log of logs. */
 export async function signedCheckpoint(
@@ -36,43 +39,57 @@ export async function signedCheckpoint(
   return { text, summary, facts: schemas.jsonOf(withoutText), field: "checkpoint" };
 }
 
-/** Whose signatures evidence is to have. */
-export type WitnessChoice = Pick<ProveOptions, "unwitnessed" | "cosignContext">;
-
 /** Asks the server for a proof, and verifies it. */
 export async function prove(
   session: Session,
-  hasher: Hasher,
   choice: ProofChoice,
-  witnesses: WitnessChoice,
+  options: ProveChainOptions & { readonly withCauses?: boolean },
 ): Promise<WrittenText> {
-  switch (choice.kind) {
-    case "entry":
-      return await proveEntry(session, hasher, choice, witnesses);
-    case "context":
-      return await proveContext(session, hasher, choice.contextId);
-    case "growth":
-      return await proveGrowth(session, hasher, choice);
-  }
+  if (choice.kind === "context") return await proveContext(session, options.hasher, choice.contextId);
+  if (choice.kind === "growth") return await proveGrowth(session, options.hasher, choice);
+  if (choice.kind === "conversation")
+    return await (
+      await import("./prove-conversation.ts")
+    ).conversationProof(session, choice.contextId, options);
+  const entry = await entryName(session, choice.contextId, choice.sequence);
+  return await (options.withCauses ? proveWithCauses : proveEntry)(session, entry, options);
 }
 
-async function proveEntry(
-  session: Session,
-  hasher: Hasher,
-  { contextId, sequence: asked }: Extract<ProofChoice, { kind: "entry" }>,
-  witnesses: WitnessChoice,
-): Promise<WrittenText> {
-  const entry = await entryName(session, contextId, asked);
-  const { text, proven } = await tellingOfWaits(session, (onWait) =>
-    chosenEvidence(session, entry, { ...witnesses, hasher, onWait }),
-  );
+async function proveEntry(session: Session, entry: EntryName, options: ProveOptions): Promise<WrittenText> {
+  const { text, proven } = await chosenEvidence(session, entry, options);
   const { size, root } = proven.head ?? proven.checkpoint;
   const sequence = proven.index + 1;
   const names = proven.cosigners?.map(({ name }) => escapeText(name)).join(", ");
   const cosigned = names === undefined ? "" : `, cosigned by ${names}`;
   const summary = `entry ${sequence} of ${size}, root ${size}:${hex(root)}${cosigned}`;
-  const facts = { contextId, sequence: String(sequence), ...signedFacts(proven) };
+  const facts = { contextId: entry.contextId, sequence: String(sequence), ...signedFacts(proven) };
   return { text, summary, facts, field: "evidence" };
+}
+
+/** The notes name each unproven cause. */
+async function proveWithCauses(
+  { client }: Session,
+  { contextId, sequence }: EntryName,
+  options: ProveChainOptions,
+): Promise<WrittenText> {
+  const { text, chain } = await proveChain(client, `${contextId}@${sequence}`, options);
+  const { complete, entries, erased, unproven, contexts } = chain;
+  const isCosigned = contexts.every(({ cosigners }) => cosigners !== undefined);
+  const summary = `${complete ? "chain" : "incomplete chain"} of ${chainCounts(chain)}${isCosigned ? ", cosigned" : ""}`;
+  const facts = {
+    contextId,
+    sequence: String(sequence),
+    complete,
+    entries: entries.length,
+    erased: erased.length,
+    unproven: unproven.map(unprovenFacts),
+    origins: [...new Set(contexts.map(({ checkpoint }) => checkpoint.origin))],
+  };
+  const notes = unproven.map(
+    (cause) => `unproven: ${escapeText(referenceText(cause))}: ${claimInWords(cause.claim)}`,
+  );
+  if (!complete) notes.push("the chain is incomplete: verify fails on it without --accept-incomplete");
+  return { text, summary, facts, field: "evidence", notes };
 }
 
 async function proveContext(session: Session, hasher: Hasher, contextId: string): Promise<WrittenText> {

@@ -1,23 +1,17 @@
+import type { ProveOptions } from "../client/when-cosigned.ts";
 import { proveConversation } from "../conversations/evidence/make.ts";
-import type { Hasher } from "../core/hasher.ts";
-import type { OutputOptions } from "./options.ts";
-import { writeOutput } from "./output.ts";
-import type { WitnessChoice } from "./proofs.ts";
+import type { WrittenText } from "./output.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText } from "./text.ts";
-import { tellingOfWaits } from "./witness-wait.ts";
 
-/** `prove --conversation`: writes the file, and says on standard error what its reader gets and needs. */
-export async function writeConversation(
-  session: Session,
-  hasher: Hasher,
+/** `prove --conversation`. The notes say what the reader of the file gets and needs. */
+export async function conversationProof(
+  { client }: Session,
   contextId: string,
-  options: OutputOptions & WitnessChoice,
-): Promise<void> {
-  const { client, io, json, signal } = session;
-  const { text, conversation, messages, contexts, missing, keys } = await tellingOfWaits(session, (onWait) =>
-    proveConversation(client, contextId, { ...options, hasher, signal, onWait }),
-  );
+  options: ProveOptions,
+): Promise<WrittenText> {
+  const made = await proveConversation(client, contextId, options);
+  const { text, conversation, messages, contexts, missing, keys } = made;
   const { id, members } = conversation;
   const said = messages.filter(({ parts }) => parts[0]?.kind !== "gap").length;
   const entries = contexts.reduce((sum, context) => sum + context.entries.length, 0);
@@ -32,8 +26,6 @@ export async function writeConversation(
   ].join(", ");
   const counts = { messages: said, contexts: contexts.length, entries, erased };
   const facts = { contextId: id, ...counts, cosigned, missing, sharedWith, keys };
-  await writeOutput(session, options, { text, summary, facts, field: "evidence" });
-  if (json) return;
   const notes = [
     "the file has every entry in full, also what its page does not show: system prompts, state and metadata. A later erasure does not reach it",
     ...sharedWith.map((other) => `it also has spans of the conversation ${other}, which shares a trace`),
@@ -43,5 +35,5 @@ export async function writeConversation(
     ),
     ...keys.map((key) => `give the reader this key, separately from the file: ${key}`),
   ];
-  await io.stderr.write(notes.map((note) => `${escapeText(note)}\n`).join(""));
+  return { text, summary, facts, field: "evidence", notes: notes.map(escapeText) };
 }

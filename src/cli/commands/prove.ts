@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { UsageError } from "../errors.ts";
+import { tellWitnessWait } from "../notices.ts";
 import { addOutputOptions, type OutputOptions, sequence } from "../options.ts";
 import { writeOutput } from "../output.ts";
 import { addServerOptions, type SessionOptions, withSession } from "../session.ts";
@@ -71,37 +72,29 @@ export function proveCommand(io: CliIo, tools: Tools): Command {
     )
     .option("--depth <N>", "with --with-causes: follow at most N links [default: 10000]", bound)
     .option("--limit <N>", "with --with-causes: at most N entries [default: 10000]", bound)
-    .addOption(
-      new Option(
-        "--from <N>",
-        "prove that the context, or with --node alone the log of logs, only grew from this size on",
-      ).argParser(sequence),
+    .option(
+      "--from <N>",
+      "prove that the context, or with --node alone the log of logs, only grew from this size on",
+      sequence,
     )
-    .addOption(
-      new Option("--to <N>", "with --from: up to this size instead of the newest").argParser(sequence),
-    );
+    .option("--to <N>", "with --from: up to this size instead of the newest", sequence);
   addServerOptions(addOutputOptions(command)).addHelpText("after", examples);
   return command.action(async (name: string | undefined, options: ProveOptions) => {
-    const { conversation } = options;
-    if (conversation !== undefined) {
-      if (name !== undefined) throw new UsageError("CTX@SEQ and --conversation exclude each other");
-      if (conversation === "") throw new UsageError("--conversation is empty: name its context");
-      const { writeConversation } = await import("../prove-conversation.ts");
-      return await withSession(io, options, async (session) =>
-        writeConversation(session, await tools.loadHasher(), conversation, options),
-      );
-    }
     const choice = proofChoice(name, options);
     await withSession(io, options, async (session) => {
-      if (options.withCauses && choice.kind === "entry") {
-        const { writeChain } = await import("../prove-chain.ts");
-        return await writeChain(session, await tools.loadHasher(), choice, options);
-      }
+      const { json, signal } = session;
+      const proving = {
+        ...options,
+        hasher: await tools.loadHasher(),
+        signal,
+        onWait: tellWitnessWait(session),
+      };
       const { prove } = await import("../proofs.ts");
-      const proof = await prove(session, await tools.loadHasher(), choice, options);
+      const proof = await prove(session, choice, proving);
       // Without a file there is nothing to say beside a proof of growth, which is JSON already.
       if (choice.kind === "growth" && options.output === undefined) await io.stdout.write(proof.text);
       else await writeOutput(session, options, proof);
+      if (!json) for (const note of proof.notes ?? []) await io.stderr.write(`${note}\n`);
     });
   });
 }
@@ -117,12 +110,18 @@ export type ProofChoice =
   | { readonly kind: "entry"; readonly contextId: string; readonly sequence?: bigint }
   /** A context's newest size and root in the log of logs. */
   | { readonly kind: "context"; readonly contextId: string }
+  | { readonly kind: "conversation"; readonly contextId: string }
   /** That a log only grew; the log of logs without a context. */
   | { readonly kind: "growth"; readonly contextId?: string; readonly from: bigint; readonly to?: bigint };
 
 /** Returns what the arguments of `prove` ask for. Throws {@link UsageError} if they ask for several things, or none. */
 export function proofChoice(name: string | undefined, options: ProofOptions): ProofChoice {
-  const { newest, node, from, to } = options;
+  const { newest, node, from, to, conversation } = options;
+  if (conversation !== undefined) {
+    if (name !== undefined) throw new UsageError("CTX@SEQ and --conversation exclude each other");
+    if (conversation === "") throw new UsageError("--conversation is empty: name its context");
+    return { kind: "conversation", contextId: conversation };
+  }
   if (!options.withCauses && (options.depth ?? options.limit) !== undefined)
     throw new UsageError("--depth and --limit belong to --with-causes");
   if (from !== undefined) return growth(name, { ...options, from });

@@ -11,8 +11,7 @@ import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { parseEvidence } from "../../proofs/tlog/evidence.ts";
 import { beganAgain } from "../../proofs/tlog/hashed-origin.ts";
-import { notify } from "../notices.ts";
-import { tellingOfWaits } from "../witness-wait.ts";
+import { notify, tellWitnessWait } from "../notices.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 import { carriedFiles } from "./carried-files.ts";
@@ -34,7 +33,9 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ch
   const { contextId, directory, unwitnessed = false, cosignContext, withNodeLog } = choice;
   await using folder = await Folder.open(directory);
   const job: Job = { session, hasher, folder, contextId };
-  const { text, policy, proven } = await proveNewest(job, unwitnessed);
+  const newest = await entryName(session, contextId, undefined);
+  const onWait = tellWitnessWait(session);
+  const { text, policy, proven } = await twoStepEvidence(session, newest, { hasher, unwitnessed, onWait });
   const { head, checkpoint, stamp } = proven;
   if (head === undefined) throw mismatch("entries", "the server's evidence does not lead to its log of logs");
 
@@ -109,14 +110,4 @@ async function proveBelowOwnCheckpoint(
   const newest = await entryName(session, contextId, undefined);
   const sequence = newest.sequence > size ? newest.sequence : BigInt(size);
   return await cosignedEvidence(session, hasher, { contextId, sequence, cosignContext: true });
-}
-
-async function proveNewest(
-  { session, hasher, contextId }: Job,
-  unwitnessed: boolean,
-): ReturnType<typeof cosignedEvidence> {
-  const entry = await entryName(session, contextId, undefined);
-  return await tellingOfWaits(session, (onWait) =>
-    twoStepEvidence(session, entry, { hasher, unwitnessed, onWait }),
-  );
 }
