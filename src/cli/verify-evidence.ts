@@ -1,25 +1,25 @@
+import { checkComplete, verifyChain, type VerifyChainOptions } from "../client/chain.ts";
 import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
-import { isPage } from "../conversations/evidence/file.ts";
+import { fileLimits, isPage } from "../conversations/evidence/file.ts";
 import { defined } from "../core/defined.ts";
-import type { EntryRecord } from "../core/entry.ts";
-import type { Metadata } from "../core/entry.ts";
+import type { EntryRecord, Metadata } from "../core/entry.ts";
 import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
+import { fileText } from "../core/text-file.ts";
 import { verifyTimestamp } from "../proofs/timestamp-signature.ts";
 import { isChain } from "../proofs/tlog/chain-file.ts";
 import { parseEvidence } from "../proofs/tlog/evidence.ts";
 import { inWords, type Words } from "../proofs/tlog/in-words.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
-import { signatureFacts } from "./chain-text.ts";
+import { chainJson, chainText, signatureFacts } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { EvidenceChoice } from "./commands/verify.ts";
 import { InputError } from "./errors.ts";
-import { readAll, readInput, readText } from "./input.ts";
+import { readAll, readInput, readText, textIn } from "./input.ts";
 import { escapeText, pairText, timeText } from "./text.ts";
 import type { Tools } from "./tools.ts";
-import { printChain, readEvidence } from "./verify-chain.ts";
 import { keyTextsFor, readKeyOptions } from "./verify-files.ts";
 
 /** A stamp whose signature is right. */
@@ -63,6 +63,44 @@ export async function verifyEvidenceFile(
     words: hasWords ? inWords(signed, signed.subject.kind === "entry") : undefined,
   };
   await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));
+}
+
+/** Enough for the first line of a chain in UTF-16, and whole code units. */
+const beginningBytes = 48;
+
+/** Returns evidence of an entry, a chain or a conversation, each within its own limit. Throws {@link InputError}. */
+async function readEvidence(io: CliIo, path: string): Promise<string> {
+  const parts: Uint8Array[] = [];
+  let size = 0;
+  let bytesMax: number = limits.evidenceBytesMax;
+  for await (const part of readInput(io, path)) {
+    parts.push(part.slice());
+    size += part.length;
+    if (size > bytesMax) {
+      const beginning = fileText(Buffer.concat(parts, beginningBytes)) ?? "";
+      if (isChain(beginning)) bytesMax = limits.chainBytesMax;
+      if (isPage(beginning)) bytesMax = fileLimits.bytes;
+    }
+    if (size > bytesMax) throw new InputError(path, `it has more than ${bytesMax} bytes`);
+  }
+  return textIn(path, Buffer.concat(parts));
+}
+
+/** Prints a verified chain. An incomplete one is printed too, before it is refused. `timed` checks the stamp of a context. */
+async function printChain(
+  io: CliIo,
+  text: string,
+  { json, ...options }: VerifyChainOptions & { readonly json: boolean },
+  timed: (context: ProvenEvidence) => TimedEvidence,
+): Promise<void> {
+  const proven = await verifyChain(text, { ...options, acceptIncomplete: true });
+  const chain = { ...proven, contexts: proven.contexts.map(timed) };
+  try {
+    await io.stdout.write(json ? chainJson(chain) : chainText(chain));
+  } finally {
+    // Also if the reader has closed standard output, which alone is a success.
+    if (options.acceptIncomplete !== true) checkComplete(chain);
+  }
 }
 
 function signedTime({ stamp }: ProvenEvidence, roots: string | undefined): SignedTime | undefined {

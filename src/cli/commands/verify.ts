@@ -87,6 +87,8 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
   return command.action(async (target: string | undefined, options: VerifyOptions) => {
     const choice = await verifyChoice(target, options);
     const { json = false } = options;
+    const printStore = (name: string, steps: AsyncIterable<DataStep>): Promise<void> =>
+      printSteps(io, name, storeSteps(steps, name, json));
     switch (choice.kind) {
       case "evidence":
         return await (await import("../verify-evidence.ts")).verifyEvidenceFile(io, tools, choice, json);
@@ -97,16 +99,13 @@ export function verifyCommand(io: CliIo, tools: Tools): Command {
           printSteps(io, choice.contextId ?? nodeLogName, logSteps(session, choice.contextId)),
         );
       case "data":
-        return await printSteps(
-          io,
-          choice.directory,
-          storeSteps(tools.verifyData(choice.directory), choice.directory, json),
-        );
+        return await printStore(choice.directory, tools.verifyData(choice.directory));
       case "database": {
         const { config } = await loadSettings(io, "server", options);
-        const name = withoutPassword(choice.url);
-        const steps = tools.verifyDatabase(choice.url, config.storePasswordFile);
-        return await printSteps(io, name, storeSteps(steps, name, json));
+        return await printStore(
+          withoutPassword(choice.url),
+          tools.verifyDatabase(choice.url, config.storePasswordFile),
+        );
       }
     }
   });
@@ -321,24 +320,22 @@ async function* storeSteps(
   place: string,
   json: boolean,
 ): AsyncGenerator<Step> {
+  const lineOf = (facts: object, text: string): string => (json ? `${JSON.stringify(facts)}\n` : text);
   for await (const step of steps) {
     if (step.kind === "progress") yield { done: step.verified, total: step.total };
-    else {
-      const line = json ? `${JSON.stringify(stepFacts(step))}\n` : stepText(place, step);
-      yield { line, ...(step.kind === "result" ? { damaged: step.damaged } : {}) };
-    }
-  }
-}
-
-function stepText(place: string, step: Exclude<DataStep, { kind: "progress" }>): string {
-  switch (step.kind) {
-    case "damage":
-      return damageLine(nameOf(step.log), step.sequence, step.detail);
-    case "log":
-      return row([escapeText(nameOf(step.log)), "read", `${step.size}:${hex(step.root)}`]);
-    case "result": {
-      const contexts = countText(step.contexts, "context", "contexts");
-      return row([escapePaths(place), verdict(step.damaged), contexts, countText(step.entries)]);
+    else if (step.kind === "damage") {
+      const { name, facts } = describeLog(step.log);
+      const damage = { ...facts, sequence: String(step.sequence), detail: step.detail };
+      yield { line: lineOf({ damage }, damageLine(name, step.sequence, step.detail)) };
+    } else if (step.kind === "log") {
+      const { name, facts } = describeLog(step.log);
+      const log = { ...facts, treeSize: String(step.size), root: step.root.toBase64() };
+      yield { line: lineOf({ log }, row([escapeText(name), "read", `${step.size}:${hex(step.root)}`])) };
+    } else {
+      const { contexts, entries, damaged } = step;
+      const result = { contexts: String(contexts), entries: String(entries), damaged: String(damaged) };
+      const counts = [countText(contexts, "context", "contexts"), countText(entries)];
+      yield { line: lineOf({ result }, row([escapePaths(place), verdict(damaged), ...counts])), damaged };
     }
   }
 }
@@ -349,31 +346,9 @@ function verdict(damaged: number | bigint): string {
 
 const nodeLogName = "the log of logs";
 
-function nameOf(log: DataLog): string {
-  switch (log.kind) {
-    case "context":
-      return log.contextId;
-    case "node":
-      return nodeLogName;
-    case "file":
-      return "the file";
-  }
-}
-
-function stepFacts(step: Exclude<DataStep, { kind: "progress" }>): object {
-  switch (step.kind) {
-    case "damage":
-      return { damage: { ...logFacts(step.log), sequence: String(step.sequence), detail: step.detail } };
-    case "log":
-      return { log: { ...logFacts(step.log), treeSize: String(step.size), root: step.root.toBase64() } };
-    case "result": {
-      const { contexts, entries, damaged } = step;
-      return { result: { contexts: String(contexts), entries: String(entries), damaged: String(damaged) } };
-    }
-  }
-}
-
-function logFacts(log: DataLog): object {
-  if (log.kind === "context") return { contextId: log.contextId };
-  return log.kind === "node" ? { nodeLog: true } : { file: true };
+/** Names a log for people, and for programs. */
+function describeLog(log: DataLog): { readonly name: string; readonly facts: object } {
+  if (log.kind === "context") return { name: log.contextId, facts: { contextId: log.contextId } };
+  if (log.kind === "node") return { name: nodeLogName, facts: { nodeLog: true } };
+  return { name: "the file", facts: { file: true } };
 }
