@@ -24,12 +24,7 @@ export async function reportFailure(error: unknown, json: boolean): Promise<Fail
   if (error instanceof Ended) return { exitCode: error.exitCode, text: "" };
   if (error instanceof ClosedPipeError) return { exitCode: 0, text: "" };
   if (error instanceof CommanderError) return reportCommander(error, json);
-  if (error instanceof UsageError) {
-    return {
-      exitCode: 2,
-      text: textOf({ code: "INVALID_ARGUMENT", reason: "USAGE", message: error.message }, json),
-    };
-  }
+  if (error instanceof UsageError) return reportUsage(error.message, json);
   if (error instanceof ConfigError) return { exitCode: 2, text: textOf(describeConfig(error), json) };
   return { exitCode: 1, text: textOf(await describeFailure(error), json) };
 }
@@ -40,7 +35,10 @@ function reportCommander(error: CommanderError, json: boolean): FailureReport {
   const complaint = error.message.replace(/^error: /, "");
   const hint = usageHint(complaint);
   if (!json) return { exitCode: 2, text: hint === "" ? "" : `(${hint})\n` };
-  const message = hint === "" ? complaint : `${complaint}; ${hint}`;
+  return reportUsage(hint === "" ? complaint : `${complaint}; ${hint}`, json);
+}
+
+function reportUsage(message: string, json: boolean): FailureReport {
   return { exitCode: 2, text: textOf({ code: "INVALID_ARGUMENT", reason: "USAGE", message }, json) };
 }
 

@@ -31,17 +31,14 @@ export async function loadSettings<S extends Scope>(io: CliIo, scope: S, flags: 
 
 export async function readSettingsFile({ path, source }: NamedFile): Promise<SettingsFile> {
   try {
-    return { path, ...decodeSettings(await readFile(path)) };
+    const bytes = await readFile(path);
+    const text = fileText(bytes);
+    // Characters of a code page may stand in a comment, where they do no harm; whoever uses the text is told of them.
+    return { path, text: text ?? bytes.toString("utf8"), isRepaired: text === undefined };
   } catch (error) {
     const { why, remedy } = readingFailure(path, error);
     return { path, source, unreadable: why, ...(remedy === undefined ? {} : { remedy }) };
   }
-}
-
-/** Characters of a code page may stand in a comment, where they do no harm; whoever uses the text is told of them. */
-function decodeSettings(bytes: Buffer): { readonly text: string; readonly isRepaired: boolean } {
-  const text = fileText(bytes);
-  return { text: text ?? bytes.toString("utf8"), isRepaired: text === undefined };
 }
 
 /** Adds an option for every setting of a scope, and the one that names a settings file. */

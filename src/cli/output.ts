@@ -115,34 +115,26 @@ export async function newFile(path: string, check: () => Promise<void>): Promise
     throw new OutputError(path, error);
   };
   const handle = await open(partPath, "wx").catch(failed);
-  let isOpen = true;
-  let isPublished = false;
-  const close = async (): Promise<void> => {
-    if (!isOpen) return;
-    isOpen = false;
-    await handle.close();
-  };
-  const file: Output = {
-    write: (bytes) => handle.writeFile(bytes).catch(failed),
-    async publish() {
-      await handle.sync().catch(failed);
-      await close();
-      await check();
-      await rename(partPath, path);
-      isPublished = true;
-    },
-    async [Symbol.asyncDispose]() {
-      await close();
-      if (!isPublished) await rm(partPath, { force: true });
-    },
-  };
+  await using opened = new AsyncDisposableStack();
+  // After the rename nothing has this name.
+  opened.defer(() => rm(partPath, { force: true }));
+  opened.use(handle);
   try {
     inheritRights(handle.fd, path);
   } catch (error) {
-    await file[Symbol.asyncDispose]();
     throw new Error(`${path} cannot be replaced: ${asError(error).message}`, { cause: error });
   }
-  return file;
+  const kept = opened.move();
+  return {
+    write: (bytes) => handle.writeFile(bytes).catch(failed),
+    async publish() {
+      await handle.sync().catch(failed);
+      await handle.close();
+      await check();
+      await rename(partPath, path);
+    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
 }
 
 /**

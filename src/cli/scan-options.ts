@@ -65,13 +65,14 @@ export async function sayWhyNone(
   { context, prefix = "" }: SelectionOptions,
 ): Promise<void> {
   const { client, signal } = session;
-  const hasContexts = async (start: string): Promise<boolean> =>
-    (await client.list({ prefix: start, limit: 1, signal }).next()).done !== true;
+  const { hasContexts } = await import("../client/context-pattern.ts");
   let message = "no entry matches";
   if (context === undefined) {
-    if (prefix !== "" && !(await hasContexts(prefix))) message = noContextsText(prefix);
+    if (prefix !== "" && !(await hasContexts(session, prefix))) message = noContextsText(prefix);
   } else if ((await latestSequence(client, context, signal)) === 0n) {
-    const hint = (await hasContexts(context)) ? `; for all contexts that begin so, give '${context}*'` : "";
+    const hint = (await hasContexts(session, context))
+      ? `; for all contexts that begin so, give '${context}*'`
+      : "";
     message = context.endsWith("*")
       ? noContextsText(context.slice(0, -1))
       : escapeText(`context ${context} has no entries${hint}`);

@@ -33,7 +33,7 @@ export async function listedPrefix(connection: Connection, given: string): Promi
   return prefix === undefined || (await hasContexts(connection, given)) ? given : prefix;
 }
 
-async function hasContexts({ client, signal }: Connection, prefix: string): Promise<boolean> {
+export async function hasContexts({ client, signal }: Connection, prefix: string): Promise<boolean> {
   const first = await client.list({ prefix, limit: 1, signal }).next();
   return first.done !== true;
 }

@@ -141,7 +141,7 @@ async function appendMany(
     throw new UsageError("--json-lines reads payloads from its lines");
   if (payload === "-" && (options.input ?? "-") !== "-")
     throw new UsageError("- and --input exclude each other");
-  const { idempotencyKey, receivedLamport, metadata, minCopies = 0 } = options;
+  const { idempotencyKey, receivedLamport, metadata } = options;
   if (idempotencyKey !== undefined || receivedLamport !== undefined || Object.keys(metadata).length > 0) {
     throw new UsageError(
       "with --json-lines, metadata, idempotency keys and Lamport times belong into the lines",
@@ -149,17 +149,7 @@ async function appendMany(
   }
   if (options.cause !== undefined)
     throw new UsageError('with --json-lines, causes belong into the lines, as "causes":["CTX@SEQ"]');
-  const source = readInput(io, options.input ?? "-");
-  await withSession(io, options, (session) =>
-    appendLines(session, { contextId: context, minCopies }, source, key),
-  );
-}
-
-/** Where lines go. */
-interface Target {
-  readonly contextId: string;
-  /** Nodes that must have each batch on disk; 0 for as many as the cluster requires. */
-  readonly minCopies: number;
+  await withSession(io, options, (session) => appendLines(session, context, key, options));
 }
 
 /**
@@ -168,20 +158,20 @@ interface Target {
  */
 async function appendLines(
   session: Session,
-  target: Target,
-  source: AsyncIterable<Uint8Array>,
+  context: string,
   defaultKey: string | undefined,
+  { input = "-", minCopies = 0 }: AppendOptions,
 ): Promise<void> {
   const queue = new LineQueue();
-  const reading = readInto(queue, source, defaultKey);
+  const reading = readInto(queue, readInput(session.io, input), defaultKey);
   // Its failure is reported below, after the lines before it were sent.
   reading.catch(() => {});
   let appended = 0;
   let latest = 0;
   const mayBeUnsent = ({ contextId, sequence }: EntryReference): boolean =>
-    contextId === target.contextId && sequence > latest;
+    contextId === context && sequence > latest;
   for (let batch = await queue.take(mayBeUnsent); batch.length > 0; batch = await queue.take(mayBeUnsent)) {
-    latest = await sendBatch(session, target, batch, appended);
+    latest = await sendBatch(session, context, minCopies, batch, appended);
     appended += batch.length;
   }
   const { skipped, unlinked } = await reading.catch((error: unknown) => {
@@ -240,10 +230,11 @@ function syntaxRemedy(line: string): string {
     : "write each entry as one JSON object on a line of its own";
 }
 
-/** Returns the sequence of the last entry. */
+/** Returns the sequence of the last entry. With `minCopies` 0, as many nodes must have the batch as the cluster requires. */
 async function sendBatch(
   session: Session,
-  { contextId, minCopies }: Target,
+  contextId: string,
+  minCopies: number,
   batch: readonly ReadLine[],
   appended: number,
 ): Promise<number> {

@@ -52,43 +52,37 @@ export function eraseCommand(io: CliIo): Command {
     .option("--dry-run", "with --conversation or --user: only show the plan")
     .option("--reason <TEXT>", "why; every reader sees it, and it cannot be erased")
     .option("-y, --yes", "do not ask on a terminal");
-  return serverCommand(
-    io,
-    command,
-    examples,
-    async (session, name: string | undefined, options: EraseOptions) => {
-      if ((name === undefined) === ((options.conversation ?? options.user) === undefined))
-        throw new UsageError("name what to erase: one of CTX[@SEQ], --conversation CTX and --user ID");
-      if (name === undefined) {
-        const { eraseConversations } = await import("../erase/erase-conversations.ts");
-        return await eraseConversations(session, options).catch((error: unknown) => {
-          // Elsewhere a reader that went away is no failure.
-          throw error instanceof ClosedPipeError
-            ? new Error("the output was closed; repeat the command")
-            : error;
-        });
-      }
-      if (options.dryRun || options.wholeTraces)
-        throw new UsageError("--dry-run and --whole-traces need --conversation or --user");
-      const [contextId, entries] = chosen(name, options);
-      if (contextId !== name) await refuseAmbiguous(session, name);
-      const ranges = await withParts(io, session, contextId, entries);
-      if (entries === "all") {
-        const { tellLeftOut } = await import("../left-out.ts");
-        await tellLeftOut(session, contextId, "erase");
-      }
-      const erasures = new Erasures(session, options);
-      await erasures.confirm(`${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)}`);
-      for (const range of ranges) await erasures.erase(contextId, range);
-      await erasures.finish();
-    },
-  );
+  return serverCommand(io, command, examples, erase);
+}
+
+async function erase(session: Session, name: string | undefined, options: EraseOptions): Promise<void> {
+  if ((name === undefined) === ((options.conversation ?? options.user) === undefined))
+    throw new UsageError("name what to erase: one of CTX[@SEQ], --conversation CTX and --user ID");
+  if (name === undefined) {
+    const { eraseConversations } = await import("../erase/erase-conversations.ts");
+    return await eraseConversations(session, options).catch((error: unknown) => {
+      // Elsewhere a reader that went away is no failure.
+      throw error instanceof ClosedPipeError ? new Error("the output was closed; repeat the command") : error;
+    });
+  }
+  if (options.dryRun || options.wholeTraces)
+    throw new UsageError("--dry-run and --whole-traces need --conversation or --user");
+  const [contextId, entries] = chosen(name, options);
+  if (contextId !== name) await refuseAmbiguous(session, name);
+  const ranges = await withParts(session, contextId, entries);
+  if (entries === "all") {
+    const { tellLeftOut } = await import("../left-out.ts");
+    await tellLeftOut(session, contextId, "erase");
+  }
+  const erasures = new Erasures(session, options);
+  await erasures.confirm(`${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)}`);
+  for (const range of ranges) await erasures.erase(contextId, range);
+  await erasures.finish();
 }
 
 /** One entry may stand for a value that `put` has split. It comes last, so that after a failure it still names its parts. */
 async function withParts(
-  io: CliIo,
-  { client, signal }: Session,
+  { client, io, signal }: Session,
   contextId: string,
   entries: ErasedEntries,
 ): Promise<ErasedEntries[]> {

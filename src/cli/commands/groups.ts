@@ -131,42 +131,31 @@ async function joinGroup(
   { name = "", memberId, meta }: GroupsOptions,
 ): Promise<void> {
   const who = { name, metadata: meta, ...defined({ memberId }) };
-  const textOf = json ? jsonText : plainText;
-  for await (const item of client.groups.join(contextId, { ...who, signal }))
-    await io.stdout.write(textOf(item, schemas));
-}
-
-function plainText(item: GroupItem, schemas: Schemas): string {
-  return linesOf(item, schemas).map(row).join("");
-}
-
-function linesOf(item: GroupItem, { GroupChangeKind }: Schemas): string[][] {
-  switch (item.kind) {
-    case "joined":
-      return item.members.map((member) => groupMemberCells("member", member));
-    case "change":
-      return [groupMemberCells(valueName(GroupChangeKind[item.change]), item.member)];
-    case "message": {
-      const { fromMemberId, payload } = item.message;
-      return [["message", textOrDash(fromMemberId), "-", payloadText(payload)]];
-    }
+  for await (const item of client.groups.join(contextId, { ...who, signal })) {
+    const { rows, event } = describeItem(item, schemas);
+    const message = schemas.create(schemas.DiscoveryServiceJoinResponseSchema, { event });
+    await io.stdout.write(json ? schemas.jsonLine(message) : rows.map(row).join(""));
   }
 }
 
-/** Returns the event as the server sends it. */
-function jsonText(item: GroupItem, schemas: Schemas): string {
-  const message = schemas.create(schemas.DiscoveryServiceJoinResponseSchema, { event: eventOf(item) });
-  return schemas.jsonLine(message);
-}
-
-function eventOf(item: GroupItem) {
+/** Returns the rows for people, and the event as the server sends it. */
+function describeItem(item: GroupItem, { GroupChangeKind }: Schemas) {
   switch (item.kind) {
     case "joined":
-      return { case: "joined" as const, value: { memberId: item.memberId, members: [...item.members] } };
+      return {
+        rows: item.members.map((member) => groupMemberCells("member", member)),
+        event: { case: "joined" as const, value: { memberId: item.memberId, members: [...item.members] } },
+      };
     case "change":
-      return { case: "change" as const, value: { kind: item.change, member: item.member } };
+      return {
+        rows: [groupMemberCells(valueName(GroupChangeKind[item.change]), item.member)],
+        event: { case: "change" as const, value: { kind: item.change, member: item.member } },
+      };
     case "message":
-      return { case: "message" as const, value: item.message };
+      return {
+        rows: [["message", textOrDash(item.message.fromMemberId), "-", payloadText(item.message.payload)]],
+        event: { case: "message" as const, value: item.message },
+      };
   }
 }
 

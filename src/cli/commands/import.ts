@@ -138,16 +138,8 @@ async function importFiles(
     for (const source of sources) await importSource({ session, options, progress, totals, indexes }, source);
   } catch (error) {
     const { added, present } = totals;
-    if (added + present > 0)
-      await notify(
-        session,
-        "stopped",
-        `stopped with ${countsText(totals)}; run the command again to continue`,
-        {
-          added,
-          present,
-        },
-      );
+    const message = `stopped with ${countsText(totals)}; run the command again to continue`;
+    if (added + present > 0) await notify(session, "stopped", message, { added, present });
     throw error;
   }
   const { added, present, contexts } = totals;

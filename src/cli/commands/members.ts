@@ -60,22 +60,23 @@ export function membersCommand(io: CliIo): Command {
 async function listMembers(session: Session): Promise<void> {
   const { client, io, json, schemas, signal } = session;
   const answer = await client.membership.members({ signal });
-  const textOf = io.stdout.isTerminal ? memberTable : memberLines;
-  await printAnswer(session, answer, ({ members }) => textOf(members, schemas));
+  await printAnswer(session, answer, ({ members }) => membersText(session, members));
   if (json || answer.gossip?.on === true) return;
   const hasLeft = answer.members.some(({ isSelf, state }) => isSelf && state === schemas.MemberState.LEFT);
   await io.stderr.write(hasLeft ? gossipLeft : gossipOff);
 }
 
 /** Prints the members, and then every change until it is interrupted. */
-async function followMembers({ client, io, json, schemas, signal }: Session): Promise<void> {
-  const listText = io.stdout.isTerminal ? memberTable : memberLines;
-  const plainText = (item: MemberWatchItem): string =>
-    item.kind === "members"
-      ? listText(item.members, schemas)
-      : row([valueName(schemas.MemberChangeKind[item.change]), ...cells(item.member, schemas)]);
-  const textOf = json ? (item: MemberWatchItem) => jsonText(item, schemas) : plainText;
-  for await (const item of client.membership.watch({ signal })) await io.stdout.write(textOf(item));
+async function followMembers(session: Session): Promise<void> {
+  const { client, io, json, schemas, signal } = session;
+  for await (const item of client.membership.watch({ signal })) {
+    if (json) await io.stdout.write(jsonText(item, schemas));
+    else if (item.kind === "members") await io.stdout.write(membersText(session, item.members));
+    else
+      await io.stdout.write(
+        row([valueName(schemas.MemberChangeKind[item.change]), ...cells(item.member, schemas)]),
+      );
+  }
 }
 
 const gossipOff =
@@ -97,14 +98,10 @@ function jsonText(item: MemberWatchItem, { create, jsonLine, WatchMembersRespons
 
 const heading = ["NAME", "STATE", "ADDRESS", "RPC", "VERSION", "SINCE", "", "COPIES", ""];
 
-/** Returns a line for each member, columns separated by tabs. */
-function memberLines(members: readonly Member[], schemas: Schemas): string {
-  return members.map((member) => row(cells(member, schemas))).join("");
-}
-
-/** Returns the same for people: a heading, and columns that are padded. */
-function memberTable(members: readonly Member[], schemas: Schemas): string {
-  return table([heading, ...members.map((member) => cells(member, schemas))]);
+/** Returns a line for each member: in a terminal padded and with a heading, elsewhere with tabs between the columns. */
+function membersText({ io, schemas }: Session, members: readonly Member[]): string {
+  const rows = members.map((member) => cells(member, schemas));
+  return io.stdout.isTerminal ? table([heading, ...rows]) : rows.map(row).join("");
 }
 
 function cells(member: Member, schemas: Schemas): string[] {
