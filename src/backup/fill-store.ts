@@ -10,6 +10,7 @@ import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "../damage/read-head-record.ts";
+import { pagesOf } from "../damage/stored-rows.ts";
 import { verifyStore } from "../damage/verify-data.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import { type File, PieceSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
@@ -21,7 +22,6 @@ import { newestSmall } from "./piece-merger.ts";
 import { revokedKey } from "./removals/removal-finder.ts";
 import { rowsOf } from "./runs.ts";
 import { damaged, readChecked, readPacked, rootOf, type SavedBackup, summaryOf } from "./saved-backup.ts";
-import { pagesOf } from "./stored-rows.ts";
 
 interface Filling {
   readonly backup: SavedBackup;

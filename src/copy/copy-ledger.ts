@@ -11,6 +11,7 @@ import type { Hash, Hasher } from "../core/hasher.ts";
 import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { orderFault } from "../damage/order-audit.ts";
+import { contextPages } from "../damage/stored-rows.ts";
 import { bareVerification } from "../damage/verification.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import {
@@ -203,7 +204,7 @@ class Copy {
         await this.progress("copying", sums.entries, total);
       }
     };
-    for await (const page of contextsOf(source)) {
+    for await (const page of contextPages(source, contextsPerPage)) {
       const heads = await Promise.all(page.map(({ contextId }) => target.head(contextId)));
       for (const [index, context] of page.entries()) {
         sums.contexts += 1;
@@ -285,19 +286,7 @@ function* pagesOf<Item>(items: readonly Item[]): Generator<readonly Item[], void
 async function* logsOf(
   store: Pick<WholeStore, "contexts" | "head">,
 ): AsyncGenerator<readonly StoredContext[], void> {
-  yield* contextsOf(store);
+  yield* contextPages(store, contextsPerPage);
   const head = await store.head(nodeLogId);
   if (head !== undefined) yield [{ contextId: nodeLogId, head }];
-}
-
-async function* contextsOf(
-  store: Pick<WholeStore, "contexts">,
-): AsyncGenerator<readonly StoredContext[], void> {
-  for (let after = ""; ;) {
-    const page = await store.contexts(after, contextsPerPage);
-    const last = page.at(-1);
-    if (last === undefined) return;
-    yield page;
-    after = last.contextId;
-  }
 }

@@ -14,7 +14,14 @@ import { orderFault } from "./order-audit.ts";
 import { readHeadRecord } from "./read-head-record.ts";
 import { bareVerification, type Verification } from "./verification.ts";
 import { verifyHeadLeaves } from "./verify-head-leaves.ts";
-import { type Head, nodeLogId, StoreError, type WholeStore } from "../ledger/store-port.ts";
+import {
+  type Head,
+  nodeLogId,
+  type ReadRange,
+  type StoredContext,
+  StoreError,
+  type WholeStore,
+} from "../ledger/store-port.ts";
 import { signedHeadOf } from "../proofs/checkpoints.ts";
 import type { DataLog, DataStep } from "../proofs/integrity.ts";
 import { firstGeneration } from "../proofs/tlog/origin.ts";
@@ -35,12 +42,13 @@ export async function* verifyStore(
   hasher: Hasher,
   file?: OfflineStore,
 ): AsyncGenerator<DataStep, void> {
-  const found = { contexts: 0, entries: 0, bytes: 0, damaged: 0 };
-  for await (const step of new DataVerification(store, hasher).steps(found, file)) {
-    if (step.kind === "damage") found.damaged += 1;
+  const verification = new DataVerification(store, hasher);
+  let damaged = 0;
+  for await (const step of verification.steps(file)) {
+    if (step.kind === "damage") damaged += 1;
     yield step;
   }
-  const { contexts, entries, damaged } = found;
+  const { contexts, entries } = verification.sums;
   yield { kind: "result", contexts, entries, damaged };
 }
 
@@ -54,13 +62,9 @@ function consumerFault({ name, prefix, cursor }: ConsumerRow): string | undefine
   }
 }
 
-interface Sums {
-  contexts: number;
-  entries: number;
-  bytes: number;
-}
-
 class DataVerification {
+  /** Of the contexts that were read. */
+  readonly sums = { contexts: 0, entries: 0, bytes: 0 };
   readonly #store: WholeStore;
   readonly #hasher: Hasher;
   readonly #verification: Verification;
@@ -74,28 +78,16 @@ class DataVerification {
   }
 
   /** Yields all but the result, and adds up what it reads. */
-  async *steps(sums: Sums, file: OfflineStore | undefined): AsyncGenerator<DataStep, void> {
+  async *steps(file: OfflineStore | undefined): AsyncGenerator<DataStep, void> {
+    const { sums } = this;
     const nodeHead = yield* this.#tried(theFile, () => this.#store.head(nodeLogId));
     const totals = yield* this.#tried(theFile, () => this.#store.totals());
     this.#total = (totals?.entries ?? 0) + (nodeHead?.latest ?? 0);
     yield { kind: "progress", verified: 0, total: this.#total };
-    const faults = yield* this.#tried(theFile, () => Promise.resolve(file?.faults()));
+    const faults = yield* this.#tried(theFile, () => file?.faults());
     for (const detail of faults ?? []) yield { kind: "damage", log: theFile, sequence: 0, detail };
-    for await (const { contextId, head } of this.#contexts()) {
-      if (typeof head === "string") {
-        yield { kind: "damage", log: theFile, sequence: 0, detail: head };
-        continue;
-      }
-      sums.contexts += 1;
-      sums.entries += head.latest;
-      sums.bytes += head.bytes;
-      const log: DataLog = { kind: "context", contextId };
-      yield* this.#log(log, contextId);
-      const misplaced = yield* this.#tried(log, () => Promise.resolve(this.#store.misplacedIds(head.log)));
-      for (const sequence of misplaced ?? [])
-        yield { kind: "damage", log, sequence, detail: "it is found under an id that is not its own" };
-      yield* this.#leavesOf(contextId, head, nodeHead);
-    }
+    const unlisted = yield* this.#contexts(nodeHead);
+    if (unlisted !== undefined) yield { kind: "damage", log: theFile, sequence: 0, detail: unlisted };
     yield* this.#log({ kind: "node" }, nodeLogId);
     yield* this.#strayLeaves(nodeHead);
     yield* this.#straySignatures();
@@ -109,7 +101,7 @@ class DataVerification {
 
   async *#orderAndConsumers(file: OfflineStore): AsyncGenerator<DataStep, void> {
     const ofOrder = yield* this.#tried(theFile, () => orderFault(file));
-    const consumers = yield* this.#tried(theFile, () => Promise.resolve(file.consumers()));
+    const consumers = yield* this.#tried(theFile, () => file.consumers());
     for (const detail of [ofOrder, ...(consumers ?? []).map(consumerFault)])
       if (detail !== undefined) yield { kind: "damage", log: theFile, sequence: 0, detail };
   }
@@ -131,28 +123,32 @@ class DataVerification {
     }
   }
 
-  /** Yields every context with its head, or why there are no more. */
-  async *#contexts(): AsyncGenerator<{ contextId: string; head: Head | string }, void> {
-    let after = "";
-    for (;;) {
-      let page: readonly { readonly contextId: string; readonly head: Head }[];
+  /** Verifies every context. Returns why the list ends early, if it does. */
+  async *#contexts(nodeHead: Head | undefined): AsyncGenerator<DataStep, string | undefined> {
+    for (let after = ""; ;) {
+      let page: readonly StoredContext[];
       try {
         page = await this.#store.contexts(after, contextsPerPage);
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
-        return yield { contextId: "", head: `the contexts after ${JSON.stringify(after)}: ${error.message}` };
+        return `the contexts after ${JSON.stringify(after)}: ${error.message}`;
       }
-      for (const context of page) {
+      for (const { contextId, head } of page) {
         // Else a damaged file could lead round and round.
-        if (Buffer.compare(encodeUtf8(context.contextId), encodeUtf8(after)) <= 0)
-          return yield {
-            contextId: "",
-            head: `the contexts after ${JSON.stringify(after)} are not in order`,
-          };
-        yield context;
-        after = context.contextId;
+        if (Buffer.compare(encodeUtf8(contextId), encodeUtf8(after)) <= 0)
+          return `the contexts after ${JSON.stringify(after)} are not in order`;
+        this.sums.contexts += 1;
+        this.sums.entries += head.latest;
+        this.sums.bytes += head.bytes;
+        const log: DataLog = { kind: "context", contextId };
+        yield* this.#log(log, contextId);
+        const misplaced = yield* this.#tried(log, () => this.#store.misplacedIds(head.log));
+        for (const sequence of misplaced ?? [])
+          yield { kind: "damage", log, sequence, detail: "it is found under an id that is not its own" };
+        yield* this.#leavesOf(contextId, head, nodeHead);
+        after = contextId;
       }
-      if (page.length < contextsPerPage) return;
+      if (page.length < contextsPerPage) return undefined;
     }
   }
 
@@ -180,23 +176,20 @@ class DataVerification {
     const log: DataLog = { kind: "node" };
     for (let after = 0; after < (nodeHead?.latest ?? 0); after += contextsPerPage) {
       const through = Math.min(after + contextsPerPage, nodeHead?.latest ?? 0);
-      const stray = yield* this.#tried(log, () => this.#strays(nodeHead?.log ?? 0, after, through));
+      const range = {
+        log: nodeHead?.log ?? 0,
+        after,
+        through,
+        entriesMax: through - after,
+        bytesMax: Infinity,
+      };
+      const stray = yield* this.#tried(log, () => this.#strays(range));
       for (const each of stray ?? []) yield { kind: "damage", log, ...each };
     }
   }
 
-  async #strays(
-    log: number,
-    after: number,
-    through: number,
-  ): Promise<{ sequence: number; detail: string }[]> {
-    const rows = await this.#store.read({
-      log,
-      after,
-      through,
-      entriesMax: through - after,
-      bytesMax: Infinity,
-    });
+  async #strays(range: ReadRange): Promise<{ sequence: number; detail: string }[]> {
+    const rows = await this.#store.read(range);
     const strays: { sequence: number; detail: string }[] = [];
     for (const { sequence, wire } of rows) {
       const record = readHeadRecord(wire);
@@ -219,9 +212,7 @@ class DataVerification {
     let after: string | undefined;
     for (;;) {
       const from = after;
-      const page = yield* this.#tried(theFile, () =>
-        Promise.resolve(this.#store.signedHeads(from, contextsPerPage)),
-      );
+      const page = yield* this.#tried(theFile, () => this.#store.signedHeads(from, contextsPerPage));
       for (const { contextId, size, generation } of page ?? []) {
         after = contextId;
         if (size === 0 || generation < (await this.#generationOf(contextId))) continue;
@@ -234,7 +225,7 @@ class DataVerification {
   }
 
   /** Returns what `read` resolves with; undefined, after a finding, if it cannot be read. */
-  async *#tried<T>(log: DataLog, read: () => Promise<T>): AsyncGenerator<DataStep, T | undefined> {
+  async *#tried<T>(log: DataLog, read: () => T | Promise<T>): AsyncGenerator<DataStep, T | undefined> {
     try {
       return await read();
     } catch (error) {

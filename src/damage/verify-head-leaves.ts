@@ -1,8 +1,8 @@
 import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
-import { limits } from "../core/limits.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "./read-head-record.ts";
+import { pagesOf } from "./stored-rows.ts";
 import type { Head, Store } from "../ledger/store-port.ts";
 import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.ts";
 import type { HeadRecord } from "../proofs/tlog/records.ts";
@@ -68,15 +68,10 @@ async function* leavesOf({
   contextId,
   nodeHead,
 }: HeadLeavesParts): AsyncGenerator<{ readonly sequence: number; readonly record: HeadRecord }, void> {
-  const { log, latest: through } = nodeHead;
-  const { readPageEntries: entriesMax, readPageBytes: bytesMax } = limits;
-  for (let after = 0; ;) {
-    const page = await store.read({ log, key: contextId, after, through, entriesMax, bytesMax });
-    for (const { sequence, wire } of page) {
+  const range = { log: nodeHead.log, key: contextId, after: 0, through: nodeHead.latest };
+  for await (const rows of pagesOf(store, range))
+    for (const { sequence, wire } of rows) {
       const record = readHeadRecord(wire);
       if (record?.contextId === contextId) yield { sequence, record };
-      after = sequence;
     }
-    if (page.length === 0) return;
-  }
 }

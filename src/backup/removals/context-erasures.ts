@@ -8,8 +8,8 @@
 import { entryOf, type Erasure, erasureIn, erasureRecord, isTombstone } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
+import { pagesOf } from "../../damage/stored-rows.ts";
 import type { Head, Store, StoredEntry } from "../../ledger/store-port.ts";
-import { pagesOf } from "../stored-rows.ts";
 import type { RecordAppender, RecordContents } from "./record-appender.ts";
 import { type ErasedEntries, factsOf, isSameErasure, type UnlistedContext } from "./removal.ts";
 

@@ -3,9 +3,9 @@ import { erasureKey, tombstoneKey } from "../../core/erasure.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { accessContextId } from "../../core/own-contexts.ts";
+import { contextPages, pagesOf } from "../../damage/stored-rows.ts";
 import { isDamage } from "../../damage/verification-page.ts";
 import type { StoredContext, WholeStore } from "../../ledger/store-port.ts";
-import { pagesOf } from "../stored-rows.ts";
 import { type ReadRows, RemovalFinder, revokedKey } from "./removal-finder.ts";
 import type { Removal, RemovalSource } from "./removal.ts";
 
@@ -29,11 +29,7 @@ export async function storeSource(
 }
 
 async function* contextsOf(store: ReadStore): AsyncGenerator<StoredContext, void> {
-  for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
-    const page = await store.contexts(startAfter, contextsPerPage);
-    yield* page;
-    startAfter = page.at(-1)?.contextId;
-  }
+  for await (const page of contextPages(store, contextsPerPage)) yield* page;
 }
 
 async function* removalsOf(store: ReadStore, hasher: Hasher): AsyncGenerator<Removal, void> {

@@ -1,5 +1,5 @@
 import { limits } from "../core/limits.ts";
-import type { ReadRange, Store, StoredEntry } from "../ledger/store-port.ts";
+import type { ReadRange, Store, StoredContext, StoredEntry, WholeStore } from "../ledger/store-port.ts";
 
 /** Yields a range of a log in pages. Throws StoreError. */
 export async function* pagesOf(
@@ -11,5 +11,17 @@ export async function* pagesOf(
     const rows = await store.read({ ...range, ...page, after });
     if (rows.length > 0) yield rows;
     after = rows.at(-1)?.sequence ?? range.through;
+  }
+}
+
+/** Yields all contexts in pages of `limit`. Throws StoreError. */
+export async function* contextPages(
+  store: Pick<WholeStore, "contexts">,
+  limit: number,
+): AsyncGenerator<readonly StoredContext[], void> {
+  for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
+    const page: readonly StoredContext[] = await store.contexts(startAfter, limit);
+    if (page.length > 0) yield page;
+    startAfter = page.at(-1)?.contextId;
   }
 }
