@@ -38,36 +38,28 @@ async function saveSnapshot(session: Session, contextId: string, options: Snapsh
   const { io, json, schemas, signal } = session;
   const { output, force: replace = false } = options;
   if (options.exact !== true) await refusePattern(session, contextId);
-  let summary: SnapshotSummary;
-  const said = (): string =>
-    json
-      ? `${JSON.stringify({ contextId, file: output, expectedRoot: rootText(summary), ...schemas.jsonOf(summary) })}\n`
-      : summaryText(summary);
-  if (standardOutput.has(output)) {
-    if (io.stdout.isTerminal) throw binaryToTerminal("standard output");
-    summary = await receive(session, contextId, (chunk) => io.stdout.write(chunk));
-    // Standard output is the snapshot.
-    await io.stderr.write(said());
-  } else {
-    await using file = await openOutput(output, { replace, binary: true, signal });
-    summary = await receive(session, contextId, (chunk) => file.write(chunk));
-    await file.publish();
-    await io.stdout.write(said());
-  }
+  const isPiped = standardOutput.has(output);
+  if (isPiped && io.stdout.isTerminal) throw binaryToTerminal("standard output");
+  await using file = isPiped ? undefined : await openOutput(output, { replace, binary: true, signal });
+  const summary = await receive(session, contextId, file ?? io.stdout);
+  await file?.publish();
+  const facts = { contextId, file: output, expectedRoot: rootText(summary), ...schemas.jsonOf(summary) };
+  // Standard output may be the snapshot.
+  await (isPiped ? io.stderr : io.stdout).write(json ? `${JSON.stringify(facts)}\n` : summaryText(summary));
   if (summary.sequence === 0n) await notify(session, "empty", noEntriesText(contextId));
 }
 
 async function receive(
   { client, io, signal }: Session,
   contextId: string,
-  write: (chunk: Uint8Array) => Promise<void>,
+  sink: { write(chunk: Uint8Array): Promise<void> },
 ): Promise<SnapshotSummary> {
   await using progress = new Progress(io.stderr, undefined);
   let summary: SnapshotSummary | undefined;
   for await (const { part } of client.snapshotStream(contextId, { signal })) {
     if (part.case === "summary") summary = part.value;
     if (part.case !== "chunk") continue;
-    await write(part.value);
+    await sink.write(part.value);
     await progress.add(part.value.length);
   }
   if (summary === undefined) throw new Error("the snapshot ended before its summary, so it is not complete");

@@ -58,7 +58,11 @@ async function showReadiness(io: CliIo, options: StatusOptions): Promise<void> {
     throw error;
   });
   if (!options.quiet) {
-    const cluster = await askCluster(io, options, target);
+    // If the server cannot say, readiness is known all the same.
+    const cluster = await withSession(io, options, askCluster, target).catch((error: unknown) => {
+      if (error instanceof Ended) throw error;
+      return undefined;
+    });
     await io.stdout.write(options.json ? answerJson(url, answer, cluster) : answerText(answer, cluster));
   }
   if (!answer.ready) throw new Ended(1);
@@ -107,37 +111,20 @@ async function ask(
   return { status, headers, lines: (await response.text()).split("\n").filter((line) => line !== "") };
 }
 
-/** Returns undefined if the server cannot say: readiness is known all the same. */
-async function askCluster(
-  io: CliIo,
-  options: StatusOptions,
-  target: Target,
-): Promise<ClusterSummary | undefined> {
-  try {
-    return await withSession(
-      io,
-      options,
-      async ({ client, schemas, signal }) => {
-        const { gossip, members } = await client.membership.members({ signal });
-        const counts: Record<string, number> = {};
-        for (const { state } of members) {
-          const name = valueName(schemas.MemberState[state]);
-          counts[name] = (counts[name] ?? 0) + 1;
-        }
-        const self = members.find(({ isSelf }) => isSelf);
-        const { replicas = 0, writeCopies = schemas.WriteCopies.UNSPECIFIED } = self ?? {};
-        return {
-          gossip: gossip?.on === true,
-          members: counts,
-          ...(replicas === 0 ? {} : { replicas, writeCopies: writeCopiesText(writeCopies, schemas) }),
-        };
-      },
-      target,
-    );
-  } catch (error) {
-    if (error instanceof Ended) throw error;
-    return undefined;
+async function askCluster({ client, schemas, signal }: Session): Promise<ClusterSummary> {
+  const { gossip, members } = await client.membership.members({ signal });
+  const counts: Record<string, number> = {};
+  for (const { state } of members) {
+    const name = valueName(schemas.MemberState[state]);
+    counts[name] = (counts[name] ?? 0) + 1;
   }
+  const self = members.find(({ isSelf }) => isSelf);
+  const { replicas = 0, writeCopies = schemas.WriteCopies.UNSPECIFIED } = self ?? {};
+  return {
+    gossip: gossip?.on === true,
+    members: counts,
+    ...(replicas === 0 ? {} : { replicas, writeCopies: writeCopiesText(writeCopies, schemas) }),
+  };
 }
 
 function answerText({ lines }: ReadyAnswer, cluster: ClusterSummary | undefined): string {

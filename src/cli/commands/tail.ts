@@ -4,7 +4,6 @@ import type { WatchAllItem } from "../../client/watch-all.ts";
 import type { WatchItem } from "../../client/watch.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { CliIo } from "../cli-io.ts";
-import type { ContextEntry } from "../last-of-contexts.ts";
 import { latestSequence, noContextsText, notify, sayWhyEmpty, tellOfWatch, tellReset } from "../notices.ts";
 import { count } from "../options.ts";
 import { exactOption, type ExactOptions } from "../patterns.ts";
@@ -159,7 +158,18 @@ async function tailContexts(session: Session, prefix: string, options: TailOptio
   if (!hasContexts) await notify(session, "empty", noContextsText(prefix));
   for (const { contextId, entry } of last) await printer.print(entry, contextId);
   await printer.flush();
-  if (items !== undefined) await followContexts(session, { early, items }, printer, last);
+  if (items === undefined) return;
+  // The watch may bring entries that are printed already.
+  const through = new Map(last.map(({ contextId, entry }) => [contextId, entry.sequence]));
+  const print = async (item: WatchAllItem): Promise<void> => {
+    if (item.kind === "reset") through.delete(item.contextId);
+    if (item.kind !== "entry") return await tellOfWatch(session, printer, item);
+    if (item.entry.sequence <= (through.get(item.contextId) ?? 0n)) return;
+    await printer.print(item.entry, item.contextId);
+    await printer.flush();
+  };
+  for (const item of early) await print(item);
+  for await (const item of items) await print(item);
 }
 
 /** Returns what comes before it is known where the watch begins. */
@@ -170,23 +180,4 @@ async function untilCaughtUp(items: AsyncGenerator<WatchAllItem, never>): Promis
     if (value.kind === "caught-up") return early;
     early.push(value);
   }
-}
-
-/** Prints entries as they come, but for those up to the ones that are printed already. */
-async function followContexts(
-  session: Session,
-  { early, items }: { readonly early: readonly WatchAllItem[]; readonly items: AsyncIterable<WatchAllItem> },
-  printer: EntryPrinter,
-  printed: readonly ContextEntry[],
-): Promise<void> {
-  const through = new Map(printed.map(({ contextId, entry }) => [contextId, entry.sequence]));
-  const print = async (item: WatchAllItem): Promise<void> => {
-    if (item.kind === "reset") through.delete(item.contextId);
-    if (item.kind !== "entry") return await tellOfWatch(session, printer, item);
-    if (item.entry.sequence <= (through.get(item.contextId) ?? 0n)) return;
-    await printer.print(item.entry, item.contextId);
-    await printer.flush();
-  };
-  for (const item of early) await print(item);
-  for await (const item of items) await print(item);
 }

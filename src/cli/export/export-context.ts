@@ -61,13 +61,14 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ch
   session.signal.throwIfAborted();
   await folder.publish();
 
+  const acceptance = `the check fails until the auditor gives --accept-generation ${head.generation}`;
   if (superseded !== undefined && superseded > 0) {
     const records = countText(superseded, "record", "records");
     const message = `the context once had other entries, as before a restore or a fork: the log of logs has ${records} of an earlier generation that these entries do not continue`;
-    await notify(session, "earlier-generation", `${message}; ${acceptance(head.generation)}`);
+    await notify(session, "earlier-generation", `${message}; ${acceptance}`);
   } else if ([proven, own?.proven].some((one) => one && beganAgain(one.generation, one.checkpoint.origin))) {
     const message = `the context began again as generation ${head.generation}, as after a restore or a fork`;
-    await notify(session, "earlier-generation", `${message}; ${acceptance(head.generation)}`);
+    await notify(session, "earlier-generation", `${message}; ${acceptance}`);
   }
   const root = tree.rootAt(size);
   const cosigners = proven.cosigners?.map(({ name }) => name) ?? [];
@@ -95,10 +96,6 @@ export async function exportContext(session: Session, hasher: Hasher, choice: Ch
     ...(withNodeLog ? [`with the log of logs of size ${checkpoint.size}`] : []),
   ];
   await session.io.stdout.write(`${session.json ? JSON.stringify(facts) : summary.join(", ")}\n`);
-}
-
-function acceptance(generation: number): string {
-  return `the check fails until the auditor gives --accept-generation ${generation}`;
 }
 
 /** The checkpoint has at least `size` entries. */

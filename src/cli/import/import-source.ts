@@ -61,11 +61,8 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
   if (readFault === undefined) return;
   if (readFault instanceof LineError)
     throw new Error(`${source.label}, line ${readFault.line}: ${readFault.message}`, { cause: readFault });
-  throw isExplained(readFault) ? readFault : new InputError(source.path, readFault);
-}
-
-function isExplained(fault: Error): boolean {
-  return fault instanceof InputError || isCallError(fault);
+  const isExplained = readFault instanceof InputError || isCallError(readFault);
+  throw isExplained ? readFault : new InputError(source.path, readFault);
 }
 
 async function queueEntries(run: ImportRun, source: Source, sender: BatchSender): Promise<void> {
