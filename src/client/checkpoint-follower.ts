@@ -66,8 +66,7 @@ export class CheckpointFollower {
       const { origin } = readCheckpoint(text);
       checkGeneration(origin, keys);
       older = (await store.get(origin)) ?? text;
-      const proof = async ({ from, to }: { from: number; to: number }): Promise<readonly Hash[]> =>
-        (await this.#prove(from, to, signal)).hashes;
+      const proof = ({ from, to }: { from: number; to: number }) => this.#prove(from, to, signal);
       return (await verifyGrowth(older, text, { keys, proof, hasher })).newer;
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
@@ -94,7 +93,7 @@ export class CheckpointFollower {
     if (size === seen.size && sameBytes(root, seen.root)) return;
     if (size === seen.size)
       throw new VerificationError("fork", `other entries were signed than the ${size} that were shown`);
-    const hashes = seen.size === 0 ? [] : (await this.#prove(seen.size, size, signal)).hashes;
+    const hashes = seen.size === 0 ? [] : await this.#prove(seen.size, size, signal);
     const proof = { first: seen, second: { size, root }, hashes };
     if (!verifyConsistency(proof, this.#parts.hasher))
       throw new VerificationError(
@@ -103,14 +102,10 @@ export class CheckpointFollower {
       );
   }
 
-  #prove(
-    from: number,
-    to: number,
-    signal: AbortSignal | undefined,
-  ): ReturnType<IntegrityCalls["proveConsistency"]> {
+  async #prove(from: number, to: number, signal: AbortSignal | undefined): Promise<readonly Hash[]> {
     const { integrity, contextId } = this.#parts;
     const sizes = { firstSize: BigInt(from), secondSize: BigInt(to) };
-    return integrity.proveConsistency({ contextId }, sizes, defined({ signal }));
+    return (await integrity.proveConsistency({ contextId }, sizes, defined({ signal }))).hashes;
   }
 }
 

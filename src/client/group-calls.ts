@@ -56,22 +56,14 @@ export function groupCalls(
 ): GroupCalls {
   return {
     members: (contextId, { signal } = {}) => call(signal, (how) => service.members({ contextId }, how)),
-    join: (contextId, options = {}) => joinGroup(service, contextId, options, policy),
+    join(contextId, { signal, name = "", metadata = {}, heartbeatMs = 15_000, memberId = randomId() } = {}) {
+      const request = { contextId, memberId, name, metadata: { ...metadata }, heartbeatMs };
+      const open = (both: AbortSignal) => service.join(request, { signal: both });
+      return reconnecting({ open, read: itemsOf, heartbeatMs, signal }, policy);
+    },
     broadcast: (contextId, payload, { signal, fromMemberId = "" } = {}) =>
       service.broadcast({ contextId, payload, fromMemberId }, defined({ signal })),
   };
-}
-
-function joinGroup(
-  service: Client<typeof DiscoveryService>,
-  contextId: string,
-  options: GroupJoinOptions,
-  policy: RetryPolicy,
-): AsyncGenerator<GroupItem, never> {
-  const { signal, name = "", metadata = {}, heartbeatMs = 15_000, memberId = randomId() } = options;
-  const request = { contextId, memberId, name, metadata: { ...metadata }, heartbeatMs };
-  const open = (both: AbortSignal) => service.join(request, { signal: both });
-  return reconnecting({ open, read: itemsOf, heartbeatMs, signal }, policy);
 }
 
 function itemsOf({ event }: DiscoveryServiceJoinResponse): GroupItem[] {

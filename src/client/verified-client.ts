@@ -67,16 +67,27 @@ export interface VerifiedClient {
   watch(contextId: string, options?: VerifiedWatchOptions): AsyncGenerator<WatchItem, never>;
 }
 
+/** The checks of one read or watch. */
+interface Checks {
+  readonly history: VerifiedHistory;
+  readonly erasures: ProvenErasures;
+  /** Holds the history against a new signed checkpoint. */
+  readonly confirm: () => Promise<unknown>;
+}
+
 const checkpointEveryDefault = 1000;
 
 /** Returns a client that verifies what `client` brings. */
 export function createVerifiedClient(client: LedgerClient, options: VerifiedClientOptions): VerifiedClient {
   const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
   const store = options.checkpoints ?? memoryCheckpoints();
-  const follow = (contextId: string): CheckpointFollower =>
-    new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
-  const erasuresOf = (contextId: string, signal: AbortSignal | undefined): ProvenErasures =>
-    new ProvenErasures({ client, contextId, follower: follow(contextId), hasher, signal });
+  const checksOf = (contextId: string, after: Frontier, signal: AbortSignal | undefined): Checks => {
+    const history = new VerifiedHistory(contextId, hasher, after);
+    const follower = new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
+    const erasures = new ProvenErasures({ client, contextId, follower, hasher, signal });
+    const confirm = () => follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+    return { history, erasures, confirm };
+  };
 
   return {
     async append(contextId, entry, { signal, causes } = {}) {
@@ -95,9 +106,7 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
     },
 
     async *read(contextId, { after = emptyFrontier, signal } = {}) {
-      const history = new VerifiedHistory(contextId, hasher, after);
-      const follower = follow(contextId);
-      const erasures = erasuresOf(contextId, signal);
+      const { history, erasures, confirm } = checksOf(contextId, after, signal);
       const range = { after: BigInt(after.size), ...defined({ signal }) };
       let unconfirmed = 0;
       for await (const entry of client.get(contextId, range)) {
@@ -106,36 +115,22 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
         yield entry;
         unconfirmed += 1;
         if (unconfirmed < checkpointEvery) continue;
-        await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+        await confirm();
         unconfirmed = 0;
       }
-      if (unconfirmed > 0 || after.size > 0)
-        await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+      if (unconfirmed > 0 || after.size > 0) await confirm();
       return history.frontier;
     },
 
     watch(contextId, { after = emptyFrontier, ...rest } = {}) {
-      const history = new VerifiedHistory(contextId, hasher, after);
-      const verifier = watchVerifier(
-        history,
-        follow(contextId),
-        erasuresOf(contextId, rest.signal),
-        checkpointEvery,
-        rest.signal,
-      );
+      const verifier = watchVerifier(checksOf(contextId, after, rest.signal), checkpointEvery);
       return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
     },
   };
 }
 
 /** Verifies the events of one watch over all of its connections. */
-function watchVerifier(
-  history: VerifiedHistory,
-  follower: CheckpointFollower,
-  erasures: ProvenErasures,
-  checkpointEvery: number,
-  signal: AbortSignal | undefined,
-): WatchVerifier {
+function watchVerifier({ history, erasures, confirm }: Checks, checkpointEvery: number): WatchVerifier {
   let hasFrontier = false;
   let unconfirmed = 0;
   return {
@@ -149,7 +144,7 @@ function watchVerifier(
       const isDue = unconfirmed >= checkpointEvery || event.control.case === "caughtUp";
       if (!isDue || history.frontier.size === 0) return;
       try {
-        await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+        await confirm();
       } catch (error) {
         // If the server could not be asked, the event comes once more, on the next connection.
         history.rewind(frontier);
