@@ -33,12 +33,10 @@ interface PageRange {
 export async function readRawPage(store: Pick<Store, "read">, range: PageRange): Promise<RawPage> {
   const { log, after, forErasure = false } = range;
   const through = Math.min(range.through, after + limits.readPageEntries);
+  const page = { log, after, through, forErasure };
   try {
     const rows = await store.read({
-      log,
-      after,
-      through,
-      forErasure,
+      ...page,
       entriesMax: limits.readPageEntries,
       bytesMax: limits.readPageBytes,
     });
@@ -46,7 +44,7 @@ export async function readRawPage(store: Pick<Store, "read">, range: PageRange):
     return { through: rows.at(-1)?.sequence ?? through, rows, unreadable: new Map() };
   } catch (error) {
     if (!isDamage(error)) throw error;
-    return readRowByRow(store, { log, after, through, forErasure });
+    return readRowByRow(store, page);
   }
 }
 
@@ -79,22 +77,18 @@ export function isFromDamage(error: unknown): boolean {
   return error instanceof LedgerError && isDamage(error.cause);
 }
 
-async function readRowByRow(
-  store: Pick<Store, "read">,
-  { log, after, through, forErasure }: Required<PageRange>,
-): Promise<RawPage> {
+async function readRowByRow(store: Pick<Store, "read">, page: Required<PageRange>): Promise<RawPage> {
   const rows: StoredEntry[] = [];
   const unreadable = new Map<number, StoreError>();
   let bytes = 0;
-  let sequence = after;
-  while (sequence < through && bytes < limits.readPageBytes) {
+  let sequence = page.after;
+  while (sequence < page.through && bytes < limits.readPageBytes) {
     sequence += 1;
     try {
       const row = await store.read({
-        log,
+        ...page,
         after: sequence - 1,
         through: sequence,
-        forErasure,
         entriesMax: 1,
         bytesMax: 1,
       });

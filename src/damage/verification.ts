@@ -153,8 +153,7 @@ export function bareVerification(store: VerificationParts["store"], hasher: Hash
 class LogVerification {
   readonly #contextId: string;
   readonly #parts: VerificationParts;
-  readonly #head: Head | undefined;
-  readonly #local: Head | undefined;
+  readonly #heads: Heads;
   readonly #signed: SignedHead | undefined;
   /** Of the stored hashes, as the stored nodes and the signed root are. */
   readonly #tree: VerificationTree;
@@ -168,18 +167,13 @@ class LogVerification {
   /** The first thing found to be wrong above the entries. */
   #trouble: string | undefined;
 
-  constructor(
-    parts: VerificationParts,
-    contextId: string,
-    { head, local, isFollower = false }: Heads,
-    signed: SignedHead | undefined,
-  ) {
+  constructor(parts: VerificationParts, contextId: string, heads: Heads, signed: SignedHead | undefined) {
     this.#parts = parts;
     this.#contextId = contextId;
-    this.#head = head;
-    this.#local = local;
+    this.#heads = heads;
     this.#signed = signed;
-    this.#records = isFollower ? undefined : new ErasureRecords(parts.store, head?.log ?? 0);
+    this.#records =
+      heads.isFollower === true ? undefined : new ErasureRecords(parts.store, heads.head?.log ?? 0);
     this.#tree = new VerificationTree(parts.hasher);
   }
 
@@ -189,7 +183,7 @@ class LogVerification {
     isCurrent: () => Promise<boolean>,
   ): AsyncGenerator<MeasuredStep, boolean> {
     const { clock, damage } = this.#parts;
-    const { log, latest } = this.#head ?? { log: 0, latest: 0 };
+    const { log, latest } = this.#heads.head ?? { log: 0, latest: 0 };
     let after = 0;
     while (after < latest) {
       if (signal?.aborted === true) return true;
@@ -234,7 +228,7 @@ class LogVerification {
     const steps = damaged.map((each) => this.#found(each.sequence, each.detail));
     if (keys.unreadable !== undefined) steps.push(this.#found(0, keys.unreadable));
     this.#countUnreadable(verdicts, page.unreadable);
-    const treeProblems = await this.#treeProblems(this.#grow(verdicts), log);
+    const treeProblems = await this.#grow(verdicts, log);
     const unrecorded = await this.#records?.firstUnrecorded(verdicts);
     if (unrecorded !== undefined)
       treeProblems.push(`entry ${unrecorded} is erased, and no entry records that`);
@@ -260,8 +254,11 @@ class LogVerification {
     }
   }
 
-  /** Adds leaves. Returns the subtrees they complete over leaves that are all intact, and what is wrong with the signed root. */
-  #grow(verdicts: readonly Verdict[]): { subtrees: FullSubtree[]; rootProblem: string | undefined } {
+  /**
+   * Adds leaves, and returns what is wrong with the signed root and with the subtrees that they complete over intact leaves. What is
+   * not stored of the tree is computed by those who need it.
+   */
+  async #grow(verdicts: readonly Verdict[], log: number): Promise<string[]> {
     const subtrees: FullSubtree[] = [];
     let rootProblem: string | undefined;
     for (const { sequence, stored, actual, problem, content } of verdicts) {
@@ -278,14 +275,6 @@ class LogVerification {
       if (!sameBytes(this.#tree.root(), root))
         rootProblem = `the first ${size} entries do not have the root that was signed for them`;
     }
-    return { subtrees, rootProblem };
-  }
-
-  /** Compares with what is stored of the tree; what is not stored is computed by those who need it. */
-  async #treeProblems(
-    { subtrees, rootProblem }: { subtrees: readonly FullSubtree[]; rootProblem: string | undefined },
-    log: number,
-  ): Promise<string[]> {
     const problems: string[] = [];
     for (const { level, index, root } of subtrees) {
       const name = `the tree's node ${index} on level ${level}`;
@@ -304,14 +293,15 @@ class LogVerification {
 
   #headProblems(): string[] {
     const problems: string[] = [];
+    const { head, local } = this.#heads;
     const { size } = this.#signed ?? { size: 0 };
     // After a restart it may not be known yet that what was signed is committed.
-    const latest = Math.max(this.#head?.latest ?? 0, this.#local?.latest ?? 0);
+    const latest = Math.max(head?.latest ?? 0, local?.latest ?? 0);
     if (size > latest) problems.push(`size ${size} was signed, and there are ${latest} entries`);
-    if (this.#head === undefined || this.#lastDamaged > 0 || this.#contextId === nodeLogId) return problems;
+    if (head === undefined || this.#lastDamaged > 0 || this.#contextId === nodeLogId) return problems;
     // What the head says is of all entries, seen or not.
-    if (this.#head.latest < latest) return problems;
-    const problem = this.#sums.problemOf(this.#head);
+    if (head.latest < latest) return problems;
+    const problem = this.#sums.problemOf(head);
     return problem === undefined ? problems : [...problems, problem];
   }
 }
