@@ -4,7 +4,7 @@
  * @module
  */
 import { type EntryReference } from "../core/causes.js";
-import { type Entry, type ErasedMark } from "../core/entry.js";
+import type { Entry, ErasedMark } from "../core/entry.js";
 import type { Hash } from "../core/hasher.js";
 import type { LedgerClient } from "./ledger-client.js";
 import type { Run } from "./run-paths.js";

@@ -1,8 +1,8 @@
 import { referenceText } from "../core/causes.js";
-import { sortMetadata } from "../core/entry.js";
 import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.js";
 import { limits } from "../core/limits.js";
 import { checkChainBound } from "../proofs/tlog/chain-file.js";
+import { storedFields } from "./entry.js";
 const gapMax = 8;
 const callsMax = 8;
 export class ChainReader {
@@ -36,7 +36,7 @@ export class ChainReader {
         // A record that was re-appended after a fork is elsewhere than the entry says.
         const range = { after: BigInt(sequence), key: erasureKey, signal: this.#signal };
         for await (const entry of this.#client.get(contextId, range)) {
-            if (!accountsFor(recordedErasure(fieldsOf(entry)), sequence, mark))
+            if (!accountsFor(recordedErasure(storedFields(entry)), sequence, mark))
                 continue;
             const first = Number(entry.sequence);
             return (this.at({ contextId, sequence: first }) ??
@@ -48,22 +48,11 @@ export class ChainReader {
         this.#payloadBytes += entry.payload.length;
         // The file has them in base64.
         checkChainBound((this.#payloadBytes * 4) / 3, limits.chainBytesMax, "bytes");
-        const read = { ...fieldsOf(entry), contextId, contentHash: new Uint8Array(entry.contentHash), run };
+        const [payload, contentHash] = [new Uint8Array(entry.payload), new Uint8Array(entry.contentHash)];
+        const read = { ...storedFields(entry), payload, contextId, contentHash, run };
         this.#entries.set(referenceText(read), read);
         return read;
     }
-}
-function fieldsOf({ id, key, payload, sequence, appendedAtNs, lamport, metadata, erased, }) {
-    return {
-        id,
-        key,
-        payload: new Uint8Array(payload),
-        sequence: Number(sequence),
-        appendedAtNs,
-        lamport,
-        metadata: sortMetadata(Object.entries(metadata)),
-        erased,
-    };
 }
 function runsOf(references) {
     const runs = [];

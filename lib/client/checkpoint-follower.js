@@ -33,7 +33,7 @@ export class CheckpointFollower {
             const { origin } = readCheckpoint(text);
             checkGeneration(origin, keys);
             older = (await store.get(origin)) ?? text;
-            const proof = async ({ from, to }) => (await this.#prove(from, to, signal)).hashes;
+            const proof = ({ from, to }) => this.#prove(from, to, signal);
             return (await verifyGrowth(older, text, { keys, proof, hasher })).newer;
         }
         catch (error) {
@@ -57,15 +57,15 @@ export class CheckpointFollower {
             return;
         if (size === seen.size)
             throw new VerificationError("fork", `other entries were signed than the ${size} that were shown`);
-        const hashes = seen.size === 0 ? [] : (await this.#prove(seen.size, size, signal)).hashes;
+        const hashes = seen.size === 0 ? [] : await this.#prove(seen.size, size, signal);
         const proof = { first: seen, second: { size, root }, hashes };
         if (!verifyConsistency(proof, this.#parts.hasher))
             throw new VerificationError("fork", `the signed log of ${size} entries does not begin with the ${seen.size} shown`);
     }
-    #prove(from, to, signal) {
+    async #prove(from, to, signal) {
         const { integrity, contextId } = this.#parts;
         const sizes = { firstSize: BigInt(from), secondSize: BigInt(to) };
-        return integrity.proveConsistency({ contextId }, sizes, defined({ signal }));
+        return (await integrity.proveConsistency({ contextId }, sizes, defined({ signal }))).hashes;
     }
 }
 function checkGeneration(origin, keys) {

@@ -1,8 +1,7 @@
-import { type CallOptions, type Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import type { Consumer, ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.js";
-interface Abortable {
-    readonly signal?: AbortSignal;
-}
+import type { SendCall } from "./integrity-calls.js";
+import type { CallOptions } from "./ledger-client.js";
 export interface SavedPosition {
     /** As for `consume`. */
     readonly prefix?: string;
@@ -12,14 +11,12 @@ export interface SavedPosition {
 }
 export interface ConsumerCalls {
     /** Lists consumers and their lags in the byte order of their names. */
-    list(options?: Abortable): AsyncGenerator<Consumer, void>;
+    list(options?: CallOptions): AsyncGenerator<Consumer, void>;
     /** Throws NOT_FOUND if there is no such consumer. */
-    get(name: string, options?: Abortable): Promise<Consumer>;
+    get(name: string, options?: CallOptions): Promise<Consumer>;
     /** Sets the position, and creates the consumer if necessary. A running worker overwrites it with its next save. */
-    save(name: string, position: SavedPosition, options?: Abortable): Promise<void>;
+    save(name: string, position: SavedPosition, options?: CallOptions): Promise<void>;
     /** Returns false if there is no such consumer. */
-    delete(name: string, options?: Abortable): Promise<boolean>;
+    delete(name: string, options?: CallOptions): Promise<boolean>;
 }
-type Call = <T>(signal: AbortSignal | undefined, send: (how: CallOptions) => Promise<T>) => Promise<T>;
-export declare function consumerCalls(service: Client<typeof ConsumerService>, callWithRetries: Call): ConsumerCalls;
-export {};
+export declare function consumerCalls(service: Client<typeof ConsumerService>, callWithRetries: SendCall): ConsumerCalls;

@@ -1,5 +1,5 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { quote } from "../core/errors.js";
+import { explainUnimplemented } from "./failure.js";
 export function consumerCalls(service, callWithRetries) {
     const call = (signal, send) => callWithRetries(signal, send).catch(explain);
     return {
@@ -27,9 +27,4 @@ export function consumerCalls(service, callWithRetries) {
         },
     };
 }
-function explain(error) {
-    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
-        throw error;
-    const text = "the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address";
-    throw new ConnectError(text, Code.Unimplemented);
-}
+const explain = explainUnimplemented("the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address");

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Message } from "@bufbuild/protobuf";
-import { type Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
 import type { SendCall } from "./integrity-calls.js";
 import { type PointInTime } from "./selection.js";

@@ -1,6 +1,6 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
+import { explainUnimplemented } from "./failure.js";
 import { boundOf } from "./selection.js";
 const renamed = {
     contextId: "context",
@@ -69,8 +69,4 @@ function readableField(name, value) {
         return value === 0n ? undefined : new Date(Number(value / 1000000n));
     return name.endsWith("Tokens") ? Number(value) : value;
 }
-function explain(error) {
-    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
-        throw error;
-    throw new ConnectError("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address", Code.Unimplemented);
-}
+const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");

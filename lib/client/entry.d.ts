@@ -1,4 +1,5 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.js";
+import { type Entry as StoredFields } from "../core/entry.js";
 import { type ReadableMark } from "../core/erasure.js";
 /** An entry as the client gives it: the message, and what programs want of it. */
 export interface LedgerEntry extends Entry {
@@ -46,6 +47,8 @@ export declare function readableCauses({ metadata }: Pick<Entry, "metadata">): {
 /** Lets JSON.stringify write the object's bigints: as numbers, or as text above 2^53-1. */
 export declare function withJsonNumbers<Fields extends object>(fields: Fields): Fields;
 export declare function ledgerEntry(entry: Entry, context: string): LedgerEntry;
+/** Returns the fields of a message in the form in which they are hashed. */
+export declare function storedFields(entry: Entry): StoredFields;
 /** What a payload can be made of: bytes as they are, whatever array they are in, text as UTF-8, anything else as JSON. */
 export type Payload = Uint8Array | string | number | boolean | null | object;
 /** Returns a payload, and the metadata that tells what it is where the payload does not. Throws TypeError for what is no JSON. */

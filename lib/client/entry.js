@@ -1,5 +1,5 @@
 import { parseCauses, referenceText } from "../core/causes.js";
-import { causesMetadataName, withoutSalt } from "../core/entry.js";
+import { causesMetadataName, sortMetadata, withoutSalt } from "../core/entry.js";
 import { readableMark } from "../core/erasure.js";
 import { hex } from "../core/hex.js";
 import { readPayload, typeName } from "../core/readable-payload.js";
@@ -110,6 +110,11 @@ function asEntry(view) {
 export function ledgerEntry(entry, context) {
     const View = causesMetadataName in entry.metadata ? LinkedEntryView : EntryView;
     return new View(entry, context);
+}
+export function storedFields(entry) {
+    const { id, key, payload, appendedAtNs, lamport, erased } = entry;
+    const metadata = sortMetadata(Object.entries(entry.metadata));
+    return { id, key, payload, sequence: Number(entry.sequence), appendedAtNs, lamport, metadata, erased };
 }
 export function payloadOf(value) {
     if (value instanceof Uint8Array)

@@ -3,7 +3,7 @@ import { checkSignatures } from "./check-signatures.js";
 import { checkCosignedContext } from "./cosigned-context.js";
 import { checkQuorum } from "./cosigners.js";
 import { defined } from "../core/defined.js";
-import { LedgerError } from "../core/errors.js";
+import { refused } from "../core/reasons.js";
 import { leafHash, openEvidence, parseEvidence, } from "../proofs/tlog/evidence.js";
 import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
 import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
@@ -44,11 +44,6 @@ export async function verifyEvidence(text, { keys = [], policy: policyText, acce
     };
 }
 function mismatch(part, message) {
-    const facts = {
-        reason: "EVIDENCE_MISMATCH",
-        field: part,
-        ...(part === "key" ? { remedy: keyRemedy } : {}),
-    };
-    return new LedgerError("FAILED_PRECONDITION", message, facts);
+    return refused("EVIDENCE_MISMATCH", message, { field: part, ...(part === "key" && { remedy: keyRemedy }) });
 }
 const keyRemedy = "keys carry the name of the log they sign: use the one that `converge-ledger key CTX` prints for this context, or `converge-ledger key` for a log of logs, and take it only from a source that you trust";

@@ -4,15 +4,13 @@ import { randomId } from "./random-id.js";
 export function groupCalls(service, call, policy) {
     return {
         members: (contextId, { signal } = {}) => call(signal, (how) => service.members({ contextId }, how)),
-        join: (contextId, options = {}) => joinGroup(service, contextId, options, policy),
+        join(contextId, { signal, name = "", metadata = {}, heartbeatMs = 15_000, memberId = randomId() } = {}) {
+            const request = { contextId, memberId, name, metadata: { ...metadata }, heartbeatMs };
+            const open = (both) => service.join(request, { signal: both });
+            return reconnecting({ open, read: itemsOf, heartbeatMs, signal }, policy);
+        },
         broadcast: (contextId, payload, { signal, fromMemberId = "" } = {}) => service.broadcast({ contextId, payload, fromMemberId }, defined({ signal })),
     };
-}
-function joinGroup(service, contextId, options, policy) {
-    const { signal, name = "", metadata = {}, heartbeatMs = 15_000, memberId = randomId() } = options;
-    const request = { contextId, memberId, name, metadata: { ...metadata }, heartbeatMs };
-    const open = (both) => service.join(request, { signal: both });
-    return reconnecting({ open, read: itemsOf, heartbeatMs, signal }, policy);
 }
 function itemsOf({ event }) {
     if (event.case === "joined")

@@ -1,5 +1,5 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.js";
+import { explainUnimplemented } from "./failure.js";
 export async function listRecent({ prefix = "", limit = limits.listContextsDefault, pageToken = "" }, send) {
     if (!(limit >= 1 && Math.floor(limit) === limit))
         throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
@@ -15,8 +15,4 @@ export async function listRecent({ prefix = "", limit = limits.listContextsDefau
     } while (pageToken !== "" && contexts.length < limit);
     return { contexts, nextPageToken: pageToken, unanswered: [...unanswered] };
 }
-function explain(error) {
-    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
-        throw error;
-    throw new ConnectError("the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address", Code.Unimplemented);
-}
+const explain = explainUnimplemented("the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address");

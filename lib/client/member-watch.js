@@ -47,25 +47,17 @@ function* itemsOf(known, listed) {
 function changeBetween(before, after) {
     if (before === undefined)
         return MemberChangeKind.JOINED;
+    if (before.state === MemberState.SUSPECT && after.state === MemberState.ALIVE)
+        return MemberChangeKind.RECOVERED;
     if (before.state !== after.state)
-        return changeTo(after.state, before.state);
+        return changesTo[after.state] ?? MemberChangeKind.UPDATED;
     // A server that was restarted has seen everybody since then.
     const { stateSinceNs } = after;
     return equals(MemberSchema, { ...before, stateSinceNs }, after) ? undefined : MemberChangeKind.UPDATED;
 }
-function changeTo(state, before) {
-    switch (state) {
-        case MemberState.ALIVE:
-            return before === MemberState.SUSPECT ? MemberChangeKind.RECOVERED : MemberChangeKind.JOINED;
-        case MemberState.SUSPECT:
-            return MemberChangeKind.SUSPECTED;
-        case MemberState.DEAD:
-            return MemberChangeKind.DIED;
-        case MemberState.LEFT:
-            return MemberChangeKind.LEFT;
-        case MemberState.UNSPECIFIED:
-            break;
-    }
-    // A state that this version does not know.
-    return MemberChangeKind.UPDATED;
-}
+const changesTo = {
+    [MemberState.ALIVE]: MemberChangeKind.JOINED,
+    [MemberState.SUSPECT]: MemberChangeKind.SUSPECTED,
+    [MemberState.DEAD]: MemberChangeKind.DIED,
+    [MemberState.LEFT]: MemberChangeKind.LEFT,
+};

@@ -1,8 +1,8 @@
 import { defined } from "../core/defined.js";
 import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.js";
-import { verifyInclusion } from "../proofs/merkle/inclusion-proof.js";
+import { storedFields } from "./entry.js";
 import { VerificationError } from "./verification-error.js";
-import { verifiedHash } from "./verified-history.js";
+import { provenTree, verifiedHash } from "./verified-history.js";
 export class ProvenErasures {
     #parts;
     #proven = [];
@@ -26,12 +26,7 @@ export class ProvenErasures {
                 key: erasureKey,
                 ...defined({ signal }),
             })) {
-                const erasure = recordedErasure({
-                    key: record.key,
-                    payload: record.payload,
-                    sequence: Number(record.sequence),
-                    metadata: Object.entries(record.metadata),
-                });
+                const erasure = recordedErasure(storedFields(record));
                 if (erasure === undefined || !accountsFor(erasure, Number(sequence), erased))
                     continue;
                 await this.#prove(record);
@@ -46,10 +41,6 @@ export class ProvenErasures {
         const { sequence } = record;
         const leaf = verifiedHash(contextId, record, hasher);
         const { proof } = await client.integrity.proveInclusion(contextId, { sequence, treeSize: sequence }, defined({ signal }));
-        const size = Number(sequence);
-        if (proof === undefined ||
-            !verifyInclusion({ index: size - 1, size, leaf, root: proof.root, hashes: proof.hashes }, "rfc6962", hasher))
-            throw new VerificationError("proof-invalid", `entry ${size} is not proven to be in its tree`, sequence);
-        await follower.confirm({ size, root: proof.root }, signal);
+        await follower.confirm(provenTree(record, leaf, proof, hasher), signal);
     }
 }

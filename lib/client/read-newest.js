@@ -47,18 +47,16 @@ async function newestOf(contextId, { after = 0n, before = 0n, limit = Infinity, 
     const isFiltered = range.key !== undefined && range.key !== "";
     let found = [];
     for (const window of windowsFromEnd({ after: Number(after), through: Number(through) }, wanted, isFiltered)) {
-        found = [...(await readWindow(contextId, range, window, get)), ...found];
+        const bounds = { after: BigInt(window.after), limit: window.through - window.after };
+        const older = [];
+        for await (const entry of readPages(contextId, { ...range, ...bounds }, get)) {
+            if (entry.sequence > window.through)
+                break;
+            older.push(entry);
+        }
+        found = [...older, ...found];
         if (found.length >= wanted)
             break;
     }
     return found.slice(-wanted).toReversed();
-}
-async function readWindow(contextId, range, { after, through }, get) {
-    const found = [];
-    for await (const entry of readPages(contextId, { ...range, after: BigInt(after), limit: through - after }, get)) {
-        if (entry.sequence > through)
-            break;
-        found.push(entry);
-    }
-    return found;
 }

@@ -2,20 +2,24 @@ import { CheckpointFollower, memoryCheckpoints } from "./checkpoint-follower.js"
 import { entryMessage } from "./new-entry.js";
 import { ProvenErasures } from "./proven-erasures.js";
 import { VerificationError } from "./verification-error.js";
-import { receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
+import { provenTree, receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
 import { causesText, parseCauses } from "../core/causes.js";
 import { defined } from "../core/defined.js";
 import { causesMetadataName, clientMetadata } from "../core/entry.js";
 import { hashBytes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
-import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.js";
-import { verifyInclusion } from "../proofs/merkle/inclusion-proof.js";
+import { emptyFrontier } from "../proofs/merkle/frontier.js";
 const checkpointEveryDefault = 1000;
 export function createVerifiedClient(client, options) {
     const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
     const store = options.checkpoints ?? memoryCheckpoints();
-    const follow = (contextId) => new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
-    const erasuresOf = (contextId, signal) => new ProvenErasures({ client, contextId, follower: follow(contextId), hasher, signal });
+    const checksOf = (contextId, after, signal) => {
+        const history = new VerifiedHistory(contextId, hasher, after);
+        const follower = new CheckpointFollower({ contextId, keys, integrity: client.integrity, store, hasher });
+        const erasures = new ProvenErasures({ client, contextId, follower, hasher, signal });
+        const confirm = () => follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+        return { history, erasures, confirm };
+    };
     return {
         async append(contextId, entry, { signal, causes } = {}) {
             const how = { proof: true, salt: true, ...defined({ signal }) };
@@ -28,13 +32,12 @@ export function createVerifiedClient(client, options) {
                 throw new VerificationError("entry-erased", what, added.sequence);
             }
             checkSent(added, sent);
-            checkInclusion(contextId, added, proof, hasher);
+            const isOfEntry = proof?.leafIndex === added.sequence - 1n && proof.treeSize === added.sequence;
+            provenTree(added, verifiedHash(contextId, added, hasher), isOfEntry ? proof : undefined, hasher);
             return added;
         },
         async *read(contextId, { after = emptyFrontier, signal } = {}) {
-            const history = new VerifiedHistory(contextId, hasher, after);
-            const follower = follow(contextId);
-            const erasures = erasuresOf(contextId, signal);
+            const { history, erasures, confirm } = checksOf(contextId, after, signal);
             const range = { after: BigInt(after.size), ...defined({ signal }) };
             let unconfirmed = 0;
             for await (const entry of client.get(contextId, range)) {
@@ -45,22 +48,20 @@ export function createVerifiedClient(client, options) {
                 unconfirmed += 1;
                 if (unconfirmed < checkpointEvery)
                     continue;
-                await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+                await confirm();
                 unconfirmed = 0;
             }
-            const { frontier } = history;
             if (unconfirmed > 0 || after.size > 0)
-                await follower.confirm({ size: frontier.size, root: frontierRoot(frontier, "rfc6962", hasher) }, signal);
-            return frontier;
+                await confirm();
+            return history.frontier;
         },
         watch(contextId, { after = emptyFrontier, ...rest } = {}) {
-            const history = new VerifiedHistory(contextId, hasher, after);
-            const verifier = watchVerifier(history, follow(contextId), erasuresOf(contextId, rest.signal), checkpointEvery, rest.signal);
+            const verifier = watchVerifier(checksOf(contextId, after, rest.signal), checkpointEvery);
             return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
         },
     };
 }
-function watchVerifier(history, follower, erasures, checkpointEvery, signal) {
+function watchVerifier({ history, erasures, confirm }, checkpointEvery) {
     let hasFrontier = false;
     let unconfirmed = 0;
     return {
@@ -76,7 +77,7 @@ function watchVerifier(history, follower, erasures, checkpointEvery, signal) {
             if (!isDue || history.frontier.size === 0)
                 return;
             try {
-                await follower.confirm({ size: history.frontier.size, root: history.root }, signal);
+                await confirm();
             }
             catch (error) {
                 // If the server could not be asked, the event comes once more, on the next connection.
@@ -132,15 +133,4 @@ function hasCauses(added, sent) {
         sent.every(({ contextId, sequence, contentHash }) => stored.some((cause) => cause.contextId === contextId &&
             cause.sequence === Number(sequence) &&
             (contentHash.length === 0 || sameBytes(cause.contentHash, contentHash)))));
-}
-function checkInclusion(contextId, entry, proof, hasher) {
-    const leaf = verifiedHash(contextId, entry, hasher);
-    const size = Number(entry.sequence);
-    const isProven = proof !== undefined &&
-        proof.leafIndex === entry.sequence - 1n &&
-        proof.treeSize === entry.sequence &&
-        verifyInclusion({ index: size - 1, size, root: proof.root, leaf, hashes: proof.hashes }, "rfc6962", hasher);
-    if (isProven)
-        return;
-    throw new VerificationError("proof-invalid", `entry ${size} is not proven to be in its tree`, entry.sequence);
 }

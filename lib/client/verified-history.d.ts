@@ -5,7 +5,7 @@
  * @module
  */
 import { type Frontier, type Hash, type Hasher } from "../core/hasher.js";
-import type { Entry } from "../gen/converge/context/v1/context_pb.js";
+import type { Entry, InclusionProof } from "../gen/converge/context/v1/context_pb.js";
 export declare class VerifiedHistory {
     #private;
     /** `frontier` is one that was verified before; none for a history from its first entry on. */
@@ -24,6 +24,11 @@ export declare class VerifiedHistory {
 }
 /** Returns the content hash of an entry, computed from its fields. Throws VerificationError if it came with another. */
 export declare function verifiedHash(contextId: string, entry: Entry, hasher: Hasher): Hash;
+/** Returns the tree that ends with an entry, whose hash is `leaf`. Throws VerificationError unless `proof` shows that. */
+export declare function provenTree({ sequence }: Entry, leaf: Hash, proof: InclusionProof | undefined, hasher: Hasher): {
+    readonly size: number;
+    readonly root: Hash;
+};
 /** Returns a frontier as the server sends it. Throws VerificationError if it is none. */
 export declare function receivedFrontier(message: {
     size: bigint;

@@ -1,8 +1,10 @@
+import { storedFields } from "./entry.js";
 import { VerificationError } from "./verification-error.js";
-import { contentHash, sortMetadata } from "../core/entry.js";
+import { contentHash } from "../core/entry.js";
 import { hashBytes, packHashes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { emptyFrontier, frontierRoot, oneBits } from "../proofs/merkle/frontier.js";
+import { verifyInclusion } from "../proofs/merkle/inclusion-proof.js";
 export class VerifiedHistory {
     #contextId;
     #hasher;
@@ -56,13 +58,17 @@ function leafOf(contextId, entry, hasher) {
     return isErased ? entry.contentHash : verifiedHash(contextId, entry, hasher);
 }
 export function verifiedHash(contextId, entry, hasher) {
-    const { id, key, payload, appendedAtNs, lamport, sequence } = entry;
-    const metadata = sortMetadata(Object.entries(entry.metadata));
-    const fields = { id, key, payload, sequence: Number(sequence), appendedAtNs, metadata, lamport };
-    const hash = contentHash(contextId, fields, hasher);
+    const { sequence } = entry;
+    const hash = contentHash(contextId, storedFields(entry), hasher);
     if (sameBytes(hash, entry.contentHash) && entry.erased === undefined)
         return hash;
     throw new VerificationError("entry-changed", `entry ${sequence} does not have the hash it came with`, sequence);
+}
+export function provenTree({ sequence }, leaf, proof, hasher) {
+    const size = Number(sequence);
+    if (proof !== undefined && verifyInclusion({ ...proof, index: size - 1, size, leaf }, "rfc6962", hasher))
+        return { size, root: proof.root };
+    throw new VerificationError("proof-invalid", `entry ${size} is not proven to be in its tree`, sequence);
 }
 export function receivedFrontier(message) {
     const size = Number(message.size);
