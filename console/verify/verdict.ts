@@ -1,7 +1,7 @@
 import { type ProvenChain, verifyChain } from "../../src/client/chain.ts";
 import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.ts";
 import { readFailure } from "../../src/client/failure.ts";
-import { fileLimits, isPage } from "../../src/conversations/evidence/file.ts";
+import { fileLimits, hasEvidenceBlock, isPage } from "../../src/conversations/evidence/file.ts";
 import { type Report, reportOf } from "../../src/conversations/evidence/report.ts";
 import {
   refusalOf,
@@ -118,8 +118,9 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
 async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?: string }> {
   // A selection rarely ends exactly where the file does.
   const text = await textOf("evidence", typeof given === "string" ? `${given.trim()}\n` : given);
-  if (isChain(text) || isPage(text)) return { text };
+  if (isChain(text) || hasEvidenceBlock(text)) return { text };
   try {
+    if (isPage(text)) throw new Error("This page has no evidence inside, or was saved anew by a program");
     const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
     return { text, origin };
   } catch (cause) {

@@ -48,6 +48,11 @@ export function isPage(text: string): boolean {
   return text.trimStart().startsWith("<");
 }
 
+/** Tells a page with evidence, intact or not, from any other page. */
+export function hasEvidenceBlock(text: string): boolean {
+  return isPage(text) && text.includes(blockStart.trimEnd());
+}
+
 /** Throws CONVERSATION_TOO_LARGE if the count is beyond the limit of a file. */
 export function checkFileLimit(unit: keyof typeof fileLimits, count: number): void {
   const limit = fileLimits[unit];
