@@ -48,9 +48,9 @@ export function isPage(text: string): boolean {
   return text.trimStart().startsWith("<");
 }
 
-/** Tells a page with evidence, intact or not, from any other page. */
+/** Tells a page with evidence, intact or not, from any other page, such as the verify page, whose code has `blockStart`. */
 export function hasEvidenceBlock(text: string): boolean {
-  return isPage(text) && text.includes(blockStart.trimEnd());
+  return isPage(text) && /id="evidence">\s+converge-ledger\//.test(text);
 }
 
 /** Throws CONVERSATION_TOO_LARGE if the count is beyond the limit of a file. */
