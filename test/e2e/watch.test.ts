@@ -150,11 +150,11 @@ test("a watcher that does not read costs no memory, holds nobody up, and misses 
   socket.pause();
   await watchersAre(server, 1);
   const before = (await scrape(server.url)).value("process_resident_memory_bytes");
-  await appendMiB(contextId, 200);
+  await appendMiB(contextId, 400);
   const after = await scrape(server.url);
   expect(after.value("converge_ledger_watchers_lagging")).toBe(1);
-  // 280 MB of events wait for it; the newest 32 MiB are kept for all, and garbage is collected when it pays.
-  expect(after.value("process_resident_memory_bytes") - before).toBeLessThan(250_000_000);
+  // 560 MB of events wait for it. The newest 32 MiB are kept for all, and uncollected garbage can reach 250 MB.
+  expect(after.value("process_resident_memory_bytes") - before).toBeLessThan(400_000_000);
 
   const sequences: number[] = [];
   let rest = "";
@@ -170,8 +170,8 @@ test("a watcher that does not read costs no memory, holds nobody up, and misses 
     rest = rest.slice(-64);
   });
   socket.resume();
-  await until("it has caught up", () => sequences.at(-1) === 200);
-  expect(sequences).toEqual(Array.from({ length: 200 }, (_, i) => i + 1));
+  await until("it has caught up", () => sequences.at(-1) === 400);
+  expect(sequences).toEqual(Array.from({ length: 400 }, (_, i) => i + 1));
   socket.destroy();
   await watchersAre(server, 0);
 });
