@@ -58,6 +58,7 @@ export function sharesOf(limitBytes: number) {
 
     // Caches
     tailBytes: share(limits.tailBytesMax, 4),
+    readCacheBytes: share(64 * MiB, 16),
     contextsCached: share(limits.contextsCachedMax, 8),
     writerCacheBytes: share(16 * MiB, 4),
     keyTablesBytes: share(64 * MiB, 8),

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { contentHashFieldBytes, varintSize } from "../core/entry-wire.ts";
+import { contentHashFieldBytes, varintSize, writeContentHashField, writeVarint } from "../core/entry-wire.ts";
 import { asError, LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { ReadRange, StoredEntry } from "./store-port.ts";
@@ -54,9 +54,10 @@ export async function readAnswer(
   let bytes = 0;
   let held = 0;
   let { after, through } = terms;
+  let needsTurn = isLong;
   while (after < through && entries.length < entriesMax) {
     const isFirst = entries.length === 0;
-    if (!isFirst || isLong) await pages.turn();
+    if (needsTurn) await pages.turn();
     let page: readonly StoredEntry[];
     try {
       page = await pages.page({
@@ -85,7 +86,8 @@ export async function readAnswer(
     ({ after, through } = behind(entries.at(-1), { after, through, newestFirst }));
     if (taken.length < page.length && isWhole) throw pages.tooLarge();
     if (taken.length < page.length) return { entries, more: true };
-    if (isWhole && isFirst && isFull(page)) {
+    needsTurn = isFull(page);
+    if (isWhole && isFirst && needsTurn) {
       const left = { ...terms, after, through, entriesMax: entriesMax - entries.length };
       const rest = await restBytes(pages, left, bytesMax - bytes);
       hold?.(rest);
@@ -108,6 +110,14 @@ function behind(
 export function answerBytes(entry: StoredEntry): number {
   const body = entry.wire.length + contentHashFieldBytes;
   return 1 + varintSize(body) + body;
+}
+
+/** Writes an entry as an answer has it, and returns its end. */
+export function writeEntryField(target: Uint8Array, offset: number, entry: StoredEntry): number {
+  target[offset] = 0x0a;
+  const at = writeVarint(target, offset + 1, entry.wire.length + contentHashFieldBytes);
+  target.set(entry.wire, at);
+  return writeContentHashField(target, at + entry.wire.length, entry.contentHash);
 }
 
 /** Counts bytes. Where there is no room for them they are given back, and what was thrown is returned. */

@@ -49,6 +49,7 @@ import { follow } from "./order/follow.ts";
 import { LocalOrder } from "./order/local-order.ts";
 import { storeLag, StoreWalk } from "./order/store-walk.ts";
 import { followOthers, historyInDoubt } from "./other-writers.ts";
+import { ReadCache } from "./read-cache.ts";
 import { type GetResult, Reader } from "./reader.ts";
 import { listRecent } from "./recent-lists.ts";
 import { checkCopies, checkHeartbeat } from "./request-checks.ts";
@@ -103,6 +104,7 @@ export interface LedgerInside {
   readonly loader: Loader;
   readonly damage: DamageList;
   readonly repairOrder: RepairOrder;
+  readonly cache: ReadCache;
   readonly verification: Verification;
   readonly proofs: Proofs;
   readonly watches: WatchRegistry;
@@ -134,6 +136,7 @@ export class Ledger implements LedgerApi {
     this.hasOthers = others !== undefined;
     const heads: HeadObserver = {
       advanced: (state, rows) => {
+        cache.advanced(state, rows);
         this.#waits.advanced(state);
         watches.advanced(state, rows);
       },
@@ -162,7 +165,9 @@ export class Ledger implements LedgerApi {
       },
     });
     const damage = new DamageList({ store, committer, observer });
-    const reader = (this.#reader = new Reader({ store, contexts, clock, damage }));
+    const repairOrder = new RepairOrder();
+    const cache: ReadCache = new ReadCache({ store, damage, repairOrder });
+    const reader = (this.#reader = new Reader({ store, contexts, clock, damage, cache }));
     const shared = { store, contexts, committer, reader, clock, hasher };
     this.#snapshots = new Snapshots({ ...shared, zstd });
     const requireAllErase = (): Promise<void> => this.erasures.requireAllErase();
@@ -184,7 +189,8 @@ export class Ledger implements LedgerApi {
       origin,
       damage,
       verification,
-      repairOrder: new RepairOrder(),
+      repairOrder,
+      cache,
       proofs,
       watches,
       loader: new Loader({ ...shared, zstd, inflate, requireAllErase }),
@@ -192,6 +198,9 @@ export class Ledger implements LedgerApi {
     };
     this.order = new LocalOrder({ ...shared, watches });
     this.erasures = new LocalErasures({ ...this.inside, others, ledger: this, waits: this.#waits });
+    this.erasures.addDerived({
+      forget: async (erased) => erased().forEach((range) => cache.forget(range.contextId)),
+    });
     others?.tell(followOthers(this.inside, this.#waits));
     const scrubberParts = {
       store,
@@ -394,6 +403,10 @@ export class Ledger implements LedgerApi {
   /** Why appends are refused, if the last commit failed not long ago. */
   get appendTrouble(): LedgerError | undefined {
     return this.inside.committer.trouble;
+  }
+
+  get cached(): ReadCache["reading"] {
+    return this.inside.cache.reading;
   }
 
   watchCounts(): ReturnType<WatchRegistry["counts"]> {

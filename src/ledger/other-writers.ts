@@ -11,7 +11,7 @@ import type { SequenceWaits } from "./sequence-waits.ts";
 import type { StoreNews } from "./store-port.ts";
 
 export function followOthers(ledger: LedgerInside, waits: SequenceWaits): StoreNews {
-  const { contexts, watches, proofs, loader, damage, verification } = ledger;
+  const { contexts, watches, proofs, loader, damage, verification, cache } = ledger;
   return {
     changed(contextId) {
       const state = contexts.peek(contextId);
@@ -25,14 +25,16 @@ export function followOthers(ledger: LedgerInside, waits: SequenceWaits): StoreN
       await Promise.all(awaited.map((state) => contexts.refresh(state)));
     },
     erased(contextId) {
+      cache.forget(contextId);
       // If the store is away, the load ends by itself.
       loader.abandonOvertaken(contextId).catch(() => {});
       // Watchers share the newest entries in memory.
       for (const state of contextId === undefined ? [...watches.contexts()] : [contexts.peek(contextId)])
         if (state !== undefined) watches.advanced(state, []);
     },
-    damageChanged: () => damage.reload(),
+    damageChanged: () => damage.reload().then(() => cache.forget(undefined)),
     reconnected() {
+      cache.forget(undefined);
       proofs.trees.forget();
       for (const state of contexts.all()) {
         state.isBehind = true;

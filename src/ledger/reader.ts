@@ -16,6 +16,7 @@ import { Turns } from "../tasks/turns.ts";
 import { readAnswer } from "./answer-pages.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import { entryDamaged, entryMissing } from "./data-loss.ts";
+import type { ReadCache } from "./read-cache.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
 import { oneEntry, type ReadRange, type Store, type StoredEntry } from "./store-port.ts";
 
@@ -62,8 +63,16 @@ export class Reader {
   readonly #store: Store;
   readonly #contexts: ContextTable;
   readonly #damage: KnownDamage;
+  readonly #cache: ReadCache;
 
-  constructor(parts: { store: Store; contexts: ContextTable; clock: Clock; damage: KnownDamage }) {
+  constructor(parts: {
+    store: Store;
+    contexts: ContextTable;
+    clock: Clock;
+    damage: KnownDamage;
+    cache: ReadCache;
+  }) {
+    this.#cache = parts.cache;
     this.#store = parts.store;
     this.#contexts = parts.contexts;
     this.turns = new Turns(parts.clock);
@@ -79,6 +88,8 @@ export class Reader {
       const state = await this.#contexts.load(input.contextId);
       state.pins += 1;
       try {
+        const preparing = this.#cache.prepare(state, input.holder);
+        if (preparing !== undefined) await preparing;
         return await uncut(state, async () => {
           const { beforeSequence = 0n, newestFirst = false } = input;
           const latestSequence = state.head?.latest ?? 0;
@@ -94,6 +105,8 @@ export class Reader {
             last === undefined
               ? await this.tokenAt(state, newestFirst ? range.through : after)
               : encodeResumeToken(last.sequence, last.contentHash);
+          const reached = newestFirst || entries.length === 0 ? range.through : last?.sequence;
+          if (reached === latestSequence || (input.key !== "" && !more)) this.#cache.nominate(state);
           return { entries, latestSequence, more, resumeToken, newestFirst };
         });
       } finally {
@@ -110,7 +123,7 @@ export class Reader {
    * damaged entry.
    * Throws ABORTED HISTORY_REPLACED if part of the range was taken out of the context.
    */
-  async page(state: ContextState, range: Omit<ReadRange, "log">): Promise<StoredEntry[]> {
+  async page(state: ContextState, range: Omit<ReadRange, "log">, cache?: ReadCache): Promise<StoredEntry[]> {
     if (!this.#damage.isLoaded) await this.#damage.load();
     for (;;) {
       const log = state.head?.log;
@@ -121,7 +134,7 @@ export class Reader {
       const damaged = this.#firstDamaged(log, range);
       const intact = damaged === undefined ? range : { ...range, ...upTo(damaged, range.newestFirst) };
       if (damaged !== undefined && intact.after >= intact.through) throw entryDamaged(damaged);
-      const entries = await this.#store.read({ log, ...intact });
+      const entries = await (cache?.read(state, { log, ...intact }) ?? this.#store.read({ log, ...intact }));
       if (state.cuts !== cuts) await this.#contexts.refresh(state);
       // The rows of a replaced log are deleted only after the head has moved.
       if (state.head?.log !== log || state.cuts !== cuts) continue;
@@ -204,7 +217,7 @@ export class Reader {
         throw historyReplaced(state.head?.latest ?? 0);
       let entry: StoredEntry | undefined;
       try {
-        [entry] = await this.#store.read(oneEntry(log, sequence));
+        [entry] = await this.#cache.read(state, oneEntry(log, sequence));
       } catch (cause) {
         throw this.#isDamaged(state, sequence) ? entryDamaged(sequence, { cause }) : cause;
       }
@@ -240,7 +253,7 @@ export class Reader {
     }
     const pages = {
       turn: () => this.turns.next(holder),
-      page: (range: Omit<ReadRange, "log">) => this.page(state, range),
+      page: (range: Omit<ReadRange, "log">) => this.page(state, range, this.#cache),
       lengths: async (range: Omit<ReadRange, "log">) =>
         state.head === undefined ? [] : await this.#store.read({ log: state.head.log, ...range }),
       tooLarge: () => answerTooLarge(state.id),

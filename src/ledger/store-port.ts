@@ -30,6 +30,8 @@ export interface StoredEntry {
   readonly contentHash: Uint8Array;
   /** Fields 1 to 7 of the entry's protobuf encoding, see `core/entry-wire.ts`. */
   readonly wire: Uint8Array;
+  /** Of an entry from the read cache, whose arrays are shared: the whole of it as a field of a GetResponse. */
+  readonly field?: Uint8Array;
 }
 
 /** One entry on its way into the store. */

@@ -23,6 +23,7 @@ export interface MetricSources {
   /** Bytes of answers that are being read or have not been taken by their clients. */
   answersHeld(): number;
   watches(): { readonly contexts: number; readonly lagging: number };
+  cached(): { readonly hits: number; readonly misses: number; readonly bytes: number };
   scrub(): ScrubReading;
   erased(): number;
   /** Tree nodes that the Merkle core has hashed on the main thread. */
@@ -115,6 +116,7 @@ export class PrometheusMetrics implements Metrics {
     const further = await sources.further();
     const queued = sources.queued();
     const watches = sources.watches();
+    const cached = sources.cached();
     const scrub = sources.scrub();
     const process = sources.process();
     return [
@@ -138,6 +140,9 @@ export class PrometheusMetrics implements Metrics {
           "Bytes of answers that are being read or have not been taken by their clients.",
           sources.answersHeld(),
         ],
+        read_cache_hits_total: ["Pages of reads that came from memory.", cached.hits],
+        read_cache_misses_total: ["Pages of reads that came from the store.", cached.misses],
+        read_cache_bytes: ["Memory that holds the newest entries of contexts.", cached.bytes],
         large_grpc_answers_total: [
           "Answers over gRPC above the 4 MiB that clients take by default.",
           by("operation", this.#largeGrpcAnswers),

@@ -85,6 +85,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     queued: () => local.queued,
     answersHeld: () => answers.held,
     watches: () => local.watchCounts(),
+    cached: () => local.cached,
     process: readProcess,
     scrub: () => local.scrubbed,
     nodesHashed: foundation.nodesHashed,

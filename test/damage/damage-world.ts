@@ -1,6 +1,7 @@
 import { checkAppend } from "../../src/core/validate.ts";
 import { DamageList } from "../../src/damage/damage-list.ts";
 import { Verification } from "../../src/damage/verification.ts";
+import { RepairOrder } from "../../src/erasure/repair-order.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import type { Appended } from "../../src/ledger/append-unit.ts";
 import { Appender } from "../../src/ledger/appender.ts";
@@ -8,6 +9,7 @@ import { Committer } from "../../src/ledger/committer.ts";
 import { ContextTable } from "../../src/ledger/context-state.ts";
 import { IdSource, type Origin } from "../../src/ledger/plan-entries.ts";
 import type { DamageObserver } from "../../src/ledger/observer.ts";
+import { ReadCache } from "../../src/ledger/read-cache.ts";
 import { Reader } from "../../src/ledger/reader.ts";
 import type { Store, StoredEntry } from "../../src/ledger/store-port.ts";
 import type { VerifyStep } from "../../src/proofs/integrity.ts";
@@ -64,6 +66,7 @@ export function damageWorld(intact: Store = createMemoryStore()): DamageWorld {
     ids: new IdSource(new SeededRandom(7)),
     newLog: () => store.newLog(),
   };
+  const cache = new ReadCache({ store, damage, repairOrder: new RepairOrder() });
   return {
     store,
     overrides,
@@ -72,7 +75,7 @@ export function damageWorld(intact: Store = createMemoryStore()): DamageWorld {
     contexts,
     committer,
     appender: new Appender({ contexts, committer, store, origin }),
-    reader: new Reader({ store, contexts, clock, damage }),
+    reader: new Reader({ store, contexts, clock, damage, cache }),
     damage,
     verification: new Verification({ store, contexts, clock, hasher, damage }),
     reports,

@@ -1,5 +1,7 @@
 import { expect, test } from "bun:test";
+import { RepairOrder } from "../../src/erasure/repair-order.ts";
 import { ContextState, ContextTable } from "../../src/ledger/context-state.ts";
+import { ReadCache } from "../../src/ledger/read-cache.ts";
 import { Reader } from "../../src/ledger/reader.ts";
 import type { Head, ReadRange, Store, StoredEntry } from "../../src/ledger/store-port.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
@@ -22,7 +24,18 @@ test("page() reads again if the log was replaced, and its rows deleted, while it
     },
   };
   const damage = { isLoaded: true, load: async () => {}, first: () => undefined, last: () => undefined };
-  const reader = new Reader({ store, contexts: new ContextTable(store), clock: createSystemClock(), damage });
+  const cache = new ReadCache({
+    store,
+    damage: { ...damage, onFound: () => () => {} },
+    repairOrder: new RepairOrder(),
+  });
+  const reader = new Reader({
+    store,
+    contexts: new ContextTable(store),
+    clock: createSystemClock(),
+    damage,
+    cache,
+  });
   // With a key nothing else shows that rows are missing.
   const page = await reader.page(state, { after: 0, through: 1, key: "k", entriesMax: 10, bytesMax: 10 });
   expect([asked, page]).toEqual([[1, 2], [entry]]);

@@ -16,6 +16,7 @@ test("docs/monitoring.md has exactly the metrics of PrometheusMetrics, with thei
     totals: async () => ({ contexts: 0, entries: 0, bytes: 0, walBytes: 0 }),
     queued: () => ({ entries: 0, bytes: 0 }),
     answersHeld: () => 0,
+    cached: () => ({ hits: 0, misses: 0, bytes: 0 }),
     watches: () => ({ contexts: 0, lagging: 0 }),
     erased: () => 0,
     scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),

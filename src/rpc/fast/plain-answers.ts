@@ -14,7 +14,7 @@ import {
 } from "../../core/entry-wire.ts";
 import { type Hash, hashBytes } from "../../core/hasher.ts";
 import { writeUtf8 } from "../../core/utf8.ts";
-import { answerBytes, totalAnswerBytes } from "../../ledger/answer-pages.ts";
+import { answerBytes, totalAnswerBytes, writeEntryField } from "../../ledger/answer-pages.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
@@ -253,11 +253,4 @@ export function framed(message: Uint8Array, flags = 0): Uint8Array {
   writeFrameHeader(bytes, 0, message.length);
   bytes[0] = flags;
   return bytes;
-}
-
-function writeEntryField(target: Uint8Array, offset: number, entry: StoredEntry): number {
-  target[offset] = 0x0a;
-  const at = writeVarint(target, offset + 1, entry.wire.length + contentHashFieldBytes);
-  target.set(entry.wire, at);
-  return writeContentHashField(target, at + entry.wire.length, entry.contentHash);
 }

@@ -12,6 +12,7 @@ import { gauge } from "../../core/memory-gauge.ts";
 import type { Metrics, Operation } from "../../core/metrics.ts";
 import type { WatchRequest } from "../../gen/converge/context/v1/context_pb.ts";
 import type { BodyReader } from "../../http2/request-body.ts";
+import { pieceBytes } from "../../http2/sender.ts";
 import type { Stream } from "../../http2/stream.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { Span } from "../../ledger/tail.ts";
@@ -186,8 +187,20 @@ class GrpcCall implements BodyReader, DirectCall {
     endCall(this.#stream);
   }
 
+  /** Entries from the read cache are sent without a copy. */
   answerGet(result: GetResult): void {
-    this.answer("Get", writeGetAnswer(result, frameHeaderBytes), this.#parts.rooms.reads);
+    let bytes = 0;
+    for (const { field } of result.entries) bytes += field?.length ?? Infinity;
+    if (bytes < sharedEntryBytesMin || bytes > pieceBytes || this.#parts.compressAnswers === "accepted")
+      return this.answer("Get", writeGetAnswer(result, frameHeaderBytes), this.#parts.rooms.reads);
+    if (!this.#stream.respond(grpcHeaders)) return;
+    const rest = writeGetAnswer({ ...result, entries: [] }, 0);
+    const header = new Uint8Array(frameHeaderBytes);
+    writeFrameHeader(header, 0, bytes + rest.length);
+    this.#stream.write(header);
+    for (const { field } of result.entries) this.#stream.write(field as Uint8Array);
+    this.#stream.write(rest);
+    endCall(this.#stream);
   }
 
   watch(request: WatchRequest): void {

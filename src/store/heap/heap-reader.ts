@@ -18,7 +18,6 @@ import { prepareAll, type Statements } from "../statements.ts";
 import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
 import type { LogPointers, LogState, SpanRange } from "./log-pointers.ts";
 import { idHashAt, keyHash, keyHashAt, pointerBytes, type PointerSpan, positionAt } from "./pointers.ts";
-import { RecentWires } from "./recent-wires.ts";
 import type { Tail } from "./tail.ts";
 import { TailIds } from "./tail-ids.ts";
 
@@ -28,7 +27,6 @@ export class HeapReader {
   readonly #pointers: LogPointers;
   readonly #tailIds: TailIds;
   readonly #sql: Statements<typeof texts>;
-  readonly #recent = new RecentWires();
   #knownSeed: number | undefined;
 
   constructor(db: Database, tail: Tail, pointers: LogPointers) {
@@ -53,10 +51,7 @@ export class HeapReader {
       if (key !== undefined && row.key instanceof Uint8Array && !sameBytes(row.key, key)) continue;
       const block = lengthsOnly
         ? withBlanks(row)
-        : plainRow(
-            row,
-            range.forErasure === true ? plainOrZeroWires : (stored) => this.#recent.of(position, stored),
-          );
+        : plainRow(row, range.forErasure === true ? plainOrZeroWires : plainWires);
       for (const entry of entriesOf(block, range, key, entriesMax - page.length)) {
         page.push(entry);
         bytesLeft -= entry.wire.length;
