@@ -5,11 +5,11 @@
  */
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type { GetLatestRequestSchema, GetLatestResponse } from "../gen/converge/ledger/v1/latest_pb.ts";
 import { ledgerEntry } from "./entry.ts";
+import { explainUnimplemented } from "./failure.ts";
 import { type GapOptions, gapTeller, type ScannedEntry } from "./scan.ts";
 import { selectionMessage, type SelectionOptions } from "./selection.ts";
 
@@ -32,6 +32,10 @@ export interface LatestPage {
   /** The `pageToken` of the next call. Empty if no entries follow. */
   readonly nextPageToken: string;
 }
+
+const explain = explainUnimplemented(
+  "latest needs a server newer than 0.3.0; update it, or check the address",
+);
 
 /** Joins the server's pages until the limit is reached. */
 export async function latest(
@@ -62,12 +66,4 @@ export async function latest(
       return { entries: [...entries.values()], nextPageToken };
     start = { offset: 0, pageToken: nextPageToken };
   }
-}
-
-function explain(error: unknown): never {
-  if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented) throw error;
-  throw new ConnectError(
-    "latest needs a server newer than 0.3.0; update it, or check the address",
-    error.code,
-  );
 }

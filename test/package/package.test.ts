@@ -164,29 +164,28 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
       await agent.next(/^step \d+:/);
     });
 
-  if (isReleaseTier)
-    test.skipIf(tools === undefined || !runtimes.chromium)(
-      "a page appends and follows (needs the npm package esbuild, and chromium)",
-      async () => {
-        const esbuild = `${tools?.folder}/node_modules/.bin/esbuild`;
-        const script = await installed.run(esbuild, "browser/page.mjs", "--bundle", "--format=esm");
-        const shown = Promise.withResolvers<string>();
-        using page = Bun.serve({
-          ...{ hostname: "127.0.0.1", port: 0 },
-          routes: {
-            "/": async () =>
-              html(`${await Bun.file(`${installed.folder}/browser/index.html`).text()}${visitor}`),
-            "/page.mjs": () => new Response(script, { headers: { "content-type": "text/javascript" } }),
-            "/shown": async (request) => {
-              shown.resolve(await request.text());
-              return new Response();
-            },
+  releaseTest.skipIf(tools === undefined || !runtimes.chromium)(
+    "a page appends and follows (needs the npm package esbuild, and chromium)",
+    async () => {
+      const esbuild = `${tools?.folder}/node_modules/.bin/esbuild`;
+      const script = await installed.run(esbuild, "browser/page.mjs", "--bundle", "--format=esm");
+      const shown = Promise.withResolvers<string>();
+      using page = Bun.serve({
+        ...{ hostname: "127.0.0.1", port: 0 },
+        routes: {
+          "/": async () =>
+            html(`${await Bun.file(`${installed.folder}/browser/index.html`).text()}${visitor}`),
+          "/page.mjs": () => new Response(script, { headers: { "content-type": "text/javascript" } }),
+          "/shown": async (request) => {
+            shown.resolve(await request.text());
+            return new Response();
           },
-        });
-        await using _ = await serve(installed, "--cors-origin", page.url.origin);
-        expect(await runInChromium(`${page.url.href}?ledger=${url}`, shown.promise)).toEndWith(" buy milk");
-      },
-    );
+        },
+      });
+      await using _ = await serve(installed, "--cors-origin", page.url.origin);
+      expect(await runInChromium(`${page.url.href}?ledger=${url}`, shown.promise)).toEndWith(" buy milk");
+    },
+  );
 
   test("an installed executable takes the place of the server on Bun", async () => {
     const folder = `${installed.folder}/node_modules/@converge-ledger/${process.platform}-${process.arch}`;
@@ -221,17 +220,16 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     },
   );
 
-  if (isReleaseTier)
-    test.skipIf(tools === undefined)(
-      "types need nothing without lib dom that those of Connect do not need",
-      async () => {
-        const typeRoots = [`${tools?.folder}/node_modules/@types`];
-        const options = { module: "nodenext", lib: ["es2022"], types: ["node"], typeRoots };
-        const errors = await typeErrors(installed, compilers["of this project"], options);
-        const known = /^node_modules\/@connectrpc\/connect\/.*Cannot find name 'HeadersInit'/;
-        expect(errors.filter((error) => !known.test(error))).toEqual([]);
-      },
-    );
+  releaseTest.skipIf(tools === undefined)(
+    "types need nothing without lib dom that those of Connect do not need",
+    async () => {
+      const typeRoots = [`${tools?.folder}/node_modules/@types`];
+      const options = { module: "nodenext", lib: ["es2022"], types: ["node"], typeRoots };
+      const errors = await typeErrors(installed, compilers["of this project"], options);
+      const known = /^node_modules\/@connectrpc\/connect\/.*Cannot find name 'HeadersInit'/;
+      expect(errors.filter((error) => !known.test(error))).toEqual([]);
+    },
+  );
 
   /** Its dependencies are the same, so it takes the place of the one that was installed. */
   releaseTest("what npm takes from a git address serves, too", async () => {
