@@ -26,6 +26,7 @@ import { appendAgainstOlder } from "./rows/append-against-older.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
 import { appendCosts } from "./rows/append-costs.ts";
 import { disk } from "./rows/disk.ts";
+import { everydayRows } from "./rows/everyday.ts";
 import { otel } from "./rows/otel.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
@@ -62,6 +63,7 @@ import { table } from "./table.ts";
 
 const rows: readonly Row[] = [
   ...agentRows,
+  ...everydayRows,
   search,
   indexCosts,
   why,
@@ -110,7 +112,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows append-against-older and import-against-older: the executable of an earlier release
+  --older-server FILE  rows append-against-older, import-against-older and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2

@@ -9,6 +9,7 @@ import type { Unit } from "../line.ts";
 /** The names of the measured systems on the page. */
 export const systemNames = {
   ledger: "Converge Ledger",
+  older: "the older ledger",
   redis: "Redis Streams",
   nats: "NATS JetStream",
   postgres: "PostgreSQL",
@@ -30,10 +31,17 @@ export const metricUnits = {
   manyWritersP99: "ms",
   oneWriterRate: "/s",
   oneWriterP50: "ms",
+  restartedP50: "ms",
+  indexedRate: "/s",
   steadyP50: "ms",
   steadyP99: "ms",
   readRate: "/s",
   oneReaderP50: "ms",
+  keyReadRate: "/s",
+  keyReaderP50: "ms",
+  missRate: "/s",
+  missData: "MB",
+  missMemory: "MB",
   deliveryP50: "ms",
   deliveryP99: "ms",
   fanOutRate: "/s",
@@ -41,6 +49,7 @@ export const metricUnits = {
   storedEntries: "",
   memory: "MB",
   idleMemory: "MB",
+  idleShare: "%",
   emptyStart: "ms",
   restart: "ms",
   searchAll: "ms",
@@ -113,6 +122,11 @@ export const loads = {
   callers: 128,
   steadyRate: 1000,
   newestEntries: 20,
+  /** As many checkpoints as LangGraph's saver reads to find the newest one. */
+  newestOfKey: 8,
+  readKey: "checkpoint",
+  /** One in so many entries of a context has that key. */
+  keyInterval: 4,
   watchers: 1000,
   fanOutEntriesPerSecond: 1000,
 } as const;

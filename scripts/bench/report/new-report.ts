@@ -5,6 +5,8 @@ import type { Bench } from "../run/bench.ts";
 import { fileSystem, firstLine } from "../run/machine.ts";
 import type { Report, Sizes, System } from "./data.ts";
 
+const readContextsMax = 1000;
+
 /** Returns a report without figures: the date, the machine, the sizes, and the versions of the installed systems. */
 export async function newReport(bench: Bench): Promise<Report> {
   return {
@@ -33,7 +35,7 @@ function sizesOf({ rounds, agentSeconds, agentContexts, turns }: Bench): Sizes {
     rounds,
     turnSeconds: agentSeconds,
     contexts: agentContexts,
-    readContexts: hundredth,
+    readContexts: Math.min(readContextsMax, 10 * hundredth),
     setupContexts: hundredth,
     searchContexts: hundredth,
     searchEntries: 100 * hundredth,
@@ -61,7 +63,7 @@ async function installedVersions({ server }: Bench): Promise<Report["versions"]>
 async function busyShare(): Promise<number> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
   const [idleBefore, beganMs] = [idleMs(), performance.now()];
-  await Bun.sleep(2000);
+  await Bun.sleep(500);
   const idleShare = (idleMs() - idleBefore) / (cpus().length * (performance.now() - beganMs));
   return Number(Math.max(0, 1 - idleShare).toFixed(2));
 }

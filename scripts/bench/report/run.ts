@@ -12,6 +12,8 @@ import { dataFile, readReport, renderReport } from "./files.ts";
 import { newReport } from "./new-report.ts";
 import { compareStores, type StoreStarter } from "./parts/comparison.ts";
 import { measureFanOut } from "./parts/delivery.ts";
+import { measureIdle } from "./parts/idle.ts";
+import { measureMisses } from "./parts/misses.ts";
 import { measureProofs } from "./parts/proofs.ts";
 import { measureLangGraph, measurePythonAppends } from "./parts/python.ts";
 import { measureRecall } from "./parts/recall.ts";
@@ -53,7 +55,7 @@ export async function runReport(
     const beganMs = performance.now();
     // Removed after each part, so that the system does not write a large ledger back during later ones.
     await using data = await scratchDirectory(bench, part);
-    for (const [name, needs, measure] of stepsOfParts(data.path, locomoFolder)[part]) {
+    for (const [name, needs, measure] of stepsOfParts(`${data.path}/ledger`, locomoFolder)[part]) {
       const missing = needs.find((program) => Bun.which(program) === null);
       bench.log(`${name} ...`);
       if (missing === undefined) await recorder.attempt(name, () => measure(bench, recorder));
@@ -81,6 +83,10 @@ function stepsOfParts(directory: string, locomoFolder: string | undefined): Reco
       ],
       ["Start", ["gcc"], (bench, recorder) => measureStarts(bench, recorder, directory)],
     ],
+    misses: [
+      ["Reads that miss", ["gcc", postgres], (bench, recorder) => measureMisses(bench, recorder, directory)],
+    ],
+    idle: [["An idle server", [], (bench, recorder) => measureIdle(bench, recorder, directory)]],
     watchers: [["Many watchers", ["gcc"], measureFanOut]],
     search: [["Search", [], measureSearch]],
     recall: [

@@ -4,7 +4,7 @@ import { startLedger } from "../peers/ledger.ts";
 import type { Bench, Row } from "../run/bench.ts";
 import { h2load } from "../run/h2load.ts";
 import { contentHeaders } from "../run/protocol.ts";
-import { newestBody, paths } from "../run/requests.ts";
+import { key, newestBody, paths } from "../run/requests.ts";
 
 const large = 1_000_000;
 const small = 1000;
@@ -21,7 +21,7 @@ export const getNewest: Row = {
     const lines: Line[] = [];
     for (const isOfKey of [false, true]) {
       const rate = async (contextId: string): Promise<number> =>
-        await getRate(bench, ledger.ports.connect, newestBody(contextId, newest, isOfKey));
+        await getRate(bench, ledger.ports.connect, newestBody(contextId, newest, isOfKey ? key : ""));
       const compared = await alternate(
         bench.rounds,
         async () => await rate("large"),

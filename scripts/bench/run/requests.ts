@@ -57,9 +57,9 @@ export function getBody(contextId: string, afterSequence: number, limit: number)
   );
 }
 
-/** Asks for the newest entries, all of them or those of the one key that there is. */
-export function newestBody(contextId: string, limit: number, isOfKey: boolean): Uint8Array {
-  const request = { contextId, limit, newestFirst: true, key: isOfKey ? key : "" };
+/** Asks for the newest entries, of one key unless `ofKey` is empty. */
+export function newestBody(contextId: string, limit: number, ofKey: string): Uint8Array {
+  const request = { contextId, limit, newestFirst: true, key: ofKey };
   return toBinary(GetRequestSchema, create(GetRequestSchema, request));
 }
 

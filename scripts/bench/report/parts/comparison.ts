@@ -5,144 +5,121 @@
  */
 
 import { proportionalBytes } from "../../measure/proportional-bytes.ts";
-import { type AgentLoad, agentLoad } from "../../rows/agents/load.ts";
 import type { Bench } from "../../run/bench.ts";
 import { Suspension } from "../../run/suspension.ts";
 import { loads, type System, systemNames } from "../data.ts";
 import type { Recorder } from "../recorder.ts";
 import type { Store } from "../stores/store.ts";
-import { fastestLoad, fillTarget, oneCaller, rateOf } from "./appends.ts";
-import { deliveryTurn } from "./delivery.ts";
-import { type Entrant, measureInRounds, type Measurement } from "./rounds.ts";
+import { fastestLoad, fillTarget } from "./appends.ts";
+import { type Comparison, comparisons, type FilledStore, measurementOf } from "./measurements.ts";
+import { fillForReads, readLoad } from "./reads.ts";
+import { measureInRounds } from "./rounds.ts";
 
 export type StoreStarter = readonly [system: System, start: () => Promise<Store>];
 
-interface FilledStore extends Entrant {
-  readonly store: Store;
-  readonly appends: Omit<AgentLoad, "seconds">;
-  readonly reads: Omit<AgentLoad, "seconds"> | undefined;
-  /** After the contexts were created. */
-  readonly baseline: { readonly entries: number; readonly diskBytes: number };
-}
-
-/** No message of the load is shorter. */
-const messageBytesMin = 300;
-
+/** Fills the stores and makes the `chosen` comparisons. Disk and memory are recorded only after all comparisons. */
 export async function compareStores(
   bench: Bench,
   recorder: Recorder,
   starters: readonly StoreStarter[],
+  chosen: readonly Comparison[] = comparisons,
 ): Promise<void> {
   await using running = new AsyncDisposableStack();
+  const beganMs = performance.now();
+  // Fills are not measured, so all run at once.
+  const fills = await Promise.all(
+    starters.map(([system, start]) =>
+      recorder.attempt(systemNames[system], async () => {
+        const store = running.use(await start());
+        const filled = await fill(bench, recorder, store, chosen.includes("reads"));
+        bench.log(`${system}: filled after ${((performance.now() - beganMs) / 1000).toFixed(0)} s`);
+        return { ...filled, system, store, whileRunning: suspend(running, store) };
+      }),
+    ),
+  );
   const stores: FilledStore[] = [];
-  for (const [system, start] of starters)
-    await recorder.attempt(systemNames[system], async () => {
-      const beganMs = performance.now();
-      const store = running.use(await start());
-      const suspension = running.use(new Suspension(store.pid));
-      const filled = await suspension.whileRunning(() => fill(bench, recorder, store));
-      stores.push({ ...filled, system, store, whileRunning: (work) => suspension.whileRunning(work) });
-      recorder.report.settings[system] = store.settings;
-      bench.log(`${system}: filled in ${((performance.now() - beganMs) / 1000).toFixed(0)} s`);
+  for (const filled of fills.filter((result) => result !== undefined))
+    await recorder.attempt(systemNames[filled.system], async () => {
+      stores.push(await filled.whileRunning(() => withFastestLoads(bench, recorder, filled, chosen)));
+      recorder.report.settings[filled.system] = filled.store.settings;
     });
 
-  const readable = stores.filter(({ reads }) => reads !== undefined);
-  await measureInRounds(bench, recorder, readable, readMeasurement(bench));
-  const followable = stores.filter(({ store }) => store.follow !== undefined);
-  await measureInRounds(bench, recorder, followable, {
-    name: "live delivery",
-    share: 0.15,
-    turn: async ({ store }, seconds) => {
-      const result = await deliveryTurn(store, seconds);
-      await store.catchUp?.();
-      return result;
-    },
-  });
-  for (const measurement of appendMeasurements(bench))
-    await measureInRounds(bench, recorder, stores, measurement);
+  for (const comparison of chosen) {
+    await using copies = new AsyncDisposableStack();
+    const restarted = comparison === "writer" ? await restartedCopies(recorder, copies, stores) : [];
+    const { takesPart, ...measurement } = measurementOf(bench, comparison);
+    await measureInRounds(bench, recorder, [...stores.filter(takesPart), ...restarted], measurement);
+  }
+  if (chosen.length < comparisons.length) return;
   for (const filled of stores)
     await recorder.attempt(`${systemNames[filled.system]}, disk and memory`, () =>
       filled.whileRunning(() => recordFootprint(recorder, filled)),
     );
 }
 
+/** Suspends a store until `scope` ends, and returns the function that lets it run for some work. */
+export function suspend(scope: AsyncDisposableStack, { pid }: Store): FilledStore["whileRunning"] {
+  const suspension = scope.use(new Suspension(pid));
+  return (work) => suspension.whileRunning(work);
+}
+
 async function fill(
   bench: Bench,
   recorder: Recorder,
   store: Store,
-): Promise<Pick<FilledStore, "appends" | "reads" | "baseline">> {
+  isRead: boolean,
+): Promise<Pick<FilledStore, "appends" | "baseline">> {
   const { contexts, readContexts } = recorder.report.sizes;
-  const load = await fillTarget(bench, store, contexts);
+  const appends = await fillTarget(bench, store, contexts);
   // The log of logs of the new contexts is no cost of later entries.
   await store.settle?.();
   const baseline = { entries: await store.storedEntries(), diskBytes: await store.diskBytes() };
-  let reads: FilledStore["reads"];
-  if (store.newestReads !== undefined) {
-    await agentLoad(bench, {
-      ...load,
-      contexts: readContexts,
-      seconds: "each-context",
-      callsEach: loads.newestEntries,
-    });
-    const answerBytesMin = loads.newestEntries * messageBytesMin;
-    const readLoad = {
-      ...load,
-      contexts: readContexts,
-      templates: await store.newestReads(),
-      answerBytesMin,
-    };
+  if (isRead && store.newestReads !== undefined) {
+    await fillForReads(bench, store, readContexts);
     await store.settle?.();
-    reads = await fastestLoad(bench, store, readLoad);
   }
-  return { appends: await fastestLoad(bench, store, load), reads, baseline };
+  return { appends, baseline };
 }
 
-function readMeasurement(bench: Bench): Measurement<FilledStore> {
+async function withFastestLoads(
+  bench: Bench,
+  recorder: Recorder,
+  filled: FilledStore,
+  chosen: readonly Comparison[],
+): Promise<FilledStore> {
+  const { store } = filled;
+  const contexts = recorder.report.sizes.readContexts;
+  const loadOf = async (request: Store["newestReads"], entries: number): Promise<FilledStore["reads"]> =>
+    request === undefined || !chosen.includes("reads")
+      ? undefined
+      : await readLoad(bench, store, { templates: await request(), contexts, entries });
+  const hasManyWriters = chosen.includes("writers") || chosen.includes("steady");
   return {
-    name: "reads",
-    share: 0.25,
-    turn: async ({ reads }, seconds) => {
-      if (reads === undefined) throw new Error("This system has no request for the newest entries");
-      const many = await agentLoad(bench, { ...reads, seconds });
-      const one = await agentLoad(bench, { ...reads, seconds: seconds / 2, concurrency: oneCaller });
-      return { appended: 0, figures: { readRate: rateOf(many), oneReaderP50: one.p50_us / 1000 } };
-    },
+    ...filled,
+    reads: await loadOf(store.newestReads, loads.newestEntries),
+    keyReads: await loadOf(store.keyReads, loads.newestOfKey),
+    appends: hasManyWriters ? await fastestLoad(bench, store, filled.appends) : filled.appends,
   };
 }
 
-/** Full load comes last, because the ledger's search index then falls behind and would catch up during later turns. */
-function appendMeasurements(bench: Bench): readonly Measurement<FilledStore>[] {
-  return [
-    {
-      name: "one writer",
-      share: 0.2,
-      turn: async ({ appends, store }, seconds) => {
-        const result = await agentLoad(bench, { ...appends, seconds, concurrency: oneCaller });
-        await store.catchUp?.();
-        const figures = { oneWriterRate: rateOf(result), oneWriterP50: result.p50_us / 1000 };
-        return { appended: result.entries, figures };
-      },
-    },
-    {
-      name: "steady load",
-      share: 0.5,
-      turn: async ({ appends, store }, seconds) => {
-        const result = await agentLoad(bench, { ...appends, seconds, rate: loads.steadyRate });
-        await store.catchUp?.();
-        const figures = { steadyP50: result.p50_us / 1000, steadyP99: result.p99_us / 1000 };
-        return { appended: result.entries, figures };
-      },
-    },
-    {
-      name: "many writers",
-      share: 1,
-      turn: async ({ appends }, seconds) => {
-        const result = await agentLoad(bench, { ...appends, seconds });
-        const figures = { manyWritersRate: rateOf(result), manyWritersP99: result.p99_us / 1000 };
-        return { appended: result.entries, figures };
-      },
-    },
-  ];
+/** A copy takes its turns in the same rounds as the peers, and the original keeps running without a restart. */
+async function restartedCopies(
+  recorder: Recorder,
+  scope: AsyncDisposableStack,
+  stores: readonly FilledStore[],
+): Promise<readonly FilledStore[]> {
+  const copies: FilledStore[] = [];
+  for (const original of stores) {
+    const { restartedCopy } = original.store;
+    if (restartedCopy === undefined) continue;
+    await recorder.attempt(`${systemNames[original.system]}, restart`, async () => {
+      const store = scope.use(await restartedCopy());
+      await store.settle?.();
+      const appends = { ...original.appends, port: store.port };
+      copies.push({ ...original, store, appends, isRestarted: true, whileRunning: suspend(scope, store) });
+    });
+  }
+  return copies;
 }
 
 async function recordFootprint(recorder: Recorder, { system, store, baseline }: FilledStore): Promise<void> {

@@ -4,17 +4,27 @@ import { indexPageBytes, waitForIndex } from "../../measure/search-index.ts";
 import { startDefaultLedger } from "../../peers/ledger.ts";
 import { storedEntries, updateLogOfLogs } from "../../rows/agents/ledger-state.ts";
 import { manyCallers } from "../../rows/agents/load.ts";
-import { appendTemplates, contextId, readTemplates } from "../../rows/agents/templates.ts";
+import { appendTemplates, contextId, readTemplates, type Templates } from "../../rows/agents/templates.ts";
 import type { Bench } from "../../run/bench.ts";
+import { runChild } from "../../run/child.ts";
 import { envelope } from "../../run/protocol.ts";
 import { newestBody, paths } from "../../run/requests.ts";
 import { loads } from "../data.ts";
 import { type AppendTarget, liveContext, type LiveWriter, type Store } from "./store.ts";
 
 /** Starts the ledger with its default settings. `directory` keeps its entries afterwards. */
-export async function startLedgerStore(bench: Bench, directory: string): Promise<Store> {
-  const ledger = await startDefaultLedger(bench, directory);
-  const read = envelope(newestBody(contextId, loads.newestEntries, false));
+export async function startLedgerStore(
+  bench: Bench,
+  directory: string,
+  flags: readonly string[] = [],
+): Promise<Store> {
+  const ledger = await startDefaultLedger(bench, directory, flags);
+  const reads = (limit: number, key: string): Promise<Templates> =>
+    readTemplates(
+      bench,
+      { transport: "grpc", method: paths.get },
+      envelope(newestBody(contextId, limit, key)),
+    );
   return {
     ...ledgerTarget(bench, ledger.url, ledger.ports.grpc),
     pid: ledger.pid,
@@ -25,7 +35,12 @@ export async function startLedgerStore(bench: Bench, directory: string): Promise
     },
     catchUp: () => waitForIndex(ledger),
     diskBytes: () => Promise.resolve(ledgerFileBytes(directory) - indexPageBytes(directory)),
-    newestReads: () => readTemplates(bench, { transport: "grpc", method: paths.get }, read),
+    newestReads: () => reads(loads.newestEntries, ""),
+    keyReads: () => reads(loads.newestOfKey, loads.readKey),
+    restartedCopy: async () => {
+      await runChild(["cp", "-a", directory, `${directory}-copy`]);
+      return await startLedgerStore(bench, `${directory}-copy`, flags);
+    },
     follow: (onEntry) => follow(ledger.url, onEntry),
     [Symbol.asyncDispose]: async () => await ledger[Symbol.asyncDispose](),
   };

@@ -20,12 +20,21 @@ const createTable = `CREATE TABLE entries (
 const insert =
   "INSERT INTO entries (context, idempotency_key, key, payload) VALUES ($1, $2, $3, $4) ON CONFLICT (context, idempotency_key) DO NOTHING";
 const selectNewest = `SELECT sequence, key, payload FROM entries WHERE context = $1 ORDER BY sequence DESC LIMIT ${loads.newestEntries}`;
+/** A partial index, so that the appends of the load, which have other keys, do not pay for it. */
+const createKeyIndex = `CREATE INDEX ON entries (context, sequence) WHERE key = '${loads.readKey}'`;
+const selectNewestOfKey = `SELECT sequence, key, payload FROM entries WHERE context = $1 AND key = '${loads.readKey}' ORDER BY sequence DESC LIMIT ${loads.newestOfKey}`;
 const insertAndNotify = `WITH stored AS (${insert} RETURNING payload) SELECT pg_notify('live', payload) FROM stored`;
 
-export async function startPostgresStore(bench: Bench): Promise<Store> {
+/** `fill` gets the address of the database when its table `entries` exists. */
+export async function startPostgresStore(
+  bench: Bench,
+  fill?: (url: string) => Promise<void>,
+): Promise<Store> {
   await using stack = new AsyncDisposableStack();
   const { server, url } = stack.use(await startDatabase(bench, undefined, tuning));
   await server.sql(createTable, url);
+  await server.sql(createKeyIndex, url);
+  await fill?.(url);
   const ask = async (query: string): Promise<number> => Number((await server.sql(query, url))[0]?.[0]);
   const wire = async (statement: string): Promise<Wire> => ({
     transport: "postgres",
@@ -47,6 +56,8 @@ export async function startPostgresStore(bench: Bench): Promise<Store> {
     diskBytes: () => ask("SELECT pg_total_relation_size('entries')"),
     newestReads: async () =>
       await readTemplates(bench, await wire(selectNewest), postgresExecution([contextId])),
+    keyReads: async () =>
+      await readTemplates(bench, await wire(selectNewestOfKey), postgresExecution([contextId])),
     follow: (onEntry) => follow(url, onEntry),
     [Symbol.asyncDispose]: async () => await started.disposeAsync(),
   };

@@ -26,6 +26,10 @@ export interface Store extends AppendTarget, AsyncDisposable {
   readonly catchUp?: () => Promise<unknown>;
   /** Returns the request for the newest entries of a context, if the system has one. */
   readonly newestReads?: () => Promise<Templates>;
+  /** Returns the request for the newest entries of one key in a context, if the system has one. */
+  readonly keyReads?: () => Promise<Templates>;
+  /** Starts a second server on a copy of the files, as after a crash. This one must be suspended. */
+  readonly restartedCopy?: () => Promise<Store>;
   /** Subscribes to new entries of {@link liveContext}. */
   readonly follow?: (onEntry: () => void) => Promise<LiveWriter>;
 }

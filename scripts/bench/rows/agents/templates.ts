@@ -38,6 +38,21 @@ interface Template {
   readonly payloadBytes: number;
 }
 
+/** Returns the id that native/templates.c gives the context with this index. */
+export function contextIdOf(index: number): string {
+  const firstHalf = scramble(BigInt(index + 1));
+  const digits = (value: bigint): string =>
+    value.toString(16).padStart(16, "0").split("").toReversed().join("");
+  return contextPrefix + digits(firstHalf) + digits(scramble(firstHalf));
+}
+
+/** The finalizer of SplitMix64. */
+function scramble(value: bigint): bigint {
+  const first = BigInt.asUintN(64, (value ^ (value >> 30n)) * 0xbf58476d1ce4e5b9n);
+  const second = BigInt.asUintN(64, (first ^ (first >> 27n)) * 0x94d049bb133111ebn);
+  return second ^ (second >> 31n);
+}
+
 export function appendTemplates(bench: Bench, messages: readonly AgentMessage[]): Promise<Templates> {
   return saveMessages(bench, { transport: "grpc", method: paths.append }, messages, ({ key, payload }) =>
     envelope(

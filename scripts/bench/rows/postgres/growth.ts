@@ -8,7 +8,7 @@ import { type Database, startDatabase, startLedgerOn } from "../../peers/postgre
 import type { Bench } from "../../run/bench.ts";
 import { filledContextId, fillStore } from "../../run/fill-contexts.ts";
 import { unaryLoad } from "../../run/load.ts";
-import { appendBody, listBody, newestBody, paths } from "../../run/requests.ts";
+import { appendBody, key, listBody, newestBody, paths } from "../../run/requests.ts";
 import { calls, rateOf } from "./loads.ts";
 
 const smallContexts = 200;
@@ -21,8 +21,8 @@ type Operation = readonly [what: string, path: string, body: (contextId: string)
 
 /** Appends come last: a server keeps what it has appended in memory, and pages are to come from the database. */
 const operations: readonly Operation[] = [
-  [`Get the newest ${page}`, paths.get, (contextId) => newestBody(contextId, page, false)],
-  [`Get the newest ${page} of a key`, paths.get, (contextId) => newestBody(contextId, page, true)],
+  [`Get the newest ${page}`, paths.get, (contextId) => newestBody(contextId, page, "")],
+  [`Get the newest ${page} of a key`, paths.get, (contextId) => newestBody(contextId, page, key)],
   [`list ${page} contexts`, paths.list, (contextId) => listBody(contextId, page)],
   ["Append", paths.append, appendBody],
 ];

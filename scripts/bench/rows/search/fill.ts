@@ -28,11 +28,22 @@ export class InterleavedFill implements AsyncDisposable {
    * next one is planned while it is written.
    */
   async add(messages: readonly object[], causes?: ReadonlyMap<string, readonly Cause[]>): Promise<Cause[]> {
+    const payloads = messages.map((message) => Buffer.from(JSON.stringify(message)));
+    return await this.addPayloads(0, payloads, causes);
+  }
+
+  /** Like `add`, with one payload for each context from the index `first` on. */
+  async addPayloads(
+    first: number,
+    payloads: readonly Uint8Array[],
+    causes?: ReadonlyMap<string, readonly Cause[]>,
+  ): Promise<Cause[]> {
     const added: Cause[] = [];
     const rows: NewRow[] = [];
     const heads: HeadChange[] = [];
-    for (const [index, state] of this.#states.entries()) {
-      const payload = Buffer.from(JSON.stringify(messages[index]));
+    for (const [index, payload] of payloads.entries()) {
+      const state = this.#states[first + index];
+      if (state === undefined) throw new Error("there are more payloads than contexts");
       const input = checkAppend({
         key: "message",
         payload,
