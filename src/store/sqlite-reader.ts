@@ -28,7 +28,8 @@ import { type FactRead, factReads, FactsReader } from "./facts.ts";
 import { FileReaders } from "./file-readers.ts";
 import { LastChanged } from "./heads/last-changed.ts";
 import { UnloggedHeads } from "./heads/unlogged-heads.ts";
-import { toStoreError } from "./sqlite-failure.ts";
+import { type IdHashes, idHashReader, type ReadIdHashes } from "./heap/stored-ids.ts";
+import { toStoreError, unlessDamaged } from "./sqlite-failure.ts";
 
 /** Pages that the reader keeps in memory; any commit empties it, the system's page cache stays. */
 const readerCacheKiB = 4 * 1024;
@@ -43,6 +44,7 @@ export class SqliteReader {
   #unlogged: UnloggedHeads | undefined;
   #lastChanged: LastChanged | undefined;
   #order: OrderReader | undefined;
+  #idHashes: ReadIdHashes | undefined;
   #closed = false;
 
   /**
@@ -83,6 +85,14 @@ export class SqliteReader {
   findByIds(log: number, ids: readonly string[]): Map<string, StoredEntry> {
     return this.#inSnapshot(`find entries of log ${log} by id`, () =>
       this.#file.entries.findByIds(log, ids, () => this.#file.heads.ofLog(log)?.head.latest ?? 0),
+    );
+  }
+
+  /** Undefined also after damage, which a search for one id may not meet. */
+  idHashes(log: number, through: number): IdHashes | undefined {
+    const { heap } = this.#file;
+    return this.#inSnapshot(`find entries of log ${log} by id`, () =>
+      unlessDamaged(() => heap && (this.#idHashes ??= idHashReader(this.#db, heap.pointers))(log, through)),
     );
   }
 

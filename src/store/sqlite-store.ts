@@ -74,23 +74,29 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
       }),
     ...readsOf((work) => access.read(work)),
     totals: () => access.read((reader) => new FileTotals(reader.totals(), wal, access)),
-    findByIds: (log, ids) =>
-      ids.some((id) => filters.mayHave(log, id))
-        ? access.read((reader) => reader.findByIds(log, ids))
-        : Promise.resolve(new Map()),
+    findByIds(log, ids) {
+      const mayHave = (): boolean => ids.some((id) => filters.mayHave(log, id));
+      if (!mayHave()) return Promise.resolve(new Map());
+      return access.read((reader) =>
+        reader.together(() => {
+          if (!filters.isComplete(log)) filters.fill(log, (through) => reader.idHashes(log, through));
+          return mayHave() ? reader.findByIds(log, ids) : new Map();
+        }),
+      );
+    },
     newLog() {
       const log = access.newLog();
       filters.begin(log);
       return log;
     },
     commit(commit) {
-      filters.note(commit);
-      return access.write((writer, nextLog) => writer.commit(commit, nextLog));
+      const written = access.write((writer, nextLog) => writer.commit(commit, nextLog));
+      return written.finally(() => filters.note(commit));
     },
     discard: (log, after) => access.write((writer) => writer.discard(log, after)),
     erase(steps) {
-      for (const { log } of steps) filters.forget(log);
-      return access.write((writer) => writer.erase(steps));
+      const erased = access.write((writer) => writer.erase(steps));
+      return erased.finally(() => steps.forEach(({ log }) => filters.forget(log)));
     },
     writeIndex: (write) => access.write((writer) => writer.writeIndex(write)),
     wipe: singleFlight(() => access.wipe()),

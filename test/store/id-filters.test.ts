@@ -1,6 +1,10 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
+import type { Commit } from "../../src/ledger/store-port.ts";
 import { IdFilters } from "../../src/store/id-filters.ts";
-import { sampleRow } from "./sample-rows.ts";
+import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { sampleHead, sampleRow, sampleTombstone, workerUrl } from "./sample-rows.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
 
 const ids = Array.from({ length: 20 }, (_, index) => `id ${index}`);
 const others = Array.from({ length: 1000 }, (_, index) => `other ${index}`);
@@ -44,4 +48,62 @@ test("the later ids of a long log are in the shared filter, until that is emptie
   note(3, others);
   expect([passing(1, unknown), passing(3, unknown), passing(2, ids)]).toEqual([1000, 1000, 20]);
   expect(passing(2, unknown)).toBeLessThan(20);
+});
+
+/** Returns the commit of entries `after + 1` to `latest`, whose ids are not ASCII. */
+function growth(log: number, after: number, latest: number): Commit {
+  const sequences = Array.from({ length: latest - after }, (_, index) => after + index + 1);
+  const from = after === 0 ? undefined : sampleHead(log, after);
+  return {
+    rows: sequences.map((sequence) => sampleRow(log, sequence, { id: `é${sequence}` })),
+    heads: [{ contextId: `c${log}`, from, to: sampleHead(log, latest) }],
+  };
+}
+
+async function countFound(store: SqliteStore, log: number, some: readonly string[]): Promise<number> {
+  let found = 0;
+  for (const id of some) found += (await store.findByIds(log, [id])).size;
+  return found;
+}
+
+test("after a restart the filters are filled from the file, and miss no id", async () => {
+  using directory = temporaryDirectory();
+  const open = (): Promise<SqliteStore> =>
+    openSqliteStore({ directory: directory.path, workerUrl, synchronous: "OFF" });
+  let store = await open();
+  const [long, busy, loaded, erased] = [store.newLog(), store.newLog(), store.newLog(), store.newLog()];
+  await store.commit(growth(long, 0, 300));
+  for (const log of [busy, loaded, erased]) await store.commit(growth(log, 0, 3));
+  await store.close();
+  store = await open();
+  // These stay in the tail.
+  await store.commit(growth(long, 300, 310));
+  await store.abort();
+  store = await open();
+  try {
+    using searches = spyOn(SqliteReader.prototype, "findByIds");
+    const stored = Array.from({ length: 310 }, (_, index) => `é${index + 1}`);
+    expect(await countFound(store, long, stored)).toBe(310);
+    searches.mockClear();
+    expect(await countFound(store, long, others)).toBe(0);
+    expect(searches.mock.calls.length).toBeLessThan(50);
+
+    const committing = store.commit(growth(busy, 3, 4));
+    await store.findByIds(busy, ["new"]);
+    await committing;
+    expect(await countFound(store, busy, stored)).toBe(4);
+
+    const { rows, heads } = growth(loaded, 3, 5);
+    await store.commit({ rows, heads: [] });
+    await store.findByIds(loaded, ["new"]);
+    await store.commit({ rows: [], heads });
+    expect(await countFound(store, loaded, stored)).toBe(5);
+
+    const tombstone = sampleTombstone(erased, 2, "é2");
+    await store.findByIds(erased, ["new"]);
+    await store.erase([{ log: erased, tombstones: [tombstone] }]);
+    expect(await countFound(store, erased, ["é1", "é2", tombstone.findableId ?? ""])).toBe(3);
+  } finally {
+    await store.close();
+  }
 });
