@@ -49,9 +49,11 @@ export class WriterClient {
   #state: State = "open";
   readonly #shared = createSharedCommit();
   readonly #request = signalSender(this.#shared.request);
-  readonly #reply = new Signal(this.#shared.reply, (call, syncMicros) =>
-    this.#receive({ kind: "done", call, answer: { kind: "committed", syncMicros } }),
-  );
+  readonly #reply = new Signal(this.#shared.reply, (call, syncMicros) => {
+    this.#committedMs = performance.now();
+    this.#receive({ kind: "done", call, answer: { kind: "committed", syncMicros } });
+  });
+  #committedMs = 0;
   readonly #lone = new LoneClient();
   /** The last call whose commit was put into the shared memory. */
   #sharing = Number.NaN;
@@ -101,7 +103,8 @@ export class WriterClient {
     );
     const own = packed instanceof ArrayBuffer ? packed : undefined;
     const call = ++this.#lastCall;
-    const awakeMs = this.#lone.awakeAfter(rows.length, performance.now());
+    const nowMs = performance.now();
+    const awakeMs = this.#lone.awakeAfter(rows.length, nowMs, nowMs - this.#committedMs);
     if (own === undefined) {
       this.#sharing = call;
       this.#reply.expect(awakeMs);

@@ -45,13 +45,15 @@ test("commits are written in the order of their calls, whether by signal or by m
 });
 
 test.each([
-  ["stay awake for a lone client", 2, 1, 0.5, true],
-  ["sleep between rare appends", 2, 1, 5, false],
-  ["sleep if commits have several entries", 2, 3, 0.5, false],
-  ["sleep if there is one core", 1, 1, 0.5, false],
-])("threads %s", (_, cores, entries, periodMs, isAwake) => {
+  ["stay awake for a lone client", 2, 1, 0.5, 0.1, true],
+  ["stay awake for a lone client on a slower disk", 2, 1, 1, 0.2, true],
+  ["sleep under a steady load of 1,000 appends a second", 2, 1, 1, 0.6, false],
+  ["sleep between rare appends", 2, 1, 5, 0.1, false],
+  ["sleep if commits have several entries", 2, 3, 0.5, 0.1, false],
+  ["sleep if there is one core", 1, 1, 0.5, 0.1, false],
+])("threads %s", (_, cores, entries, periodMs, pauseMs, isAwake) => {
   const lone = new LoneClient(cores);
-  const times = Array.from({ length: 50 }, (_, index) => lone.awakeAfter(entries, index * periodMs));
+  const times = Array.from({ length: 50 }, (_, index) => lone.awakeAfter(entries, index * periodMs, pauseMs));
   expect([times[0], times.at(-1) !== 0]).toEqual([0, isAwake]);
-  expect([1000, 2000, 3000].map((nowMs) => lone.awakeAfter(1, nowMs)).at(-1)).toBe(0);
+  expect([1000, 2000, 3000].map((nowMs) => lone.awakeAfter(1, nowMs, 0.1)).at(-1)).toBe(0);
 });
