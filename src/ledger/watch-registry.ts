@@ -28,8 +28,8 @@ const sliceMs = 2;
 const watchersPerClockLook = 16;
 
 /**
- * Who watches what. Commits announce themselves with `advanced`; watchers are woken in the next turn of the
- * event loop, so that entries of one moment travel together. A watcher is forgotten the moment it is closed.
+ * Who watches what. Commits announce themselves with `advanced`. A few watchers are woken before the append is answered,
+ * and the others in the next turn of the event loop, so that entries of one moment travel together. A watcher is forgotten the moment it is closed.
  */
 export class WatchRegistry {
   readonly #clock: Clock;
@@ -155,7 +155,9 @@ export class WatchRegistry {
     this.#groups.set(state, group);
     this.#dropOldTails();
     this.#dirty.add(group);
-    if (!this.#flushing) this.#flush().catch((reason: unknown) => this.#fail(reason));
+    // In a cluster one turn is a small part of an append.
+    const isUrgent = group.watchers.size <= watchersPerClockLook && state.shared === undefined;
+    if (!this.#flushing) this.#flush(isUrgent).catch((reason: unknown) => this.#fail(reason));
   }
 
   /** Entries after `after` that could be seen lost their place. */
@@ -208,10 +210,11 @@ export class WatchRegistry {
   }
 
   /** Wakes the watchers of every dirty context, giving the event loop a turn every few milliseconds. */
-  async #flush(): Promise<void> {
+  async #flush(isUrgent: boolean): Promise<void> {
     this.#flushing = true;
-    await this.#clock.yield();
-    let sliceEnds = this.#clock.monotonicMs() + sliceMs;
+    await (isUrgent ? Promise.resolve() : this.#clock.yield());
+    // Answers wait for an urgent slice, so it ends at the first look at the clock.
+    let sliceEnds = this.#clock.monotonicMs() + (isUrgent ? 0 : sliceMs);
     let served = 0;
     for (const group of this.#dirty) {
       this.#dirty.delete(group);

@@ -53,6 +53,18 @@ describe("watch()", () => {
     expect(sink.events).toEqual([1, 2, 3, "caught up 3", 4, 5, 6]);
   });
 
+  test.each([
+    [16, 16],
+    [17, 0],
+  ])("of %d watchers, %d have an entry when its append is answered", async (count, served) => {
+    const { ledger } = ledgerWorld();
+    const watches = await Promise.all(range(1, count).map(() => watch(ledger)));
+    await append(ledger, "c");
+    expect(watches.filter(({ sink }) => sink.events.includes(1))).toHaveLength(served);
+    await turns();
+    expect(watches.filter(({ sink }) => sink.events.includes(1))).toHaveLength(count);
+  });
+
   test("sends entries as they are stored", async () => {
     const { ledger } = ledgerWorld();
     await append(ledger, "c", { payload: "before" });
