@@ -7,7 +7,8 @@
 import { Command, type Option } from "commander";
 import { processIo } from "../../src/cli/cli-io.ts";
 import { createProgram } from "../../src/cli/cli.ts";
-import { addScope } from "../../src/cli/options.ts";
+import { parserOf } from "../../src/cli/grammar.ts";
+import { scopeOptions } from "../../src/cli/options.ts";
 import type { Tools } from "../../src/cli/tools.ts";
 
 /** The page's path from the project's root. */
@@ -33,11 +34,11 @@ interface SharedOptions {
 /** Returns the text of the page. */
 export async function commandsPage(): Promise<string> {
   const { commands } = await createProgram(processIo(process), unusedTools, {}, "");
-  const connection = addScope(new Command(), "client");
+  const connection = parserOf("", { description: "", options: scopeOptions("client") });
   const shared: readonly SharedOptions[] = [
     {
       listedUnder: "serve",
-      options: addScope(new Command(), "server").options,
+      options: parserOf("", { description: "", options: scopeOptions("server") }).options,
       link: "the options of [`serve`](#serve)",
     },
     { options: connection.options, link: "the [connection options](#connection-options)" },

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { Command } from "commander";
 import type { BackupServer, BackupSummary, Progress, Waiting } from "../backup/backup-tools.ts";
 import { isPostgresUrl } from "../core/postgres-url.ts";
 import type { CliIo } from "./cli-io.ts";
@@ -40,13 +39,12 @@ export async function withServer<T>(
   return await withSession(io, {}, ({ signal }) => work(backupServer(target, signal)), target);
 }
 
-export function addTrustOption(command: Command): Command {
-  return command.option(
-    "--key <VKEY>",
-    'accept only a backup that this key signed, as "converge-ledger key" prints it, or a file of such; may be repeated',
-    collect,
-  );
-}
+export const trustOption = {
+  "--key <VKEY>": {
+    help: 'accept only a backup that this key signed, as "converge-ledger key" prints it, or a file of such; may be repeated',
+    parse: collect,
+  },
+} as const;
 
 export async function trustedKeys(values: readonly string[] | undefined, tools: Tools): Promise<string[]> {
   if (values === undefined) return [];

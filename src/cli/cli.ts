@@ -9,7 +9,9 @@ import { withoutPassword } from "../core/postgres-url.ts";
 import { withoutControls } from "../core/utf8.ts";
 import { versionText } from "./build-info.ts";
 import type { CliIo, Sink } from "./cli-io.ts";
+import type { CliCommand } from "./command.ts";
 import { reportFailure } from "./failure-report.ts";
+import { parserOf } from "./grammar.ts";
 import { notify } from "./notices.ts";
 import type { Tools } from "./tools.ts";
 
@@ -93,11 +95,8 @@ const shortHelp = `converge-ledger stores what happened in append-only contexts.
 "converge-ledger demo" shows the console with made-up data. "converge-ledger help" shows all commands.
 `;
 
-/** Makes the grammar of one command; `program` is what it belongs to. */
-type MakeCommand = (io: CliIo, tools: Tools, program: Command) => Command;
-
 /** Every command, in the order of the help text. */
-const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
+const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   serve: async () => (await import("./commands/serve.ts")).serveCommand,
   demo: async () => (await import("./commands/demo.ts")).demoCommand,
   append: async () => (await import("./commands/append.ts")).appendCommand,
@@ -136,7 +135,7 @@ const commands: Readonly<Record<string, () => Promise<MakeCommand>>> = {
   keyring: async () => (await import("./commands/keyring.ts")).keyringCommand,
   token: async () => (await import("./commands/token.ts")).tokenCommand,
   mcp: async () => (await import("./commands/mcp.ts")).mcpCommand,
-  memory: async () => (await import("./commands/memory.ts")).memoryCommand.bind(undefined, runCli),
+  memory: async () => (await import("./commands/memory.ts")).memoryCommand,
   config: async () => (await import("./commands/config.ts")).configCommand,
   proto: async () => (await import("./commands/proto.ts")).protoCommand,
   completion: async () => (await import("./commands/completion.ts")).completionCommand,
@@ -155,8 +154,16 @@ export async function createProgram(
     .version(versionText, "-V, --version", "print the version")
     .addHelpText("after", examples);
   const isEnough = Object.hasOwn(commands, name) && name !== "completion";
-  const loading = Object.entries(commands).map(([key, load]) => (isEnough && key !== name ? [] : [load()]));
-  for (const make of await Promise.all(loading.flat())) program.addCommand(make(io, tools, program));
+
+  const loading = Object.entries(commands).map(async ([key, load]) => {
+    if (isEnough && key !== name) return [];
+    const { grammar, run } = await load();
+    const parser = parserOf(key, grammar);
+    return [
+      parser.action(() => run({ io, tools, program, runCli }, [...parser.processedArgs, parser.opts()])),
+    ];
+  });
+  for (const parser of (await Promise.all(loading)).flat()) program.addCommand(parser);
   for (const command of [program, ...program.commands]) command.exitOverride().configureOutput(output);
   // What follows `memory` belongs to the command that it runs.
   if (name === "memory") program.enablePositionalOptions().commands[0]?.passThroughOptions();

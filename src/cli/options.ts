@@ -1,4 +1,3 @@
-import { type Command, Option } from "commander";
 import { readFile } from "node:fs/promises";
 import {
   configFile,
@@ -18,6 +17,7 @@ import { fileText } from "../core/text-file.ts";
 import { readingFailure } from "../system/file-access.ts";
 import type { CliIo } from "./cli-io.ts";
 import { UsageError } from "./errors.ts";
+import type { OptionTable, Values } from "./grammar.ts";
 
 /** Options as they were parsed, by the names of the settings. */
 export type Flags = Readonly<Record<string, unknown>>;
@@ -41,34 +41,40 @@ export async function readSettingsFile({ path, source }: NamedFile): Promise<Set
   }
 }
 
-/** Adds an option for every setting of a scope, and the one that names a settings file. */
-export function addScope(command: Command, ...scopes: readonly Scope[]): Command {
+/** The option that names a settings file. */
+export const configOption: OptionTable = {
+  [`${configFileField.flag} <${configFileField.placeholder}>`]: `${configFileField.description} [env: ${configFileField.env}]`,
+};
+
+export const jsonOption = { "--json": "print JSON, errors included" } as const;
+
+/** The options of every command that talks to a server. */
+export const serverOptions = { ...scopeOptions("client"), ...jsonOption };
+
+/** Returns an option for every setting of a scope, and the one that names a settings file. */
+export function scopeOptions(...scopes: readonly Scope[]): OptionTable {
   const keys = fields.filter(({ scope }) => scopes.includes(scope)).map(({ fileKey }) => fileKey);
-  return addConfigOption(addSettings(command, ...keys));
+  return { ...settingOptions(...keys), ...configOption };
 }
 
-/** Adds the options of some settings, by the names that those have in a file. */
-export function addSettings(command: Command, ...keys: readonly string[]): Command {
-  for (const field of fields) if (keys.includes(field.fileKey)) command.addOption(settingOption(field));
-  return command;
-}
-
-/** Adds the option that names a settings file. */
-export function addConfigOption(command: Command): Command {
-  const { flag, placeholder, description, env } = configFileField;
-  return command.option(`${flag} <${placeholder}>`, `${description} [env: ${env}]`);
+/** Returns the options of some settings, by the names that those have in a file. */
+export function settingOptions(...keys: readonly string[]): OptionTable {
+  return Object.fromEntries(fields.filter(({ fileKey }) => keys.includes(fileKey)).map(settingOption));
 }
 
 /** Returns the option of one setting. */
-function settingOption(field: Field): Option {
-  const { flag, kind, description, env } = field;
-  const initial = field.default === undefined ? "" : kind.toText(field.default);
-  const option = new Option(
-    kind.placeholder === undefined ? flag : `${flag} <${kind.placeholder}>`,
-    `${description} [env: ${env}${initial === "" || kind.placeholder === undefined ? "" : `, default: ${initial}`}]`,
-  );
+function settingOption({
+  flag,
+  kind,
+  description,
+  env,
+  default: value,
+}: Field): [string, OptionTable[string]] {
+  if (kind.placeholder === undefined) return [flag, `${description} [env: ${env}]`];
+  const initial = value === undefined ? "" : kind.toText(value);
+  const help = `${description} [env: ${env}${initial === "" ? "" : `, default: ${initial}`}]`;
   // Values are checked with those of the environment and the file, all at once.
-  return kind.isList ? option.argParser(collect) : option;
+  return [`${flag} <${kind.placeholder}>`, kind.isList ? { help, parse: collect } : help];
 }
 
 /** Adds a value to those of the options before it. */
@@ -77,20 +83,14 @@ export function collect(value: string, before: readonly string[] | undefined): r
 }
 
 /** Where a command writes what it makes. */
-export interface OutputOptions {
-  readonly output?: string;
-  readonly force?: boolean;
-}
+export type OutputOptions = Values<typeof outputOptions>;
 
-/** Adds the options of commands that make a file of text. */
-export function addOutputOptions(command: Command): Command {
-  return command
-    .option(
-      "-o, --output <FILE>",
-      "write to a file, which appears when it is complete; without it, or for -, standard output",
-    )
-    .option("--force", "replace the file if it is a regular file that exists");
-}
+/** The options of commands that make a file of text. */
+export const outputOptions = {
+  "-o, --output <FILE>":
+    "write to a file, which appears when it is complete; without it, or for -, standard output",
+  "--force": "replace the file if it is a regular file that exists",
+} as const;
 
 /** Returns a parser of whole numbers from 0 to `max`. */
 export function wholeNumber(max: bigint): (text: string) => bigint {

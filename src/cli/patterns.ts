@@ -4,19 +4,12 @@
  * @module
  */
 
-import { Option } from "commander";
 import { patternRefusal } from "../core/context-pattern.ts";
 import { notify } from "./notices.ts";
 import type { Session } from "./session.ts";
 import { escapeText } from "./text.ts";
 
-export interface ExactOptions {
-  readonly exact?: boolean;
-}
-
-export function exactOption(): Option {
-  return new Option("--exact", "CTX is the id of one context, even if it ends with a *");
-}
+export const exactOption = { "--exact": "CTX is the id of one context, even if it ends with a *" } as const;
 
 /** Throws NOT_FOUND for a pattern that stands for other contexts. */
 export async function refusePattern(session: Session, contextId: string): Promise<void> {

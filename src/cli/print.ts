@@ -1,11 +1,12 @@
 import type { Message } from "@bufbuild/protobuf";
-import { type Command, Option } from "commander";
 import type { PageRange } from "../client/read-pages.ts";
 import { withoutSalt } from "../core/entry.ts";
 import { encodeUtf8, withoutControls } from "../core/utf8.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { WriteCopies } from "../gen/converge/ledger/v1/membership_pb.ts";
+import type { Values } from "./grammar.ts";
 import { sayWhyEmpty, tellReset } from "./notices.ts";
+import type { jsonOption } from "./options.ts";
 import type { Schemas, Session } from "./session.ts";
 import { erasedText, escapeText, metadataText, payloadText, timeText, valueName } from "./text.ts";
 
@@ -13,18 +14,13 @@ import { erasedText, escapeText, metadataText, payloadText, timeText, valueName 
 const entryFormats = ["text", "json", "raw"] as const;
 type EntryFormat = (typeof entryFormats)[number];
 
-export interface EntryOptions {
-  readonly key?: string;
-  readonly format: EntryFormat;
-  readonly json?: boolean;
-}
+export type EntryOptions = Values<typeof entryOptions & typeof jsonOption>;
 
-/** Adds the options of commands that print entries. */
-export function addEntryOptions(command: Command): Command {
-  return command
-    .option("--key <KEY>", "only entries with this key")
-    .addOption(new Option("--format <FORMAT>", "how to print entries").choices(entryFormats).default("text"));
-}
+/** The options of commands that print entries. */
+export const entryOptions = {
+  "--key <KEY>": "only entries with this key",
+  "--format <FORMAT>": { help: "how to print entries", choices: entryFormats, default: "text" },
+} as const;
 
 /** Returns the format that --format and --json ask for. */
 export function chosenFormat(options: EntryOptions): EntryFormat {

@@ -4,34 +4,28 @@
  * @module
  */
 
-import type { Command } from "commander";
 import type { GapOptions } from "../client/scan.ts";
 import type { SelectionOptions } from "../client/selection.ts";
 import { UsageError } from "./errors.ts";
+import type { Values } from "./grammar.ts";
 import { latestSequence, noContextsText, notify } from "./notices.ts";
-import { addSelectionOptions, type SelectionFlags, selectionOf } from "./selection-options.ts";
+import { selectionOf, selectionOptions } from "./selection-options.ts";
 import type { Session } from "./session.ts";
 import { escapeText } from "./text.ts";
 
-export interface ScanFlags extends SelectionFlags {
-  readonly prefix?: string;
-  readonly text?: string;
-  readonly allowGaps?: boolean;
-}
+export type ScanFlags = Values<typeof scanOptions>;
 
-export function addScanOptions(command: Command): Command {
-  command
-    .argument(
-      "[CTX]",
-      "the context, or 'PREFIX*' for all whose ids begin with PREFIX; without it, all contexts",
-    )
-    .option("--prefix <PREFIX>", "the same as 'PREFIX*'")
-    .option("--text <WORDS>", 'only entries with any of these words, and with every "quoted phrase"');
-  return addSelectionOptions(command).option(
-    "--allow-gaps",
-    "name damaged entries and nodes that do not answer on standard error, in place of failing",
-  );
-}
+export const scanArgument = [
+  "[CTX]",
+  "the context, or 'PREFIX*' for all whose ids begin with PREFIX; without it, all contexts",
+] as const;
+
+export const scanOptions = {
+  "--prefix <PREFIX>": "the same as 'PREFIX*'",
+  "--text <WORDS>": 'only entries with any of these words, and with every "quoted phrase"',
+  ...selectionOptions,
+  "--allow-gaps": "name damaged entries and nodes that do not answer on standard error, in place of failing",
+} as const;
 
 /** Adds the names of an option, which commas separate, to those of the options before it. */
 export function nameList(text: string, before: readonly string[] | undefined): readonly string[] {

@@ -4,43 +4,33 @@
  * @module
  */
 
-import type { Command } from "commander";
 import type { SelectionOptions } from "../client/selection.ts";
 import { filterAdvice, parseFilter, whereOf, type WrittenFilter } from "../core/filter-text.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import { UsageError } from "./errors.ts";
+import type { Values } from "./grammar.ts";
 import { notify } from "./notices.ts";
 import { collect } from "./options.ts";
 import type { Session } from "./session.ts";
 import { escapeText } from "./text.ts";
 
-export interface SelectionFlags {
-  readonly key?: readonly string[];
-  readonly by?: readonly string[];
-  readonly where?: readonly WrittenFilter[];
-  readonly since?: bigint;
-  readonly until?: bigint;
-  readonly timeField?: string;
-}
+type SelectionFlags = Values<typeof selectionOptions>;
 
-/** Adds the filters. The contexts and the text are arguments of each command. */
-export function addSelectionOptions(command: Command): Command {
-  return command
-    .option("--key <KEY>", "only entries with this key; repeat it for any of several", collect)
-    .option("--by <AUTHOR>", "only entries of this author; repeat it for any of several", collect)
-    .option(
-      "--where <FIELD=VALUE>",
-      "only entries with this meta.NAME, json.PATH, span.NAME, step.NAME or cause (CTX@SEQ); repeat a field for any of several values; also with !=, <, <=, > or >=, in quotes: 'json.total>5'",
-      addFilter,
-    )
-    .option(
-      "--since <TIME>",
-      "only entries of the last 30m, 1h or 2d, or since today, yesterday or a time like 2026-12-24T18:30, in UTC unless it names an offset",
-      pointInTime,
-    )
-    .option("--until <TIME>", "only entries before this time", pointInTime)
-    .option("--time-field <FIELD>", "take times from a field such as meta.time, not from the appends");
-}
+/** The filters. The contexts and the text are arguments of each command. */
+export const selectionOptions = {
+  "--key <KEY>": { help: "only entries with this key; repeat it for any of several", parse: collect },
+  "--by <AUTHOR>": { help: "only entries of this author; repeat it for any of several", parse: collect },
+  "--where <FIELD=VALUE>": {
+    help: "only entries with this meta.NAME, json.PATH, span.NAME, step.NAME or cause (CTX@SEQ); repeat a field for any of several values; also with !=, <, <=, > or >=, in quotes: 'json.total>5'",
+    parse: addFilter,
+  },
+  "--since <TIME>": {
+    help: "only entries of the last 30m, 1h or 2d, or since today, yesterday or a time like 2026-12-24T18:30, in UTC unless it names an offset",
+    parse: pointInTime,
+  },
+  "--until <TIME>": { help: "only entries before this time", parse: pointInTime },
+  "--time-field <FIELD>": "take times from a field such as meta.time, not from the appends",
+} as const;
 
 /** `contexts` is an id, or a pattern such as `agents/*` unless a context has that very id. */
 export async function selectionOf(

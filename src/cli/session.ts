@@ -1,5 +1,4 @@
 import { refused } from "../core/reasons.ts";
-import type { Command } from "commander";
 import type { LogChoice } from "../client/integrity-calls.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
 import type { LedgerError } from "../core/errors.ts";
@@ -7,12 +6,12 @@ import type { CliIo } from "./cli-io.ts";
 import type { Credentials } from "./credentials.ts";
 import { AccessError, Ended, interruptedExitCode, UnreachableError } from "./errors.ts";
 import { tellRateLimit } from "./notices.ts";
-import { addScope, type Flags, loadSettings } from "./options.ts";
+import { type Flags, loadSettings } from "./options.ts";
 
 /** What every command that talks to a server can be told. */
 export interface SessionOptions extends Flags {
   readonly json?: boolean;
-  /** Set by commands whose call takes as long as there is data: it has an hour unless `--timeout-ms` is given. */
+  /** As in the grammar of the command. */
   readonly takesLong?: boolean;
 }
 
@@ -30,24 +29,6 @@ export interface Session {
 }
 
 export type Schemas = typeof import("./schemas.ts");
-
-/** Adds the options of every command that talks to a server. */
-export function addServerOptions(command: Command): Command {
-  return addScope(command, "client").option("--json", "print JSON, errors included");
-}
-
-/** Completes a command that does nothing but `work`, which gets a session, the arguments and the options. */
-export function serverCommand(
-  io: CliIo,
-  command: Command,
-  examples: string,
-  // oxlint-disable-next-line typescript/no-explicit-any -- as for actions: what the arguments are is said above
-  work: (session: Session, ...given: any[]) => Promise<void>,
-): Command {
-  return addServerOptions(command)
-    .addHelpText("after", examples)
-    .action((...given: unknown[]) => withSession(io, command.opts(), (session) => work(session, ...given)));
-}
 
 /** Returns the log of a context, or the node's log of logs without one. */
 export function logChoice(contextId: string | undefined): LogChoice {

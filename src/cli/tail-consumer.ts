@@ -4,14 +4,11 @@
  * @module
  */
 
+import type { TailOptions } from "./commands/tail.ts";
 import { Ended, UsageError } from "./errors.ts";
 import { tellErased, tellOfWatch } from "./notices.ts";
-import { chosenFormat, type EntryOptions, EntryPrinter } from "./print.ts";
+import { chosenFormat, EntryPrinter } from "./print.ts";
 import type { Session } from "./session.ts";
-
-interface ConsumerOptions extends EntryOptions {
-  readonly follow?: boolean;
-}
 
 const terminatedExitCode = 143;
 
@@ -20,7 +17,7 @@ export async function tailConsumer(
   session: Session,
   name: string,
   pattern: string,
-  options: ConsumerOptions,
+  options: TailOptions,
 ): Promise<void> {
   if (!pattern.endsWith("*"))
     throw new UsageError("--consumer follows all contexts below a prefix: write 'PREFIX*', in quotes");

@@ -17,7 +17,7 @@ import {
 import { fileText } from "../core/text-file.ts";
 import { whyUnreadable } from "../system/file-access.ts";
 import type { CliIo } from "./cli-io.ts";
-import type { CheckpointsChoice, VerifyOptions } from "./commands/verify.ts";
+import type { CheckpointsChoice, VerifyFlags } from "./commands/verify.ts";
 import { Ended, InputError, UsageError } from "./errors.ts";
 import { keyLines, readText } from "./input.ts";
 import { withSession } from "./session.ts";
@@ -29,7 +29,7 @@ export async function verifyCheckpoints(
   io: CliIo,
   tools: Tools,
   choice: CheckpointsChoice,
-  options: VerifyOptions,
+  options: VerifyFlags,
 ): Promise<void> {
   const hasher = await tools.loadHasher();
   const given = await readKeyOptions(choice.keys, hasher);
@@ -61,7 +61,7 @@ function isContradiction({ facts: { reason, field } }: LedgerError): boolean {
 /** Shows the checkpoints to the server, and adds to an error what it says if it has signed them and lost what they are of. */
 async function explained(
   io: CliIo,
-  options: VerifyOptions,
+  options: VerifyFlags,
   error: LedgerError,
   checkpoints: readonly string[],
 ): Promise<LedgerError> {
@@ -119,7 +119,7 @@ function checkedProof(
 
 async function askProof(
   io: CliIo,
-  options: VerifyOptions,
+  options: VerifyFlags,
   { origin, from, to }: { origin: string; from: number; to: number },
   knownCheckpoint: string,
 ): Promise<ProveConsistencyResponse> {

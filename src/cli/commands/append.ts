@@ -1,4 +1,3 @@
-import { Command } from "commander";
 import { existsSync } from "node:fs";
 import type { EntryReference } from "../../core/causes.ts";
 import { asError } from "../../core/errors.ts";
@@ -6,66 +5,57 @@ import { limits } from "../../core/limits.ts";
 import type { Receipt } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { readAll } from "../../tasks/read-all.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
 import { LineQueue, type ReadLine } from "../line-queue.ts";
 import { notify, unlinkedText } from "../notices.ts";
-import { collect, count, entryReference, metadataPair, wholeNumber } from "../options.ts";
+import { collect, count, entryReference, metadataPair, serverOptions, wholeNumber } from "../options.ts";
 import { printAnswer } from "../print.ts";
-import { addServerOptions, isCallError, type Session, type SessionOptions, withSession } from "../session.ts";
+import { isCallError, type Session, withSession } from "../session.ts";
 import { countText, escapePaths, escapeText } from "../text.ts";
 
-interface AppendOptions extends SessionOptions {
-  readonly input?: string;
-  readonly jsonLines?: boolean;
-  readonly metadata: Record<string, string>;
-  readonly idempotencyKey?: string;
-  readonly receivedLamport?: bigint;
-  readonly cause?: readonly string[];
-  readonly minCopies?: number;
-}
+const importHint = 'for JSON Lines of any shape, a JSON array or CSV, use "converge-ledger import"';
 
-const examples = `
+const grammar = {
+  description: "add an entry to a context, and print its sequence and id",
+  arguments: [
+    ["<CTX>", "the context; it begins with its first entry"],
+    ["[KEY]", "what kind of entry this is; with --json-lines, for lines that have no key"],
+    ["[PAYLOAD]", "the content as text, or - to read it from standard input"],
+  ],
+  options: {
+    "-i, --input <FILE>": "read the payload, or the lines, from a file, byte for byte; - is standard input",
+    "--json-lines": "append one entry for each line of JSON; see docs/cli.md",
+    "--meta, --metadata <NAME=VALUE>": {
+      help: "metadata; may be repeated",
+      parse: metadataPair,
+      default: {},
+    },
+    "--idempotency-key <ID>": "a second append with the same ID adds nothing, and prints the first entry",
+    "--cause <CTX@SEQ>": { help: "an entry that led to this one; may be repeated", parse: collect },
+    "--received-lamport <N>": {
+      help: "the Lamport time of the event that caused this entry",
+      parse: wholeNumber(limits.lamportMax),
+    },
+    "--min-copies <N>": { help: "fail unless at least N nodes have stored it", parse: count },
+    ...serverOptions,
+  },
+  examples: `
 Examples:
   converge-ledger append demo facts "hello"
   echo '{"a":1}' | converge-ledger append demo facts -
   converge-ledger append demo traces -i trace.bin --meta agent=planner --meta run=7
   converge-ledger append actions refund "order 7" --cause demo@1 --cause demo@2
-  converge-ledger get demo --json | converge-ledger append copy --json-lines`;
+  converge-ledger get demo --json | converge-ledger append copy --json-lines`,
+} as const satisfies Grammar;
 
-const importHint = 'for JSON Lines of any shape, a JSON array or CSV, use "converge-ledger import"';
+type AppendOptions = OptionsOf<typeof grammar>;
 
 /** `append CTX KEY PAYLOAD`: adds one entry, or one for each line of JSON. */
-export function appendCommand(io: CliIo): Command {
-  const command = new Command("append")
-    .description("add an entry to a context, and print its sequence and id")
-    .argument("<CTX>", "the context; it begins with its first entry")
-    .argument("[KEY]", "what kind of entry this is; with --json-lines, for lines that have no key")
-    .argument("[PAYLOAD]", "the content as text, or - to read it from standard input")
-    .option(
-      "-i, --input <FILE>",
-      "read the payload, or the lines, from a file, byte for byte; - is standard input",
-    )
-    .option("--json-lines", "append one entry for each line of JSON; see docs/cli.md")
-    .option("--meta, --metadata <NAME=VALUE>", "metadata; may be repeated", metadataPair, {})
-    .option(
-      "--idempotency-key <ID>",
-      "a second append with the same ID adds nothing, and prints the first entry",
-    )
-    .option("--cause <CTX@SEQ>", "an entry that led to this one; may be repeated", collect)
-    .option(
-      "--received-lamport <N>",
-      "the Lamport time of the event that caused this entry",
-      wholeNumber(limits.lamportMax),
-    )
-    .option("--min-copies <N>", "fail unless at least N nodes have stored it", count)
-    .addHelpText("after", examples);
-  return addServerOptions(command).action(
-    async (context: string, key: string | undefined, payload: string | undefined, options: AppendOptions) => {
-      await (options.jsonLines ? appendMany : appendOne)(io, { context, key, payload }, options);
-    },
-  );
-}
+export const appendCommand = defineCommand(grammar, async ({ io }, context, key, payload, options) => {
+  await (options.jsonLines ? appendMany : appendOne)(io, { context, key, payload }, options);
+});
 
 interface AppendArguments {
   readonly context: string;

@@ -1,23 +1,40 @@
-import { Command } from "commander";
 import type { VerifyResult } from "../../backup/backup-tools.ts";
 import {
-  addTrustOption,
   checkPlace,
   lostLines,
   summaryCells,
   tell,
   trustedKeys,
+  trustOption,
   withProgress,
   withServer,
 } from "../backups.ts";
 import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { describeFailure } from "../failure-report.ts";
-import { addServerOptions, loadTarget, type SessionOptions, type Target } from "../session.ts";
+import { serverOptions } from "../options.ts";
+import { loadTarget, type Target } from "../session.ts";
 import { row, sizeText } from "../text.ts";
 import type { Tools } from "../tools.ts";
 
-const examples = `
+const grammar = {
+  description: "back up the whole ledger of a running server to a directory or to S3, or verify a backup",
+  usage: "[verify] [options] <PLACE>",
+  arguments: [
+    [
+      "<PLACE...>",
+      'a directory or s3://BUCKET/PREFIX; with "verify" before it, the backup there is verified',
+    ],
+  ],
+  options: {
+    "--key-file <FILE>": "put this private signing key of the server in the backup",
+    "--without-key": "keep the private signing key out of the backup",
+    ...trustOption,
+    "--offline": "verify: do not report the result to a server",
+    ...serverOptions,
+  },
+  examples: `
 Examples:
   converge-ledger backup /mnt/backups/ledger
   converge-ledger backup s3://backups/ledger --url https://ledger.example.org
@@ -30,39 +47,22 @@ was erased. The signing key is included if the place is a directory and this use
 server; a server of the same ledger at --url gets the result, for /readyz and its metrics.
 
 S3 is set by AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for other providers, AWS_ENDPOINT_URL.
-To copy one context, use "converge-ledger snapshot".`;
+To copy one context, use "converge-ledger snapshot".`,
+} as const satisfies Grammar;
 
-interface BackupOptions extends SessionOptions {
-  readonly keyFile?: string;
-  readonly withoutKey?: boolean;
-  readonly key?: readonly string[];
-  readonly offline?: boolean;
-}
+type BackupOptions = OptionsOf<typeof grammar>;
 
 /** `backup PLACE` and `backup verify PLACE`. */
-export function backupCommand(io: CliIo, tools: Tools): Command {
-  const command = new Command("backup")
-    .description("back up the whole ledger of a running server to a directory or to S3, or verify a backup")
-    .usage("[verify] [options] <PLACE>")
-    .argument(
-      "<PLACE...>",
-      'a directory or s3://BUCKET/PREFIX; with "verify" before it, the backup there is verified',
-    )
-    .option("--key-file <FILE>", "put this private signing key of the server in the backup")
-    .option("--without-key", "keep the private signing key out of the backup");
-  addTrustOption(command).option("--offline", "verify: do not report the result to a server");
-  addServerOptions(command).addHelpText("after", examples);
-  return command.action(async (words: readonly string[], options: BackupOptions) => {
-    const verifies = words[0] === "verify";
-    const [place, ...more] = words.slice(verifies ? 1 : 0);
-    if (place === undefined || more.length > 0)
-      throw new UsageError('use "backup PLACE" or "backup verify PLACE"');
-    if (!verifies && /^(?:ls|list|status|check|restore|help)$/.test(place))
-      throw new UsageError(`there is no "backup ${place}"; for a directory of that name write ./${place}`);
-    checkPlace(place);
-    await (verifies ? verify : take)(io, tools, place, options);
-  });
-}
+export const backupCommand = defineCommand(grammar, async ({ io, tools }, words, options) => {
+  const verifies = words[0] === "verify";
+  const [place, ...more] = words.slice(verifies ? 1 : 0);
+  if (place === undefined || more.length > 0)
+    throw new UsageError('use "backup PLACE" or "backup verify PLACE"');
+  if (!verifies && /^(?:ls|list|status|check|restore|help)$/.test(place))
+    throw new UsageError(`there is no "backup ${place}"; for a directory of that name write ./${place}`);
+  checkPlace(place);
+  await (verifies ? verify : take)(io, tools, place, options);
+});
 
 async function take(io: CliIo, tools: Tools, place: string, options: BackupOptions): Promise<void> {
   const { json = false, withoutKey = false } = options;

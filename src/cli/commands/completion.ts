@@ -1,6 +1,5 @@
-import { Argument, Command } from "commander";
-import type { CliIo } from "../cli-io.ts";
-import type { Tools } from "../tools.ts";
+import { Command } from "commander";
+import { defineCommand, type Grammar } from "../command.ts";
 
 const scripts = {
   bash: bashCompletion,
@@ -9,23 +8,21 @@ const scripts = {
   powershell: powershellCompletion,
 } as const;
 
-const examples = `
+const grammar = {
+  description: "print a script that completes commands and options in a shell",
+  arguments: [["<SHELL>", "the shell", { choices: Object.keys(scripts) as (keyof typeof scripts)[] }]],
+  examples: `
 Examples:
   source <(converge-ledger completion bash)
   source <(converge-ledger completion zsh)
   converge-ledger completion fish | source
-  converge-ledger completion powershell | Out-String | Invoke-Expression`;
+  converge-ledger completion powershell | Out-String | Invoke-Expression`,
+} as const satisfies Grammar;
 
 /** `completion SHELL`: prints a script that completes commands and options. */
-export function completionCommand(io: CliIo, _tools: Tools, program: Command): Command {
-  return new Command("completion")
-    .description("print a script that completes commands and options in a shell")
-    .addArgument(new Argument("<SHELL>", "the shell").choices(Object.keys(scripts)))
-    .addHelpText("after", examples)
-    .action(async (shell: keyof typeof scripts) => {
-      await io.stdout.write(scripts[shell](commandTree(program)));
-    });
-}
+export const completionCommand = defineCommand(grammar, async ({ io, program }, shell) => {
+  await io.stdout.write(scripts[shell](commandTree(program)));
+});
 
 /** What completion offers after a command's name. */
 interface CommandWords {

@@ -1,31 +1,28 @@
-import { Command } from "commander";
 import type { Setting } from "../../config.ts";
-import type { CliIo } from "../cli-io.ts";
-import { addScope, type Flags, loadSettings } from "../options.ts";
+import { defineCommand, type Grammar } from "../command.ts";
+import { loadSettings, scopeOptions } from "../options.ts";
 import { escapePaths } from "../text.ts";
 
-const examples = `
+const grammar = {
+  description: "print every setting, its value and its source; takes the flags of serve",
+  options: { "--json": "print JSON", ...scopeOptions("server", "client") },
+  examples: `
 Examples:
   converge-ledger config
   CONVERGE_LEDGER_DATA=/var/lib/ledger converge-ledger config --json
 
-A flag wins over the environment, the environment over the settings file, the file over the default.`;
+A flag wins over the environment, the environment over the settings file, the file over the default.`,
+} as const satisfies Grammar;
 
 /** `config`: prints every setting and where its value came from. */
-export function configCommand(io: CliIo): Command {
-  const command = new Command("config")
-    .description("print every setting, its value and its source; takes the flags of serve")
-    .option("--json", "print JSON")
-    .addHelpText("after", examples);
-  return addScope(command, "server", "client").action(async (flags: Flags) => {
-    const server = await loadSettings(io, "server", flags);
-    const client = await loadSettings(io, "client", flags);
-    const settings = [...server.settings, ...client.settings];
-    const text = flags["json"] === true ? settingsJson(settings) : settings.map(settingLine).join("");
-    await io.stdout.write(text);
-    for (const warning of server.warnings) await io.stderr.write(`warning: ${escapePaths(warning)}\n`);
-  });
-}
+export const configCommand = defineCommand(grammar, async ({ io }, flags) => {
+  const server = await loadSettings(io, "server", flags);
+  const client = await loadSettings(io, "client", flags);
+  const settings = [...server.settings, ...client.settings];
+  const text = flags.json === true ? settingsJson(settings) : settings.map(settingLine).join("");
+  await io.stdout.write(text);
+  for (const warning of server.warnings) await io.stderr.write(`warning: ${escapePaths(warning)}\n`);
+});
 
 function settingLine({ field, text, source }: Setting): string {
   return `${field.fileKey}\t${text === undefined ? "" : escapePaths(text)}\t${escapePaths(source)}\n`;

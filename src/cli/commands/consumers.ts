@@ -1,19 +1,18 @@
-import { Argument, Command } from "commander";
 import type { Consumer } from "../../gen/converge/ledger/v1/consumer_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Session } from "../session.ts";
 import { escapeText, row, textOrDash, timeText } from "../text.ts";
 
-interface ConsumersOptions extends SessionOptions {
-  readonly to?: string;
-}
-
-const actions = ["ls", "reset", "rm"] as const;
-type Action = (typeof actions)[number];
-
-const examples = `
+const grammar = {
+  description: "list the saved positions of workers with their lags, or reset or delete one",
+  arguments: [
+    ["[ACTION]", "what to do", { choices: ["ls", "reset", "rm"], default: "ls" }],
+    ["[NAME]", "reset, rm: the consumer"],
+  ],
+  options: { "--to <POSITION>": "reset: start, now, or a cursor" },
+  examples: `
 Examples:
   converge-ledger consumers
   converge-ledger consumers reset billing/worker --to start
@@ -23,24 +22,11 @@ A consumer is the saved position of a worker, such as "tail 'orders/*' --consume
 next save would undo it.
 
 Text columns, separated by tabs: name, contexts, key, entries that wait (with + if there may be more), age of the first of them, time
-of the last save.`;
+of the last save.`,
+} as const satisfies Grammar;
 
 /** `consumers [ls|reset|rm]`. */
-export function consumersCommand(io: CliIo): Command {
-  const command = new Command("consumers")
-    .description("list the saved positions of workers with their lags, or reset or delete one")
-    .addArgument(new Argument("[ACTION]", "what to do").choices(actions).default("ls"))
-    .argument("[NAME]", "reset, rm: the consumer")
-    .option("--to <POSITION>", "reset: start, now, or a cursor");
-  return serverCommand(io, command, examples, act);
-}
-
-async function act(
-  session: Session,
-  action: Action,
-  name: string | undefined,
-  { to }: ConsumersOptions,
-): Promise<void> {
+export const consumersCommand = serverCommand(grammar, async (session, action, name, { to }) => {
   if (to !== undefined && action !== "reset") throw new UsageError("--to goes with reset only");
   if (action === "ls") {
     if (name !== undefined) throw new UsageError("ls takes no name");
@@ -51,7 +37,7 @@ async function act(
   if (to === undefined || to === "")
     throw new UsageError("reset needs --to start, --to now, or --to with a cursor");
   await reset(session, name, to === "start" ? "" : to);
-}
+});
 
 async function list(session: Session): Promise<void> {
   const { client, signal } = session;

@@ -1,31 +1,12 @@
-import { Command } from "commander";
-import type { ConversationsOptions, ConversationSummary } from "../../client/conversations.ts";
+import type { ConversationSummary } from "../../client/conversations.ts";
 import { limits } from "../../core/limits.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
 import { countUpTo } from "../options.ts";
 import { BarLine } from "../progress.ts";
 import { pointInTime } from "../selection-options.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
 import { escapeText, row, table, textOrDash } from "../text.ts";
-
-interface Flags
-  extends SessionOptions, Pick<ConversationsOptions, "user" | "source" | "failed" | "pageToken"> {
-  readonly since?: bigint;
-  readonly until?: bigint;
-  readonly limit: number;
-  readonly all?: boolean;
-}
-
-const examples = `
-Examples:
-  converge-ledger conversations
-  converge-ledger conversations --failed --since today
-  converge-ledger conversations otel/ --user user-7 --all --json
-
-Text columns, separated by tabs unless in a terminal: conversation, last change, source, user, turns, tokens, failures,
-first question. "converge-ledger show CTX" prints a conversation.`;
 
 const heading = [
   "CONVERSATION",
@@ -38,35 +19,41 @@ const heading = [
   "FIRST QUESTION",
 ];
 
-/** `conversations [PREFIX]`: lists conversations. */
-export function conversationsCommand(io: CliIo): Command {
-  const command = new Command("conversations")
-    .description("list conversations, the newest first")
-    .argument("[PREFIX]", "only conversations whose ids begin with this; 'PREFIX*' means the same", "")
-    .option("--user <ID>", "only those of this user")
-    .option(
-      "--source <SOURCE>",
+const grammar = {
+  description: "list conversations, the newest first",
+  arguments: [
+    ["[PREFIX]", "only conversations whose ids begin with this; 'PREFIX*' means the same", { default: "" }],
+  ],
+  options: {
+    "--user <ID>": "only those of this user",
+    "--source <SOURCE>":
       "only those of langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel",
-    )
-    .option(
-      "--since <TIME>",
-      "only those last changed since 2d, today or a time like 2026-12-24T18:30",
-      pointInTime,
-    )
-    .option("--until <TIME>", "only those last changed before this time", pointInTime)
-    .option("--failed", "only those in which a tool call, a model call or a run has failed")
-    .option(
-      "-n, --limit <N>",
-      "at most this many",
-      countUpTo("--limit", limits.conversationsMax),
-      limits.conversationsDefault,
-    )
-    .option("--all", "list all, whatever the limit")
-    .option("--page-token <TOKEN>", "continue a list");
-  return serverCommand(io, command, examples, list);
-}
+    "--since <TIME>": {
+      help: "only those last changed since 2d, today or a time like 2026-12-24T18:30",
+      parse: pointInTime,
+    },
+    "--until <TIME>": { help: "only those last changed before this time", parse: pointInTime },
+    "--failed": "only those in which a tool call, a model call or a run has failed",
+    "-n, --limit <N>": {
+      help: "at most this many",
+      parse: countUpTo("--limit", limits.conversationsMax),
+      default: limits.conversationsDefault,
+    },
+    "--all": "list all, whatever the limit",
+    "--page-token <TOKEN>": "continue a list",
+  },
+  examples: `
+Examples:
+  converge-ledger conversations
+  converge-ledger conversations --failed --since today
+  converge-ledger conversations otel/ --user user-7 --all --json
 
-async function list(session: Session, given: string, flags: Flags): Promise<void> {
+Text columns, separated by tabs unless in a terminal: conversation, last change, source, user, turns, tokens, failures,
+first question. "converge-ledger show CTX" prints a conversation.`,
+} as const satisfies Grammar;
+
+/** `conversations [PREFIX]`: lists conversations. */
+export const conversationsCommand = serverCommand(grammar, async (session, given, flags) => {
   const { client, io, json, signal } = session;
   const { user, source, since, until, failed } = flags;
   if (user === "") throw new UsageError("--user is empty; give a user's id, or leave it out");
@@ -95,7 +82,7 @@ async function list(session: Session, given: string, flags: Flags): Promise<void
     await notify(session, "empty", 'no conversation matches; "converge-ledger ls" lists all contexts');
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
-}
+});
 
 function cellsOf(summary: ConversationSummary): string[] {
   const { id, updated, source, user, turns, inputTokens, outputTokens, failures, firstQuestion, problem } =

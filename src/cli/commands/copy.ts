@@ -1,16 +1,24 @@
-import { Command } from "commander";
 import { resolve } from "node:path";
 import type { CopyResult } from "../../copy/copy-ledger.ts";
 import { quote } from "../../core/errors.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../../core/postgres-url.ts";
-import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
+import { configOption, type Flags, jsonOption, loadSettings, settingOptions } from "../options.ts";
 import { PhaseProgress } from "../progress.ts";
 import { countText, escapePaths, row } from "../text.ts";
-import type { Tools } from "../tools.ts";
 
-const examples = `
+const grammar = {
+  description: "copy a whole ledger from a data directory to PostgreSQL, or back, and verify the copy",
+  options: {
+    "--from <DIR|URL>": { help: "the data directory or postgres:// address to read", required: true },
+    "--to <DIR|URL>": { help: "the data directory or postgres:// address to write", required: true },
+    "--keep-source": "keep serving the source; no server starts on the target",
+    ...settingOptions("key-file", "store-password-file"),
+    ...configOption,
+    ...jsonOption,
+  },
+  examples: `
 Examples:
   converge-ledger copy --from ./ledger-data --to postgres://ledger@db.example.org/ledger
   converge-ledger copy --from postgres://ledger@db.example.org/ledger --to ./ledger-data --key-file node.key
@@ -24,52 +32,42 @@ checkpoints that were made before stay valid.
 
 The source keeps its entries and is marked as moved: no server starts on it, because the two sides would sign two histories
 under one name. To go back, copy in the other direction. If the target is lost, "keygen --restored" lets the source be served
-under new names. With --keep-source the target gets the mark instead, until a copy without that flag.`;
+under new names. With --keep-source the target gets the mark instead, until a copy without that flag.`,
+} as const satisfies Grammar;
 
 /** `copy`: copies a whole ledger between data directories and PostgreSQL databases. */
-export function copyCommand(io: CliIo, tools: Tools): Command {
-  const command = new Command("copy")
-    .description("copy a whole ledger from a data directory to PostgreSQL, or back, and verify the copy")
-    .requiredOption("--from <DIR|URL>", "the data directory or postgres:// address to read")
-    .requiredOption("--to <DIR|URL>", "the data directory or postgres:// address to write")
-    .option("--keep-source", "keep serving the source; no server starts on the target");
-  addConfigOption(addSettings(command, "key-file", "store-password-file"))
-    .option("--json", "print JSON, errors included")
-    .addHelpText("after", examples);
-  return command.action(async (flags: Flags) => {
-    const json = flags["json"] === true;
-    const [from, to] = [placeOf(flags, "from"), placeOf(flags, "to")];
-    if (resolve(from) === resolve(to))
-      throw new UsageError("--from and --to are the same; name another target");
-    const keepsSource = flags["keepSource"] === true;
-    const { config } = await loadSettings(io, "server", flags);
-    await using bar = new PhaseProgress(io.stderr, json);
-    const { keyFile, ...sums } = await tools.copy({
-      from,
-      to,
-      keepsSource,
-      keyFile: config.keyFile,
-      passwordFile: config.storePasswordFile,
-      progress: (phase, done, total) => bar.tell(phase, done, total),
-    });
-    await bar.clear();
-    if (json) return await io.stdout.write(`${JSON.stringify({ ...sums, verified: true, keyFile })}\n`);
-    const counts = [
-      countText(sums.contexts, "context", "contexts"),
-      countText(sums.entries),
-      `${sums.added} new`,
-    ];
-    await io.stdout.write(row([escapePaths(withoutPassword(to)), "verified", ...counts]));
-    for (const line of consumerLines(sums)) await io.stderr.write(`${line}\n`);
-    if (keepsSource)
-      return await io.stderr.write("no server starts on the target until a copy without --keep-source\n");
-    await io.stderr.write(`${markText(sums.sourceNotMarked)}\n`);
-    if (keyFile === undefined)
-      await io.stderr.write("give its servers the key file of the source with --key-file\n");
-    else if (isPostgresUrl(to))
-      await io.stderr.write(`give its servers --key-file ${escapePaths(keyFile)}\n`);
+export const copyCommand = defineCommand(grammar, async ({ io, tools }, flags) => {
+  const json = flags.json === true;
+  const [from, to] = [placeOf(flags, "from"), placeOf(flags, "to")];
+  if (resolve(from) === resolve(to))
+    throw new UsageError("--from and --to are the same; name another target");
+  const keepsSource = flags.keepSource === true;
+  const { config } = await loadSettings(io, "server", flags);
+  await using bar = new PhaseProgress(io.stderr, json);
+  const { keyFile, ...sums } = await tools.copy({
+    from,
+    to,
+    keepsSource,
+    keyFile: config.keyFile,
+    passwordFile: config.storePasswordFile,
+    progress: (phase, done, total) => bar.tell(phase, done, total),
   });
-}
+  await bar.clear();
+  if (json) return await io.stdout.write(`${JSON.stringify({ ...sums, verified: true, keyFile })}\n`);
+  const counts = [
+    countText(sums.contexts, "context", "contexts"),
+    countText(sums.entries),
+    `${sums.added} new`,
+  ];
+  await io.stdout.write(row([escapePaths(withoutPassword(to)), "verified", ...counts]));
+  for (const line of consumerLines(sums)) await io.stderr.write(`${line}\n`);
+  if (keepsSource)
+    return await io.stderr.write("no server starts on the target until a copy without --keep-source\n");
+  await io.stderr.write(`${markText(sums.sourceNotMarked)}\n`);
+  if (keyFile === undefined)
+    await io.stderr.write("give its servers the key file of the source with --key-file\n");
+  else if (isPostgresUrl(to)) await io.stderr.write(`give its servers --key-file ${escapePaths(keyFile)}\n`);
+});
 
 function* consumerLines({
   consumers,

@@ -1,22 +1,27 @@
-import { Command, Option } from "commander";
 import { type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
 import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
-import { addScanOptions, nameList, sayWhyNone, type ScanFlags, scanSelection } from "../scan-options.ts";
-import { serverCommand, type Session } from "../session.ts";
+import { nameList, sayWhyNone, scanArgument, scanOptions, scanSelection } from "../scan-options.ts";
+import { type Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
-
-interface CountOptions extends ScanFlags {
-  readonly groupBy?: readonly string[];
-  readonly sum?: readonly string[];
-  readonly timeZone?: string;
-  readonly format: "text" | "csv";
-}
 
 type Cells = readonly (string | null)[];
 
-const examples = `
+const grammar = {
+  description: "count entries and add up their fields, by time, context, key or any field",
+  arguments: [scanArgument],
+  options: {
+    ...scanOptions,
+    "--group-by <NAMES>": {
+      help: "minute, hour, day, week, month, context, context:N for its first N segments, key, by, cause, meta.NAME, json.PATH, span.NAME, step.NAME",
+      parse: nameList,
+    },
+    "--sum <FIELDS>": { help: "add up these fields, such as json.usage.total_tokens", parse: nameList },
+    "--time-zone <ZONE>": "of the groups by time, such as Europe/Berlin or +05:30; UTC by default",
+    "--format <FORMAT>": { help: "how to print the table", choices: ["text", "csv"], default: "text" },
+  },
+  examples: `
 Examples:
   converge-ledger count --group-by day,step.model --sum step.total_tokens
   converge-ledger count 'agents/*' --group-by day --sum json.usage.total_tokens
@@ -25,31 +30,11 @@ Examples:
 
 Text columns, separated by tabs: the groups, the count, the sums. A - stands for entries without the field.
 With a field step.NAME, it counts the steps of conversations: user messages, model calls and tool calls, each once.
-Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`;
+Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`,
+} as const satisfies Grammar;
 
-/** `count [CTX]`: prints counts and sums. */
-export function countCommand(io: CliIo): Command {
-  const command = addScanOptions(new Command("count"))
-    .description("count entries and add up their fields, by time, context, key or any field")
-    .option(
-      "--group-by <NAMES>",
-      "minute, hour, day, week, month, context, context:N for its first N segments, key, by, cause, meta.NAME, json.PATH, span.NAME, step.NAME",
-      nameList,
-    )
-    .option("--sum <FIELDS>", "add up these fields, such as json.usage.total_tokens", nameList)
-    .option("--time-zone <ZONE>", "of the groups by time, such as Europe/Berlin or +05:30; UTC by default")
-    .addOption(
-      new Option("--format <FORMAT>", "how to print the table").choices(["text", "csv"]).default("text"),
-    );
-  return serverCommand(io, command, examples, countApart);
-}
-
-/** Sources that may have the same calls are shown apart. */
-async function countApart(
-  session: Session,
-  contexts: string | undefined,
-  options: CountOptions,
-): Promise<void> {
+/** `count [CTX]`: prints counts and sums. Sources that may have the same calls are shown apart. */
+export const countCommand = serverCommand(grammar, async (session, contexts, options) => {
   try {
     await count(session, contexts, options);
   } catch (error) {
@@ -59,9 +44,13 @@ async function countApart(
     await notify(session, "sources", escapeText(message));
     await count(session, contexts, { ...options, groupBy: ["step.source", ...(options.groupBy ?? [])] });
   }
-}
+});
 
-async function count(session: Session, contexts: string | undefined, options: CountOptions): Promise<void> {
+async function count(
+  session: Session,
+  contexts: string | undefined,
+  options: OptionsOf<typeof grammar>,
+): Promise<void> {
   const { io, client, signal } = session;
   const { groupBy = [], sum = [], timeZone } = options;
   const selection = await scanSelection(session, contexts, options);

@@ -1,29 +1,54 @@
-import { Command, Option } from "commander";
 import { storedFields } from "../../client/entry.ts";
 import type { ScannedEntry, ScanOptions } from "../../client/scan.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { encodeUtf8, withoutControls } from "../../core/utf8.ts";
 import { filtersForColumns } from "../../search/documents/step-fields.ts";
-import { type DelimiterName, delimiterNames } from "../../search/scan/output/csv.ts";
+import { delimiterNames } from "../../search/scan/output/csv.ts";
 import type { EntryFormat } from "../../search/scan/output/entry-format.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
+import type { Values } from "../grammar.ts";
 import { notify } from "../notices.ts";
-import { addOutputOptions, type OutputOptions } from "../options.ts";
-import { addScanOptions, nameList, sayWhyNone, type ScanFlags, scanSelection } from "../scan-options.ts";
-import { serverCommand, type Session } from "../session.ts";
+import { outputOptions } from "../options.ts";
+import {
+  nameList,
+  sayWhyNone,
+  scanArgument,
+  type ScanFlags,
+  scanOptions,
+  scanSelection,
+} from "../scan-options.ts";
+import { type Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
-export interface DumpOptions extends ScanFlags, OutputOptions {
-  readonly format?: "jsonl" | "csv";
-  readonly columns?: readonly string[];
-  readonly delimiter?: DelimiterName;
-  readonly keepParts?: boolean;
-  readonly payloads?: boolean;
-}
+/** Each of `dump` and `latest` has one of the options that are added here. */
+type DumpOptions = ScanFlags & Values<typeof formatOptions> & { keepParts?: boolean; payloads?: boolean };
 
-const examples = `
+export const formatOptions = {
+  "--format <FORMAT>": {
+    help: "jsonl, unless there are --columns or the file's name ends with .csv",
+    choices: ["jsonl", "csv"],
+  },
+  "--columns <NAMES>": {
+    help: "of CSV: context, sequence, time, payload, metadata, id, hash, lamport, key, by, cause, meta.NAME, json.PATH, span.NAME, step.NAME (a row for each step)",
+    parse: nameList,
+  },
+  "--delimiter <NAME>": { help: "between the cells of CSV", choices: delimiterNames },
+  ...outputOptions,
+} as const;
+
+const writeLength = 64 * 1024;
+
+const grammar = {
+  description: "print all entries of a context or of many, oldest first, as JSON Lines or CSV",
+  arguments: [scanArgument],
+  options: {
+    ...scanOptions,
+    "--keep-parts": "print split values as they are stored, part by part",
+    ...formatOptions,
+  },
+  examples: `
 Examples:
   converge-ledger dump 'agents/*' -o entries.jsonl
   converge-ledger dump agents/7 --since 2026-12-24T14:00 --until 2026-12-24T15:00
@@ -32,38 +57,13 @@ Examples:
 It prints the entries that exist when it begins, oldest first, and continues after a lost connection. If it cannot finish, it exits with 1
 and writes no file. Erased entries are left out.
 
-For a folder with evidence for an auditor, see "converge-ledger help export".`;
-
-const writeLength = 64 * 1024;
+For a folder with evidence for an auditor, see "converge-ledger help export".`,
+} as const satisfies Grammar;
 
 /** `dump [CTX]`: prints the selected entries of many contexts. */
-export function dumpCommand(io: CliIo): Command {
-  const command = addScanOptions(new Command("dump"))
-    .description("print all entries of a context or of many, oldest first, as JSON Lines or CSV")
-    .option("--keep-parts", "print split values as they are stored, part by part");
-  return serverCommand(io, addFormatOptions(command), examples, dump);
-}
-
-export function addFormatOptions(command: Command): Command {
-  command
-    .addOption(
-      new Option(
-        "--format <FORMAT>",
-        "jsonl, unless there are --columns or the file's name ends with .csv",
-      ).choices(["jsonl", "csv"]),
-    )
-    .option(
-      "--columns <NAMES>",
-      "of CSV: context, sequence, time, payload, metadata, id, hash, lamport, key, by, cause, meta.NAME, json.PATH, span.NAME, step.NAME (a row for each step)",
-      nameList,
-    )
-    .addOption(new Option("--delimiter <NAME>", "between the cells of CSV").choices(delimiterNames));
-  return addOutputOptions(command);
-}
-
-async function dump(session: Session, contexts: string | undefined, options: DumpOptions): Promise<void> {
+export const dumpCommand = serverCommand(grammar, async (session, contexts, options) => {
   await printEntries(session, contexts, options, (selection) => session.client.scan(selection));
-}
+});
 
 /** Prints the entries that `read` yields for the selection of the options. */
 export async function printEntries(

@@ -1,21 +1,33 @@
-import { Command, Option } from "commander";
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
-import { type CliIo, ClosedPipeError } from "../cli-io.ts";
-import { type ErasureOptions, Erasures, rangeText } from "../erase/erasures.ts";
+import { ClosedPipeError } from "../cli-io.ts";
+import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
+import { Erasures, rangeText } from "../erase/erasures.ts";
 import { UsageError } from "../errors.ts";
 import { sequence } from "../options.ts";
-import { serverCommand, type Session } from "../session.ts";
+import { type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
-
-interface EraseOptions extends ErasureOptions {
-  readonly from?: bigint;
-  readonly to?: bigint;
-  readonly whole?: boolean;
-}
 
 const ofContext = ["from", "to", "whole"];
 
-const examples = `
+const grammar = {
+  description: "destroy the contents of entries, and keep every proof valid",
+  takesLong: true,
+  arguments: [["[CTX[@SEQ]]", "one entry with its parts, or a whole context, which is then taken off lists"]],
+  options: {
+    "--from <N>": { help: "only entries from this sequence on", parse: sequence },
+    "--to <N>": { help: "only entries up to this sequence", parse: sequence },
+    "--whole": "treat the whole argument as the context, even if it ends with @ and digits",
+    "--conversation <CTX>": {
+      help: "a conversation with its traces, subagents and runs",
+      conflicts: ofContext,
+    },
+    "--user <ID>": { help: "all conversations of this user", conflicts: [...ofContext, "conversation"] },
+    "--whole-traces": "with --conversation or --user: also other conversations' records in shared traces",
+    "--dry-run": "with --conversation or --user: only show the plan",
+    "--reason <TEXT>": "why; every reader sees it, and it cannot be erased",
+    "-y, --yes": "do not ask on a terminal",
+  },
+  examples: `
 Examples:
   converge-ledger erase demo@7 --reason "request 4711"
   converge-ledger erase demo --from 10 --to 20
@@ -26,36 +38,13 @@ Examples:
 Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
 who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
 On PostgreSQL the bytes stay in the database's files until "converge-ledger compact", and in its logs; the answer lists these places.
-The exit code is 1 if a node has not finished; it will finish by itself. After an interruption, repeat the command.`;
+The exit code is 1 if a node has not finished; it will finish by itself. After an interruption, repeat the command.`,
+} as const satisfies Grammar;
+
+export type EraseOptions = OptionsOf<typeof grammar>;
 
 /** `erase CTX[@SEQ]`, `erase --conversation CTX` and `erase --user ID`: destroy the contents of entries. */
-export function eraseCommand(io: CliIo): Command {
-  const command = new Command("erase")
-    .setOptionValue("takesLong", true)
-    .description("destroy the contents of entries, and keep every proof valid")
-    .argument("[CTX[@SEQ]]", "one entry with its parts, or a whole context, which is then taken off lists")
-    .option("--from <N>", "only entries from this sequence on", sequence)
-    .option("--to <N>", "only entries up to this sequence", sequence)
-    .option("--whole", "treat the whole argument as the context, even if it ends with @ and digits")
-    .addOption(
-      new Option("--conversation <CTX>", "a conversation with its traces, subagents and runs").conflicts(
-        ofContext,
-      ),
-    )
-    .addOption(
-      new Option("--user <ID>", "all conversations of this user").conflicts([...ofContext, "conversation"]),
-    )
-    .option(
-      "--whole-traces",
-      "with --conversation or --user: also other conversations' records in shared traces",
-    )
-    .option("--dry-run", "with --conversation or --user: only show the plan")
-    .option("--reason <TEXT>", "why; every reader sees it, and it cannot be erased")
-    .option("-y, --yes", "do not ask on a terminal");
-  return serverCommand(io, command, examples, erase);
-}
-
-async function erase(session: Session, name: string | undefined, options: EraseOptions): Promise<void> {
+export const eraseCommand = serverCommand(grammar, async (session, name, options) => {
   if ((name === undefined) === ((options.conversation ?? options.user) === undefined))
     throw new UsageError("name what to erase: one of CTX[@SEQ], --conversation CTX and --user ID");
   if (name === undefined) {
@@ -78,7 +67,7 @@ async function erase(session: Session, name: string | undefined, options: EraseO
   await erasures.confirm(`${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)}`);
   for (const range of ranges) await erasures.erase(contextId, range);
   await erasures.finish();
-}
+});
 
 /** One entry may stand for a value that `put` has split. It comes last, so that after a failure it still names its parts. */
 async function withParts(

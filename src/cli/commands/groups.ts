@@ -1,5 +1,4 @@
 import { refused } from "../../core/reasons.ts";
-import { Argument, Command } from "commander";
 import type { GroupItem } from "../../client/group-calls.ts";
 import { defined } from "../../core/defined.ts";
 import { limits } from "../../core/limits.ts";
@@ -9,18 +8,13 @@ import type {
 } from "../../gen/converge/ledger/v1/discovery_pb.ts";
 import { readAll } from "../../tasks/read-all.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
-import { metadataPair } from "../options.ts";
+import { metadataPair, serverOptions } from "../options.ts";
 import { warnOfPattern } from "../patterns.ts";
 import { printAnswer } from "../print.ts";
-import {
-  addServerOptions,
-  type Schemas,
-  type Session,
-  type SessionOptions,
-  withSession,
-} from "../session.ts";
+import { type Schemas, type Session, withSession } from "../session.ts";
 import {
   clientPairText,
   escapeText,
@@ -32,16 +26,25 @@ import {
   valueName,
 } from "../text.ts";
 
-const actions = ["members", "join", "send"] as const;
-type Action = (typeof actions)[number];
-
-interface GroupsOptions extends SessionOptions {
-  readonly name?: string;
-  readonly memberId?: string;
-  readonly meta: Record<string, string>;
-}
-
-const examples = `
+const grammar = {
+  description: "show or join the group of processes that work on a context, or send it a message",
+  arguments: [
+    ["<ACTION>", "what to do", { choices: ["members", "join", "send"] }],
+    ["<CTX>", "the context whose group it is; it need not exist"],
+    ["[TEXT]", "send: the message as text, or - to read it from standard input"],
+  ],
+  options: {
+    "--name <NAME>": "join: a display name for this member",
+    "--member-id <ID>":
+      "join, send: the id of this member; without it join makes one, and send has no sender",
+    "--meta <NAME=VALUE>": {
+      help: "join: metadata that other members can read; may be repeated",
+      parse: metadataPair,
+      default: {},
+    },
+    ...serverOptions,
+  },
+  examples: `
 Examples:
   converge-ledger groups join demo --name planner
   converge-ledger groups send demo "look at 17"
@@ -56,40 +59,20 @@ Text columns, separated by tabs:
   members  "member", member id, name, node id, time of joining, metadata
            "server", node id, name, gRPC address, state, and for the leader "leader" on a terminal, "home" in a pipe
            "watchers", node id, name, number of watchers
-  send     the id of the message, the number of members present`;
+  send     the id of the message, the number of members present`,
+} as const satisfies Grammar;
 
 /** `groups members|join|send CTX`: the processes that belong to a context. */
-export function groupsCommand(io: CliIo): Command {
-  const command = new Command("groups")
-    .description("show or join the group of processes that work on a context, or send it a message")
-    .addArgument(new Argument("<ACTION>", "what to do").choices(actions))
-    .argument("<CTX>", "the context whose group it is; it need not exist")
-    .argument("[TEXT]", "send: the message as text, or - to read it from standard input")
-    .option("--name <NAME>", "join: a display name for this member")
-    .option(
-      "--member-id <ID>",
-      "join, send: the id of this member; without it join makes one, and send has no sender",
-    )
-    .option(
-      "--meta <NAME=VALUE>",
-      "join: metadata that other members can read; may be repeated",
-      metadataPair,
-      {},
-    );
-  addServerOptions(command).addHelpText("after", examples);
-  return command.action(
-    async (action: Action, context: string, text: string | undefined, options: GroupsOptions) => {
-      if (action !== "send" && text !== undefined) throw new UsageError(`${action} takes no TEXT`);
-      if (action === "send" && text === undefined)
-        throw new UsageError('missing TEXT: give the message as text or as - ("" is empty)');
-      await withSession(io, options, async (session) => {
-        await warnOfPattern(session, context);
-        if (text !== undefined) await sendToGroup(session, context, text, options.memberId);
-        else await (action === "join" ? joinGroup : showGroup)(session, context, options);
-      });
-    },
-  );
-}
+export const groupsCommand = defineCommand(grammar, async ({ io }, action, context, text, options) => {
+  if (action !== "send" && text !== undefined) throw new UsageError(`${action} takes no TEXT`);
+  if (action === "send" && text === undefined)
+    throw new UsageError('missing TEXT: give the message as text or as - ("" is empty)');
+  await withSession(io, options, async (session) => {
+    await warnOfPattern(session, context);
+    if (text !== undefined) await sendToGroup(session, context, text, options.memberId);
+    else await (action === "join" ? joinGroup : showGroup)(session, context, options);
+  });
+});
 
 /** Prints who is in a group, who serves its context and who watches it. */
 async function showGroup(session: Session, contextId: string): Promise<void> {
@@ -129,7 +112,7 @@ function groupLines(
 async function joinGroup(
   { client, io, json, schemas, signal }: Session,
   contextId: string,
-  { name = "", memberId, meta }: GroupsOptions,
+  { name = "", memberId, meta }: OptionsOf<typeof grammar>,
 ): Promise<void> {
   const who = { name, metadata: meta, ...defined({ memberId }) };
   for await (const item of client.groups.join(contextId, { ...who, signal })) {

@@ -1,21 +1,55 @@
-import { Command, Option } from "commander";
 import { quote } from "../../core/errors.ts";
 import { delimiters } from "../../search/scan/output/csv.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import type { SourceOptions, Totals } from "../import/import-source.ts";
+import type { Totals } from "../import/import-source.ts";
 import { describeSource, type Source } from "../import/source.ts";
 import { notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { Progress } from "../progress.ts";
-import { serverCommand, type Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
-interface ImportOptions extends SourceOptions {
-  readonly source?: string;
-}
-
-const examples = `
+const grammar = {
+  description: "append the records of JSON Lines, a JSON array or CSV; safe to run again",
+  arguments: [["[FILE...]", "the files, in order; - or none is standard input"]],
+  options: {
+    "--context <CTX>": { help: "the context of all entries", conflicts: ["contextField"] },
+    "--context-field <FIELD>": "take the context from a field or column; a.b is b within a",
+    "--prefix <PREFIX>": "put this before every context",
+    "--key <KEY>": { help: "the key of all entries", conflicts: ["keyField"] },
+    "--key-field <FIELD>": "take the key from a field",
+    "--key-prefix <PREFIX>": "put this before every key",
+    "--id-field <FIELD>": "the field for the metadata id, if it is not id, uuid or the like",
+    "--time-field <FIELD>": "the field for the metadata time, if it is not time, timestamp or the like",
+    "--format <FORMAT>": { help: "recognised unless given", choices: ["jsonl", "json", "csv"] },
+    "--shape <SHAPE>": {
+      help: "the meaning of a record; recognised unless given",
+      choices: ["records", "messages", "conversations", "claude", "entries"],
+    },
+    "--delimiter <NAME>": {
+      help: "between the cells of CSV: comma, semicolon, tab or a character",
+      parse: delimiterOf,
+    },
+    "--header-line <N>": { help: "the line of CSV that names the columns; 0 if none does", parse: count },
+    "--header-rows <N>": {
+      help: "how many rows of CSV name the columns together; 1 unless given",
+      parse: headerRowsOf,
+    },
+    "--decimal <MARK>": {
+      help: "comma stores 1.250,5 of CSV as 1250.5; point keeps cells as they are",
+      choices: ["comma", "point"],
+    },
+    "--date-order <ORDER>": {
+      help: "whether the day or the month is first in 04/03/2026",
+      choices: ["dmy", "mdy"],
+    },
+    "--encoding <NAME>": {
+      help: "such as shift_jis; UTF-8, UTF-16 and Windows-1252 are recognised",
+      parse: encodingOf,
+    },
+    "--source <NAME>": "the name by which a later run knows this input; the file's full path unless given",
+  },
+  examples: `
 Examples:
   converge-ledger import events.jsonl --context-field agent --prefix agents/ --key-field type
   converge-ledger import orders.csv --context orders --time-field "Order date"
@@ -25,97 +59,13 @@ Examples:
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
 Chat messages, transcripts of Claude Code and the output of dump get contexts and keys of their own.
 
-Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`;
+Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`,
+} as const satisfies Grammar;
+
+export type ImportOptions = OptionsOf<typeof grammar>;
 
 /** `import [FILE...]`: appends the records of JSON Lines, JSON arrays and CSV. */
-export function importCommand(io: CliIo): Command {
-  const command = new Command("import")
-    .description("append the records of JSON Lines, a JSON array or CSV; safe to run again")
-    .argument("[FILE...]", "the files, in order; - or none is standard input")
-    .addOption(new Option("--context <CTX>", "the context of all entries").conflicts("contextField"))
-    .option("--context-field <FIELD>", "take the context from a field or column; a.b is b within a")
-    .option("--prefix <PREFIX>", "put this before every context")
-    .addOption(new Option("--key <KEY>", "the key of all entries").conflicts("keyField"))
-    .option("--key-field <FIELD>", "take the key from a field")
-    .option("--key-prefix <PREFIX>", "put this before every key")
-    .option("--id-field <FIELD>", "the field for the metadata id, if it is not id, uuid or the like")
-    .option(
-      "--time-field <FIELD>",
-      "the field for the metadata time, if it is not time, timestamp or the like",
-    )
-    .addOption(new Option("--format <FORMAT>", "recognised unless given").choices(["jsonl", "json", "csv"]))
-    .addOption(
-      new Option("--shape <SHAPE>", "the meaning of a record; recognised unless given").choices([
-        "records",
-        "messages",
-        "conversations",
-        "claude",
-        "entries",
-      ]),
-    )
-    .option(
-      "--delimiter <NAME>",
-      "between the cells of CSV: comma, semicolon, tab or a character",
-      delimiterOf,
-    )
-    .option("--header-line <N>", "the line of CSV that names the columns; 0 if none does", count)
-    .option(
-      "--header-rows <N>",
-      "how many rows of CSV name the columns together; 1 unless given",
-      headerRowsOf,
-    )
-    .addOption(
-      new Option(
-        "--decimal <MARK>",
-        "comma stores 1.250,5 of CSV as 1250.5; point keeps cells as they are",
-      ).choices(["comma", "point"]),
-    )
-    .addOption(
-      new Option("--date-order <ORDER>", "whether the day or the month is first in 04/03/2026").choices([
-        "dmy",
-        "mdy",
-      ]),
-    )
-    .option(
-      "--encoding <NAME>",
-      "such as shift_jis; UTF-8, UTF-16 and Windows-1252 are recognised",
-      encodingOf,
-    )
-    .option(
-      "--source <NAME>",
-      "the name by which a later run knows this input; the file's full path unless given",
-    );
-  return serverCommand(io, command, examples, importFiles);
-}
-
-function delimiterOf(text: string): string {
-  const delimiter = new Map(Object.entries(delimiters)).get(text) ?? text;
-  if (!/^[^"\r\n]$/u.test(delimiter))
-    throw new UsageError(`--delimiter ${quote(text)}: use comma, semicolon, tab or one character`);
-  return delimiter;
-}
-
-function headerRowsOf(text: string): number {
-  if (!/^[1-9]$/.test(text))
-    throw new UsageError(
-      `--header-rows ${quote(text)}: use 1 to 9, or --header-line 0 if there is no header`,
-    );
-  return Number(text);
-}
-
-function encodingOf(text: string): string {
-  try {
-    return new TextDecoder(text as Bun.Encoding).encoding;
-  } catch {
-    throw new UsageError(`--encoding ${quote(text)}: use a name such as utf-8, windows-1252 or shift_jis`);
-  }
-}
-
-async function importFiles(
-  session: Session,
-  files: readonly string[],
-  options: ImportOptions,
-): Promise<void> {
+export const importCommand = serverCommand(grammar, async (session, files, options) => {
   const { io, json } = session;
   if (files.length === 0 && io.stdin.isTerminal)
     throw new UsageError("missing FILE: name the files, or pipe the records to standard input");
@@ -140,6 +90,29 @@ async function importFiles(
   const { added, present, contexts } = totals;
   const summary = json ? JSON.stringify({ added, present, contexts: contexts.size }) : summaryText(totals);
   await io.stdout.write(`${summary}\n`);
+});
+
+function delimiterOf(text: string): string {
+  const delimiter = new Map(Object.entries(delimiters)).get(text) ?? text;
+  if (!/^[^"\r\n]$/u.test(delimiter))
+    throw new UsageError(`--delimiter ${quote(text)}: use comma, semicolon, tab or one character`);
+  return delimiter;
+}
+
+function headerRowsOf(text: string): number {
+  if (!/^[1-9]$/.test(text))
+    throw new UsageError(
+      `--header-rows ${quote(text)}: use 1 to 9, or --header-line 0 if there is no header`,
+    );
+  return Number(text);
+}
+
+function encodingOf(text: string): string {
+  try {
+    return new TextDecoder(text as Bun.Encoding).encoding;
+  } catch {
+    throw new UsageError(`--encoding ${quote(text)}: use a name such as utf-8, windows-1252 or shift_jis`);
+  }
 }
 
 function totalBytes(sources: readonly Source[]): number | undefined {

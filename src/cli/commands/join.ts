@@ -1,29 +1,23 @@
 import { refused } from "../../core/reasons.ts";
-import { Command } from "commander";
 import type { JoinOutcome } from "../../gen/converge/ledger/v1/membership_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { printAnswer } from "../print.ts";
-import { serverCommand, type Session } from "../session.ts";
 import { countText, escapeText, row } from "../text.ts";
 
-const examples = `
+const grammar = {
+  description: "make the server join the cluster of the nodes at these addresses",
+  arguments: [["<ADDR...>", "gossip address of a node: HOST or HOST:PORT, with port 7946 by default"]],
+  examples: `
 Examples:
   converge-ledger join 10.0.0.5
   converge-ledger join 10.0.0.5:7946 [fd00::6]:7946 ledger.example
 
 One address of the cluster is enough: its nodes know each other. The exit code is 1 if none was reached. A server that is
-started with --join does this by itself, and retries.`;
+started with --join does this by itself, and retries.`,
+} as const satisfies Grammar;
 
-/** `join ADDR...`: lets a server join others. */
-export function joinCommand(io: CliIo): Command {
-  const command = new Command("join")
-    .description("make the server join the cluster of the nodes at these addresses")
-    .argument("<ADDR...>", "gossip address of a node: HOST or HOST:PORT, with port 7946 by default");
-  return serverCommand(io, command, examples, joinCluster);
-}
-
-/** Lets the server join others, and prints how each answered. Throws if none was reached. */
-async function joinCluster(session: Session, addresses: readonly string[]): Promise<void> {
+/** `join ADDR...`: lets a server join others. Prints how each answered. Throws if none was reached. */
+export const joinCommand = serverCommand(grammar, async (session, addresses) => {
   const { client, signal } = session;
   const answer = await client.membership.join(addresses, { signal });
   await printAnswer(session, answer, ({ outcomes }) => outcomes.map(outcomeLine).join(""));
@@ -34,7 +28,7 @@ async function joinCluster(session: Session, addresses: readonly string[]): Prom
     "NONE_JOINED",
     `none of ${countText(answer.outcomes.length, "address", "addresses")} was reached`,
   );
-}
+});
 
 function outcomeLine({ address, members, error }: JoinOutcome): string {
   const how = error === "" ? ["joined", members] : ["failed", escapeText(error)];

@@ -1,17 +1,31 @@
-import { Command } from "commander";
 import { open, rm } from "node:fs/promises";
 import { base64 } from "../../core/base64.ts";
 import { hex } from "../../core/hex.ts";
 import { fitDirectory } from "../../system/replace-file.ts";
 import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar } from "../command.ts";
 import { OutputError, UsageError } from "../errors.ts";
-import { addConfigOption, addSettings, type Flags, loadSettings } from "../options.ts";
+import { configOption, type Flags, jsonOption, loadSettings, settingOptions } from "../options.ts";
 import { standardOutput } from "../output.ts";
 import { escapeText } from "../text.ts";
 import type { KeyChange } from "../../proofs/integrity.ts";
 import type { Tools } from "../tools.ts";
 
-const examples = `
+const grammar = {
+  description:
+    "make the key that checkpoints of a data directory are signed with, add a new one, or retire old ones; or make a key for gossip",
+  options: {
+    "--rotate": "add a new key; checkpoints carry the signatures of all, newest first",
+    "--retire": "erase the private half of every key but the newest",
+    "--restored":
+      "the directory was restored from a copy: sign in a new generation when the server next starts",
+    "--gossip": "make a key for the gossip of a cluster instead: 32 bytes in base64",
+    "-o, --output <FILE>": "with --gossip: write the key to a new file that its owner alone can read",
+    ...settingOptions("data", "store", "store-password-file", "key-file", "log-name", "node-name"),
+    ...configOption,
+    ...jsonOption,
+  },
+  examples: `
 Examples:
   converge-ledger keygen --data /var/lib/ledger
   converge-ledger keygen --data /var/lib/ledger --rotate
@@ -31,47 +45,26 @@ server signs under new names; what was signed before stays valid. For a database
 has marked as moved.
 
 With --gossip it makes a key that encrypts the gossip of a cluster, for --gossip-key-file of every node and for
-"keyring add". It has nothing to do with the keys of a data directory.`;
+"keyring add". It has nothing to do with the keys of a data directory.`,
+} as const satisfies Grammar;
 
 /** `keygen`: makes, rotates and retires the keys that checkpoints are signed with, and makes keys for gossip. */
-export function keygenCommand(io: CliIo, tools: Tools): Command {
-  const command = new Command("keygen")
-    .description(
-      "make the key that checkpoints of a data directory are signed with, add a new one, or retire old ones; or make a key for gossip",
-    )
-    .option("--rotate", "add a new key; checkpoints carry the signatures of all, newest first")
-    .option("--retire", "erase the private half of every key but the newest")
-    .option(
-      "--restored",
-      "the directory was restored from a copy: sign in a new generation when the server next starts",
-    )
-    .option("--gossip", "make a key for the gossip of a cluster instead: 32 bytes in base64")
-    .option(
-      "-o, --output <FILE>",
-      "with --gossip: write the key to a new file that its owner alone can read",
-    );
-  addConfigOption(
-    addSettings(command, "data", "store", "store-password-file", "key-file", "log-name", "node-name"),
-  )
-    .option("--json", "print JSON, errors included")
-    .addHelpText("after", examples);
-  return command.action(async (flags: Flags) => {
-    const json = flags["json"] === true;
-    if (flags["gossip"] === true) return await makeGossipKey(io, tools, gossipOutput(flags), json);
-    if (flags["output"] !== undefined) throw new UsageError("--output needs --gossip");
-    const change = changeOf(flags);
-    const { config } = await loadSettings(io, "server", flags);
-    const { outcome, log } = await tools.changeKeys(config, change);
-    if (json) {
-      const named = log === undefined ? {} : { origin: log.origin, verifierKeys: log.keys };
-      return await io.stdout.write(`${JSON.stringify({ outcome, ...named })}\n`);
-    }
-    await io.stdout.write((log?.keys ?? []).map((key) => `${escapeText(key)}\n`).join(""));
-    const isRetired = change === "retire" && outcome === "unchanged";
-    await io.stderr.write(`${outcomeTexts[isRetired ? "already retired" : outcome]}\n`);
-    if (log === undefined) await io.stderr.write(`${noName}\n`);
-  });
-}
+export const keygenCommand = defineCommand(grammar, async ({ io, tools }, flags) => {
+  const json = flags.json === true;
+  if (flags.gossip === true) return await makeGossipKey(io, tools, gossipOutput(flags), json);
+  if (flags.output !== undefined) throw new UsageError("--output needs --gossip");
+  const change = changeOf(flags);
+  const { config } = await loadSettings(io, "server", flags);
+  const { outcome, log } = await tools.changeKeys(config, change);
+  if (json) {
+    const named = log === undefined ? {} : { origin: log.origin, verifierKeys: log.keys };
+    return await io.stdout.write(`${JSON.stringify({ outcome, ...named })}\n`);
+  }
+  await io.stdout.write((log?.keys ?? []).map((key) => `${escapeText(key)}\n`).join(""));
+  const isRetired = change === "retire" && outcome === "unchanged";
+  await io.stderr.write(`${outcomeTexts[isRetired ? "already retired" : outcome]}\n`);
+  if (log === undefined) await io.stderr.write(`${noName}\n`);
+});
 
 function gossipOutput({ rotate, retire, restored, output }: Flags): string | undefined {
   if (rotate === true || retire === true)

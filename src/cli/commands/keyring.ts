@@ -1,5 +1,4 @@
 import { refused } from "../../core/reasons.ts";
-import { Argument, Command } from "commander";
 import { unbase64 } from "../../core/base64.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import {
@@ -8,16 +7,23 @@ import {
   type GossipKeyReport,
 } from "../../gen/converge/ledger/v1/membership_pb.ts";
 import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { keyLines, readText } from "../input.ts";
 import { printAnswer } from "../print.ts";
-import { serverCommand, type Session } from "../session.ts";
+import { type Session } from "../session.ts";
 import { countText, escapeText, row } from "../text.ts";
 
 const actions = ["list", "add", "use", "remove"] as const;
 type Action = (typeof actions)[number];
 
-const examples = `
+const grammar = {
+  description: "list or change the keys that encrypt the gossip of the cluster, on every member",
+  arguments: [
+    ["<ACTION>", "what to do", { choices: actions }],
+    ["[KEY]", "add: the key in base64, or - for standard input; use, remove: the id of the key"],
+  ],
+  examples: `
 Examples:
   converge-ledger keyring list
   converge-ledger keygen --gossip -o new.key && converge-ledger keyring add - < new.key
@@ -28,20 +34,15 @@ To change the key of a running cluster: add the new one, use it, remove the old 
 each key is named by its id, as "list" prints it. A key on the command line stays in the shell's history; "-" reads it from
 standard input. The exit code is 1 if a member did not follow; repeat the command then.
 
-Text columns, separated by tabs: id, how many members have the key, how many write with it.`;
+Text columns, separated by tabs: id, how many members have the key, how many write with it.`,
+} as const satisfies Grammar;
 
 /** `keyring list|add|use|remove`: shows and changes the keys that encrypt gossip. */
-export function keyringCommand(io: CliIo): Command {
-  const command = new Command("keyring")
-    .description("list or change the keys that encrypt the gossip of the cluster, on every member")
-    .addArgument(new Argument("<ACTION>", "what to do").choices(actions))
-    .argument("[KEY]", "add: the key in base64, or - for standard input; use, remove: the id of the key");
-  return serverCommand(io, command, examples, async (session, action: Action, key: string | undefined) => {
-    const report = await act(session, action, key);
-    await printAnswer(session, report, ({ keys }) => keys.map(keyLine).join(""));
-    if (report.failures.length > 0) throw incomplete(report.failures);
-  });
-}
+export const keyringCommand = serverCommand(grammar, async (session, action, key) => {
+  const report = await act(session, action, key);
+  await printAnswer(session, report, ({ keys }) => keys.map(keyLine).join(""));
+  if (report.failures.length > 0) throw incomplete(report.failures);
+});
 
 async function act(
   { client, io, signal }: Session,

@@ -1,55 +1,37 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { Command } from "commander";
 import { stat } from "node:fs/promises";
 import type { LoadStreamRequestSchema, LoadStreamResponse } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
 import { tellRateLimit } from "../notices.ts";
 import { printAnswer } from "../print.ts";
 import { Progress } from "../progress.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Session } from "../session.ts";
 import { countText } from "../text.ts";
 
-interface LoadOptions extends SessionOptions {
-  readonly failIfExists?: boolean;
-  readonly expectRoot?: string;
-  readonly allowUnverified?: boolean;
-}
-
-const examples = `
+const grammar = {
+  description: "restore a snapshot of any size; it becomes visible only after all of it is verified",
+  arguments: [
+    ["<CTX>", "the context to restore into; if it has entries, only what follows them is added"],
+    ["<FILE>", "the snapshot; - is standard input"],
+  ],
+  options: {
+    "--fail-if-exists": "refuse if the context has entries",
+    "--expect-root <ENTRIES:ROOT>": { help: "refuse any other snapshot", parse: rootText },
+    "--allow-unverified": "accept a version 1 snapshot, which has no root and cannot be verified",
+  },
+  examples: `
 Examples:
   converge-ledger load copy demo.cls --fail-if-exists
   converge-ledger load demo demo.cls --expect-root 12:9f86d0...
   converge-ledger load demo version1.bin --allow-unverified
-  ssh backup 'cat demo.cls' | converge-ledger load demo -`;
+  ssh backup 'cat demo.cls' | converge-ledger load demo -`,
+} as const satisfies Grammar;
 
-/** `load CTX FILE`: restores a snapshot. */
-export function loadCommand(io: CliIo): Command {
-  const command = new Command("load")
-    .description("restore a snapshot of any size; it becomes visible only after all of it is verified")
-    .argument("<CTX>", "the context to restore into; if it has entries, only what follows them is added")
-    .argument("<FILE>", "the snapshot; - is standard input")
-    .option("--fail-if-exists", "refuse if the context has entries")
-    .option("--expect-root <ENTRIES:ROOT>", "refuse any other snapshot", rootText)
-    .option("--allow-unverified", "accept a version 1 snapshot, which has no root and cannot be verified");
-  return serverCommand(io, command, examples, loadSnapshot);
-}
-
-function rootText(text: string): string {
-  if (/^\d+:[0-9a-f]{64}$/i.test(text)) return text.toLowerCase();
-  throw new UsageError(`${JSON.stringify(text)} is not ENTRIES:ROOT with a root of 64 hexadecimal digits`);
-}
-
-const chunkBytes = 256 * 1024;
-
-/** Loads a file or standard input, and prints what it brought. */
-async function loadSnapshot(
-  session: Session,
-  contextId: string,
-  file: string,
-  { failIfExists = false, expectRoot = "", allowUnverified = false }: LoadOptions,
-): Promise<void> {
+/** `load CTX FILE`: restores a snapshot from a file or standard input, and prints what it brought. */
+export const loadCommand = serverCommand(grammar, async (session, contextId, file, flags) => {
+  const { failIfExists = false, expectRoot = "", allowUnverified = false } = flags;
   const options = { contextId, failIfExists, expectedRoot: expectRoot, allowUnverified };
   const [{ readFailure }, { pause }] = await Promise.all([
     import("../../client/failure.ts"),
@@ -67,7 +49,14 @@ async function loadSnapshot(
       await pause(failure.retryAfterMs, session.signal);
     }
   }
+});
+
+function rootText(text: string): string {
+  if (/^\d+:[0-9a-f]{64}$/i.test(text)) return text.toLowerCase();
+  throw new UsageError(`${JSON.stringify(text)} is not ENTRIES:ROOT with a root of 64 hexadecimal digits`);
 }
+
+const chunkBytes = 256 * 1024;
 
 /** Sends a snapshot as it is read, so its size does not matter. */
 async function send(

@@ -1,61 +1,60 @@
-import { Command, Option } from "commander";
 import { limits } from "../../core/limits.ts";
 import type { ContextInfo } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { noContextsText, notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { printAnswer } from "../print.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Session } from "../session.ts";
 import { escapeText, row, timeText } from "../text.ts";
 
-interface LsOptions extends SessionOptions {
-  readonly limit?: number;
-  readonly startAfter?: string;
-  readonly recent?: boolean;
-  readonly pageToken?: string;
-}
-
-const examples = `
+const grammar = {
+  description: "list contexts by id, or by last change",
+  arguments: [
+    ["[PREFIX]", "only contexts whose ids begin with this; 'PREFIX*' means the same", { default: "" }],
+  ],
+  options: {
+    "-n, --limit <N>": { help: "at most this many", parse: count },
+    "--start-after <CTX>": "only contexts after this id",
+    "-t, --recent": { help: "by last change, the newest first", conflicts: ["startAfter"] },
+    "--page-token <TOKEN>": {
+      help: "continue a list by last change; implies --recent",
+      implies: { recent: true },
+      conflicts: ["startAfter"],
+    },
+  },
+  examples: `
 Examples:
   converge-ledger ls
   converge-ledger ls agents/ -n 100
   converge-ledger ls threads/ --recent -n 20
   converge-ledger ls --json
 
-Text columns, separated by tabs: context, newest sequence, bytes, time of the newest entry.`;
+Text columns, separated by tabs: context, newest sequence, bytes, time of the newest entry.`,
+} as const satisfies Grammar;
 
 /** `ls [PREFIX]`: lists contexts. */
-export function lsCommand(io: CliIo): Command {
-  const command = new Command("ls")
-    .description("list contexts by id, or by last change")
-    .argument("[PREFIX]", "only contexts whose ids begin with this; 'PREFIX*' means the same", "")
-    .option("-n, --limit <N>", "at most this many", count)
-    .option("--start-after <CTX>", "only contexts after this id")
-    .addOption(new Option("-t, --recent", "by last change, the newest first").conflicts("startAfter"))
-    .addOption(
-      new Option("--page-token <TOKEN>", "continue a list by last change; implies --recent")
-        .implies({ recent: true })
-        .conflicts("startAfter"),
-    );
-  return serverCommand(io, command, examples, async (session, given: string, options: LsOptions) => {
-    const { client, signal } = session;
-    const { listedPrefix } = await import("../../client/context-pattern.ts");
-    const prefix = await listedPrefix(session, given);
-    if (options.recent === true) return await printRecent(session, prefix, options);
-    const { limit = Infinity, startAfter = "" } = options;
-    const unanswered = new Set<string>();
-    const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
-    let isEmpty = true;
-    for await (const context of client.list({ prefix, startAfter, limit, signal, onUnanswered })) {
-      isEmpty = false;
-      await printAnswer(session, context, contextLine);
-    }
-    if (isEmpty && prefix !== "" && startAfter === "") await notify(session, "empty", noContextsText(prefix));
-    if (unanswered.size > 0) await tellUnanswered(session, [...unanswered]);
-  });
-}
+export const lsCommand = serverCommand(grammar, async (session, given, options) => {
+  const { client, signal } = session;
+  const { listedPrefix } = await import("../../client/context-pattern.ts");
+  const prefix = await listedPrefix(session, given);
+  if (options.recent === true) return await printRecent(session, prefix, options);
+  const { limit = Infinity, startAfter = "" } = options;
+  const unanswered = new Set<string>();
+  const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
+  let isEmpty = true;
+  for await (const context of client.list({ prefix, startAfter, limit, signal, onUnanswered })) {
+    isEmpty = false;
+    await printAnswer(session, context, contextLine);
+  }
+  if (isEmpty && prefix !== "" && startAfter === "") await notify(session, "empty", noContextsText(prefix));
+  if (unanswered.size > 0) await tellUnanswered(session, [...unanswered]);
+});
 
-async function printRecent(session: Session, prefix: string, options: LsOptions): Promise<void> {
+async function printRecent(
+  session: Session,
+  prefix: string,
+  options: OptionsOf<typeof grammar>,
+): Promise<void> {
   const { client, signal } = session;
   const unanswered = new Set<string>();
   let { limit: left = Infinity, pageToken = "" } = options;

@@ -1,17 +1,19 @@
-import { Argument, Command } from "commander";
 import type { MemberWatchItem } from "../../client/member-watch.ts";
 import type { Member } from "../../gen/converge/ledger/v1/membership_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { printAnswer, writeCopiesText } from "../print.ts";
-import { type Schemas, serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Schemas, Session } from "../session.ts";
 import { escapeText, row, table, textOrDash, timeText, valueName } from "../text.ts";
 
-interface MembersOptions extends SessionOptions {
-  readonly watch?: boolean;
-}
-
-const examples = `
+const grammar = {
+  description: "list the members of the cluster as the server sees them, or forget a dead one",
+  arguments: [
+    ["[ACTION]", "forget: remove a dead member from the list of every node", { choices: ["forget"] }],
+    ["[NAME]", "the member to forget"],
+  ],
+  options: { "-w, --watch": "print every change until Ctrl-C, across restarts of the server" },
+  examples: `
 Examples:
   converge-ledger members
   converge-ledger members --watch
@@ -21,29 +23,19 @@ Examples:
 Text columns, separated by tabs: name, state, gossip address, gRPC address, version, since when it is in that state,
 "self" for the node that answers, REPLICAS/WRITE-COPIES as in 3/majority, and "read-only" for a node that takes no appends now, or
 "leaving" for one whose contexts others take over. On a terminal they are padded and have a heading. With --watch a line for each
-change follows until Ctrl-C, beginning with the kind of change.`;
+change follows until Ctrl-C, beginning with the kind of change.`,
+} as const satisfies Grammar;
 
 /** `members [forget NAME]`: lists the members of the cluster, or takes one off. */
-export function membersCommand(io: CliIo): Command {
-  const command = new Command("members")
-    .description("list the members of the cluster as the server sees them, or forget a dead one")
-    .addArgument(
-      new Argument("[ACTION]", "forget: remove a dead member from the list of every node").choices([
-        "forget",
-      ]),
-    )
-    .argument("[NAME]", "the member to forget")
-    .option("-w, --watch", "print every change until Ctrl-C, across restarts of the server");
-  return serverCommand(io, command, examples, async (session, action, name, { watch }: MembersOptions) => {
-    if (action === undefined) return await (watch === true ? followMembers : listMembers)(session);
-    if (typeof name !== "string") throw new UsageError("missing NAME: name the member to forget");
-    if (watch === true) throw new UsageError("forget and --watch exclude each other");
-    await session.client.membership.forget(name, { signal: session.signal });
-    await io.stdout.write(
-      session.json ? `${JSON.stringify({ forgotten: name })}\n` : row(["forgotten", escapeText(name)]),
-    );
-  });
-}
+export const membersCommand = serverCommand(grammar, async (session, action, name, { watch }) => {
+  if (action === undefined) return await (watch === true ? followMembers : listMembers)(session);
+  if (typeof name !== "string") throw new UsageError("missing NAME: name the member to forget");
+  if (watch === true) throw new UsageError("forget and --watch exclude each other");
+  await session.client.membership.forget(name, { signal: session.signal });
+  await session.io.stdout.write(
+    session.json ? `${JSON.stringify({ forgotten: name })}\n` : row(["forgotten", escapeText(name)]),
+  );
+});
 
 /** Prints the members of the cluster. */
 async function listMembers(session: Session): Promise<void> {

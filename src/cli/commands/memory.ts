@@ -1,35 +1,30 @@
-import { Command } from "commander";
 import type { LocalMemory } from "../../mcp/local-memory.ts";
 import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar } from "../command.ts";
 import { Ended, interruptedExitCode } from "../errors.ts";
-import type { Tools } from "../tools.ts";
 
-const examples = `
+const grammar = {
+  description: "run a command on the local memory of mcp, or open its console",
+  arguments: [["[COMMAND...]", "a command that talks to a server, with its arguments"]],
+  options: { "--until-input-ends": "without a command: keep the memory open only until standard input ends" },
+  examples: `
 Examples:
   converge-ledger memory
   converge-ledger memory ls
   converge-ledger memory tail memory -f
 
-Without a command it prints the address of the console, and keeps the memory open until Ctrl-C.`;
+Without a command it prints the address of the console, and keeps the memory open until Ctrl-C.`,
+} as const satisfies Grammar;
 
-type Run = (args: readonly string[], io: CliIo, tools: Tools) => Promise<number>;
-
-/** `memory [COMMAND]`: runs another command, with `run`, on the ledger that `mcp` uses by default. */
-export function memoryCommand(run: Run, io: CliIo, tools: Tools): Command {
-  return new Command("memory")
-    .description("run a command on the local memory of mcp, or open its console")
-    .argument("[COMMAND...]", "a command that talks to a server, with its arguments")
-    .option("--until-input-ends", "without a command: keep the memory open only until standard input ends")
-    .addHelpText("after", examples)
-    .action(async (args: string[], flags: { untilInputEnds?: true }) => {
-      await using memory = await tools.localMemory();
-      const env = { ...io.env, CONVERGE_LEDGER_DATA: memory.directory };
-      const exitCode = await (args.length === 0
-        ? keepOpen(io, memory, flags.untilInputEnds ?? false)
-        : run(args, { ...io, env, memory }, tools));
-      if (exitCode !== 0) throw new Ended(exitCode);
-    });
-}
+/** `memory [COMMAND]`: runs another command on the ledger that `mcp` uses by default. */
+export const memoryCommand = defineCommand(grammar, async ({ io, tools, runCli }, args, flags) => {
+  await using memory = await tools.localMemory();
+  const env = { ...io.env, CONVERGE_LEDGER_DATA: memory.directory };
+  const exitCode = await (args.length === 0
+    ? keepOpen(io, memory, flags.untilInputEnds ?? false)
+    : runCli(args, { ...io, env, memory }, tools));
+  if (exitCode !== 0) throw new Ended(exitCode);
+});
 
 /** The address changes when another process takes the memory over. */
 async function keepOpen(io: CliIo, memory: LocalMemory, untilInputEnds: boolean): Promise<number> {

@@ -1,43 +1,34 @@
-import { Command } from "commander";
 import { mkdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorCode, systemErrorText } from "../../core/errors.ts";
-import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar } from "../command.ts";
 import { OutputError, UsageError } from "../errors.ts";
-import type { OutputOptions } from "../options.ts";
+import { jsonOption } from "../options.ts";
 import { newFile, standardOutput } from "../output.ts";
 
-type ProtoOptions = OutputOptions & { readonly json?: boolean };
-
-const examples = `
+const grammar = {
+  description: "write the .proto files that clients in other languages are generated from",
+  options: {
+    "-o, --output <DIR>": "write the files below this folder, which is made; without it they are listed",
+    "--force": "replace files of the same names that have other content",
+    ...jsonOption,
+  },
+  examples: `
 Examples:
   converge-ledger proto -o proto
   python3 -m grpc_tools.protoc -I proto --python_out=. --grpc_python_out=. $(converge-ledger proto)
 
 The first line writes the files below the folder proto. The second generates a Python client from them, with grpcio-tools.
-Other files in the folder stay as they are.`;
+Other files in the folder stay as they are.`,
+} as const satisfies Grammar;
 
-/** `proto`: lists the protobuf files that clients are generated from, or writes them to a folder. */
-export function protoCommand(io: CliIo): Command {
-  return new Command("proto")
-    .description("write the .proto files that clients in other languages are generated from")
-    .option(
-      "-o, --output <DIR>",
-      "write the files below this folder, which is made; without it they are listed",
-    )
-    .option("--force", "replace files of the same names that have other content")
-    .option("--json", "print JSON, errors included")
-    .addHelpText("after", examples)
-    .action((options: ProtoOptions) => writeProtos(io, options));
-}
-
-/** Prints the paths of the files for clients, one a line; writes them first if the options name a folder. */
-async function writeProtos(io: CliIo, { output, force, json }: ProtoOptions): Promise<void> {
+/** `proto`: lists the protobuf files that clients are generated from, or writes them to a folder. It prints their paths, one a line. */
+export const protoCommand = defineCommand(grammar, async ({ io }, { output, force, json }) => {
   const { clientProtos } = await import("../proto/client-protos.ts");
   const shown =
     output === undefined ? Object.keys(clientProtos) : await writeBelow(output, clientProtos, force === true);
   await io.stdout.write(shown.map((file) => `${json ? JSON.stringify({ file }) : file}\n`).join(""));
-}
+});
 
 /** Writes nothing at all if one of the files may not be written, and returns the paths of all. */
 async function writeBelow(

@@ -1,30 +1,42 @@
-import { Command, Option } from "commander";
-import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { tellWitnessWait } from "../notices.ts";
-import { addOutputOptions, type OutputOptions, sequence } from "../options.ts";
+import { outputOptions, sequence, serverOptions } from "../options.ts";
 import { writeOutput } from "../output.ts";
-import { addServerOptions, type SessionOptions, withSession } from "../session.ts";
-import type { Tools } from "../tools.ts";
+import { withSession } from "../session.ts";
 import { defined } from "../../core/defined.ts";
 import { limits } from "../../core/limits.ts";
 
-interface ProofOptions {
-  readonly newest?: boolean;
-  readonly node?: boolean;
-  readonly unwitnessed?: boolean;
-  readonly cosignContext?: boolean;
-  readonly withCauses?: boolean;
-  readonly conversation?: string;
-  readonly depth?: number;
-  readonly limit?: number;
-  readonly from?: bigint;
-  readonly to?: bigint;
-}
-
-type ProveOptions = SessionOptions & OutputOptions & ProofOptions;
-
-const examples = `
+const grammar = {
+  description: "make evidence of an entry or of a conversation, in one file that anyone can verify offline",
+  arguments: [["[CTX@SEQ]", "the entry; without @SEQ the newest of the context"]],
+  options: {
+    "--newest": "treat the whole argument as the context, even if it ends with @ and digits",
+    "--node": "prove the newest size and root of the context in the node's log of logs instead of an entry",
+    "--unwitnessed": "do not wait for witnesses: evidence that the operator alone has signed",
+    "--cosign-context": {
+      help: "have the witnesses cosign the context itself, now, which rules out a second history",
+      conflicts: ["unwitnessed", "node", "from"],
+    },
+    "--with-causes": {
+      help: "add all entries that led to the entry; the file then has their payloads, and that of the entry",
+      conflicts: ["node", "from"],
+    },
+    "--conversation <CTX>": {
+      help: "prove a whole conversation, with its traces and subagents, in one HTML file",
+      conflicts: ["newest", "node", "withCauses", "depth", "limit", "from", "to"],
+    },
+    "--depth <N>": { help: "with --with-causes: follow at most N links [default: 10000]", parse: bound },
+    "--limit <N>": { help: "with --with-causes: at most N entries [default: 10000]", parse: bound },
+    "--from <N>": {
+      help: "prove that the context, or with --node alone the log of logs, only grew from this size on",
+      parse: sequence,
+    },
+    "--to <N>": { help: "with --from: up to this size instead of the newest", parse: sequence },
+    ...outputOptions,
+    ...serverOptions,
+  },
+  examples: `
 Examples:
   converge-ledger prove demo@7 -o demo-7.tlog-proof
   converge-ledger prove demo@7 --with-causes -o demo-7.chain
@@ -39,65 +51,30 @@ written. "converge-ledger verify" checks the file offline. It needs the key that
 
 With --conversation the file is a page to read and print. It has every entry in full, also system prompts and state.
 
-If the server has witnesses, evidence of an entry carries their cosignatures, and the command waits until they have seen it.`;
+If the server has witnesses, evidence of an entry carries their cosignatures, and the command waits until they have seen it.`,
+} as const satisfies Grammar;
+
+type ProofOptions = OptionsOf<typeof grammar>;
 
 /** `prove CTX@SEQ`: makes evidence of an entry that is checked without a server. */
-export function proveCommand(io: CliIo, tools: Tools): Command {
-  const command = new Command("prove")
-    .description("make evidence of an entry or of a conversation, in one file that anyone can verify offline")
-    .argument("[CTX@SEQ]", "the entry; without @SEQ the newest of the context")
-    .option("--newest", "treat the whole argument as the context, even if it ends with @ and digits")
-    .option(
-      "--node",
-      "prove the newest size and root of the context in the node's log of logs instead of an entry",
-    )
-    .option("--unwitnessed", "do not wait for witnesses: evidence that the operator alone has signed")
-    .addOption(
-      new Option(
-        "--cosign-context",
-        "have the witnesses cosign the context itself, now, which rules out a second history",
-      ).conflicts(["unwitnessed", "node", "from"]),
-    )
-    .addOption(
-      new Option(
-        "--with-causes",
-        "add all entries that led to the entry; the file then has their payloads, and that of the entry",
-      ).conflicts(["node", "from"]),
-    )
-    .addOption(
-      new Option(
-        "--conversation <CTX>",
-        "prove a whole conversation, with its traces and subagents, in one HTML file",
-      ).conflicts(["newest", "node", "withCauses", "depth", "limit", "from", "to"]),
-    )
-    .option("--depth <N>", "with --with-causes: follow at most N links [default: 10000]", bound)
-    .option("--limit <N>", "with --with-causes: at most N entries [default: 10000]", bound)
-    .option(
-      "--from <N>",
-      "prove that the context, or with --node alone the log of logs, only grew from this size on",
-      sequence,
-    )
-    .option("--to <N>", "with --from: up to this size instead of the newest", sequence);
-  addServerOptions(addOutputOptions(command)).addHelpText("after", examples);
-  return command.action(async (name: string | undefined, options: ProveOptions) => {
-    const choice = proofChoice(name, options);
-    await withSession(io, options, async (session) => {
-      const { json, signal } = session;
-      const proving = {
-        ...options,
-        hasher: await tools.loadHasher(),
-        signal,
-        onWait: tellWitnessWait(session),
-      };
-      const { prove } = await import("../proofs.ts");
-      const proof = await prove(session, choice, proving);
-      // Without a file there is nothing to say beside a proof of growth, which is JSON already.
-      if (choice.kind === "growth" && options.output === undefined) await io.stdout.write(proof.text);
-      else await writeOutput(session, options, proof);
-      if (!json) for (const note of proof.notes ?? []) await io.stderr.write(`${note}\n`);
-    });
+export const proveCommand = defineCommand(grammar, async ({ io, tools }, name, options) => {
+  const choice = proofChoice(name, options);
+  await withSession(io, options, async (session) => {
+    const { json, signal } = session;
+    const proving = {
+      ...options,
+      hasher: await tools.loadHasher(),
+      signal,
+      onWait: tellWitnessWait(session),
+    };
+    const { prove } = await import("../proofs.ts");
+    const proof = await prove(session, choice, proving);
+    // Without a file there is nothing to say beside a proof of growth, which is JSON already.
+    if (choice.kind === "growth" && options.output === undefined) await io.stdout.write(proof.text);
+    else await writeOutput(session, options, proof);
+    if (!json) for (const note of proof.notes ?? []) await io.stderr.write(`${note}\n`);
   });
-}
+});
 
 function bound(text: string): number {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= limits.walkEntriesMax) return Number(text);

@@ -1,24 +1,38 @@
-import { Command } from "commander";
 import type { RestoreResult } from "../../backup/backup-tools.ts";
 import type { ServerConfig } from "../../config.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
 import {
-  addTrustOption,
   checkPlace,
   checkRemovalSource,
   lostLines,
   summaryCells,
   tell,
   trustedKeys,
+  trustOption,
   withProgress,
 } from "../backups.ts";
-import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import { addConfigOption, addSettings, collect, type Flags, loadSettings } from "../options.ts";
+import { collect, configOption, jsonOption, loadSettings, settingOptions } from "../options.ts";
 import { countText, row } from "../text.ts";
-import type { Tools } from "../tools.ts";
 
-const examples = `
+const tokensLine =
+  'the tokens in the backup stay valid, and admin.token is not restored or issued again: copy the old one into the data directory. If it is lost, serve on loopback with --auth off, and run "converge-ledger token new admin --allow all" (docs/security.md)';
+
+const grammar = {
+  description: "restore a backup into an empty data directory or PostgreSQL database",
+  arguments: [["<PLACE>", "the directory or s3://BUCKET/PREFIX of the backup"]],
+  options: {
+    ...settingOptions("data", "store", "store-password-file", "key-file"),
+    ...trustOption,
+    ...configOption,
+    "--removals-from <SOURCE>": {
+      help: 'repeat the erasures and token revocations of a newer data directory, database or backup, or of a list from "converge-ledger removals"; may be repeated',
+      parse: collect,
+    },
+    ...jsonOption,
+  },
+  examples: `
 Examples:
   converge-ledger restore /mnt/backups/ledger --data ./ledger-data
   converge-ledger restore /mnt/backups/ledger --data ./restored --removals-from ./damaged-data
@@ -31,67 +45,46 @@ A backup does not know the erasures and token revocations that came after it. --
 Entries are matched by their hash, so no other entry is erased.
 
 The ledger signs in a new generation, so that it contradicts nothing that was signed before. Its key is that of --key-file,
-else that in the backup, else a new one. To restore one context from a snapshot, use "converge-ledger load".`;
-
-const tokensLine =
-  'the tokens in the backup stay valid, and admin.token is not restored or issued again: copy the old one into the data directory. If it is lost, serve on loopback with --auth off, and run "converge-ledger token new admin --allow all" (docs/security.md)';
-
-interface RestoreOptions extends Flags {
-  readonly json?: boolean;
-  readonly key?: readonly string[];
-  readonly removalsFrom?: readonly string[];
-}
+else that in the backup, else a new one. To restore one context from a snapshot, use "converge-ledger load".`,
+} as const satisfies Grammar;
 
 /** `restore PLACE`: makes a ledger of a backup. */
-export function restoreCommand(io: CliIo, tools: Tools): Command {
-  const command = new Command("restore")
-    .description("restore a backup into an empty data directory or PostgreSQL database")
-    .argument("<PLACE>", "the directory or s3://BUCKET/PREFIX of the backup");
-  addConfigOption(addTrustOption(addSettings(command, "data", "store", "store-password-file", "key-file")))
-    .option(
-      "--removals-from <SOURCE>",
-      'repeat the erasures and token revocations of a newer data directory, database or backup, or of a list from "converge-ledger removals"; may be repeated',
-      collect,
-    )
-    .option("--json", "print JSON, errors included")
-    .addHelpText("after", examples);
-  return command.action(async (place: string, options: RestoreOptions) => {
-    const { json = false, removalsFrom = [] } = options;
-    checkPlace(place);
-    for (const address of removalsFrom) checkRemovalSource(address);
-    const { config } = await loadSettings(io, "server", options);
-    const { data, store, keyFile, storePasswordFile: passwordFile } = config;
-    if (data.includes("://")) throw new UsageError("--data is a directory; name a database with --store");
-    const request = {
-      data,
-      store,
-      keyFile,
-      passwordFile,
-      removalsFrom,
-      trusted: await trustedKeys(options.key, tools),
-    };
-    const backup = await tools.backupAt(place);
-    const result = await withProgress(io, json, (progress, waiting) =>
-      backup.restore({ ...request, progress }, waiting),
-    );
-    if (json) return await io.stdout.write(`${JSON.stringify({ ...result, verified: true })}\n`);
-    await io.stdout.write(row(summaryCells(withoutPassword(store ?? data), "restored", result)));
-    await tell(
-      io,
-      ...lostLines(result),
-      result.isNewKey
-        ? `the backup holds no signing key, so a new one is in ${result.keyFile}: verifiers must be told to trust it. To keep the former key, restore again with --key-file`
-        : "the signing key is the same as before",
-      `it signs in generation ${result.generation}; earlier evidence stays valid with the earlier verifier keys`,
-      `key for verifiers: ${result.verifierKey}`,
-      "auditors need that key in their policies, and witnesses in --witness-logs: until then they refuse this ledger (docs/witness-operations.md)",
-      ...removalLines(result),
-      "a backup holds no consumers: each worker begins again at the oldest entry (docs/consumers.md)",
-      ...(result.hasTokens ? [tokensLine] : []),
-      `start it with: ${serveLine(config, result)}`,
-    );
-  });
-}
+export const restoreCommand = defineCommand(grammar, async ({ io, tools }, place, options) => {
+  const { json = false, removalsFrom = [] } = options;
+  checkPlace(place);
+  for (const address of removalsFrom) checkRemovalSource(address);
+  const { config } = await loadSettings(io, "server", options);
+  const { data, store, keyFile, storePasswordFile: passwordFile } = config;
+  if (data.includes("://")) throw new UsageError("--data is a directory; name a database with --store");
+  const request = {
+    data,
+    store,
+    keyFile,
+    passwordFile,
+    removalsFrom,
+    trusted: await trustedKeys(options.key, tools),
+  };
+  const backup = await tools.backupAt(place);
+  const result = await withProgress(io, json, (progress, waiting) =>
+    backup.restore({ ...request, progress }, waiting),
+  );
+  if (json) return await io.stdout.write(`${JSON.stringify({ ...result, verified: true })}\n`);
+  await io.stdout.write(row(summaryCells(withoutPassword(store ?? data), "restored", result)));
+  await tell(
+    io,
+    ...lostLines(result),
+    result.isNewKey
+      ? `the backup holds no signing key, so a new one is in ${result.keyFile}: verifiers must be told to trust it. To keep the former key, restore again with --key-file`
+      : "the signing key is the same as before",
+    `it signs in generation ${result.generation}; earlier evidence stays valid with the earlier verifier keys`,
+    `key for verifiers: ${result.verifierKey}`,
+    "auditors need that key in their policies, and witnesses in --witness-logs: until then they refuse this ledger (docs/witness-operations.md)",
+    ...removalLines(result),
+    "a backup holds no consumers: each worker begins again at the oldest entry (docs/consumers.md)",
+    ...(result.hasTokens ? [tokensLine] : []),
+    `start it with: ${serveLine(config, result)}`,
+  );
+});
 
 function removalLines({ removals, removalsKnownUntil, takenAt }: RestoreResult): string[] {
   const unknown = `erasures and token revocations after ${removalsKnownUntil} are unknown`;

@@ -1,34 +1,38 @@
-import { Command, Option } from "commander";
 import type { FoundEntry, SearchHit, SearchResult } from "../../client/search.ts";
 import { isRetirement } from "../../core/corrections.ts";
 import { causesMetadataName } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { readableLamport } from "../../json-lines/readable-line.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { readText } from "../input.ts";
 import { notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { sayWhyNone } from "../scan-options.ts";
-import { addSelectionOptions, type SelectionFlags, selectionOf } from "../selection-options.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import { selectionOf, selectionOptions } from "../selection-options.ts";
 import { briefCauses, escapeText, row, timeText } from "../text.ts";
 import { embeddingOf } from "../vector-option.ts";
 
-interface SearchFlags extends SessionOptions, SelectionFlags {
-  readonly context?: string;
-  readonly prefix?: string;
-  readonly limit: number;
-  readonly around?: number;
-  readonly newest?: boolean;
-  readonly current?: boolean;
-  readonly near: boolean;
-  readonly vectorFile?: string;
-  readonly vectorModel?: string;
-  readonly meaning: boolean;
-  readonly pageToken?: string;
-}
-
-const examples = `
+const grammar = {
+  description: "find entries by words, fields and time",
+  arguments: [["[WORDS...]", "a question, or words"]],
+  options: {
+    "--context <CTX>": "only this context, or those of a pattern such as 'agents/*'",
+    "--prefix <PREFIX>": { help: "only contexts whose ids begin with this", conflicts: ["context"] },
+    ...selectionOptions,
+    "-n, --limit <N>": { help: "at most this many hits", parse: count, default: limits.searchHitsDefault },
+    "--around <N>": {
+      help: `also up to ${limits.searchAroundMax} entries on each side of a hit`,
+      parse: count,
+    },
+    "--newest": "only the newest entry of each key in a context",
+    "--current": "mark the hits that were corrected, and put their current versions before them",
+    "--no-near": "rank each entry by its own words alone, for unrelated entries such as notes",
+    "--vector-file <FILE>": "the question's embedding, as a JSON list or base64 of int8; - is standard input",
+    "--vector-model <NAME>": "the model that made that embedding",
+    "--no-meaning": "rank by words alone on a server that has an embedding or rerank endpoint",
+    "--page-token <TOKEN>": "continue an earlier search",
+  },
+  examples: `
 Examples:
   converge-ledger search invoice 4711
   converge-ledger search '"invoice 4711"' --prefix users/ --around 1
@@ -36,34 +40,11 @@ Examples:
   converge-ledger search --where json.status=failed -n 50 --json
 
 Any word may match, and a phrase in double quotes must. The best hits come first; without words, the newest.
-Text columns, separated by tabs: CTX@SEQUENCE as why and prove take it, time, key, excerpt, and any causes. Neighbours are indented.`;
+Text columns, separated by tabs: CTX@SEQUENCE as why and prove take it, time, key, excerpt, and any causes. Neighbours are indented.`,
+} as const satisfies Grammar;
 
 /** `search [WORDS...]`: finds entries. */
-export function searchCommand(io: CliIo): Command {
-  const command = new Command("search")
-    .description("find entries by words, fields and time")
-    .argument("[WORDS...]", "a question, or words")
-    .option("--context <CTX>", "only this context, or those of a pattern such as 'agents/*'")
-    .addOption(
-      new Option("--prefix <PREFIX>", "only contexts whose ids begin with this").conflicts("context"),
-    );
-  addSelectionOptions(command)
-    .option("-n, --limit <N>", "at most this many hits", count, limits.searchHitsDefault)
-    .option("--around <N>", `also up to ${limits.searchAroundMax} entries on each side of a hit`, count)
-    .option("--newest", "only the newest entry of each key in a context")
-    .option("--current", "mark the hits that were corrected, and put their current versions before them")
-    .option("--no-near", "rank each entry by its own words alone, for unrelated entries such as notes")
-    .option(
-      "--vector-file <FILE>",
-      "the question's embedding, as a JSON list or base64 of int8; - is standard input",
-    )
-    .option("--vector-model <NAME>", "the model that made that embedding")
-    .option("--no-meaning", "rank by words alone on a server that has an embedding or rerank endpoint")
-    .option("--page-token <TOKEN>", "continue an earlier search");
-  return serverCommand(io, command, examples, printHits);
-}
-
-async function printHits(session: Session, words: readonly string[], flags: SearchFlags): Promise<void> {
+export const searchCommand = serverCommand(grammar, async (session, words, flags) => {
   const { client, signal } = session;
   const { listedPrefix } = await import("../../client/context-pattern.ts");
   const selected = await selectionOf(session, flags.context ?? "*", words.join(" "), flags);
@@ -105,7 +86,7 @@ async function printHits(session: Session, words: readonly string[], flags: Sear
     await notify(session, "next-page", `for more hits, raise -n or add --page-token ${pageToken}`, {
       pageToken,
     });
-}
+});
 
 function hitLines(hit: SearchHit, showsCorrections = false): string {
   const line = (

@@ -1,40 +1,32 @@
-import { Command } from "commander";
 import { hex } from "../../core/hex.ts";
 import type { SnapshotSummary } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { noEntriesText, notify } from "../notices.ts";
 import { binaryToTerminal, openOutput, standardOutput } from "../output.ts";
-import { exactOption, type ExactOptions, refusePattern } from "../patterns.ts";
+import { exactOption, refusePattern } from "../patterns.ts";
 import { Progress } from "../progress.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Session } from "../session.ts";
 import { countText, sizeText } from "../text.ts";
 
-interface SnapshotOptions extends SessionOptions, ExactOptions {
-  readonly output: string;
-  readonly force?: boolean;
-}
-
-const examples = `
+const grammar = {
+  description: "copy a context of any size into a file",
+  arguments: [["<CTX>", "the context"]],
+  options: {
+    "-o, --output <FILE>": {
+      help: "where to write; - is standard output; pipes and devices are written into",
+      required: true,
+    },
+    "--force": "replace the file if it is a regular file that exists",
+    ...exactOption,
+  },
+  examples: `
 Examples:
   converge-ledger snapshot demo -o demo.cls
-  converge-ledger snapshot demo -o - | ssh backup 'cat > demo.cls'`;
+  converge-ledger snapshot demo -o - | ssh backup 'cat > demo.cls'`,
+} as const satisfies Grammar;
 
-/** `snapshot CTX -o FILE`: copies a context into a file. */
-export function snapshotCommand(io: CliIo): Command {
-  const command = new Command("snapshot")
-    .description("copy a context of any size into a file")
-    .argument("<CTX>", "the context")
-    .requiredOption(
-      "-o, --output <FILE>",
-      "where to write; - is standard output; pipes and devices are written into",
-    )
-    .option("--force", "replace the file if it is a regular file that exists")
-    .addOption(exactOption());
-  return serverCommand(io, command, examples, saveSnapshot);
-}
-
-/** Copies a context to a file, which appears under its name only when it is complete, or into a pipe or device. */
-async function saveSnapshot(session: Session, contextId: string, options: SnapshotOptions): Promise<void> {
+/** `snapshot CTX -o FILE`: copies a context to a file, which appears under its name only when it is complete, or into a pipe or device. */
+export const snapshotCommand = serverCommand(grammar, async (session, contextId, options) => {
   const { io, json, schemas, signal } = session;
   const { output, force: replace = false } = options;
   if (options.exact !== true) await refusePattern(session, contextId);
@@ -47,7 +39,7 @@ async function saveSnapshot(session: Session, contextId: string, options: Snapsh
   // Standard output may be the snapshot.
   await (isPiped ? io.stderr : io.stdout).write(json ? `${JSON.stringify(facts)}\n` : summaryText(summary));
   if (summary.sequence === 0n) await notify(session, "empty", noEntriesText(contextId));
-}
+});
 
 async function receive(
   { client, io, signal }: Session,

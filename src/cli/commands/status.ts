@@ -1,25 +1,18 @@
-import { Command } from "commander";
 import { hex } from "../../core/hex.ts";
 import type { ContextStatus, Holder } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { type CalledAddress, Ended, UnreachableError } from "../errors.ts";
+import { serverOptions } from "../options.ts";
 import { printAnswer, writeCopiesText } from "../print.ts";
-import {
-  addServerOptions,
-  loadTarget,
-  type Schemas,
-  type Session,
-  type SessionOptions,
-  type Target,
-  withSession,
-} from "../session.ts";
+import { loadTarget, type Schemas, type Session, type Target, withSession } from "../session.ts";
 import { epochText, escapeText, row, table, textOrDash, valueName } from "../text.ts";
 
-interface StatusOptions extends SessionOptions {
-  readonly quiet?: boolean;
-}
-
-const examples = `
+const grammar = {
+  description: "show whether the server is ready, or where a context is stored: exit code 0 if all is well",
+  arguments: [["[CTX]", "show the replicas of this context, and their lag"]],
+  options: { "-q, --quiet": "print nothing, for health checks", ...serverOptions },
+  examples: `
 Examples:
   converge-ledger status
   converge-ledger status --quiet || echo "not ready"
@@ -31,26 +24,20 @@ With CTX: a line for the leader and for each other replica of the context, then 
 
 In a pipe, columns are separated by tabs. Replicas: the word "holder", node id, name, state, "home" for the leader or "-", newest
 sequence, committed sequence, lag in entries, and SIZE:ROOT or an error. Summary: context, equal, incomplete or different, newest
-sequence, committed sequence, epoch, replicas that an append needs, forks with entries still to re-append, all forks.`;
+sequence, committed sequence, epoch, replicas that an append needs, forks with entries still to re-append, all forks.`,
+} as const satisfies Grammar;
 
 /** `status [CTX]`: tells whether a server is ready, or where a context is and how far its copies are; by its exit code too. */
-export function statusCommand(io: CliIo): Command {
-  const command = new Command("status")
-    .description("show whether the server is ready, or where a context is stored: exit code 0 if all is well")
-    .argument("[CTX]", "show the replicas of this context, and their lag")
-    .option("-q, --quiet", "print nothing, for health checks");
-  addServerOptions(command).addHelpText("after", examples);
-  return command.action(async (context: string | undefined, options: StatusOptions) => {
-    if (context === undefined) return await showReadiness(io, options);
-    await withSession(io, options, (session) => showContextStatus(session, context, options.quiet === true));
-  });
-}
+export const statusCommand = defineCommand(grammar, async ({ io }, context, options) => {
+  if (context === undefined) return await showReadiness(io, options);
+  await withSession(io, options, (session) => showContextStatus(session, context, options.quiet === true));
+});
 
 /** A line for one part, such as "[+]storage ok". */
 const checkPattern = /^\[([+!-])\](\S+) ?(.*)$/;
 
 /** Prints whether a server is ready, and a line about its cluster, unless it is to be quiet; ends with 1 if it is not. */
-async function showReadiness(io: CliIo, options: StatusOptions): Promise<void> {
+async function showReadiness(io: CliIo, options: OptionsOf<typeof grammar>): Promise<void> {
   const target = await loadTarget(io, options);
   const { url } = target;
   const answer = await askReady({ url, env: io.env }, target).catch((error: unknown) => {

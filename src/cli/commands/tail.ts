@@ -1,23 +1,29 @@
-import { Command, Option } from "commander";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import type { WatchAllItem } from "../../client/watch-all.ts";
 import type { WatchItem } from "../../client/watch.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { latestSequence, noContextsText, notify, sayWhyEmpty, tellOfWatch, tellReset } from "../notices.ts";
 import { count } from "../options.ts";
-import { exactOption, type ExactOptions } from "../patterns.ts";
-import { addEntryOptions, chosenFormat, type EntryOptions, EntryPrinter, printRange } from "../print.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import { exactOption } from "../patterns.ts";
+import { chosenFormat, entryOptions, EntryPrinter, printRange } from "../print.ts";
+import type { Session } from "../session.ts";
 import { tailConsumer } from "../tail-consumer.ts";
 
-interface TailOptions extends SessionOptions, EntryOptions, ExactOptions {
-  readonly limit: number;
-  readonly follow?: boolean;
-  readonly consumer?: string;
-}
-
-const examples = `
+const grammar = {
+  description: "print the last entries of a context, or of many, and follow with -f",
+  arguments: [["<CTX>", "the context, or 'PREFIX*' for all whose ids begin with PREFIX"]],
+  options: {
+    "-n, --limit <N>": { help: "how many of the last entries", parse: count, default: 10 },
+    "-f, --follow": "wait for new entries and print them",
+    "--consumer <NAME>": {
+      help: "continue after the entries that were printed under this name",
+      conflicts: ["limit", "exact"],
+    },
+    ...exactOption,
+    ...entryOptions,
+  },
+  examples: `
 Examples:
   converge-ledger tail demo
   converge-ledger tail demo -f
@@ -32,26 +38,13 @@ With -f it continues until Ctrl-C, across restarts of the server, without gaps o
 history, as after a restore from an older copy, it says so on standard error and prints everything after the last common entry.
 
 With --consumer it prints the entries after the position that the ledger keeps under that name, at first all, and moves the position.
-After a crash the last entries may be printed again.`;
+After a crash the last entries may be printed again.`,
+} as const satisfies Grammar;
+
+export type TailOptions = OptionsOf<typeof grammar>;
 
 /** `tail CTX`: prints the last entries of one context, or of all that begin alike, and follows. */
-export function tailCommand(io: CliIo): Command {
-  const command = new Command("tail")
-    .description("print the last entries of a context, or of many, and follow with -f")
-    .argument("<CTX>", "the context, or 'PREFIX*' for all whose ids begin with PREFIX")
-    .option("-n, --limit <N>", "how many of the last entries", count, 10)
-    .option("-f, --follow", "wait for new entries and print them")
-    .addOption(
-      new Option(
-        "--consumer <NAME>",
-        "continue after the entries that were printed under this name",
-      ).conflicts(["limit", "exact"]),
-    )
-    .addOption(exactOption());
-  return serverCommand(io, addEntryOptions(command), examples, tail);
-}
-
-async function tail(session: Session, context: string, options: TailOptions): Promise<void> {
+export const tailCommand = serverCommand(grammar, async (session, context, options) => {
   if (options.consumer !== undefined) return await tailConsumer(session, options.consumer, context, options);
   const mayBePrefix = context.endsWith("*") && options.exact !== true;
   // Ids may end with a star: scripts that name such a context get it.
@@ -60,7 +53,7 @@ async function tail(session: Session, context: string, options: TailOptions): Pr
   const { listedPrefix } = await import("../../client/context-pattern.ts");
   // The text before the last star may end with stars too, as in `agents/**`.
   await tailContexts(session, await listedPrefix(session, context.slice(0, -1)), options);
-}
+});
 
 /** Prints the last entries, and with `follow` those to come. */
 async function tailEntries(session: Session, contextId: string, options: TailOptions): Promise<void> {

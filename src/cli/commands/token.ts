@@ -1,28 +1,36 @@
-import { Argument, Command, InvalidArgumentError } from "commander";
+import { InvalidArgumentError } from "commander";
 import { allScopes, parseScopes, scopeText } from "../../access/scopes.ts";
 import { asError } from "../../core/errors.ts";
 import { parseQuota, quotaText } from "../../core/quota.ts";
 import { dayMs, durationUnits, parseDuration } from "../../core/time-text.ts";
 import type { TokenInfo } from "../../gen/converge/ledger/v1/access_pb.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { collect } from "../options.ts";
 import { printAnswer } from "../print.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Session } from "../session.ts";
 import { escapeText, row, scopesText, textOrDash, timeText, valueName } from "../text.ts";
 
-interface TokenOptions extends SessionOptions {
-  readonly allow?: readonly string[];
-  readonly expires?: number;
-  readonly limit?: readonly string[];
-  readonly in?: number;
-  readonly descendants?: boolean;
-}
-
-const actions = ["new", "ls", "revoke", "whoami"] as const;
-type Action = (typeof actions)[number];
-
-const examples = `
+const grammar = {
+  description: "issue, list and revoke tokens, or show the one in use",
+  arguments: [
+    ["<ACTION>", "what to do", { choices: ["new", "ls", "revoke", "whoami"] }],
+    ["[NAME]", "new: a name for the token; revoke: its id"],
+  ],
+  options: {
+    "--allow <SCOPE>": { help: "new: what the token may do; repeatable", parse: collect },
+    "--expires <TIME>": {
+      help: "new: end after this time, such as 90m, 12h or 30d; without it when your own token ends",
+      parse: seconds,
+    },
+    "--limit <NAME=N>": {
+      help: "new: limit its writes, such as entries/s=100, bytes/s=1MiB, entries=1M, bytes=10GiB, contexts=1000 or overhead=1GiB; repeatable",
+      parse: collect,
+    },
+    "--in <TIME>": { help: "revoke: after this time instead of now", parse: seconds },
+    "--descendants": "revoke: also the tokens that it issued, and so on",
+  },
+  examples: `
 Examples:
   converge-ledger token new planner --allow 'read:team/*' --allow 'append:team/*' --expires 30d
   converge-ledger token ls
@@ -33,36 +41,11 @@ Scopes: read:ID, append:ID, load:ID, erase:ID, where ID is a context or a prefix
 for all of them. "new" prints the token, and it cannot be shown again.
 
 Text columns, separated by tabs: id, name, state, end, issuer, scopes. Of whoami: id, name, end, scopes.
-Limits follow if there are any.`;
+Limits follow if there are any.`,
+} as const satisfies Grammar;
 
 /** `token new|ls|revoke|whoami`. */
-export function tokenCommand(io: CliIo): Command {
-  const command = new Command("token")
-    .description("issue, list and revoke tokens, or show the one in use")
-    .addArgument(new Argument("<ACTION>", "what to do").choices(actions))
-    .argument("[NAME]", "new: a name for the token; revoke: its id")
-    .option("--allow <SCOPE>", "new: what the token may do; repeatable", collect)
-    .option(
-      "--expires <TIME>",
-      "new: end after this time, such as 90m, 12h or 30d; without it when your own token ends",
-      seconds,
-    )
-    .option(
-      "--limit <NAME=N>",
-      "new: limit its writes, such as entries/s=100, bytes/s=1MiB, entries=1M, bytes=10GiB, contexts=1000 or overhead=1GiB; repeatable",
-      collect,
-    )
-    .option("--in <TIME>", "revoke: after this time instead of now", seconds)
-    .option("--descendants", "revoke: also the tokens that it issued, and so on");
-  return serverCommand(io, command, examples, act);
-}
-
-async function act(
-  session: Session,
-  action: Action,
-  name: string | undefined,
-  options: TokenOptions,
-): Promise<void> {
+export const tokenCommand = serverCommand(grammar, async (session, action, name, options) => {
   for (const [flag, owner] of [
     ["allow", "new"],
     ["expires", "new"],
@@ -87,7 +70,7 @@ async function act(
   const how = { limits, signal: session.signal, expiresInSeconds: options.expires ?? 0 };
   const issued = await session.client.access.issue(name, scopes, how);
   await printAnswer(session, issued, ({ token }) => row([escapeText(token)]));
-}
+});
 
 function scopesOf(allowed: readonly string[]): string[] {
   if (allowed.length === 0)
@@ -117,7 +100,7 @@ async function list(session: Session): Promise<void> {
     await printAnswer(session, info, () => tokenLine(session, info));
 }
 
-async function revoke(session: Session, id: string, options: TokenOptions): Promise<void> {
+async function revoke(session: Session, id: string, options: OptionsOf<typeof grammar>): Promise<void> {
   const { in: inSeconds = 0, descendants = false } = options;
   const { info } = await session.client.access.revoke(id, { signal: session.signal, inSeconds, descendants });
   if (info !== undefined) await printAnswer(session, info, () => tokenLine(session, info));

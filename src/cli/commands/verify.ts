@@ -1,22 +1,59 @@
-import { Command } from "commander";
 import { open, stat } from "node:fs/promises";
 import { defined } from "../../core/defined.ts";
 import { hex } from "../../core/hex.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
 import { fileText } from "../../core/text-file.ts";
-import { addGeneration, type GenerationFlag } from "../accept-generation.ts";
+import { addGeneration } from "../accept-generation.ts";
 import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { DamagedError, UsageError } from "../errors.ts";
-import { addSettings, collect, loadSettings } from "../options.ts";
+import { collect, loadSettings, serverOptions, settingOptions } from "../options.ts";
 import { BarLine, countLine } from "../progress.ts";
-import { addServerOptions, logChoice, type Session, type SessionOptions, withSession } from "../session.ts";
+import { logChoice, type Session, withSession } from "../session.ts";
 import { countText, damageLine, escapePaths, escapeText, row } from "../text.ts";
 import type { DataLog, DataStep } from "../../proofs/integrity.ts";
-import type { Tools } from "../tools.ts";
 
-export type VerifyOptions = SessionOptions & VerifyFlags;
-
-const examples = `
+const grammar = {
+  description:
+    "verify an evidence file, a context, two checkpoints, or the data directory of a stopped server",
+  arguments: [
+    [
+      "[FILE|CTX]",
+      "evidence, - for standard input; or a context. An existing path that looks like evidence is read as a file",
+    ],
+  ],
+  options: {
+    "--file": "the argument is a file",
+    "--context": "the argument is a context",
+    "--payload <FILE>": "with evidence: compare this content with that of the entry; - is standard input",
+    "--key <VKEY>": {
+      help: 'a verifier key, as "converge-ledger key" prints it, or a file with one on each line; may be repeated',
+      parse: collect,
+    },
+    "--policy <FILE>":
+      "with evidence: trust the logs of this tlog-policy, and require its quorum of witnesses",
+    "--accept-generation <N>": {
+      help: "with --policy: accept this generation of a context that began again, and no other; for a chain, repeat it as CTX@N",
+      parse: addGeneration,
+    },
+    "--require-cosigned-context":
+      "with --policy: require that its quorum has cosigned the context itself, which rules out a second history",
+    "--timestamp-ca <FILE>":
+      "with evidence: require a trusted time from an authority below these certificates (PEM)",
+    "--accept-incomplete":
+      "with evidence of a chain or a conversation: accept that it lacks causes or contexts",
+    "--node": "verify the node's log of logs on the server",
+    "--data <DIR>":
+      "verify everything in this data directory; its server must be stopped; nothing is written",
+    "--store <URL>": "verify everything in this PostgreSQL database; its servers may run",
+    "--old <FILE>": "with --new: verify that a log only grew from this saved checkpoint",
+    "--new <FILE>": "with --old: the later checkpoint",
+    "--proof <FILE>":
+      "with --old and --new: the file that prove --from wrote; without it the server is asked",
+    ...settingOptions("store-password-file"),
+    ...serverOptions,
+  },
+  examples: `
 Examples:
   converge-ledger verify demo-7.tlog-proof --key ledger.vkey --payload report.pdf
   converge-ledger verify demo-7.tlog-proof --policy audit.policy --timestamp-ca authority.pem
@@ -27,89 +64,37 @@ Examples:
 
 Evidence, and checkpoints with --proof, are verified offline, with nothing but the files and the keys. A context is
 verified by its server, which hashes everything that it has stored again; --data does that here, for every context of
-a stopped server. If something does not match, the output says what, and the exit code is 1.`;
+a stopped server. If something does not match, the output says what, and the exit code is 1.`,
+} as const satisfies Grammar;
+
+export type VerifyFlags = OptionsOf<typeof grammar>;
 
 /** `verify`: checks evidence, checkpoints, a context or a data directory. */
-export function verifyCommand(io: CliIo, tools: Tools): Command {
-  const command = new Command("verify")
-    .description(
-      "verify an evidence file, a context, two checkpoints, or the data directory of a stopped server",
-    )
-    .argument(
-      "[FILE|CTX]",
-      "evidence, - for standard input; or a context. An existing path that looks like evidence is read as a file",
-    )
-    .option("--file", "the argument is a file")
-    .option("--context", "the argument is a context")
-    .option(
-      "--payload <FILE>",
-      "with evidence: compare this content with that of the entry; - is standard input",
-    )
-    .option(
-      "--key <VKEY>",
-      'a verifier key, as "converge-ledger key" prints it, or a file with one on each line; may be repeated',
-      collect,
-    )
-    .option(
-      "--policy <FILE>",
-      "with evidence: trust the logs of this tlog-policy, and require its quorum of witnesses",
-    )
-    .option(
-      "--accept-generation <N>",
-      "with --policy: accept this generation of a context that began again, and no other; for a chain, repeat it as CTX@N",
-      addGeneration,
-    )
-    .option(
-      "--require-cosigned-context",
-      "with --policy: require that its quorum has cosigned the context itself, which rules out a second history",
-    )
-    .option(
-      "--timestamp-ca <FILE>",
-      "with evidence: require a trusted time from an authority below these certificates (PEM)",
-    )
-    .option(
-      "--accept-incomplete",
-      "with evidence of a chain or a conversation: accept that it lacks causes or contexts",
-    )
-    .option("--node", "verify the node's log of logs on the server")
-    .option(
-      "--data <DIR>",
-      "verify everything in this data directory; its server must be stopped; nothing is written",
-    )
-    .option("--store <URL>", "verify everything in this PostgreSQL database; its servers may run")
-    .option("--old <FILE>", "with --new: verify that a log only grew from this saved checkpoint")
-    .option("--new <FILE>", "with --old: the later checkpoint")
-    .option(
-      "--proof <FILE>",
-      "with --old and --new: the file that prove --from wrote; without it the server is asked",
-    );
-  addServerOptions(addSettings(command, "store-password-file")).addHelpText("after", examples);
-  return command.action(async (target: string | undefined, options: VerifyOptions) => {
-    const choice = await verifyChoice(target, options);
-    const { json = false } = options;
-    const printStore = (name: string, steps: AsyncIterable<DataStep>): Promise<void> =>
-      printSteps(io, name, storeSteps(steps, name, json));
-    switch (choice.kind) {
-      case "evidence":
-        return await (await import("../verify-evidence.ts")).verifyEvidenceFile(io, tools, choice, json);
-      case "checkpoints":
-        return await (await import("../verify-files.ts")).verifyCheckpoints(io, tools, choice, options);
-      case "log":
-        return await withSession(io, options, (session) =>
-          printSteps(io, choice.contextId ?? nodeLogName, logSteps(session, choice.contextId)),
-        );
-      case "data":
-        return await printStore(choice.directory, tools.verifyData(choice.directory));
-      case "database": {
-        const { config } = await loadSettings(io, "server", options);
-        return await printStore(
-          withoutPassword(choice.url),
-          tools.verifyDatabase(choice.url, config.storePasswordFile),
-        );
-      }
+export const verifyCommand = defineCommand(grammar, async ({ io, tools }, target, options) => {
+  const choice = await verifyChoice(target, options);
+  const { json = false } = options;
+  const printStore = (name: string, steps: AsyncIterable<DataStep>): Promise<void> =>
+    printSteps(io, name, storeSteps(steps, name, json));
+  switch (choice.kind) {
+    case "evidence":
+      return await (await import("../verify-evidence.ts")).verifyEvidenceFile(io, tools, choice, json);
+    case "checkpoints":
+      return await (await import("../verify-files.ts")).verifyCheckpoints(io, tools, choice, options);
+    case "log":
+      return await withSession(io, options, (session) =>
+        printSteps(io, choice.contextId ?? nodeLogName, logSteps(session, choice.contextId)),
+      );
+    case "data":
+      return await printStore(choice.directory, tools.verifyData(choice.directory));
+    case "database": {
+      const { config } = await loadSettings(io, "server", options);
+      return await printStore(
+        withoutPassword(choice.url),
+        tools.verifyDatabase(choice.url, config.storePasswordFile),
+      );
     }
-  });
-}
+  }
+});
 
 /** What `verify` is to check. */
 type VerifyChoice =
@@ -120,16 +105,7 @@ type VerifyChoice =
   | { readonly kind: "data"; readonly directory: string }
   | { readonly kind: "database"; readonly url: string };
 
-interface EvidenceFlags {
-  readonly payload?: string;
-  readonly policy?: string;
-  readonly acceptGeneration?: GenerationFlag;
-  readonly requireCosignedContext?: boolean;
-  readonly timestampCa?: string;
-  readonly acceptIncomplete?: boolean;
-}
-
-export interface EvidenceChoice extends EvidenceFlags {
+export interface EvidenceChoice extends Omit<VerifyFlags, "key" | "file" | "context"> {
   readonly kind: "evidence";
   readonly file: string;
   /** Values of --key; at least one without a policy. */
@@ -142,19 +118,6 @@ export interface CheckpointsChoice {
   readonly new: string;
   /** Values of --key; at least one. */
   readonly keys: readonly string[];
-  readonly proof?: string;
-}
-
-/** The options of `verify` that say what it is to check. */
-export interface VerifyFlags extends EvidenceFlags {
-  readonly key?: readonly string[];
-  readonly file?: boolean;
-  readonly context?: boolean;
-  readonly node?: boolean;
-  readonly data?: string;
-  readonly store?: string;
-  readonly old?: string;
-  readonly new?: string;
   readonly proof?: string;
 }
 

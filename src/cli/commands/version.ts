@@ -1,13 +1,12 @@
-import { Command } from "commander";
 import { buildInfo, versionText } from "../build-info.ts";
-import type { CliIo } from "../cli-io.ts";
+import { defineCommand, type Grammar } from "../command.ts";
+
+const grammar = {
+  description: "print the version",
+  options: { "--json": "print JSON" },
+} as const satisfies Grammar;
 
 /** `version`: prints what this executable is. */
-export function versionCommand(io: CliIo): Command {
-  return new Command("version")
-    .description("print the version")
-    .option("--json", "print JSON")
-    .action(async (options: { readonly json?: boolean }) => {
-      await io.stdout.write(options.json ? `${JSON.stringify(buildInfo)}\n` : `${versionText}\n`);
-    });
-}
+export const versionCommand = defineCommand(grammar, async ({ io }, options) => {
+  await io.stdout.write(options.json ? `${JSON.stringify(buildInfo)}\n` : `${versionText}\n`);
+});

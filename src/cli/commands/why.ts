@@ -1,21 +1,32 @@
-import { Command } from "commander";
 import type { WhyResult } from "../../client/why.ts";
 import { limits } from "../../core/limits.ts";
 import { type Direction, treeLines } from "../cause-tree.ts";
-import type { CliIo } from "../cli-io.ts";
+import { type Grammar, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
 import { countUpTo, entryReference } from "../options.ts";
-import { serverCommand, type Session, type SessionOptions } from "../session.ts";
+import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
-interface WhyOptions extends SessionOptions {
-  readonly effects?: boolean;
-  readonly namedOnly?: boolean;
-  readonly depth: number;
-  readonly limit: number;
-}
+const writeLength = 64 * 1024;
 
-const examples = `
+const grammar = {
+  description: "print the tree of an entry's causes, or of its effects",
+  arguments: [["<CTX@SEQ>", "the entry"]],
+  options: {
+    "--effects": "print the entries that were built on it, instead of its causes",
+    "--named-only": "follow only the causes that authors have named, and no inferred links",
+    "--depth <N>": {
+      help: "at most this many links from the entry",
+      parse: countUpTo("--depth", limits.walkDepthMax),
+      default: limits.walkDepthDefault,
+    },
+    "-n, --limit <N>": {
+      help: "at most this many entries",
+      parse: countUpTo("--limit", limits.walkEntriesMax),
+      default: limits.walkEntriesDefault,
+    },
+  },
+  examples: `
 Examples:
   converge-ledger why actions@7
   converge-ledger why facts@2 --effects
@@ -23,33 +34,11 @@ Examples:
 
 Causes are the entries that an author has named, as with "append --cause CTX@SEQ". In conversations and traces, links are also
 inferred: from a tool's result to its call and the user's request, and from a result of recall to the entries that it found.
-Text columns, separated by tabs: CTX@SEQ, time, key or role, author, text. The bounds and gaps go to standard error.`;
-
-const writeLength = 64 * 1024;
+Text columns, separated by tabs: CTX@SEQ, time, key or role, author, text. The bounds and gaps go to standard error.`,
+} as const satisfies Grammar;
 
 /** `why CTX@SEQ`: prints the entries that led to an entry, or that followed from it. */
-export function whyCommand(io: CliIo): Command {
-  const command = new Command("why")
-    .description("print the tree of an entry's causes, or of its effects")
-    .argument("<CTX@SEQ>", "the entry")
-    .option("--effects", "print the entries that were built on it, instead of its causes")
-    .option("--named-only", "follow only the causes that authors have named, and no inferred links")
-    .option(
-      "--depth <N>",
-      "at most this many links from the entry",
-      countUpTo("--depth", limits.walkDepthMax),
-      limits.walkDepthDefault,
-    )
-    .option(
-      "-n, --limit <N>",
-      "at most this many entries",
-      countUpTo("--limit", limits.walkEntriesMax),
-      limits.walkEntriesDefault,
-    );
-  return serverCommand(io, command, examples, why);
-}
-
-async function why(session: Session, reference: string, options: WhyOptions): Promise<void> {
+export const whyCommand = serverCommand(grammar, async (session, reference, options) => {
   const { client, io, json, signal } = session;
   const { effects = false, depth, limit } = options;
   const inferred = options.namedOnly !== true;
@@ -68,7 +57,7 @@ async function why(session: Session, reference: string, options: WhyOptions): Pr
       "named-only",
       "this server follows only named causes: inferred links need version 0.4.0",
     );
-}
+});
 
 async function printTree(session: Session, result: WhyResult, direction: Direction): Promise<void> {
   const { entries, depth, limit, gaps } = result;

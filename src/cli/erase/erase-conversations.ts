@@ -9,12 +9,13 @@ import { identify } from "../../conversations/members.ts";
 import { readConversation } from "../../conversations/read-conversation.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { EraseOptions } from "../commands/erase.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { notify } from "../notices.ts";
 import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText, scopesText } from "../text.ts";
-import { type ErasureOptions, Erasures } from "./erasures.ts";
+import { Erasures } from "./erasures.ts";
 import type { Part } from "./parts.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { planJson, planText } from "./plan-output.ts";
@@ -24,7 +25,7 @@ import { relatedContexts } from "./related.ts";
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
 
-export async function eraseConversations(session: Session, options: ErasureOptions): Promise<void> {
+export async function eraseConversations(session: Session, options: EraseOptions): Promise<void> {
   const { client, signal, io, json } = session;
   const { conversation = "", user } = options;
   if (user === "") throw new UsageError("--user is empty; give the user's id");

@@ -1,27 +1,19 @@
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
 import { decodeUtf8, withoutControls } from "../../core/utf8.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { EraseOptions } from "../commands/erase.ts";
 import { Ended } from "../errors.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
-export interface ErasureOptions {
-  readonly conversation?: string;
-  readonly user?: string;
-  readonly wholeTraces?: boolean;
-  readonly dryRun?: boolean;
-  readonly reason?: string;
-  readonly yes?: boolean;
-}
-
 /** The erasures of one command. */
 export class Erasures {
   readonly #session: Session;
-  readonly #options: ErasureOptions;
+  readonly #options: EraseOptions;
   #isFinished = true;
   #remnants: EraseResponse["remnants"] = [];
 
-  constructor(session: Session, options: ErasureOptions) {
+  constructor(session: Session, options: EraseOptions) {
     this.#session = session;
     this.#options = options;
   }

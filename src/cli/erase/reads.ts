@@ -12,12 +12,12 @@ import { conversationSegmentOf } from "../../conversations/formats/otel/pointers
 import { percentDecoded } from "../../conversations/formats/values.ts";
 import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { EraseOptions } from "../commands/erase.ts";
 import type { Session } from "../session.ts";
-import type { ErasureOptions } from "./erasures.ts";
 
 export interface Reader extends Pick<Session, "client" | "signal" | "io"> {
   readonly port: ConversationPort;
-  readonly options: ErasureOptions;
+  readonly options: EraseOptions;
   /** Called with each reason why something was not read. */
   readonly onGap: (gap: string) => void;
 }
@@ -30,7 +30,7 @@ export interface State {
 export function readerOf(
   { client, signal, io }: Session,
   onGap: Reader["onGap"],
-  options: ErasureOptions = {},
+  options: EraseOptions = {},
 ): Reader {
   const onUnanswered = (nodes: readonly string[]): void => {
     for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);

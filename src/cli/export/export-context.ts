@@ -11,6 +11,7 @@ import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { parseEvidence } from "../../proofs/tlog/evidence.ts";
 import { beganAgain } from "../../proofs/tlog/hashed-origin.ts";
+import type { ExportOptions } from "../commands/export.ts";
 import { notify, tellWitnessWait } from "../notices.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
@@ -20,12 +21,6 @@ import { type Job, writeEntries } from "./entries.ts";
 import { Folder } from "./folder.ts";
 import { mismatch } from "./mismatch.ts";
 import { checkHeads, writeNodeLog } from "./node-log.ts";
-
-export interface ExportOptions {
-  readonly unwitnessed?: boolean;
-  readonly cosignContext?: boolean;
-  readonly withNodeLog?: boolean;
-}
 
 type Choice = ExportOptions & Record<"contextId" | "directory", string>;
 

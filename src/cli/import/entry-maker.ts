@@ -3,21 +3,8 @@ import { limits } from "../../core/limits.ts";
 import { checkAppend, checkContextId } from "../../core/validate.ts";
 import { isLongId } from "../../conversations/formats/plain/import.ts";
 import type { Draft, RecordKind } from "../../conversations/formats/import-shape.ts";
-import { type DateOrder, isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
-
-/** The flags that say where the parts of an entry come from. */
-export interface EntryOptions {
-  readonly context?: string;
-  readonly contextField?: string;
-  readonly prefix?: string;
-  readonly key?: string;
-  readonly keyField?: string;
-  readonly keyPrefix?: string;
-  readonly idField?: string;
-  readonly timeField?: string;
-  readonly dateOrder?: DateOrder;
-  readonly source?: string;
-}
+import type { ImportOptions } from "../commands/import.ts";
+import { isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
 
 export interface ImportedEntry {
   readonly contextId: string;
@@ -48,10 +35,10 @@ export class EntryMaker {
   /** The first value of a usual time field that is no time. */
   unreadableTime: string | undefined;
   readonly #sourceId: string;
-  readonly #options: EntryOptions;
+  readonly #options: ImportOptions;
   readonly #counts = new Map<string, number>();
 
-  constructor(sourceId: string, options: EntryOptions) {
+  constructor(sourceId: string, options: ImportOptions) {
     this.#sourceId = sourceId;
     this.#options = options;
   }

@@ -6,6 +6,7 @@
 
 import { readFailure } from "../../client/failure.ts";
 import { asError, quote } from "../../core/errors.ts";
+import type { ImportOptions } from "../commands/import.ts";
 import { InputError } from "../errors.ts";
 import { readInput } from "../input.ts";
 import { notify, unlinkedText } from "../notices.ts";
@@ -15,20 +16,15 @@ import { escapeText } from "../text.ts";
 import { BatchSender, type FailedBatch } from "./batch-sender.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
-import { EntryMaker, type EntryOptions, placeKey, unreadableTimeText } from "./entry-maker.ts";
+import { EntryMaker, placeKey, unreadableTimeText } from "./entry-maker.ts";
 import { isStored } from "./is-stored.ts";
-import { type ReadOptions, readRecords } from "./read/read-records.ts";
+import { readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
 import { RecordWriter } from "./record-writer.ts";
 import { chatsPrefix } from "../../conversations/formats/plain/import.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type Recognized, recognize } from "./shapes/recognize.ts";
-import type { ShapeName } from "../../conversations/formats/import-shape.ts";
 import type { Source } from "./source.ts";
-
-export interface SourceOptions extends ReadOptions, EntryOptions {
-  readonly shape?: ShapeName;
-}
 
 /** Of all sources of one command. */
 export interface Totals {
@@ -39,7 +35,7 @@ export interface Totals {
 
 export interface ImportRun {
   readonly session: Session;
-  readonly options: SourceOptions;
+  readonly options: ImportOptions;
   readonly progress: Progress;
   readonly totals: Totals;
   readonly indexes: ContextIndexes;

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
+import type { ImportOptions } from "../../../src/cli/commands/import.ts";
 import { readJsonRecords } from "../../../src/cli/import/read/json-records.ts";
-import { type ReadOptions, readRecords } from "../../../src/cli/import/read/read-records.ts";
+import { readRecords } from "../../../src/cli/import/read/read-records.ts";
 import { LineError, type SourceRecord } from "../../../src/cli/import/read/record.ts";
 import { isoTimeOf } from "../../../src/cli/import/source-time.ts";
 import { itemsOf } from "../../../src/core/json-scan.ts";
@@ -10,11 +11,11 @@ async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Uint8Array
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
-function reader(input: string | Buffer, options: ReadOptions = {}, size = 7): AsyncIterable<SourceRecord> {
+function reader(input: string | Buffer, options: ImportOptions = {}, size = 7): AsyncIterable<SourceRecord> {
   return readRecords(inChunks(Buffer.from(input), size), "-", options, async () => {});
 }
 
-async function jsonOf(input: string | Buffer, options: ReadOptions = {}, size = 7): Promise<string[]> {
+async function jsonOf(input: string | Buffer, options: ImportOptions = {}, size = 7): Promise<string[]> {
   return (await Array.fromAsync(reader(input, options, size))).map(({ json }) => json);
 }
 
@@ -154,7 +155,7 @@ describe("CSV", () => {
     );
   });
 
-  test.each<[string | Buffer, ReadOptions, object[]]>([
+  test.each<[string | Buffer, ImportOptions, object[]]>([
     ["sep=;\r\na,b;c\r\n007;1,5\r\n", {}, [{ "a,b": "007", c: "1,5" }]],
     ["Price, net, EUR;n\n1;2\n", {}, [{ "Price, net, EUR": "1", n: "2" }]],
     ["\na,b\n\n,\n1\n1,2,3,\n", {}, [{ a: "1" }, { a: "1", b: "2", column_3: "3" }]],

@@ -5,22 +5,12 @@
  */
 
 import { quote } from "../../../core/errors.ts";
+import type { ImportOptions } from "../../commands/import.ts";
 import { checkSecondRow, joinedHeader } from "./csv-header.ts";
 import { DecimalCheck, withDecimalPoint } from "./csv-numbers.ts";
 import { type CsvRow, readCsvRows } from "./csv-rows.ts";
 import { peek, type Peeked } from "./peek.ts";
 import { countLineBreaks, LineError, type SourceRecord } from "./record.ts";
-
-export interface CsvOptions {
-  /** The character between cells. */
-  readonly delimiter?: string | undefined;
-  /** The line with the names of the columns; 0 if there is none. */
-  readonly headerLine?: number | undefined;
-  /** How many rows name the columns together. */
-  readonly headerRows?: number | undefined;
-  /** The decimal mark of the numbers. */
-  readonly decimal?: "comma" | "point" | undefined;
-}
 
 /** Of two that fit equally well, the earlier is less likely to be part of a cell. */
 const delimiters = ["\t", ";", ",", "|"];
@@ -32,7 +22,7 @@ const sampleLengthMax = 1024 * 1024;
 /** Throws {@link LineError}. */
 export async function* readCsvRecords(
   source: AsyncIterable<string>,
-  options: CsvOptions,
+  options: ImportOptions,
 ): AsyncGenerator<SourceRecord, void> {
   const { headerLine } = options;
   let sample = "";
@@ -52,7 +42,7 @@ export async function* readCsvRecords(
 async function* recordsOf(
   rows: AsyncIterable<CsvRow>,
   delimiter: string,
-  { headerLine, headerRows, decimal }: CsvOptions,
+  { headerLine, headerRows, decimal }: ImportOptions,
 ): AsyncGenerator<SourceRecord, void> {
   const headerSize = headerLine === 0 ? 0 : (headerRows ?? 1);
   const decimals = decimal === undefined ? new DecimalCheck(delimiter) : undefined;

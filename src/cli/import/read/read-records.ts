@@ -8,7 +8,8 @@ import { limits } from "../../../core/limits.ts";
 import { quoteNonFinite } from "../../../core/python-json.ts";
 import { isJsonText } from "../../../core/readable-payload.ts";
 import { asUtf8 } from "../../../json-lines/lines.ts";
-import { type CsvOptions, readCsvRecords } from "./csv-records.ts";
+import type { ImportOptions } from "../../commands/import.ts";
+import { readCsvRecords } from "./csv-records.ts";
 import { decodeText, transcode } from "./decode-text.ts";
 import { readJsonRecords } from "./json-records.ts";
 import { peek } from "./peek.ts";
@@ -16,18 +17,13 @@ import { LineError, type SourceRecord } from "./record.ts";
 
 export type Format = "jsonl" | "json" | "csv";
 
-export interface ReadOptions extends CsvOptions {
-  readonly format?: Format | undefined;
-  readonly encoding?: string | undefined;
-}
-
 const headLengthMax = 4 * 1024 * 1024;
 
 /** `path` gives the extension. Throws {@link LineError}. */
 export async function* readRecords(
   source: AsyncIterable<Uint8Array>,
   path: string,
-  options: ReadOptions,
+  options: ImportOptions,
   onWindows1252: () => Promise<void>,
 ): AsyncGenerator<SourceRecord, void> {
   const { encoding } = options;
@@ -52,7 +48,7 @@ function checkIsText(head: string): void {
     throw new LineError(1, "the input is not text; save a workbook as CSV, and unpack an archive");
 }
 
-function formatOf(head: string, path: string, { delimiter, headerLine, headerRows }: CsvOptions): Format {
+function formatOf(head: string, path: string, { delimiter, headerLine, headerRows }: ImportOptions): Format {
   if ((delimiter ?? headerLine ?? headerRows) !== undefined) return "csv";
   if (/\.[ct]sv$/i.test(path) && !/^(?:\[\s*)?\{\s*"/.test(head)) return "csv";
   if (head.startsWith("[")) return hasArrayLines(head) ? "jsonl" : "json";
