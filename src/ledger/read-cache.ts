@@ -7,7 +7,7 @@
  * @module
  */
 
-import { erasureKey, tombstoneKey } from "../core/erasure.ts";
+import { erasureKey } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
 import { type Holder, noHolder, type Share, SharedPool } from "../core/shared-pool.ts";
@@ -105,8 +105,7 @@ export class ReadCache {
     for (const row of rows) {
       if (row.sequence !== cached.through + 1) continue;
       const { key } = decodeStored(row);
-      // A tombstone may have been a record.
-      if (key === erasureKey || key === tombstoneKey) return this.forget(state.id);
+      if (key === erasureKey) return this.forget(state.id);
       cached.through = row.sequence;
       cached.runs.get(undefined)?.append(row);
       cached.runs.get(key)?.append(row);

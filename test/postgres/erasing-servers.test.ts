@@ -18,8 +18,12 @@ describePostgres("erasure on one database", (database) => {
     const watching = b.watch("c");
     await watching.next();
     for (const id of ["c", "traces/1"]) await b.append(id, secret);
+    for (let reads = 0; reads < 3; reads += 1) expect(await b.last("c")).toMatchObject([{ key: "k" }]);
+    expect(await (await fetch(`${two.url}/metrics`)).text()).toMatch(/read_cache_hits_total [1-9]/);
 
     expect(await a.erase("c", "all")).toMatchObject({ recordSequence: 2n, pending: [] });
+    expect(await b.last("c", { key: "k" })).toEqual([]);
+    expect(await b.last("c", { before: 2n })).toMatchObject([{ key: "" }]);
     expect((await b.eraseValue("c", 1)).remnants).toHaveLength(3);
     const { code, stderr } = await runExecutable(["erase", "c@1", "--url", two.url]);
     expect([code, stderr]).toEqual([0, expect.stringMatching(/converge-ledger compact[^]*server log/)]);
