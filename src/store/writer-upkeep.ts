@@ -27,6 +27,8 @@ const orphanPauseMs = 5;
  * follows this many bytes of merges, and is short.
  */
 const mergedBytesMax = limits.walBytesMax / 8;
+/** A checkpoint of this size stops small commits for a third of the time of a full one. Large commits would pay for its syncs too often. */
+const shortCheckpoint = { bytes: limits.walBytesMax / 4, commits: 64 };
 
 type Chore = "checkpoint" | "discard" | "merge";
 /** After a failure, such as a full disk. */
@@ -52,6 +54,7 @@ export function startUpkeep(
   /** What waited in the WAL after the last write, and how much of that came with merges. */
   let pendingBytes = 0;
   let mergedBytes = 0;
+  let commitsAtCheckpoint = 0;
   // A start on a full disk leaves a log that could not be copied.
   lookAgain(idleMs.manyBytes);
 
@@ -111,15 +114,17 @@ export function startUpkeep(
     const before = pendingBytes;
     pendingBytes = wal.pendingBytes();
     if (hasMerged) mergedBytes += Math.max(0, pendingBytes - before);
-    return (
-      pendingBytes >= room.walBytesMax || (writer.heap.passes.load.isLight && mergedBytes >= mergedBytesMax)
-    );
+    const isShortOneDue =
+      mergedBytes >= mergedBytesMax ||
+      (pendingBytes >= shortCheckpoint.bytes && commits - commitsAtCheckpoint >= shortCheckpoint.commits);
+    return pendingBytes >= room.walBytesMax || (writer.heap.passes.load.isLight && isShortOneDue);
   }
 
   /** Returns whether all of the WAL is copied. */
   function checkpoint(): boolean {
     pendingBytes = wal.checkpoint();
     mergedBytes = 0;
+    commitsAtCheckpoint = commits;
     return pendingBytes === 0;
   }
 

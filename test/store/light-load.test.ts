@@ -55,6 +55,23 @@ test("under a light load the pages of a merge are copied in small checkpoints", 
   expect(largest).toBeLessThan(limits.walBytesMax / 4);
 });
 
+test("small commits are copied in short checkpoints, but not after each one", () => {
+  using directory = temporaryDirectory();
+  using open = openWriter(directory.path, "OFF");
+  const append = appenderOf(open);
+  const checkpoint = spyOn(open.wal, "checkpoint");
+  const upkeep = startUpkeep(open.writer, open.wal, () => {});
+  let largest = 0;
+  for (let commit = 0; commit < 600; commit += 1) {
+    append(1);
+    upkeep.committed();
+    largest = Math.max(largest, open.wal.pendingBytes());
+  }
+  upkeep.stop();
+  expect(largest).toBeLessThan(limits.walBytesMax / 4);
+  expect(checkpoint.mock.calls.length).toBeLessThan(6);
+});
+
 test("the write-ahead log keeps its length in a short pause, and is emptied in a long one", () => {
   using directory = temporaryDirectory();
   using open = openWriter(directory.path, "OFF");
