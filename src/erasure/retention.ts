@@ -10,7 +10,7 @@ import { groupOf, prefixOf, retentionOf, type RetentionRule, roundMs } from "../
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ContextInfo } from "../ledger/ledger-api.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
-import { CompleteLists } from "./complete-lists.ts";
+import { createListCheck, type ListCheck } from "./complete-lists.ts";
 import {
   ContextSchedule,
   type Due,
@@ -71,7 +71,7 @@ export class Retention {
   readonly #rules: readonly RetentionRule[];
   readonly #ageNs: bigint;
   readonly #futureTimes: FutureTimes;
-  readonly #lists: CompleteLists;
+  readonly #areListsTrusted: ListCheck;
 
   /** `rule` is one of the `rules`, and its age is finite. */
   constructor(
@@ -85,7 +85,7 @@ export class Retention {
     this.#rules = rules;
     this.#ageNs = BigInt(rule.ageMs) * 1_000_000n;
     this.#futureTimes = new FutureTimes(parts, rule.ageMs);
-    this.#lists = new CompleteLists(parts);
+    this.#areListsTrusted = createListCheck(parts);
     const spec = {
       // Other rules decide which contexts are this rule's.
       name: JSON.stringify([rule, rules.map((each) => JSON.stringify(each)).sort()]),
@@ -190,7 +190,7 @@ export class Retention {
         round.onDelayed(contextId, "a node that may have other contexts of its group does not answer");
         return nextRound;
       }
-      if (!(await this.#lists.areTrusted(round.signal))) {
+      if (!(await this.#areListsTrusted(round.signal))) {
         round.onDelayed(
           contextId,
           "the storage is damaged, so other contexts of its group may not be listed",

@@ -9,7 +9,7 @@ import type { Log, Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import { type RetentionRule, roundMs } from "../core/retention.ts";
 import { allJobs, type BackgroundJob, type JobSpec, startJob } from "../tasks/background-job.ts";
-import { DelayedContexts } from "./delayed-contexts.ts";
+import { reportingDelays } from "./delayed-contexts.ts";
 import { relistingMs } from "./hidden-contexts.ts";
 import type { LocalErasures } from "./local-erasures.ts";
 import type { RetentionPeers } from "./retention.ts";
@@ -41,11 +41,11 @@ export function startUpkeep({ local, peers, rules, clock, notices, log }: Upkeep
   });
   const expiring = rules.flatMap((rule, index) => {
     if (rule.ageMs === Infinity) return [];
-    const delayed = new DelayedContexts(`retention-${index + 1}-delayed`, notices, log);
+    const runRound = reportingDelays(`retention-${index + 1}-delayed`, notices, log);
     return start(`retention-${index + 1}`, "old entries are not erased", async (signal) => {
       if (!(await local.leads())) return restMsMin;
       const beganMs = clock.monotonicMs();
-      await delayed.during((onDelayed) => local.expire(rule, rules, peers, signal, onDelayed));
+      await runRound((onDelayed) => local.expire(rule, rules, peers, signal, onDelayed));
       return Math.max(restMsMin, roundMs(rule) - (clock.monotonicMs() - beganMs));
     });
   });

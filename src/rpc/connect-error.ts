@@ -2,32 +2,13 @@ import { asLedgerError } from "../core/reasons.ts";
 import { create } from "@bufbuild/protobuf";
 import { DurationSchema } from "@bufbuild/protobuf/wkt";
 import { Code, ConnectError } from "@connectrpc/connect";
-import { type ErrorCode, LedgerError } from "../core/errors.ts";
+import { codeNumbers, type ErrorCode, LedgerError } from "../core/errors.ts";
 import type { CallCode } from "../core/metrics.ts";
 import { BadRequestSchema, ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.ts";
 import { parseTimeout as parseConnectTimeout } from "@connectrpc/connect/protocol-connect";
 import { parseTimeout as parseGrpcTimeout } from "@connectrpc/connect/protocol-grpc";
 
 const domain = "converge-ledger";
-
-/** As google.rpc.Code numbers them. */
-export const codeNumbers: Readonly<Record<ErrorCode, Code>> = {
-  CANCELLED: Code.Canceled,
-  INVALID_ARGUMENT: Code.InvalidArgument,
-  DEADLINE_EXCEEDED: Code.DeadlineExceeded,
-  NOT_FOUND: Code.NotFound,
-  ALREADY_EXISTS: Code.AlreadyExists,
-  RESOURCE_EXHAUSTED: Code.ResourceExhausted,
-  FAILED_PRECONDITION: Code.FailedPrecondition,
-  ABORTED: Code.Aborted,
-  OUT_OF_RANGE: Code.OutOfRange,
-  UNIMPLEMENTED: Code.Unimplemented,
-  INTERNAL: Code.Internal,
-  UNAVAILABLE: Code.Unavailable,
-  DATA_LOSS: Code.DataLoss,
-  UNAUTHENTICATED: Code.Unauthenticated,
-  PERMISSION_DENIED: Code.PermissionDenied,
-};
 
 export const codeNames = new Map<number, ErrorCode>(
   Object.entries(codeNumbers).map(([name, code]) => [code, name as ErrorCode]),

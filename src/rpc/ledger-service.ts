@@ -16,7 +16,6 @@ import {
   LoadStreamRequestSchema,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import type { ScanPool } from "../search/scan/scan-pool.ts";
 import { ContextsWatched } from "./contexts/contexts-watched.ts";
 import { followContexts } from "./contexts/follow-contexts.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
@@ -28,19 +27,17 @@ import { protocolOf } from "./protocol-of.ts";
 import { Bell } from "./bell.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
 import { ledgerOf, passOf } from "./guard.ts";
-import { search, type SearchParts } from "./search-call.ts";
-import { scanMethods } from "./scan-service.ts";
-import { walkCauses, type WalkParts } from "./walk-call.ts";
+import { queryMethods, type QueryParts } from "./query-services.ts";
 
 /** converge.ledger.v1.LedgerService over the ledger of each caller; errors are LedgerErrors. Watches end when `draining` fires. */
 export function createLedgerService(
-  serviceParts: SearchParts & WalkParts & { readonly metrics: Metrics; readonly scans: ScanPool },
+  serviceParts: QueryParts & { readonly metrics: Metrics },
   draining: AbortSignal,
 ): ServiceImpl<typeof LedgerService> {
-  const { metrics, scans } = serviceParts;
+  const { metrics } = serviceParts;
   const watched = new ContextsWatched();
   return {
-    ...scanMethods(scans, draining),
+    ...queryMethods(serviceParts, draining),
 
     appendBatch: (request, context) => appendBatch(ledgerOf(context), request, context),
 
@@ -87,10 +84,6 @@ export function createLedgerService(
     async getContext({ contextId }, context) {
       return { context: contextInfoMessage(await ledgerOf(context).describe(contextId)) };
     },
-
-    search: (request, context) => search(serviceParts, request, context),
-
-    walkCauses: (request, context) => walkCauses(serviceParts, request, context),
 
     followContexts: (request, context) =>
       followContexts(

@@ -27,7 +27,7 @@ import {
   compressions,
 } from "./compression.ts";
 import { createContextService } from "./context-service.ts";
-import { createConversationService } from "./conversation-service.ts";
+import { createConversationService } from "./query-services.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import type { RetentionRule } from "../../src/core/retention.ts";
-import { DelayedContexts } from "../../src/erasure/delayed-contexts.ts";
+import { reportingDelays } from "../../src/erasure/delayed-contexts.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { silentLog } from "../support/silent-log.ts";
@@ -17,7 +17,7 @@ async function worldWithEntryAt(timeNs: bigint) {
   wrongClock.mockRestore();
   const warnings: unknown[] = [];
   const notices = new NoticeBoard(silentLog, () => 0);
-  const delayed = new DelayedContexts("retention", notices, {
+  const runRound = reportingDelays("retention", notices, {
     ...silentLog,
     warn: (_, fields) => void warnings.push(fields),
   });
@@ -25,7 +25,7 @@ async function worldWithEntryAt(timeNs: bigint) {
   const roundAfter = async (ms: number): Promise<string> => {
     clock.wallNs += BigInt(ms) * 1_000_000n;
     await clock.advance(ms);
-    await delayed.during((onDelayed) => erasures.expire(rule, [rule], erasures, never, onDelayed));
+    await runRound((onDelayed) => erasures.expire(rule, [rule], erasures, never, onDelayed));
     await erasures.finishPending();
     return await shape(ledger, "c");
   };

@@ -1,9 +1,9 @@
 import { defined } from "../../core/defined.ts";
 import { refused } from "../../core/reasons.ts";
-import { type ErrorFacts, LedgerError } from "../../core/errors.ts";
+import { codeNumbers, type ErrorFacts, LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
-import { codeNames, codeNumbers } from "../../rpc/connect-error.ts";
+import { codeNames } from "../../rpc/connect-error.ts";
 import type { PeerCallKind, PeerCalls } from "../rules/peer-messages.ts";
 import type { PeerStreamKind } from "./peers.ts";
 import { messages } from "./messages.ts";

@@ -60,7 +60,7 @@ export class NodeSigner implements CheckpointSigner {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
     // Later starts of the storage change nothing that parts of this process may know already.
     const asked = this.#signer === undefined && !isShared ? askedGeneration(directory) : undefined;
-    const keys = new WatchedKeys({
+    const keys = watchedKeys({
       keys: await openNodeKeys({ directory, keyFile, mayCreate, clock }).catch((error: unknown) => {
         const isMissing = error instanceof LedgerError && error.facts.reason === "NODE_KEY_MISSING";
         throw isMissing && isShared ? sharedKeyMissing(keyPath(this.#options)) : error;
@@ -187,21 +187,15 @@ interface WatchedKeysParts {
 }
 
 /** The keys of a node that runs: as long as they cannot be read, a notice says so, whether somebody needs them or not. */
-export class WatchedKeys implements Pick<NodeKeys, "current"> {
-  readonly #parts: WatchedKeysParts;
+export function watchedKeys({ keys, store, clock, notices }: WatchedKeysParts): Pick<NodeKeys, "current"> {
+  lookLater();
+  return { current };
 
-  constructor(parts: WatchedKeysParts) {
-    this.#parts = parts;
-    this.#arm();
-  }
-
-  /** Throws LedgerError as {@link NodeKeys} do. */
-  current(): NodeKeySet {
-    const { keys, notices } = this.#parts;
+  function current(): NodeKeySet {
     try {
-      const current = keys.current();
+      const set = keys.current();
       notices.clear(notice);
-      return current;
+      return set;
     } catch (error) {
       if (error instanceof LedgerError)
         notices.raise(notice, { ok: true, detail: `nothing can be signed: ${error.message}` });
@@ -209,25 +203,17 @@ export class WatchedKeys implements Pick<NodeKeys, "current"> {
     }
   }
 
-  #arm(): void {
-    const { store, clock } = this.#parts;
-    clock.after(lookMs, () => {
-      store.nodeId().then(
-        () => {
-          this.#look();
-          this.#arm();
-        },
-        // The storage was closed. When it is opened again, the keys are, too.
-        () => {},
-      );
-    });
+  function lookLater(): void {
+    // It rejects if the storage was closed. When that is opened again, the keys are, too.
+    clock.after(lookMs, () => void store.nodeId().then(look, () => {}));
   }
 
-  #look(): void {
+  function look(): void {
     try {
-      this.current();
+      current();
     } catch (error) {
       if (!(error instanceof LedgerError)) throw error;
     }
+    lookLater();
   }
 }

@@ -12,7 +12,7 @@ import { type Check, isReady, type Readiness } from "../health-service.ts";
 import { afterBody, allOf, BodyReader, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
-import { rawPath, inWords, methodWrong, refuseGrpc, refusePath, withAllow } from "./refusals.ts";
+import { inWords, methodWrong, plainText, rawPath, refuseGrpc, refusePath, withAllow } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
 import { refusePacked, type Rest, toConsole } from "./rest/routes.ts";
@@ -62,7 +62,6 @@ const tlogParameters: readonly Parameter[] = [
 ];
 const streamType = /^application\/(connect|grpc-web)/;
 const grpcType = /^application\/grpc(?!-web)/i;
-const text = { "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" };
 
 /** Answers with a refusal that is made already, in a way that pages of the allowed origins can read. Preflights show no token. */
 export function createRefusingApp(corsOrigins: readonly string[]): Hono<{ Bindings: { refusal: Response } }> {
@@ -81,7 +80,7 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
     if (!grpcType.test(request.headers.get("content-type") ?? "")) return next();
     return refuseGrpc(request, parts.grpcPort?.());
   });
-  app.get("/healthz", () => new Response("ok\n", { headers: text }));
+  app.get("/healthz", () => new Response("ok\n", { headers: plainText }));
   app.get("/readyz", (context) => {
     const query = readQuery(context.req.raw.url, readyzParameters);
     const verbose = query.values.get("verbose") ?? "false";
@@ -222,7 +221,7 @@ function withEnd(body: AsyncIterable<Uint8Array>, ended: () => void): AsyncItera
 
 /** Says whether the server is ready, and nothing else. */
 function probe(ok: boolean): Response {
-  return new Response(checkLine({ name: "server", ok }), { status: ok ? 200 : 503, headers: text });
+  return new Response(checkLine({ name: "server", ok }), { status: ok ? 200 : 503, headers: plainText });
 }
 
 /** One line per part: `[+]name ok`, `[!]name degraded` and why, or `[-]name` and why not. */
@@ -233,10 +232,8 @@ function readyz(readiness: Readiness, verbose: boolean, warnings: Record<string,
       status,
       headers: { "cache-control": "no-store", ...warnings },
     });
-  return new Response(readiness.checks().map(checkLine).join(""), {
-    status,
-    headers: { ...text, ...warnings },
-  });
+  const lines = readiness.checks().map(checkLine);
+  return new Response(lines.join(""), { status, headers: { ...plainText, ...warnings } });
 }
 
 function checkLine({ name, ok, degraded = false, detail }: Check): string {

@@ -11,7 +11,7 @@ import { challenge, toConnectError } from "../connect-error.ts";
 import { errorTrailers } from "../grpc/grpc-answer.ts";
 import { endFrame } from "./fast-fetch.ts";
 
-const text = { "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" };
+export const plainText = { "content-type": "text/plain; charset=utf-8", "cache-control": "no-store" };
 const pagePath = /^\/(?:healthz|readyz|metrics|console\/.*|v1\/(?:contexts\/.+\/)?watch|tlog\/.*)$/;
 export const rpcPath = /^\/[\w.]+\/\w+$/;
 
@@ -28,7 +28,7 @@ export function refusal(request: Request, status: number, error: unknown): Respo
   }
   const pathname = rawPath(request.url);
   if (!rpcPath.test(pathname) && !/^application\/(json|proto|connect)/.test(type))
-    return new Response(`${told.rawMessage}\n`, { status, headers: { ...text, ...challenge(status) } });
+    return new Response(`${told.rawMessage}\n`, { status, headers: { ...plainText, ...challenge(status) } });
   return new Response(errorToJsonBytes(told, undefined), {
     status,
     headers: { "content-type": "application/json", "cache-control": "no-store", ...challenge(status) },

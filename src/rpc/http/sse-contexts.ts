@@ -59,18 +59,18 @@ export async function followOverSse(parts: SseParts, request: Request): Promise<
   const { slips, values } = readQuery(request.url, parameters);
   try {
     const value = (name: string): string => unescaped(name, (values.get(name) ?? "").replaceAll("+", " "));
-    const texts = new EventTexts(isSet("readable", value("readable")));
+    const textOf = eventTexts(isSet("readable", value("readable")));
     const prefix = await listedPrefix(pass.ledger, value("prefix"));
     const asked = { prefix, key: value("key"), heartbeatMs: parts.heartbeatMs, ...cursorOf(request, value) };
     const pages = pass.ledger.follow(asked, over.signal);
     // A refusal comes before the first event, and has a status of its own.
     const first = await pages.next();
     const comments = slips.map(({ text }) => `: ${text}\n\n`).join("");
-    stream.write(encodeUtf8(retryField + comments + texts.of(first.value ?? [])));
+    stream.write(encodeUtf8(retryField + comments + textOf(first.value ?? [])));
     const send = async (): Promise<void> => {
       for await (const events of pages) {
         requireRoomFor(events);
-        stream.write(encodeUtf8(texts.of(events)));
+        stream.write(encodeUtf8(textOf(events)));
         while (stream.isFull && !over.signal.aborted) await room.heard();
       }
     };
@@ -95,66 +95,58 @@ function cursorOf(
   return { after: value(afterField), afterField };
 }
 
-/** Writes the events of one stream, each with its cursor as its id. */
-class EventTexts {
-  readonly #isReadable: boolean;
-  #cursor = "";
-
-  constructor(isReadable: boolean) {
-    this.#isReadable = isReadable;
-  }
-
-  of(events: readonly FollowEvent[]): string {
+/** Returns what writes the events of one stream, each with its cursor as its id. */
+function eventTexts(isReadable: boolean): (events: readonly FollowEvent[]) => string {
+  let lastCursor = "";
+  return (events) => {
     let text = "";
     for (const { news, cursor } of events) {
-      const isSignOfLife = news.kind === "heartbeat" && cursor === this.#cursor;
-      text += isSignOfLife ? ": heartbeat\n\n" : `id: ${cursor}\n${this.#textOf(news)}`;
-      this.#cursor = cursor;
+      const isSignOfLife = news.kind === "heartbeat" && cursor === lastCursor;
+      text += isSignOfLife ? ": heartbeat\n\n" : `id: ${cursor}\n${newsText(news, isReadable)}`;
+      lastCursor = cursor;
     }
     return text;
-  }
+  };
+}
 
-  #textOf(news: FollowNews): string {
-    switch (news.kind) {
-      case "entry": {
-        const { contextId, entry } = news;
-        try {
-          const json = this.#isReadable
-            ? entryJson(entry)
-            : JSON.stringify(toJson(EntrySchema, entryMessage(entry)));
-          return eventText("entry", `{"contextId":${JSON.stringify(contextId)},"entry":${json}}`);
-        } catch {
-          return this.#textOf(damagedEntry(contextId, entry.sequence));
-        }
+function newsText(news: FollowNews, isReadable: boolean): string {
+  switch (news.kind) {
+    case "entry": {
+      const { contextId, entry } = news;
+      try {
+        const json = isReadable ? entryJson(entry) : JSON.stringify(toJson(EntrySchema, entryMessage(entry)));
+        return eventText("entry", `{"contextId":${JSON.stringify(contextId)},"entry":${json}}`);
+      } catch {
+        return newsText(damagedEntry(contextId, entry.sequence), isReadable);
       }
-      case "reset":
-        return eventText(
-          "reset",
-          JSON.stringify({ contextId: news.contextId, sequence: String(news.sequence) }),
-        );
-      case "failure": {
-        const { contextId, error } = news;
-        const data = {
-          contextId,
-          afterSequence: String(news.after),
-          throughSequence: String(news.through),
-          code: callCode(toConnectError(error)),
-          reason: error.facts.reason,
-          message: error.message,
-        };
-        return eventText("failure", JSON.stringify(data));
-      }
-      case "replay":
-        return eventText("replay", JSON.stringify({ reason: news.reason, message: news.message }));
-      case "caughtUp":
-        return eventText("caught-up", "{}");
-      case "erased": {
-        const { contextId, after, through } = news;
-        const erased = { contextId, afterSequence: String(after), throughSequence: String(through) };
-        return eventText("cursor", JSON.stringify({ erased }));
-      }
-      case "heartbeat":
-        return eventText("cursor", "{}");
     }
+    case "reset":
+      return eventText(
+        "reset",
+        JSON.stringify({ contextId: news.contextId, sequence: String(news.sequence) }),
+      );
+    case "failure": {
+      const { contextId, error } = news;
+      const data = {
+        contextId,
+        afterSequence: String(news.after),
+        throughSequence: String(news.through),
+        code: callCode(toConnectError(error)),
+        reason: error.facts.reason,
+        message: error.message,
+      };
+      return eventText("failure", JSON.stringify(data));
+    }
+    case "replay":
+      return eventText("replay", JSON.stringify({ reason: news.reason, message: news.message }));
+    case "caughtUp":
+      return eventText("caught-up", "{}");
+    case "erased": {
+      const { contextId, after, through } = news;
+      const erased = { contextId, afterSequence: String(after), throughSequence: String(through) };
+      return eventText("cursor", JSON.stringify({ erased }));
+    }
+    case "heartbeat":
+      return eventText("cursor", "{}");
   }
 }

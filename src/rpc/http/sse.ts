@@ -51,29 +51,38 @@ export async function watchOverSse(parts: SseParts, request: Request, escapedId:
   let onlyNew = false;
   let isReadable = false;
   let begun = Promise.resolve();
-  const firstId = new FirstId(stream, (sequence) =>
-    eventIdAt(ledger, unescaped("context_id", escapedId), sequence),
-  );
+  // A client that asked for new entries only gets an id to come back with before there is one. Otherwise it would miss those
+  // that are appended before its next connection.
+  let hasId = false;
+  let caughtUpAt: number | undefined;
+  const sendFirstId = async (sequence: number): Promise<void> => {
+    if (hasId) return;
+    caughtUpAt = sequence;
+    const id = await eventIdAt(ledger, unescaped("context_id", escapedId), sequence);
+    if (hasId || caughtUpAt !== sequence) return;
+    hasId = true;
+    stream.write(cursorEvent(id, sequence));
+  };
   const sink: Omit<WatchSink, "ended"> = {
     entries(span) {
-      firstId.entrySent();
+      hasId = true;
       return stream.write(
         isReadable ? span.encoded("readable sse", readableEvents) : span.encoded("sse", entryEvents),
       );
     },
     proofItems(items) {
-      if (items.some(({ kind }) => kind === "entry")) firstId.entrySent();
+      if (items.some(({ kind }) => kind === "entry")) hasId = true;
       return stream.write(proofEvents(items));
     },
     heartbeat: (sequence) => stream.write(encodeUtf8(`: heartbeat ${sequence}\n\n`)),
     caughtUp(sequence) {
       stream.write(encodeUtf8(`: caught up ${sequence}\n\n`));
       // Everybody else asks again for what follows the same entry.
-      if (onlyNew) begun = firstId.caughtUp(sequence);
+      if (onlyNew) begun = sendFirstId(sequence);
     },
     reset(sequence) {
       stream.write(resetEvent(sequence));
-      firstId.reset(sequence);
+      if (caughtUpAt !== undefined) sendFirstId(sequence).catch(reportError);
     },
   };
   const { slips, values } = readQuery(request.url, parameters);
@@ -196,42 +205,6 @@ export function isSet(field: string, value: string): boolean {
     value: value.slice(0, 64),
     remedy: `set ${field}=true, or leave it out`,
   });
-}
-
-/**
- * Gives the client of an event stream that asked for new entries only an id to come back with before there is one. Otherwise
- * it would miss those that are appended before its next connection.
- */
-class FirstId {
-  readonly #find: (sequence: number) => Promise<string>;
-  readonly #stream: EventStream;
-  #isNeeded = true;
-  #sequence: number | undefined;
-
-  constructor(stream: EventStream, find: (sequence: number) => Promise<string>) {
-    this.#find = find;
-    this.#stream = stream;
-  }
-
-  /** The client was sent an entry, with its id. */
-  entrySent(): void {
-    this.#isNeeded = false;
-  }
-
-  /** The client has everything up to here. Resolves when it has an id too. */
-  async caughtUp(sequence: number): Promise<void> {
-    if (!this.#isNeeded) return;
-    this.#sequence = sequence;
-    const id = await this.#find(sequence);
-    if (!this.#isNeeded || this.#sequence !== sequence) return;
-    this.#isNeeded = false;
-    this.#stream.write(cursorEvent(id, sequence));
-  }
-
-  /** The client goes back to here, before it had an id or after. */
-  reset(sequence: number): void {
-    if (this.#sequence !== undefined) this.caughtUp(sequence).catch(reportError);
-  }
 }
 
 /** Returns the id of the event of an entry; the bare sequence, which is one too, if the entry cannot be read. */

@@ -8,6 +8,7 @@ import { limits } from "../../core/limits.ts";
 import { textIfUtf8 } from "../../core/utf8.ts";
 import { sizeType } from "../../proofs/tlog/add-checkpoint.ts";
 import { announcedLength, type BodyReader, letPass } from "./received-body.ts";
+import { plainText } from "./refusals.ts";
 
 export interface WitnessAnswer {
   readonly status: number;
@@ -72,12 +73,7 @@ function found(note: string | undefined, otherwise: string): Response {
 }
 
 function respond({ status, text }: WitnessAnswer, further: Record<string, string> = {}): Response {
-  const type = status === 409 ? sizeType : "text/plain; charset=utf-8";
-  const headers = {
-    "content-type": type,
-    "cache-control": "no-store",
-    "x-content-type-options": "nosniff",
-    ...further,
-  };
+  const headers = { ...plainText, "x-content-type-options": "nosniff", ...further };
+  if (status === 409) headers["content-type"] = sizeType;
   return new Response(`${text}\n`, { status, headers });
 }

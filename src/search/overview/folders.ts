@@ -24,83 +24,54 @@ export interface FolderList {
   readonly gaps: readonly string[];
 }
 
-export interface FolderBounds {
+const defaultBounds = {
   /** The contexts that one list returns, and after which the rest of a folder is skipped. */
-  readonly longPage: number;
-  /** Takes the place of `longPage` after `longPageContextsMax` contexts, so that many large folders stay cheap. */
-  readonly shortPage: number;
-  readonly longPageContextsMax: number;
-  readonly listsMax: number;
-  readonly foldersMax: number;
-  /** If the walk by id is cut, this many folders of the contexts that changed last are added. */
-  readonly recentFoldersMax: number;
-}
-
-const defaultBounds: FolderBounds = {
   longPage: 1000,
+  /** Takes the place of `longPage` after `longPageContextsMax` contexts, so that many large folders stay cheap. */
   shortPage: 100,
   longPageContextsMax: 10_000,
   listsMax: 40,
   foldersMax: 40,
+  /** If the walk by id is cut, this many folders of the contexts that changed last are added. */
   recentFoldersMax: 10,
 };
 
-type Lists = Pick<LedgerApi, "list" | "listRecent">;
-
 /** Calls `pause` before each list. Rejects with LedgerError, or like `pause`. */
-export function listFolders(
-  ledger: Lists,
-  prefix: string,
+export async function listFolders(
+  ledger: Pick<LedgerApi, "list" | "listRecent">,
+  parent: string,
   pause: () => Promise<void>,
-  bounds: FolderBounds = defaultBounds,
+  bounds = defaultBounds,
 ): Promise<FolderList> {
-  return new FolderWalk(ledger, prefix, pause, bounds).run();
-}
-
-class FolderWalk {
-  readonly #ledger: Lists;
-  readonly #prefix: string;
-  readonly #pause: () => Promise<void>;
-  readonly #bounds: FolderBounds;
-  readonly #folders = new Map<string, Folder>();
-  readonly #unanswered = new Set<string>();
-  #listed = 0;
-
-  constructor(ledger: Lists, prefix: string, pause: () => Promise<void>, bounds: FolderBounds) {
-    this.#ledger = ledger;
-    this.#prefix = prefix;
-    this.#pause = pause;
-    this.#bounds = bounds;
-  }
-
-  async run(): Promise<FolderList> {
-    const isWhole = await this.#walkById();
-    if (!isWhole) await this.#addRecentFolders();
-    return {
-      folders: [...this.#folders.values()].sort((a, b) => compareCodePoints(a.prefix, b.prefix)),
-      more: !isWhole,
-      gaps: [...this.#unanswered].map(
-        (node) => `node ${node} does not answer; contexts stored only there are not counted`,
-      ),
-    };
-  }
+  const folders = new Map<string, Folder>();
+  const unanswered = new Set<string>();
+  let listed = 0;
+  const isWhole = await walkById();
+  if (!isWhole) await addRecentFolders();
+  return {
+    folders: [...folders.values()].sort((a, b) => compareCodePoints(a.prefix, b.prefix)),
+    more: !isWhole,
+    gaps: [...unanswered].map(
+      (node) => `node ${node} does not answer; contexts stored only there are not counted`,
+    ),
+  };
 
   /** Returns false if it was cut. */
-  async #walkById(): Promise<boolean> {
+  async function walkById(): Promise<boolean> {
     let startAfter = "";
     /** The folder in which the last list ended. */
     let open: Folder | undefined;
-    for (let lists = 0; lists < this.#bounds.listsMax; lists += 1) {
-      const page = await this.#list(this.#prefix, startAfter, this.#pageSize - (open?.contexts ?? 0));
+    for (let lists = 0; lists < bounds.listsMax; lists += 1) {
+      const page = await list(parent, startAfter, pageSize() - (open?.contexts ?? 0));
       for (const context of page.contexts) {
-        const prefix = this.#folderOf(context);
-        const isNew = prefix !== undefined && !this.#folders.has(prefix);
-        if (isNew && this.#folders.size === this.#bounds.foldersMax) return false;
-        open = prefix === undefined ? undefined : this.#add(prefix, context);
+        const prefix = folderOf(context);
+        const isNew = prefix !== undefined && !folders.has(prefix);
+        if (isNew && folders.size === bounds.foldersMax) return false;
+        open = prefix === undefined ? undefined : add(prefix, context);
         startAfter = context.contextId;
       }
       if (!page.more) return true;
-      if (open !== undefined && open.contexts >= this.#pageSize) {
+      if (open !== undefined && open.contexts >= pageSize()) {
         open.more = true;
         const end = `${open.prefix}\u{10ffff}`;
         if (compareCodePoints(end, startAfter) > 0) startAfter = end;
@@ -111,40 +82,35 @@ class FolderWalk {
     return false;
   }
 
-  async #addRecentFolders(): Promise<void> {
-    const { shortPage, recentFoldersMax } = this.#bounds;
-    const recent = await this.#ledger.listRecent({
-      prefix: this.#prefix,
-      before: undefined,
-      limit: shortPage,
-    });
-    const prefixes = new Set(recent.contexts.flatMap((context) => this.#folderOf(context) ?? []));
-    for (const prefix of [...prefixes.difference(this.#folders)].slice(0, recentFoldersMax)) {
-      const { contexts, more } = await this.#list(prefix, "", shortPage);
-      for (const context of contexts) this.#add(prefix, context).more = more;
+  async function addRecentFolders(): Promise<void> {
+    const { shortPage, recentFoldersMax } = bounds;
+    const recent = await ledger.listRecent({ prefix: parent, before: undefined, limit: shortPage });
+    const prefixes = new Set(recent.contexts.flatMap((context) => folderOf(context) ?? []));
+    for (const prefix of [...prefixes.difference(folders)].slice(0, recentFoldersMax)) {
+      const { contexts, more } = await list(prefix, "", shortPage);
+      for (const context of contexts) add(prefix, context).more = more;
     }
   }
 
-  get #pageSize(): number {
-    const { longPage, shortPage, longPageContextsMax } = this.#bounds;
-    return this.#listed < longPageContextsMax ? longPage : shortPage;
+  function pageSize(): number {
+    return listed < bounds.longPageContextsMax ? bounds.longPage : bounds.shortPage;
   }
 
-  async #list(prefix: string, startAfter: string, limit: number): Promise<ContextPage> {
-    await this.#pause();
-    const page = await this.#ledger.list({ prefix, startAfter, limit });
-    this.#listed += page.contexts.length;
-    for (const node of page.unanswered ?? []) this.#unanswered.add(node);
+  async function list(prefix: string, startAfter: string, limit: number): Promise<ContextPage> {
+    await pause();
+    const page = await ledger.list({ prefix, startAfter, limit });
+    listed += page.contexts.length;
+    for (const node of page.unanswered ?? []) unanswered.add(node);
     return page;
   }
 
-  #folderOf({ contextId }: ContextInfo): string | undefined {
-    const slash = contextId.indexOf("/", this.#prefix.length);
+  function folderOf({ contextId }: ContextInfo): string | undefined {
+    const slash = contextId.indexOf("/", parent.length);
     return slash < 0 ? undefined : contextId.slice(0, slash + 1);
   }
 
-  #add(prefix: string, { head }: ContextInfo): Folder {
-    const folder = this.#folders.getOrInsert(prefix, { prefix, contexts: 0, entries: 0, more: false });
+  function add(prefix: string, { head }: ContextInfo): Folder {
+    const folder = folders.getOrInsert(prefix, { prefix, contexts: 0, entries: 0, more: false });
     folder.contexts += 1;
     folder.entries += head.latest;
     return folder;

@@ -3,7 +3,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { Notices } from "../../../src/core/log.ts";
 import { type NodeKeySet, signingKey } from "../../../src/proofs/keys/ed25519.ts";
-import { WatchedKeys } from "../../../src/proofs/keys/node-signer.ts";
+import { watchedKeys } from "../../../src/proofs/keys/node-signer.ts";
 
 const set: NodeKeySet = { active: [signingKey(generateKeyPairSync("ed25519").privateKey)], retired: [] };
 const unreadable = new LedgerError("FAILED_PRECONDITION", "node.key cannot be read", {
@@ -11,7 +11,7 @@ const unreadable = new LedgerError("FAILED_PRECONDITION", "node.key cannot be re
   remedy: "give this user the right to read it",
 });
 
-test("WatchedKeys tell of keys that cannot be read though nobody signs, until they can or the storage closes", async () => {
+test("watchedKeys() tell of keys that cannot be read though nobody signs, until they can or the storage closes", async () => {
   const shown = new Map<string, string>();
   const notices: Notices = {
     raise: (name, { ok, detail }) => void shown.set(name, `${ok} ${detail}`),
@@ -20,7 +20,7 @@ test("WatchedKeys tell of keys that cannot be read though nobody signs, until th
   let due: (() => void) | undefined;
   let read = (): NodeKeySet => set;
   let isOpen = true;
-  const keys = new WatchedKeys({
+  const keys = watchedKeys({
     keys: { current: () => read() },
     store: { nodeId: () => (isOpen ? Promise.resolve(new Uint8Array(16)) : Promise.reject(new Error())) },
     clock: {

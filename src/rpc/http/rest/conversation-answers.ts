@@ -11,7 +11,7 @@ import { wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
 
-export async function answerList({ query, request, ledger, holder, scans }: Asked): Promise<Response> {
+export async function answerList({ query, ledger, scanCall }: Asked): Promise<Response> {
   const [user, pageToken] = [query.text("user"), query.text("after") ?? ""];
   if (user === "") throw wrongParameter("user", user, "is empty", "give a user's id, or leave it out");
   parsePageToken(pageToken, "after");
@@ -20,20 +20,17 @@ export async function answerList({ query, request, ledger, holder, scans }: Aske
     const ns = timeOf(query, name);
     return ns === undefined ? 0n : ns < 1n ? 1n : ns;
   };
-  const { conversations, gaps, nextPageToken } = await listConversations(
-    { pool: scans, ledger, holder, signal: request.signal },
-    {
-      prefix: await listedPrefix(ledger, query.text("prefix") ?? ""),
-      user: user ?? "",
-      source: query.text("source") ?? "",
-      sinceNs: boundOf("since"),
-      untilNs: boundOf("until"),
-      failed: query.text("failed") === "true",
-      byId: query.text("order") === "id",
-      limit: query.number("limit") ?? 0,
-      pageToken,
-    },
-  );
+  const { conversations, gaps, nextPageToken } = await listConversations(scanCall(), {
+    prefix: await listedPrefix(ledger, query.text("prefix") ?? ""),
+    user: user ?? "",
+    source: query.text("source") ?? "",
+    sinceNs: boundOf("since"),
+    untilNs: boundOf("until"),
+    failed: query.text("failed") === "true",
+    byId: query.text("order") === "id",
+    limit: query.number("limit") ?? 0,
+    pageToken,
+  });
   const next = new URLSearchParams({ ...Object.fromEntries(query.pairs), after: nextPageToken });
   return jsonAnswer({
     conversations: readable(conversations),
@@ -43,9 +40,8 @@ export async function answerList({ query, request, ledger, holder, scans }: Aske
 }
 
 /** The conversation is read before the answer begins, so a failure has its status. */
-export async function answerTranscript(asked: Asked): Promise<Response> {
-  const { request, ledger, holder, scans, contextId } = asked;
-  const responses = streamConversation({ pool: scans, ledger, holder, signal: request.signal }, contextId);
+export async function answerTranscript({ request, scanCall, contextId }: Asked): Promise<Response> {
+  const responses = streamConversation(scanCall(), contextId);
   const { value: first } = await responses.next();
   const headers = jsonHeaders();
   if (request.method !== "HEAD" && first !== undefined)

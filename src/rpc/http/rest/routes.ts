@@ -7,6 +7,7 @@
 
 import type { Walker } from "../../../causes/walker.ts";
 import type { Consumers } from "../../../consumers/consumers.ts";
+import type { ConversationCall } from "../../../conversations/scan-reader.ts";
 import { refused } from "../../../core/reasons.ts";
 import { quote } from "../../../core/errors.ts";
 import { checkContextId } from "../../../core/validate.ts";
@@ -21,7 +22,7 @@ import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
-import { methodWrong, withAllow } from "../refusals.ts";
+import { methodWrong, plainText, withAllow } from "../refusals.ts";
 import { appendEntry, appendParameters, appendLines, refuseForeignPage } from "./append.ts";
 import {
   sendsLines,
@@ -85,6 +86,8 @@ export interface Asked extends Pick<
   readonly sequence: number;
   readonly consumerName: string;
   readonly query: QueryValues;
+  /** Returns the request as a call that has a place among the scans. */
+  readonly scanCall: (signal?: AbortSignal) => ConversationCall;
 }
 
 /** What is sent, by its type: its schema in `openapi-schemas.ts`; undefined for bytes. */
@@ -216,9 +219,8 @@ export function createRest(parts: RestParts): Rest {
     receiver ??= createReceiver(parts.otlpRequestMib, parts.log);
     return await receiver(request, path, pass);
   };
-  return (request, path, pass) => {
-    return answerTo(request, path, pass)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
-  };
+  return (request, path, pass) =>
+    answerTo(request, path, pass)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
 
   function answerTo(request: Request, path: string, pass: Pass): Promise<Response> | undefined {
     const method = request.method === "HEAD" ? "GET" : request.method;
@@ -248,19 +250,21 @@ export function createRest(parts: RestParts): Rest {
       if (contextId !== "") checkContextId(contextId);
       // Before the body is read.
       if (isAppend) pass.demand(onContext("append", contextId));
+      const { ledger, caller: holder } = pass;
       return await route.answer({
         ...shared,
         pass,
-        holder: pass.caller,
-        budget: budget.of(pass.caller),
-        answers: answers.of(pass.caller),
-        ledger: pass.ledger,
+        holder,
+        budget: budget.of(holder),
+        answers: answers.of(holder),
+        ledger,
         request,
         path,
         contextId,
         sequence: Number(sequence),
         consumerName: isOfConsumer ? unescaped("name", id) : "",
         query,
+        scanCall: (signal = request.signal) => ({ pool: scans, ledger, holder, signal }),
       });
     }
   }
@@ -341,25 +345,14 @@ function frontPage(request: Request): Response {
     "",
   ];
   const isPage = (request.headers.get("accept") ?? "").includes("text/html");
-  const headers = { "cache-control": "no-store", vary: "accept" };
-  if (!isPage)
-    return new Response(lines.join("\n"), {
-      headers: { ...headers, "content-type": "text/plain; charset=utf-8" },
-    });
-  const body = lines.map((line) => linked(escaped(line))).join("\n");
+  const headers = { ...plainText, vary: "accept" };
+  if (!isPage) return new Response(lines.join("\n"), { headers });
+  const body = lines.map((line) => linked(Bun.escapeHTML(line))).join("\n");
   const page = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Converge Ledger</title><style>:root{color-scheme:light dark}body{margin:2rem;font:1rem system-ui}pre{white-space:pre-wrap;font:.9rem ui-monospace,monospace}</style><h1>Converge Ledger</h1><pre>${body}</pre></html>\n`;
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   return new Response(page, {
     headers: { ...headers, "content-type": "text/html; charset=utf-8", "content-security-policy": policy },
   });
-}
-
-function escaped(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;");
 }
 
 /** Makes a link of an address at the end of a line. */

@@ -1,20 +1,62 @@
+import { countsJson, countsOf } from "../../../core/counts.ts";
 import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
+import { readableLine } from "../../../json-lines/readable-line.ts";
+import { latestEntries } from "../../../latest/latest.ts";
 import { filtersForColumns } from "../../../search/documents/step-fields.ts";
+import { countEntries } from "../../../search/scan/count.ts";
 import { delimiterNames } from "../../../search/scan/output/csv.ts";
 import { csvFormat, type EntryFormat, jsonLinesFormat } from "../../../search/scan/output/entry-format.ts";
 import { type ScanBatch, scanEntries } from "../../../search/scan/scan.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import { streamOf } from "../../large/in-pieces.ts";
-import { listValues, wrongParameter } from "./parameters.ts";
+import { jsonHeaders, jsonText } from "./answers.ts";
+import { listValues, nextPathOf, wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { readSelection } from "./selection-parameters.ts";
 
 /** Breaking an answer off discards what has not been sent. */
 const lastLineMs = 100;
 
+/** Answers one page of the newest entries, with the path of the next. */
+export async function answerLatest({ query, ledger, scanCall, path }: Asked): Promise<Response> {
+  const withoutPayloads = query.text("payloads") === "false";
+  const { entries, gaps, nextPageToken } = await latestEntries(scanCall(), {
+    selection: await readSelection(ledger, query),
+    among: [],
+    newestFirst: query.text("newest_first") === "true",
+    withoutPayloads,
+    limit: query.number("limit") ?? 0,
+    offset: 0,
+    pageToken: query.text("after") ?? "",
+    allowGaps: query.text("allow_gaps") === "true",
+  });
+  const next = nextPathOf(path, query, nextPageToken);
+  const lines = entries.map(({ contextId, entry, contentHash }) =>
+    readableLine(entry, contentHash, contextId, !withoutPayloads),
+  );
+  const body = `{"entries":[${lines.join(",")}],${jsonText({ gaps, next }).slice(1)}\n`;
+  return new Response(body, { headers: jsonHeaders(next) });
+}
+
+/** Answers one part of a count, with the path of the next if it was cut. */
+export async function answerCount({ query, ledger, scanCall, path }: Asked): Promise<Response> {
+  const [groupBy, sums] = [listValues(query, "group_by"), listValues(query, "sum")];
+  const { tally, gaps, nextPageToken } = await countEntries(scanCall(), {
+    selection: await readSelection(ledger, query),
+    groupBy,
+    sums,
+    timeZone: query.text("time_zone") ?? "",
+    allowGaps: query.text("allow_gaps") === "true",
+    pageToken: query.text("after") ?? "",
+  });
+  const next = nextPathOf(path, query, nextPageToken);
+  const body = withoutControls(countsJson(countsOf(tally, groupBy, sums), gaps, next));
+  return new Response(`${body}\n`, { headers: jsonHeaders(next) });
+}
+
 /** Streams the selected entries. A failure before the first batch is answered with its status. */
 export async function answerScan(asked: Asked): Promise<Response> {
-  const { query, request, ledger, holder, pass, scans } = asked;
+  const { query, request, ledger, pass, scanCall } = asked;
   const format = formatOf(asked);
   const selection = await readSelection(ledger, query);
   const filters = [...selection.filters, ...filtersForColumns(listValues(query, "columns"))];
@@ -26,10 +68,8 @@ export async function answerScan(asked: Asked): Promise<Response> {
     pass.whileValid((refusal) => ended.abort(refusal)),
   );
   const [keepParts, allowGaps] = [query.text("keep_parts") === "true", query.text("allow_gaps") === "true"];
-  const batches = scanEntries(
-    { pool: scans, ledger, holder, signal },
-    { selection: { ...selection, filters }, keepParts, allowGaps, resumeToken: "" },
-  );
+  const scan = { selection: { ...selection, filters }, keepParts, allowGaps, resumeToken: "" };
+  const batches = scanEntries(scanCall(signal), scan);
   const headers = {
     "content-type":
       format === jsonLinesFormat ? "application/x-ndjson" : "text/csv; charset=utf-8; header=present",

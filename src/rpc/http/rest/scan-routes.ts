@@ -106,7 +106,7 @@ export const scanRoutes: readonly Route[] = [
     summary: "Read the newest entry of each key, if it is selected",
     parameters: latestParameters,
     answers: answersJson("Latest", "A page of entries."),
-    answer: async (asked) => await (await import("./latest-answer.ts")).answerLatest(asked),
+    answer: async (asked) => await (await import("./scan-answer.ts")).answerLatest(asked),
   },
   {
     method: "GET",
@@ -116,6 +116,6 @@ export const scanRoutes: readonly Route[] = [
     summary: "Count the selected entries and add up their fields, in groups",
     parameters: countParameters,
     answers: answersJson("Counts", "Counts and sums."),
-    answer: async (asked) => await (await import("./count-answer.ts")).answerCount(asked),
+    answer: async (asked) => await (await import("./scan-answer.ts")).answerCount(asked),
   },
 ];

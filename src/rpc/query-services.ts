@@ -1,0 +1,194 @@
+/**
+ * The calls that read across contexts: searches, walks along causes, scans and conversations.
+ *
+ * @module
+ */
+
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import type { HandlerContext, ServiceImpl } from "@connectrpc/connect";
+import type { LinkState } from "../causes/walk-port.ts";
+import type { Walker } from "../causes/walker.ts";
+import type { ConversationCall } from "../conversations/scan-reader.ts";
+import { decimalText } from "../core/decimal.ts";
+import type { Totals } from "../core/tally.ts";
+import { vectorFromBytes } from "../core/vector.ts";
+import { LinkState as LinkStateMessage } from "../gen/converge/ledger/v1/causes_pb.ts";
+import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
+import type { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import type { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import {
+  type FoundEntrySchema,
+  type ScannedEntry as ScannedEntryMessage,
+  ScannedEntrySchema,
+  type Totals as TotalsMessage,
+  TotalsSchema,
+} from "../gen/converge/ledger/v1/search_pb.ts";
+import type { ScanPool } from "../search/scan/scan-pool.ts";
+import type { ScannedEntry } from "../search/scan/scan.ts";
+import type { FoundEntry } from "../search/search-port.ts";
+import type { Searcher } from "../search/searcher.ts";
+import type { ByteBudget } from "./byte-budget.ts";
+import { passOf } from "./guard.ts";
+import { entryMessage } from "./messages.ts";
+import { filterOf, selectionOf } from "./selection-message.ts";
+
+export interface QueryParts {
+  readonly searcher: Searcher;
+  readonly walker: Walker;
+  readonly scans: ScanPool;
+  readonly answers: ByteBudget;
+}
+
+type QueryMethod = "search" | "walkCauses" | "scanEntries" | "countEntries" | "getLatest";
+
+/** Returns these methods of LedgerService. Scans end when `draining` fires; their clients resume elsewhere. */
+export function queryMethods(
+  { searcher, walker, scans, answers }: QueryParts,
+  draining: AbortSignal,
+): Pick<ServiceImpl<typeof LedgerService>, QueryMethod> {
+  return {
+    async search(message, context) {
+      const { limit, around, newest, current, withoutMeaning, vector, vectorModel, pageToken } = message;
+      const pass = passOf(context);
+      using account = answers.of(pass.caller).open();
+      const request = {
+        selection: selectionOf(message.selection),
+        limit,
+        around,
+        newest,
+        current,
+        near: !message.withoutNeighbours,
+        vector: vector.length === 0 && vectorModel === "" ? undefined : vectorFromBytes(vectorModel, vector),
+        withoutMeaning,
+        pageToken,
+        hold: (bytes: number) => account.add(bytes),
+      };
+      const { hits, gaps, nextPageToken } = await searcher.search(pass, request, context.signal);
+      return {
+        hits: hits.map(({ found, steps = [], before, after, ...hit }) => ({
+          ...hit,
+          found: foundMessage(found),
+          steps: steps.map((fields) => ({ fields })),
+          before: before.map(foundMessage),
+          after: after.map(foundMessage),
+        })),
+        gaps: [...gaps],
+        nextPageToken,
+        current,
+      };
+    },
+
+    async walkCauses({ contextId, sequence, effects, inferred, depth, limit }, context) {
+      const pass = passOf(context);
+      using account = answers.of(pass.caller).open();
+      const hold = (bytes: number): void => account.add(bytes);
+      const request = { contextId, sequence: Number(sequence), effects, inferred, depth, limit, hold };
+      const result = await walker.walk(pass, request, context.signal);
+      return {
+        ...result,
+        entries: result.entries.map(({ summary, ...entry }) => ({
+          ...entry,
+          ...summary,
+          sequence: BigInt(entry.sequence),
+          state: LinkStateMessage[entry.state.toUpperCase() as Uppercase<LinkState>],
+          links: [...entry.links],
+          inferred: [...entry.inferred],
+        })),
+        inferred,
+        gaps: [...result.gaps],
+      };
+    },
+
+    async *scanEntries(request, context) {
+      const { scanEntries } = await import("../search/scan/scan.ts");
+      const call = callOf(scans, context, AbortSignal.any([context.signal, draining]));
+      for await (const { entries, gaps, resumeToken } of scanEntries(call, {
+        ...request,
+        selection: selectionOf(request.selection),
+      }))
+        yield { entries: entries.map(scannedMessage), gaps: [...gaps], resumeToken };
+    },
+
+    async countEntries(request, context) {
+      const { countEntries } = await import("../search/scan/count.ts");
+      const selection = selectionOf(request.selection);
+      const { tally, gaps, nextPageToken } = await countEntries(callOf(scans, context), {
+        ...request,
+        selection,
+      });
+      const groups = tally.groups().map(({ values, totals }) => ({
+        values: values.map((text) => (text === null ? {} : { text })),
+        totals: totalsMessage(totals),
+      }));
+      return { totals: totalsMessage(tally.total), groups, gaps: [...gaps], nextPageToken };
+    },
+
+    async getLatest(request, context) {
+      const { latestEntries } = await import("../latest/latest.ts");
+      const page = await latestEntries(callOf(scans, context), {
+        ...request,
+        selection: selectionOf(request.selection),
+        among: request.among.map(filterOf),
+      });
+      return { ...page, entries: page.entries.map(scannedMessage) };
+    },
+  };
+}
+
+/** converge.ledger.v1.ConversationService over the ledger of each caller. The readers are loaded with the first call. */
+export function createConversationService(scans: ScanPool): ServiceImpl<typeof ConversationService> {
+  return {
+    async listConversations(request, context) {
+      const { listConversations } = await import("../conversations/list.ts");
+      return await listConversations(callOf(scans, context), request);
+    },
+
+    async *readConversation({ contextId }, context) {
+      const { streamConversation } = await import("../conversations/scan-reader.ts");
+      yield* streamConversation(callOf(scans, context), contextId);
+    },
+  };
+}
+
+function callOf(pool: ScanPool, context: HandlerContext, signal = context.signal): ConversationCall {
+  const { ledger, caller } = passOf(context);
+  return { pool, ledger, holder: caller, signal };
+}
+
+function scannedMessage({ contextId, entry, contentHash, steps = [] }: ScannedEntry): ScannedEntryMessage {
+  const { id, key, payload, appendedAtNs, lamport } = entry;
+  const message = create(EntrySchema, {
+    id,
+    key,
+    payload,
+    sequence: BigInt(entry.sequence),
+    appendedAtNs,
+    lamport,
+    contentHash,
+  });
+  message.metadata = Object.fromEntries(entry.metadata);
+  return create(ScannedEntrySchema, {
+    contextId,
+    entry: message,
+    steps: steps.map((fields) => ({ fields })),
+  });
+}
+
+function totalsMessage({ count, sums }: Totals): TotalsMessage {
+  return create(TotalsSchema, {
+    count: BigInt(count),
+    sums: sums.map(({ sum, values, skipped }) => ({
+      sum: decimalText(sum),
+      values: BigInt(values),
+      skipped: BigInt(skipped),
+    })),
+  });
+}
+
+function foundMessage({
+  stored,
+  excerpt,
+  isShortened,
+}: FoundEntry): MessageInitShape<typeof FoundEntrySchema> {
+  return { entry: entryMessage(stored), excerpt, shortened: isShortened };
+}
