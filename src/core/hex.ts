@@ -1,3 +1,5 @@
+import { encodeUtf8, textIfUtf8 } from "./utf8.ts";
+
 const digits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 /** Returns bytes as lower-case hexadecimal digits. */
@@ -18,4 +20,15 @@ export function unhex(text: string): Uint8Array | undefined {
   const bytes = new Uint8Array(text.length / 2);
   for (let i = 0; i < bytes.length; i += 1) bytes[i] = Number.parseInt(text.slice(2 * i, 2 * i + 2), 16);
   return bytes;
+}
+
+/** Returns a text in a form that needs no escaping in a URL or a shell. */
+export function hexOfText(text: string): string {
+  return hex(encodeUtf8(text));
+}
+
+/** Returns undefined unless the digits are those of a text of at most `bytesMax` bytes. */
+export function textOfHex(text: string | undefined, bytesMax = Infinity): string | undefined {
+  const bytes = text === undefined || text.length > 2 * bytesMax ? undefined : unhex(text);
+  return bytes && textIfUtf8(bytes);
 }

@@ -19,13 +19,7 @@ export function tick(clock: bigint): bigint {
  * peer cannot use the range up.
  */
 export function receive(clock: bigint, received: bigint): bigint {
-  if (received < 0n || received > limits.lamportMax) {
-    throw refused("RECEIVED_LAMPORT_OUT_OF_RANGE", `received_lamport ${received} is not between 0 and 2^62`, {
-      field: "received_lamport",
-      value: received,
-      limit: limits.lamportMax,
-    });
-  }
+  checkReceived(received);
   if (received - clock > limits.lamportJumpMax) {
     throw refused(
       "RECEIVED_LAMPORT_JUMP",
@@ -34,6 +28,16 @@ export function receive(clock: bigint, received: bigint): bigint {
     );
   }
   return inRange((received > clock ? received : clock) + 1n);
+}
+
+/** Throws INVALID_ARGUMENT for a received time that no clock can have. */
+export function checkReceived(received: bigint): void {
+  if (received >= 0n && received <= limits.lamportMax) return;
+  throw refused("RECEIVED_LAMPORT_OUT_OF_RANGE", `received_lamport ${received} is not between 0 and 2^62`, {
+    field: "received_lamport",
+    value: received,
+    limit: limits.lamportMax,
+  });
 }
 
 function inRange(time: bigint): bigint {

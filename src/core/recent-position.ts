@@ -6,10 +6,9 @@
 
 import { compareCodePoints } from "./entry.ts";
 import { quote } from "./errors.ts";
-import { hex, unhex } from "./hex.ts";
+import { hexOfText, textOfHex } from "./hex.ts";
 import { limits } from "./limits.ts";
 import { refused } from "./reasons.ts";
-import { textIfUtf8, encodeUtf8 } from "./utf8.ts";
 
 export interface RecentPosition {
   /** The time of the context's newest entry. */
@@ -24,15 +23,14 @@ export function compareRecent(a: RecentPosition, b: RecentPosition): number {
 
 /** Returns the token of the page after a position; empty for undefined. It needs no escaping in a URL or a shell. */
 export function formatPageToken(position: RecentPosition | undefined): string {
-  return position === undefined ? "" : `${position.appendedAtNs}-${hex(encodeUtf8(position.contextId))}`;
+  return position === undefined ? "" : `${position.appendedAtNs}-${hexOfText(position.contextId)}`;
 }
 
 /** Returns undefined for the empty token. Throws INVALID_ARGUMENT, which names `field`, for any other text than a token. */
 export function parsePageToken(token: string, field: string): RecentPosition | undefined {
   if (token === "") return undefined;
-  const [, time, digits = ""] = /^(0|[1-9]\d{0,18})-([\da-f]+)$/.exec(token) ?? [];
-  const idBytes = unhex(digits);
-  const contextId = idBytes && textIfUtf8(idBytes);
+  const [, time, digits] = /^(0|[1-9]\d{0,18})-([\da-f]+)$/.exec(token) ?? [];
+  const contextId = textOfHex(digits);
   if (time !== undefined && BigInt(time) <= limits.timeNsMax && contextId !== undefined)
     return { appendedAtNs: BigInt(time), contextId };
   const value = token.slice(0, 64);

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { checkReceived } from "./lamport.ts";
 import { refused } from "./reasons.ts";
 import { type Cause, causesText, type NamedCause } from "./causes.ts";
 import { causesBytes, checkCauses } from "./check-causes.ts";
@@ -55,13 +56,7 @@ export function checkAppend(input: AppendInput): CheckedInput {
   const { key, payload, receivedLamport, idempotencyKey } = input;
   const keyBytes = checkName("key", key, limits.keyBytesMax);
   if (payload.length > limits.payloadBytesMax) throw payloadTooLarge(payload.length);
-  if (receivedLamport < 0n || receivedLamport > limits.lamportMax) {
-    throw refused(
-      "RECEIVED_LAMPORT_OUT_OF_RANGE",
-      `received_lamport ${receivedLamport} is not between 0 and 2^62`,
-      { field: "received_lamport", value: receivedLamport, limit: limits.lamportMax },
-    );
-  }
+  checkReceived(receivedLamport);
   checkIdempotencyKey(idempotencyKey);
   const { metadata, bytes: metadataBytes } = checkMetadata(input.metadata);
   const bytes = payload.length + keyBytes + metadataBytes;
@@ -109,17 +104,8 @@ const authorMetadata = lastResult((author: string): typeof noneChecked => ({
   bytes: authorMetadataName.length + utf8Length(author),
 }));
 
-/** Checks each input, and all as one batch. */
+/** Checks each input, and all as one batch. Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED. */
 export function checkInputs(inputs: readonly AppendInput[]): CheckedInput[] {
-  if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
-  const checked: CheckedInput[] = [];
-  for (const input of inputs) checked.push(checkAppend(input));
-  checkBatch(checked);
-  return checked;
-}
-
-/** Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED unless the inputs fit one batch. */
-export function checkBatch(inputs: readonly CheckedInput[]): void {
   if (inputs.length === 0) {
     throw refused("BATCH_EMPTY", "entries is empty", {
       field: "entries",
@@ -128,10 +114,12 @@ export function checkBatch(inputs: readonly CheckedInput[]): void {
     });
   }
   if (inputs.length > limits.batchEntriesMax) throw batchTooLong(inputs.length);
+  const checked = inputs.map((input) => checkAppend(input));
   let bytes = 0;
-  for (const input of inputs) bytes += input.bytes;
+  for (const input of checked) bytes += input.bytes;
   if (bytes > limits.batchBytesMax)
     throw batchTooLarge(`holds ${bytes} bytes of payloads, keys and metadata`, bytes, limits.batchBytesMax);
+  return checked;
 }
 
 /** Throws INVALID_ARGUMENT; empty means none. */

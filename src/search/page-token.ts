@@ -5,11 +5,9 @@
  */
 
 import { quote } from "../core/errors.ts";
-import { hex, unhex } from "../core/hex.ts";
+import { hexOfText, textOfHex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
-import { utf8Of } from "../core/readable-payload.ts";
 import { refused } from "../core/reasons.ts";
-import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import type { EntryPlace } from "./index-port.ts";
 
 export interface RankPage {
@@ -35,16 +33,16 @@ export function parseRankToken(token: string): RankPage {
 
 /** The token of a search without text: the place of the last entry that was checked. */
 export function placeToken({ timeMs, sequence, contextId }: EntryPlace): string {
-  return `t${timeMs}-${sequence}-${hex(encodeUtf8(contextId))}`;
+  return `t${timeMs}-${sequence}-${hexOfText(contextId)}`;
 }
 
 /** Returns undefined for the empty token. Throws INVALID_ARGUMENT. */
 export function parsePlaceToken(token: string): EntryPlace | undefined {
   if (token === "") return undefined;
-  const [, time, sequence, digits = ""] = /^t(\d{1,15})-(\d{1,15})-([\da-f]+)$/.exec(token) ?? [];
-  const id = digits.length <= 2 * limits.contextIdBytesMax ? unhex(digits) : undefined;
-  if (time === undefined || id === undefined || utf8Of(id) === undefined) throw invalidToken(token);
-  return { timeMs: Number(time), sequence: Number(sequence), contextId: decodeUtf8(id) };
+  const [, time, sequence, digits] = /^t(\d{1,15})-(\d{1,15})-([\da-f]+)$/.exec(token) ?? [];
+  const contextId = textOfHex(digits, limits.contextIdBytesMax);
+  if (contextId === undefined) throw invalidToken(token);
+  return { timeMs: Number(time), sequence: Number(sequence), contextId };
 }
 
 function invalidToken(token: string): Error {

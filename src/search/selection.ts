@@ -12,6 +12,10 @@ export interface ContextPart {
   readonly isPrefix: boolean;
 }
 
+export function isInPart({ id, isPrefix }: ContextPart, contextId: string): boolean {
+  return isPrefix ? contextId.startsWith(id) : contextId === id;
+}
+
 /** Matches an entry in which `field` has one of `values`, or a value that compares so with the only one; with `!`, all other entries. */
 export interface FieldFilter {
   /** `key`, `by`, `cause`, `meta.NAME`, `json.PATH`, `span.NAME` or `step.NAME`. */

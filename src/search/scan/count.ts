@@ -16,7 +16,7 @@ import type { Selection } from "../selection.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import { checkNames } from "./check-names.ts";
 import { findStart } from "./find-start.ts";
-import { type Counted, Grouping } from "./grouping.ts";
+import { type Counted, groupingBy, type GroupsOf } from "./grouping.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import { repeatedUsageIn } from "./repeated-usage.ts";
 import type { ScanSlot } from "./scan-pool.ts";
@@ -91,7 +91,7 @@ class Count {
   readonly #request: CountRequest;
   readonly #bounds: CountBounds;
   readonly #joiner: ValueJoiner;
-  readonly #grouping: Grouping;
+  readonly #groupsOf: GroupsOf;
   readonly #readsPayloads: boolean;
   #entries = 0;
   #bytes = 0;
@@ -104,7 +104,7 @@ class Count {
     const onRead = (bytes: number): void => this.#onRead(bytes);
     this.reader = new SelectionReader({ ledger, onRead }, slot, request, [...groupBy, ...sums]);
     this.#joiner = new ValueJoiner(this.reader);
-    this.#grouping = new Grouping(groupBy, request.timeZone);
+    this.#groupsOf = groupingBy(groupBy, request.timeZone);
     const { selection } = this.reader;
     const fields = [...groupBy, ...sums, selection.timeField, ...selection.filters.map(({ field }) => field)];
     this.#readsPayloads =
@@ -226,7 +226,7 @@ class Count {
     );
     this.tally.addTotal(totals);
     if (this.#request.groupBy.length === 0) return;
-    const groups = this.#grouping.groupsOf(counted);
+    const groups = this.#groupsOf(counted);
     for (const values of groups) this.tally.addGroup(values, totals);
     // Each further group is as much work as another entry.
     this.#entries += groups.length - 1;

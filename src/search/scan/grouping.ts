@@ -22,25 +22,22 @@ export interface Counted {
 
 type Dimension = (counted: Counted) => GroupValues;
 
-export class Grouping {
-  readonly #dimensions: readonly Dimension[];
+/** Returns one group for each combination of the entry's distinct values. A missing value is null. */
+export type GroupsOf = (counted: Counted) => GroupValues[];
 
-  /** Throws INVALID_ARGUMENT. */
-  constructor(groupBy: readonly string[], timeZone: string) {
-    checkNames("group_by", groupBy, limits.countGroupByMax);
-    const zone = new TimeZone(timeZone);
-    this.#dimensions = groupBy.map((name) => dimensionOf(name, zone));
-  }
-
-  /** Returns one group for each combination of the entry's distinct values. A missing value is null. */
-  groupsOf(counted: Counted): GroupValues[] {
-    const dimensions = this.#dimensions.map((dimension) => dimension(counted));
+/** Throws INVALID_ARGUMENT. */
+export function groupingBy(names: readonly string[], timeZone: string): GroupsOf {
+  checkNames("group_by", names, limits.countGroupByMax);
+  const zone = new TimeZone(timeZone);
+  const readers = names.map((name) => dimensionOf(name, zone));
+  return (counted) => {
+    const dimensions = readers.map((dimension) => dimension(counted));
     checkGroups(dimensions, counted);
     let groups: GroupValues[] = [[]];
     for (const values of dimensions)
       groups = groups.flatMap((group) => values.map((next) => [...group, next]));
     return groups;
-  }
+  };
 }
 
 /** Throws INVALID_ARGUMENT if the combinations of an entry's values are too many, or too long together. */

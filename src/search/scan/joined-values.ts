@@ -7,6 +7,7 @@
 import { type Entry, sortMetadata } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { typeName, typeOf, utf8Of } from "../../core/readable-payload.ts";
+import { jsonIfValid } from "../../core/unless-thrown.ts";
 import { Matcher } from "../documents/matcher.ts";
 import { isPart } from "../documents/split-values.ts";
 import type { SelectionReader, Unread } from "./selection-reader.ts";
@@ -101,12 +102,8 @@ export class ValueJoiner {
 
 function partListOf({ payload }: Entry): PartList | undefined {
   if (payload.length > partListBytesMax) return undefined;
-  try {
-    const { bytes, partsKey, type } = JSON.parse(utf8Of(payload) ?? "") as Record<string, unknown>;
-    if (typeof bytes !== "number" || !Number.isSafeInteger(bytes) || bytes < 1) return undefined;
-    if (typeof partsKey !== "string" || !/^parts:[\x20-\x7e]{1,512}$/.test(partsKey)) return undefined;
-    return { bytes, partsKey, type: typeof type === "string" && type.isWellFormed() ? type : undefined };
-  } catch {
-    return undefined;
-  }
+  const { bytes, partsKey, type } = (jsonIfValid(utf8Of(payload) ?? "") ?? {}) as Record<string, unknown>;
+  if (typeof bytes !== "number" || !Number.isSafeInteger(bytes) || bytes < 1) return undefined;
+  if (typeof partsKey !== "string" || !/^parts:[\x20-\x7e]{1,512}$/.test(partsKey)) return undefined;
+  return { bytes, partsKey, type: typeof type === "string" && type.isWellFormed() ? type : undefined };
 }

@@ -5,11 +5,10 @@
  */
 
 import { type LedgerError, quote } from "../../core/errors.ts";
-import { hex, unhex } from "../../core/hex.ts";
+import { hex, hexOfText, textOfHex, unhex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
-import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
-import type { ContextPart } from "../selection.ts";
+import { type ContextPart, isInPart } from "../selection.ts";
 import type { Unread } from "./selection-reader.ts";
 
 /** A place in the order of a scan: by time, then by context, then by sequence. */
@@ -35,7 +34,7 @@ export interface CountToken {
 }
 
 export function formatScanToken({ horizonNs, last }: ScanToken): string {
-  return ["s", horizonNs, last.timeNs, last.sequence, idText(last.contextId)].join(".");
+  return ["s", horizonNs, last.timeNs, last.sequence, hexOfText(last.contextId)].join(".");
 }
 
 /** Throws INVALID_ARGUMENT. */
@@ -53,24 +52,17 @@ export function parseScanToken(token: string): ScanToken {
 
 export function formatCountToken({ sinceNs, untilNs, unread }: CountToken): string {
   const hash = unread.afterHash === undefined ? "" : hex(unread.afterHash.subarray(0, 8));
-  return [
-    "c",
-    sinceNs ?? "",
-    untilNs ?? "",
-    unread.after,
-    hash,
-    unread.through,
-    idText(unread.contextId),
-  ].join(".");
+  const id = hexOfText(unread.contextId);
+  return ["c", sinceNs ?? "", untilNs ?? "", unread.after, hash, unread.through, id].join(".");
 }
 
 const countToken = /^c\.(-?\d{1,32})?\.(-?\d{1,32})?\.(\d{1,16})\.([\da-f]{16})?\.(\d{1,16})\.([\da-f]+)$/;
 
 /** Throws INVALID_ARGUMENT, also for the token of other contexts. */
-export function parseCountToken(token: string, { id, isPrefix }: ContextPart): CountToken {
+export function parseCountToken(token: string, part: ContextPart): CountToken {
   const [, since, until, afterText, hash, throughText, contextText] = countToken.exec(token) ?? [];
   const [contextId, after, through] = [idOf(contextText), Number(afterText), Number(throughText)];
-  const isSelected = contextId !== undefined && (isPrefix ? contextId.startsWith(id) : contextId === id);
+  const isSelected = contextId !== undefined && isInPart(part, contextId);
   if (!isSelected || after > through || through > limits.sequenceMax) throw invalid("page_token", token);
   return {
     sinceNs: since === undefined ? undefined : BigInt(since),
@@ -80,33 +72,20 @@ export function parseCountToken(token: string, { id, isPrefix }: ContextPart): C
 }
 
 export function formatLatestToken({ timeNs, sequence, contextId }: Position, newestFirst: boolean): string {
-  return [newestFirst ? "n" : "l", timeNs, sequence, idText(contextId)].join(".");
+  return [newestFirst ? "n" : "l", timeNs, sequence, hexOfText(contextId)].join(".");
 }
 
 /** Throws INVALID_ARGUMENT, also for the token of other contexts or of the other order. */
-export function parseLatestToken(
-  token: string,
-  newestFirst: boolean,
-  { id, isPrefix }: ContextPart,
-): Position {
+export function parseLatestToken(token: string, newestFirst: boolean, part: ContextPart): Position {
   const [, order, time = 0, sequence, text] = /^(.)\.(\d{1,19})\.(\d{1,16})\.([\da-f]+)$/.exec(token) ?? [];
   const contextId = idOf(text);
-  const isSelected = contextId !== undefined && (isPrefix ? contextId.startsWith(id) : contextId === id);
+  const isSelected = contextId !== undefined && isInPart(part, contextId);
   if (!isSelected || order !== (newestFirst ? "n" : "l")) throw invalid("page_token", token);
   return { timeNs: BigInt(time), sequence: Number(sequence), contextId };
 }
 
-function idText(contextId: string): string {
-  return hex(encodeUtf8(contextId));
-}
-
 function idOf(text: string | undefined): string | undefined {
-  const bytes = text === undefined || text.length > 2 * limits.contextIdBytesMax ? undefined : unhex(text);
-  try {
-    return bytes && decodeUtf8(bytes);
-  } catch {
-    return undefined;
-  }
+  return textOfHex(text, limits.contextIdBytesMax);
 }
 
 function invalid(field: string, token: string): LedgerError {

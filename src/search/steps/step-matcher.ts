@@ -17,7 +17,7 @@ import { canonicalNumber } from "../documents/numbers.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { isNegated, valueTest } from "../documents/value-test.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
-import type { FieldFilter, Selection } from "../selection.ts";
+import { type FieldFilter, isInPart, type Selection } from "../selection.ts";
 import { type ConversationSteps, conversationSteps, type StepRow, tracedCopies } from "./step-rows.ts";
 import { TracedThreads } from "./traced-threads.ts";
 
@@ -104,7 +104,7 @@ export class StepMatcher {
 
   /** Returns the first selected context with a prefix that the caller may read. */
   async firstContext(prefix: string, startAfter = ""): Promise<ContextInfo | undefined> {
-    if (!this.#hasContext(prefix)) return undefined;
+    if (!isInPart(this.#selection.contexts, prefix)) return undefined;
     await this.#call.pause();
     this.#call.onRead?.(0);
     return (await this.#call.ledger.list({ prefix, startAfter, limit: 1 })).contexts[0];
@@ -120,7 +120,7 @@ export class StepMatcher {
     const [copied, tracedKinds] = [new Set<StepRow>(), new Set<string | undefined>()];
     for (const [row, copy] of tracedCopies(steps.rows, traced)) {
       unpaired.delete(copy);
-      if (!this.#hasContext(copy.contextId)) continue;
+      if (!isInPart(this.#selection.contexts, copy.contextId)) continue;
       if (this.#selection.text === "" || (await this.matchingEntry(copy, this.#wordMatcher))) copied.add(row);
     }
     for (const row of unpaired)
@@ -129,13 +129,8 @@ export class StepMatcher {
     return { copied, tracedKinds };
   }
 
-  #hasContext(contextId: string): boolean {
-    const { id, isPrefix } = this.#selection.contexts;
-    return isPrefix ? contextId.startsWith(id) : contextId === id;
-  }
-
   #passes({ contextId, fields }: StepRow): boolean {
-    return this.#hasContext(contextId) && this.#tests.every((test) => test(fields));
+    return isInPart(this.#selection.contexts, contextId) && this.#tests.every((test) => test(fields));
   }
 }
 
