@@ -17,32 +17,24 @@ const lanesMax = 128;
 /** Half of the time that exporters wait for an answer by default. */
 const patienceMs = 5000;
 
-/** Appends the records of one request. */
-export class Delivery {
-  readonly #ledger: LedgerApi;
-  readonly #outcome: Outcome;
-  readonly #signal: AbortSignal;
-  readonly #deadlineMs = performance.now() + patienceMs;
+/** Appends the records of one request. Traces are listed after they are stored, so a reader who follows a list finds them. */
+export async function deliver(
+  all: readonly Destination[],
+  ledger: LedgerApi,
+  outcome: Outcome,
+  signal: AbortSignal,
+): Promise<void> {
+  const deadlineMs = performance.now() + patienceMs;
   /** Contexts that have a record of the request, from now or before. */
-  readonly #reached = new Set<string>();
-  #overQuota: LedgerError | undefined;
+  const reached = new Set<string>();
   /** Appends that a rate has refused take turns. */
-  readonly #slowed = new SerialQueue();
+  const slowed = new SerialQueue();
+  let overQuota: LedgerError | undefined;
+  await fill(all);
+  if (reached.size === 0 && overQuota !== undefined) throw overQuota;
+  await fill(listingsOf(all.filter(({ contextId }) => reached.has(contextId))));
 
-  constructor(ledger: LedgerApi, outcome: Outcome, signal: AbortSignal) {
-    this.#ledger = ledger;
-    this.#outcome = outcome;
-    this.#signal = signal;
-  }
-
-  /** Traces are listed after they are stored, so a reader who follows a list finds them. */
-  async deliver(destinations: readonly Destination[]): Promise<void> {
-    await this.#fill(destinations);
-    if (this.#reached.size === 0 && this.#overQuota !== undefined) throw this.#overQuota;
-    await this.#fill(listingsOf(destinations.filter(({ contextId }) => this.#reached.has(contextId))));
-  }
-
-  async #fill(destinations: readonly Destination[]): Promise<void> {
+  async function fill(destinations: readonly Destination[]): Promise<void> {
     let largest = 1;
     for (const { items } of destinations)
       largest = Math.max(
@@ -51,20 +43,20 @@ export class Delivery {
       );
     const lanes = Math.min(lanesMax, Math.max(4, Math.floor(limits.payloadBytesMax / largest)));
     await inLanes(destinations, lanes, async ({ contextId, items }) => {
-      for (const runs of batchesOf(runsOf(items))) await this.#store(contextId, runs, 0);
+      for (const runs of batchesOf(runsOf(items))) await store(contextId, runs, 0);
     });
   }
 
   /** A batch in which a key belongs to other contents is halved until that run is alone. */
-  async #store(contextId: string, runs: readonly Run[], variant: number): Promise<void> {
+  async function store(contextId: string, runs: readonly Run[], variant: number): Promise<void> {
     try {
-      for await (const inputs of entriesOf(runs, variant)) await this.#append(contextId, inputs);
-      this.#reached.add(contextId);
+      for await (const inputs of entriesOf(runs, variant)) await append(contextId, inputs);
+      reached.add(contextId);
     } catch (error) {
       if (has(error, "QUOTA_EXCEEDED")) {
-        this.#overQuota = error;
+        overQuota = error;
         const records = runs.flatMap(({ key, payloads }) => (key === "trace" ? [] : payloads)).length;
-        return this.#outcome.reject(
+        return outcome.reject(
           records,
           records > 0 ? error.message : `traces are not listed: ${error.message}`,
         );
@@ -72,39 +64,39 @@ export class Delivery {
       if (!has(error, "IDEMPOTENCY_KEY_REUSED")) throw error;
       const [run] = runs;
       if (runs.length > 1) {
-        await this.#store(contextId, runs.slice(0, runs.length >> 1), variant);
-        await this.#store(contextId, runs.slice(runs.length >> 1), variant);
-      } else if (run?.key === "log") await this.#store(contextId, runs, variant + 1);
+        await store(contextId, runs.slice(0, runs.length >> 1), variant);
+        await store(contextId, runs.slice(runs.length >> 1), variant);
+      } else if (run?.key === "log") await store(contextId, runs, variant + 1);
       else if (run?.key === "span")
-        this.#outcome.reject(1, `the span ${run.stamp} is already stored with other contents, which stay`);
+        outcome.reject(1, `the span ${run.stamp} is already stored with other contents, which stay`);
     }
   }
 
-  async #append(contextId: string, inputs: readonly AppendInput[]): Promise<void> {
+  async function append(contextId: string, inputs: readonly AppendInput[]): Promise<void> {
     const send = async (): Promise<void> => {
       // Duplicates and refusals are answered without a turn of the event loop.
       await nextTurn();
-      if (this.#signal.aborted) throw abortError(this.#signal);
-      await this.#ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
+      if (signal.aborted) throw abortError(signal);
+      await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
     };
     try {
       await send();
     } catch (error) {
       if (!has(error, "RATE_LIMITED")) throw error;
-      await this.#slowed.run(() => this.#atRate(send));
+      await slowed.run(() => atRate(send, deadlineMs));
     }
   }
+}
 
-  /** A request is many appends and may use up a rate by itself. Exporters retry only a few times, so short waits are done here. */
-  async #atRate(send: () => Promise<void>): Promise<void> {
-    for (;;) {
-      try {
-        return await send();
-      } catch (error) {
-        const waitMs = has(error, "RATE_LIMITED") ? error.facts.retryAfterMs : undefined;
-        if (waitMs === undefined || performance.now() + waitMs > this.#deadlineMs) throw error;
-        await sleep(waitMs);
-      }
+/** A request is many appends and may use up a rate by itself. Exporters retry only a few times, so short waits are done here. */
+async function atRate(send: () => Promise<void>, deadlineMs: number): Promise<void> {
+  for (;;) {
+    try {
+      return await send();
+    } catch (error) {
+      const waitMs = has(error, "RATE_LIMITED") ? error.facts.retryAfterMs : undefined;
+      if (waitMs === undefined || performance.now() + waitMs > deadlineMs) throw error;
+      await sleep(waitMs);
     }
   }
 }

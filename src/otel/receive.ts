@@ -20,7 +20,7 @@ import { otlpEncoding, prefixHeader } from "../rpc/http/rest/otlp.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
 import { free, readBody } from "./body.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
-import { Delivery } from "./delivery.ts";
+import { deliver } from "./delivery.ts";
 import { fromJson } from "./from-json.ts";
 import { fromProtobuf } from "./from-protobuf.ts";
 import { type Destination, layOut } from "./layout.ts";
@@ -55,7 +55,7 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Rece
       const destinations = await readDestinations(request, { signal, outcome, account, bounds });
       for (const { contextId, listedIn } of destinations)
         for (const id of [contextId, ...listedIn]) pass.demand(onContext("append", id));
-      await new Delivery(pass.ledger, outcome, request.signal).deliver(destinations);
+      await deliver(destinations, pass.ledger, outcome, request.signal);
     } catch (error) {
       losses.refused(error, performance.now());
       throw error;

@@ -10,7 +10,7 @@ import type { Clock } from "../core/ports.ts";
 import type { ScrubReading } from "../damage/scrubber.ts";
 import type { Totals } from "../ledger/store-port.ts";
 import { within } from "../tasks/within.ts";
-import { by, expositionType, Histogram, metricLines, type Sample } from "./exposition.ts";
+import { by, Histogram, metricLines, type Sample } from "./exposition.ts";
 import type { Check } from "./health-service.ts";
 
 /** Where a scrape gets what is not counted as it happens. */
@@ -44,8 +44,6 @@ interface ProcessReading {
   /** How late the event loop was since the last reading; undefined if it is not watched. */
   readonly loopDelay: { readonly p99Seconds: number; readonly maxSeconds: number } | undefined;
 }
-
-export const metricsContentType = expositionType;
 
 const callSeconds = [
   0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
@@ -82,7 +80,10 @@ export class PrometheusMetrics implements Metrics {
   operation(operation: Operation, protocol: Protocol, code: CallCode, seconds: number): void {
     const histogram =
       this.#operations.get(operation)?.get(protocol)?.get(code) ??
-      this.#addOperation(operation, protocol, code);
+      this.#operations
+        .getOrInsert(operation, new Map())
+        .getOrInsert(protocol, new Map())
+        .getOrInsert(code, new Histogram(callSeconds));
     histogram.observe(seconds);
   }
 
@@ -109,7 +110,7 @@ export class PrometheusMetrics implements Metrics {
     this.#restarts.set(child, (this.#restarts.get(child) ?? 0) + 1);
   }
 
-  /** Returns the page that Prometheus reads, of type {@link metricsContentType}. Never rejects. */
+  /** Returns the page that Prometheus reads, of type `expositionType`. Never rejects. */
   async render(): Promise<string> {
     const sources = this.#sources;
     const totals = await this.#totals();
@@ -188,14 +189,6 @@ export class PrometheusMetrics implements Metrics {
         ],
       }),
     ].join("");
-  }
-
-  #addOperation(operation: Operation, protocol: Protocol, code: CallCode): Histogram {
-    const byProtocol = this.#operations.get(operation) ?? new Map<Protocol, Map<CallCode, Histogram>>();
-    const byCode = byProtocol.get(protocol) ?? new Map<CallCode, Histogram>();
-    const histogram = new Histogram(callSeconds);
-    this.#operations.set(operation, byProtocol.set(protocol, byCode.set(code, histogram)));
-    return histogram;
   }
 
   *#operationSamples(): Generator<Sample> {

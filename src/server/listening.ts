@@ -6,7 +6,7 @@ import { requestBudget } from "../rpc/byte-budget.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
 import { startHttpListener } from "../rpc/http/listener.ts";
 import type { Listener, Tls } from "../rpc/listeners.ts";
-import { metricsContentType, type PrometheusMetrics } from "../rpc/metrics.ts";
+import type { PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
 import { ScanPool } from "../search/scan/scan-pool.ts";
 import { createSystemClock } from "../system/system-clock.ts";
@@ -80,7 +80,6 @@ export function listenerParts(
       corsOrigins: config.corsOrigin,
       otlpRequestMib: config.otlpRequestMib,
       renderMetrics: () => metrics.render(),
-      metricsContentType,
       ...engines,
       scans,
       witnessDoors: server.witnessing?.doors,

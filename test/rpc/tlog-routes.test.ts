@@ -21,7 +21,6 @@ function appOver(corsOrigins: readonly string[] = []) {
     handlers: new Map(),
     readiness: { checks: () => [], verbose: () => ({}), subscribe: () => () => true },
     renderMetrics: async () => "",
-    metricsContentType: "text/plain",
     corsOrigins,
     shutdown: { draining: new AbortController().signal, over: new AbortController().signal },
     keepOpen: () => {},

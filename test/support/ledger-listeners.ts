@@ -163,7 +163,6 @@ export async function startListeners(
       clock: world.clock,
     }),
     renderMetrics: async () => "metrics\n",
-    metricsContentType: "text/plain",
   });
   return {
     ...world,

@@ -8,6 +8,7 @@ import {
 import { cors as connectCors } from "@connectrpc/connect";
 import type { Log } from "../../core/log.ts";
 import { withoutEndlessDeadline } from "../connect-error.ts";
+import { expositionType } from "../exposition.ts";
 import { type Check, isReady, type Readiness } from "../health-service.ts";
 import { afterBody, allOf, BodyReader, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
@@ -38,7 +39,6 @@ export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
   readonly readiness: Readiness;
   /** Returns the page for Prometheus. */
   readonly renderMetrics: () => Promise<string>;
-  readonly metricsContentType: string;
   /** Called for a request whose answer may stay silent for long. */
   readonly keepOpen: (request: Request) => void;
   /** Returns where gRPC is served, if that is known. */
@@ -94,7 +94,7 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
     return readyz(parts.readiness, verbose !== "false", slips.headers("/readyz", query.slips));
   });
   app.get("/metrics", async () => {
-    const headers = { "content-type": parts.metricsContentType, "cache-control": "no-store" };
+    const headers = { "content-type": expositionType, "cache-control": "no-store" };
     return new Response(await parts.renderMetrics(), { headers });
   });
   app.get("/console", toConsole);
