@@ -8,7 +8,6 @@ import { refused } from "../core/reasons.ts";
 import { type Cursor, encodeResumeToken, parseResumeToken } from "../core/cursor.ts";
 import { type LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import type { Clock } from "../core/ports.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import type { KnownDamage } from "../damage/damage-list.ts";
 import { isWellFormed } from "../damage/verification-rows.ts";
@@ -16,6 +15,7 @@ import { Turns } from "../tasks/turns.ts";
 import { readAnswer } from "./answer-pages.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import { entryDamaged, entryMissing } from "./data-loss.ts";
+import type { LedgerInside } from "./ledger.ts";
 import type { ReadCache } from "./read-cache.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
 import { oneEntry, type ReadRange, type Store, type StoredEntry } from "./store-port.ts";
@@ -65,13 +65,7 @@ export class Reader {
   readonly #damage: KnownDamage;
   readonly #cache: ReadCache;
 
-  constructor(parts: {
-    store: Store;
-    contexts: ContextTable;
-    clock: Clock;
-    damage: KnownDamage;
-    cache: ReadCache;
-  }) {
+  constructor(parts: Pick<LedgerInside, "store" | "contexts" | "clock" | "cache"> & { damage: KnownDamage }) {
     this.#cache = parts.cache;
     this.#store = parts.store;
     this.#contexts = parts.contexts;
@@ -86,32 +80,27 @@ export class Reader {
   async get(input: GetInput): Promise<GetResult> {
     try {
       const state = await this.#contexts.load(input.contextId);
-      state.pins += 1;
-      try {
-        const preparing = this.#cache.prepare(state, input.holder);
-        if (preparing !== undefined) await preparing;
-        return await uncut(state, async () => {
-          const { beforeSequence = 0n, newestFirst = false } = input;
-          const latestSequence = state.head?.latest ?? 0;
-          const after =
-            input.resumeToken.length === 0
-              ? atMost(latestSequence, input.afterSequence)
-              : await this.resolve(state, parseResumeToken(input.resumeToken, "resume_token"));
-          const end = beforeSequence === 0n ? latestSequence : atMost(latestSequence, beforeSequence - 1n);
-          const range = { after, through: Math.max(after, end) };
-          const { entries, more } = await this.#collect(state, input, range);
-          const last = newestFirst ? entryAt(entries[0], range.through) : entries.at(-1);
-          const resumeToken =
-            last === undefined
-              ? await this.tokenAt(state, newestFirst ? range.through : after)
-              : encodeResumeToken(last.sequence, last.contentHash);
-          const reached = newestFirst || entries.length === 0 ? range.through : last?.sequence;
-          if (reached === latestSequence || (input.key !== "" && !more)) this.#cache.nominate(state);
-          return { entries, latestSequence, more, resumeToken, newestFirst };
-        });
-      } finally {
-        state.pins -= 1;
-      }
+      using _ = state.pin();
+      await this.#cache.prepare(state, input.holder);
+      return await uncut(state, async () => {
+        const { beforeSequence = 0n, newestFirst = false } = input;
+        const latestSequence = state.head?.latest ?? 0;
+        const after =
+          input.resumeToken.length === 0
+            ? atMost(latestSequence, input.afterSequence)
+            : await this.resolve(state, parseResumeToken(input.resumeToken, "resume_token"));
+        const end = beforeSequence === 0n ? latestSequence : atMost(latestSequence, beforeSequence - 1n);
+        const range = { after, through: Math.max(after, end) };
+        const { entries, more } = await this.#collect(state, input, range);
+        const last = newestFirst ? entryAt(entries[0], range.through) : entries.at(-1);
+        const resumeToken =
+          last === undefined
+            ? await this.tokenAt(state, newestFirst ? range.through : after)
+            : encodeResumeToken(last.sequence, last.contentHash);
+        const reached = newestFirst || entries.length === 0 ? range.through : last?.sequence;
+        if (reached === latestSequence || (input.key !== "" && !more)) this.#cache.nominate(state);
+        return { entries, latestSequence, more, resumeToken, newestFirst };
+      });
     } catch (error) {
       throw fromStoreError(error);
     }

@@ -15,21 +15,13 @@ export class Span {
 
   /** Returns the span of those entries that have this key, the same for every caller. */
   matching(key: string): Span {
-    let span = this.#matching.get(key);
-    if (span === undefined) {
-      span = new Span(this.entries.filter((entry) => decodeStored(entry).key === key));
-      this.#matching.set(key, span);
-    }
-    return span;
+    const hasKey = (entry: StoredEntry): boolean => decodeStored(entry).key === key;
+    return this.#matching.getOrInsertComputed(key, () => new Span(this.entries.filter(hasKey)));
   }
 
   /** Returns what `encode` made of the entries the first time it was asked for under `name`. */
   encoded(name: string, encode: (entries: readonly StoredEntry[]) => Uint8Array): Uint8Array {
-    const known = this.#encodings.get(name);
-    if (known !== undefined) return known;
-    const bytes = encode(this.entries);
-    this.#encodings.set(name, bytes);
-    return bytes;
+    return this.#encodings.getOrInsertComputed(name, () => encode(this.entries));
   }
 }
 

@@ -45,13 +45,12 @@ export class HeapReader {
       key === undefined
         ? this.#sql[lengthsOnly ? "lengths" : "entries"]
         : this.#sql[lengthsOnly ? "blockLengths" : "block"];
+    const wiresOf = range.forErasure === true ? plainOrZeroWires : plainWires;
     let bytesLeft = lengthsOnly ? Infinity : range.bytesMax;
     for (const [position, sequence] of this.blocks(state, range, key)) {
       const row = rowAt(statement, position, log, sequence);
       if (key !== undefined && row.key instanceof Uint8Array && !sameBytes(row.key, key)) continue;
-      const block = lengthsOnly
-        ? withBlanks(row)
-        : plainRow(row, range.forErasure === true ? plainOrZeroWires : plainWires);
+      const block = lengthsOnly ? withBlanks(row) : plainRow(row, wiresOf);
       for (const entry of entriesOf(block, range, key, entriesMax - page.length)) {
         page.push(entry);
         bytesLeft -= entry.wire.length;
