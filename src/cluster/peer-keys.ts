@@ -4,7 +4,7 @@ import { parseNodeOrigin } from "../proofs/tlog/origin.ts";
 import { parseNote } from "../proofs/tlog/signed-note.ts";
 import { signerName } from "../proofs/tlog/verifier-key.ts";
 import type { ClusterNode } from "./cluster-node.ts";
-import { type AskedCall, askNode } from "./forwarding/calls.ts";
+import { type AskedCall, askNode } from "./forwarding/call-codecs.ts";
 import { askedCheckpoint, askedKeys } from "./forwarding/cluster-integrity.ts";
 import type { Cluster } from "./membership/cluster.ts";
 import { isHere } from "./membership/member.ts";

@@ -7,25 +7,12 @@
 
 import { hashBytes } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
-import {
-  create,
-  type DescMessage,
-  type Message,
-  fromBinary,
-  type MessageInitShape,
-  type MessageShape,
-  toBinary,
-} from "@bufbuild/protobuf";
+import { fromBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { contentHashFieldBytes } from "../../core/entry-wire.ts";
 import { causesMetadataName, type Entry } from "../../core/entry.ts";
 import type { AppendInput } from "../../core/validate.ts";
-import {
-  AppendRequestSchema,
-  GetRequestSchema,
-  LoadRequestSchema,
-  Read,
-} from "../../gen/converge/context/v1/context_pb.ts";
+import { AppendRequestSchema, GetRequestSchema, Read } from "../../gen/converge/context/v1/context_pb.ts";
 import {
   AppendBatchRequestSchema,
   AppendBatchResponseSchema,
@@ -49,71 +36,9 @@ import type { GetResult } from "../../ledger/reader.ts";
 import type { ListRange, StoredEntry } from "../../ledger/store-port.ts";
 import { writeAppendAnswer, writeBatchAnswer, writeGetAnswer } from "../../rpc/fast/plain-answers.ts";
 import { type PlainBatch, readAppend, readBatch } from "../../rpc/fast/plain-requests.ts";
-import { appendInput, contextInfoMessage, loadMessage } from "../../rpc/messages.ts";
+import { appendInput, contextInfoMessage } from "../../rpc/messages.ts";
 import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
-import { type CallOptions, type Peers } from "../peers/peers.ts";
-
-/** A call as the node that asks sees it. */
-export interface AskedCall<Input, Output> {
-  readonly method: string;
-  encode(input: Input): Uint8Array;
-  /** Throws if it is no message. */
-  decodeAnswer(body: Uint8Array): Output;
-}
-
-/** Likewise, and as the node that answers does. What was encoded by one is decoded by the other as the same value. */
-export interface ForwardedCall<Input, Output> extends AskedCall<Input, Output> {
-  /** Throws if it is no message. */
-  decode(body: Uint8Array): Input;
-  encodeAnswer(output: Output): Uint8Array;
-}
-
-/** Puts a call to a node that answers it itself. Rejects like `Peers.call`. */
-export async function askNode<Input, Output>(
-  peers: Peers,
-  nodeId: string,
-  call: AskedCall<Input, Output>,
-  input: NoInfer<Input>,
-  options: CallOptions,
-): Promise<Output> {
-  const request = { hops: 1, method: call.method, body: call.encode(input) };
-  return call.decodeAnswer((await peers.call(nodeId, "forward", request, options)).body);
-}
-
-/** Returns the fields of a message as a plain object. */
-export function fieldsOf<Shape extends Message>(message: Shape): Omit<Shape, keyof Message> {
-  const { $typeName: _, $unknown: __, ...fields } = message;
-  return fields;
-}
-
-/** Returns the bytes of the message with these fields. */
-export function encodeMessage<Schema extends DescMessage>(
-  schema: Schema,
-  fields: MessageInitShape<Schema>,
-): Uint8Array {
-  return toBinary(schema, create(schema, fields));
-}
-
-/** Returns the call whose question and answer are the messages of `schemas`. */
-export function messageCall<Question extends DescMessage, Answer extends DescMessage, Input, Output>(
-  method: string,
-  schemas: { readonly question: Question; readonly answer: Answer },
-  convert: {
-    readonly toQuestion: (input: Input) => MessageInitShape<Question>;
-    readonly toInput: (question: MessageShape<Question>) => Input;
-    readonly toAnswer: (output: Output) => MessageInitShape<Answer>;
-    readonly toOutput: (answer: MessageShape<Answer>) => Output;
-  },
-): ForwardedCall<Input, Output> {
-  const { question, answer } = schemas;
-  return {
-    method,
-    encode: (input) => encodeMessage(question, convert.toQuestion(input)),
-    decode: (body) => convert.toInput(fromBinary(question, body)),
-    encodeAnswer: (output) => encodeMessage(answer, convert.toAnswer(output)),
-    decodeAnswer: (body) => convert.toOutput(fromBinary(answer, body)),
-  };
-}
+import { type Codec, type ForwardedCall, mapped, plain, type Plain } from "./call-codecs.ts";
 
 export interface AppendCall<Inputs> {
   readonly contextId: string;
@@ -126,59 +51,62 @@ export interface AppendCall<Inputs> {
 /** Field 2047 of a request, which only nodes read from each other. A node of a version without authors skips it. */
 const authorField = 2047;
 
-/** Returns a call that sends the author, if there is one, before the other fields. */
-function authored<Inputs, Output>(
-  call: ForwardedCall<AppendCall<Inputs>, Output>,
-): ForwardedCall<AppendCall<Inputs>, Output> {
+/** Returns a codec that sends the author, if there is one, before the other fields. */
+function authored<Inputs>({ encode, decode }: Codec<AppendCall<Inputs>>): Codec<AppendCall<Inputs>> {
   const tag = new BinaryWriter().tag(authorField, WireType.LengthDelimited).finish();
   return {
-    ...call,
     encode: (input) =>
       input.author === undefined
-        ? call.encode(input)
-        : new BinaryWriter().raw(tag).string(input.author).raw(call.encode(input)).finish(),
+        ? encode(input)
+        : new BinaryWriter().raw(tag).string(input.author).raw(encode(input)).finish(),
     decode(body) {
-      if (body[0] !== tag[0] || body[1] !== tag[1]) return call.decode(body);
+      if (body[0] !== tag[0] || body[1] !== tag[1]) return decode(body);
       const reader = new BinaryReader(body);
       reader.tag();
       const author = reader.string();
-      return { ...call.decode(body.subarray(reader.pos)), author };
+      return { ...decode(body.subarray(reader.pos)), author };
     },
   };
 }
 
-export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = authored({
+export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = {
   method: "append",
-  encode: ({ given, ...rest }) => encodeMessage(AppendRequestSchema, { ...rest, ...inputFields(given) }),
-  decode(body) {
-    const plain = readAppend(body);
-    if (plain !== undefined)
-      return { contextId: plain.contextId, given: plain, minCopies: 0, salt: plain.salt };
-    const message = fromBinary(AppendRequestSchema, body);
-    const { contextId, minCopies, salt } = message;
-    return { contextId, given: appendInput(message), minCopies, salt };
+  question: authored({
+    encode: ({ given, ...rest }) => plain(AppendRequestSchema).encode({ ...rest, ...inputFields(given) }),
+    decode(body) {
+      const read = readAppend(body);
+      if (read !== undefined)
+        return { contextId: read.contextId, given: read, minCopies: 0, salt: read.salt };
+      const message = fromBinary(AppendRequestSchema, body);
+      const { contextId, minCopies, salt } = message;
+      return { contextId, given: appendInput(message), minCopies, salt };
+    },
+  }),
+  answer: {
+    encode: (appended) => writeAppendAnswer(appended, 0),
+    decode(body) {
+      const { entry: bytes, duplicate, durability } = fromBinary(AppendAnswerSchema, body);
+      const { stored, entry } = storedEntry(bytes);
+      const { id, appendedAtNs, lamport } = entry;
+      const { copies = 1, holders = 1 } = durability ?? {};
+      return { ...stored, id, appendedAtNs, lamport, duplicate, copies, holders };
+    },
   },
-  encodeAnswer: (appended) => writeAppendAnswer(appended, 0),
-  decodeAnswer(body) {
-    const { entry: bytes, duplicate, durability } = fromBinary(AppendAnswerSchema, body);
-    const { stored, entry } = storedEntry(bytes);
-    const { id, appendedAtNs, lamport } = entry;
-    const { copies = 1, holders = 1 } = durability ?? {};
-    return { ...stored, id, appendedAtNs, lamport, duplicate, copies, holders };
-  },
-});
+};
 
-export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, readonly Receipt[]> = authored(
-  {
-    method: "appendBatch",
+export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, readonly Receipt[]> = {
+  method: "appendBatch",
+  question: authored({
     encode: ({ given, ...rest }) =>
-      encodeMessage(AppendBatchRequestSchema, { ...rest, entries: given.map(inputFields) }),
+      plain(AppendBatchRequestSchema).encode({ ...rest, entries: given.map(inputFields) }),
     decode(body) {
       const { contextId, entries, minCopies, salt } = readBatch(body) ?? batchOf(body);
       return { contextId, given: entries, minCopies, salt };
     },
-    encodeAnswer: (receipts) => writeBatchAnswer(receipts, 0),
-    decodeAnswer(body) {
+  }),
+  answer: {
+    encode: (receipts) => writeBatchAnswer(receipts, 0),
+    decode(body) {
       const { receipts, durability } = fromBinary(AppendBatchResponseSchema, body);
       const { copies = 1, holders = 1 } = durability ?? {};
       return receipts.map(({ id, sequence, appendedAtNs, lamport, contentHash, duplicate }) => ({
@@ -193,7 +121,7 @@ export const forwardedBatch: ForwardedCall<AppendCall<readonly AppendInput[]>, r
       }));
     },
   },
-);
+};
 
 function batchOf(body: Uint8Array): PlainBatch {
   const { entries, ...rest } = fromBinary(AppendBatchRequestSchema, body);
@@ -204,132 +132,97 @@ function inputFields({ metadata, key, payload, receivedLamport, idempotencyKey, 
   // `__proto__` is a name like any other.
   const fields = { key, payload, metadata: Object.fromEntries(metadata), receivedLamport, idempotencyKey };
   if (causes === undefined) return fields;
-  return {
-    ...fields,
-    // A node that would ignore the causes refuses this name.
-    metadata: { ...fields.metadata, [causesMetadataName]: "" },
-    causes: causes.map(({ contextId, sequence, contentHash = new Uint8Array(0) }) => ({
-      contextId,
-      sequence: BigInt(sequence),
-      contentHash,
-    })),
-  };
+  // A node that would ignore the causes refuses this name.
+  return { ...fields, metadata: { ...fields.metadata, [causesMetadataName]: "" }, causes };
 }
 
 export const forwardedGet: ForwardedCall<GetRequest, GetResult> = {
   method: "get",
-  encode: ({ anyCopy, ...range }) =>
-    encodeMessage(GetRequestSchema, { ...range, read: anyCopy === true ? Read.ANY : Read.HOME }),
-  decode(body) {
-    const { read, ...range } = fromBinary(GetRequestSchema, body);
-    return { ...range, anyCopy: read === Read.ANY };
+  question: {
+    encode: ({ anyCopy, ...range }) =>
+      plain(GetRequestSchema).encode({ ...range, read: anyCopy === true ? Read.ANY : Read.HOME }),
+    decode(body) {
+      const { read, ...range } = fromBinary(GetRequestSchema, body);
+      return { ...range, anyCopy: read === Read.ANY };
+    },
   },
-  encodeAnswer: (result) => writeGetAnswer(result, 0),
-  decodeAnswer(body) {
-    const { entries, latestSequence, more, resumeToken, newestFirst } = fromBinary(GetAnswerSchema, body);
-    const stored = entries.map((bytes) => storedEntry(bytes).stored);
-    return { entries: stored, latestSequence: Number(latestSequence), more, resumeToken, newestFirst };
+  answer: {
+    encode: (result) => writeGetAnswer(result, 0),
+    decode(body) {
+      const { entries, ...rest } = plain(GetAnswerSchema).decode(body);
+      return { ...rest, entries: entries.map((bytes) => storedEntry(bytes).stored) };
+    },
   },
 };
 
-export const forwardedDescribe: ForwardedCall<string, ContextInfo> = messageCall(
-  "describe",
-  { question: GetContextRequestSchema, answer: GetContextResponseSchema },
-  {
-    toQuestion: (contextId: string) => ({ contextId }),
-    toInput: ({ contextId }) => contextId,
-    toAnswer: (info: ContextInfo) => ({ context: contextInfoMessage(info) }),
-    toOutput: ({ context }) => contextInfo(context),
-  },
-);
+export const forwardedDescribe: ForwardedCall<{ contextId: string }, ContextInfo> = {
+  method: "describe",
+  question: plain(GetContextRequestSchema),
+  answer: mapped(
+    GetContextResponseSchema,
+    (info) => ({ context: contextInfoMessage(info) }),
+    ({ context }) => contextInfo(context),
+  ),
+};
 
-export const forwardedStoredKeys = messageCall(
-  "stored-keys",
-  { question: StoredKeysSchema, answer: StoredKeysSchema },
-  {
-    toQuestion: (asked: { contextId: string; keys: readonly string[] }) => ({
-      ...asked,
-      keys: [...asked.keys],
-    }),
-    toInput: fieldsOf,
-    toAnswer: (keys: readonly string[]) => ({ keys: [...keys] }),
-    toOutput: ({ keys }) => keys,
-  },
-);
+export const forwardedStoredKeys: ForwardedCall<
+  { contextId: string; keys: readonly string[] },
+  readonly string[]
+> = {
+  method: "stored-keys",
+  question: plain(StoredKeysSchema),
+  answer: mapped(
+    StoredKeysSchema,
+    (keys) => ({ keys }),
+    ({ keys }) => keys,
+  ),
+};
 
 /** Asks a node for the contexts that it keeps itself. */
-export const forwardedList: ForwardedCall<ListRange, ContextPage> = messageCall(
-  "list",
-  { question: ListContextsRequestSchema, answer: ListContextsResponseSchema },
-  {
-    toQuestion: (range: ListRange) => range,
-    toInput: ({ prefix, startAfter, limit, withErased }) => ({
-      prefix,
-      startAfter,
-      limit,
-      ...(withErased && { withErased }),
-    }),
-    toAnswer: ({ contexts, more }: ContextPage) => ({ contexts: contexts.map(contextInfoMessage), more }),
-    toOutput: ({ contexts, more }) => ({ contexts: contexts.map(contextInfo), more }),
-  },
-);
+export const forwardedList: ForwardedCall<ListRange, ContextPage> = {
+  method: "list",
+  question: plain(ListContextsRequestSchema),
+  answer: mapped(
+    ListContextsResponseSchema,
+    ({ contexts, more }) => ({ contexts: contexts.map(contextInfoMessage), more }),
+    ({ contexts, more }) => ({ contexts: contexts.map(contextInfo), more }),
+  ),
+};
 
-export function contextInfo(message: ContextInfoMessage | undefined): ContextInfo {
-  const { contextId = "", latestSequence = 0n, bytes = 0n, lamport = 0n } = message ?? {};
-  const { createdAtNs = 0n, lastAppendedAtNs: appendedAtNs = 0n } = message ?? {};
-  const head = { latest: Number(latestSequence), bytes: Number(bytes), createdAtNs, appendedAtNs, lamport };
-  const hiddenAt = Number(message?.wholeErasureSequence ?? 0n);
+export function contextInfo(message: Plain<ContextInfoMessage> | undefined): ContextInfo {
+  const { contextId = "", latestSequence: latest = 0, bytes = 0, lamport = 0n } = message ?? {};
+  const {
+    createdAtNs = 0n,
+    lastAppendedAtNs: appendedAtNs = 0n,
+    wholeErasureSequence: hiddenAt = 0,
+  } = message ?? {};
+  const head = { latest, bytes, createdAtNs, appendedAtNs, lamport };
   return { contextId, head, ...(hiddenAt > 0 && { hiddenAt }) };
 }
 
-/** One step of a load on another node. */
-export type LoadStep =
-  | { readonly kind: "begin"; readonly input: LoadInput }
-  | { readonly kind: "chunk"; readonly load: bigint; readonly bytes: Uint8Array }
-  | { readonly kind: "end" | "abandon"; readonly load: bigint };
+/** One step of a load on another node. The first has `options`; each later one has a chunk, or is `last` or `abandoned`. */
+export interface LoadStep {
+  readonly load: number;
+  readonly options?: LoadInput | undefined;
+  readonly mustNotErase?: boolean;
+  readonly chunk?: Uint8Array;
+  readonly last?: boolean;
+  readonly abandoned?: boolean;
+}
 
 export interface LoadStepAnswer {
   /** What the load is called there. */
-  readonly load: bigint;
+  readonly load: number;
   readonly nodeId: string;
   /** After the end. */
   readonly result: LoadResult | undefined;
 }
 
-export const forwardedLoad: ForwardedCall<LoadStep, LoadStepAnswer> = messageCall(
-  "load",
-  { question: LoadStepSchema, answer: LoadStepAnswerSchema },
-  {
-    toQuestion(step: LoadStep) {
-      if (step.kind === "begin")
-        return {
-          options: create(LoadRequestSchema, step.input),
-          mustNotErase: step.input.mayErase === false,
-        };
-      const { load, kind } = step;
-      if (kind === "chunk") return { load, chunk: step.bytes };
-      return { load, last: kind === "end", abandoned: kind === "abandon" };
-    },
-    toInput({ load, options, chunk, last, abandoned, mustNotErase }): LoadStep {
-      if (options !== undefined) {
-        const { contextId, failIfExists, expectedRoot, allowUnverified } = options;
-        const input = { contextId, failIfExists, expectedRoot, allowUnverified };
-        return { kind: "begin", input: mustNotErase ? { ...input, mayErase: false } : input };
-      }
-      if (abandoned) return { kind: "abandon", load };
-      return last ? { kind: "end", load } : { kind: "chunk", load, bytes: chunk };
-    },
-    toAnswer: ({ result, ...rest }: LoadStepAnswer) =>
-      result === undefined ? rest : { ...rest, result: loadMessage(result) },
-    toOutput({ load, nodeId, result }): LoadStepAnswer {
-      if (result === undefined) return { load, nodeId, result };
-      const { entriesRestored, entriesAdded, latestSequence, unverified, resumeToken } = result;
-      const counts = { entriesRestored: Number(entriesRestored), entriesAdded: Number(entriesAdded) };
-      const end = { latestSequence: Number(latestSequence), unverified, resumeToken };
-      return { load, nodeId, result: { ...counts, ...end } };
-    },
-  },
-);
+export const forwardedLoad: ForwardedCall<LoadStep, LoadStepAnswer> = {
+  method: "load",
+  question: plain(LoadStepSchema),
+  answer: plain(LoadStepAnswerSchema),
+};
 
 /** The tag of content_hash, which ends every entry. */
 const hashTag = 0x42;

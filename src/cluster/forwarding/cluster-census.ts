@@ -5,7 +5,8 @@ import type { ListRange } from "../../ledger/store-port.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { ClusterView, CopyRules } from "../rules/view.ts";
-import { type AskedCall, askNode, forwardedList } from "./calls.ts";
+import { type AskedCall, askNode } from "./call-codecs.ts";
+import { forwardedList } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 
 /** Unlike a list it counts entries that a node does not know to be committed, as after a crash. */

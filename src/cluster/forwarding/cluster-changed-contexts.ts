@@ -3,29 +3,19 @@ import {
   ChangedContextsRequestSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
 import type { ChangedRange, ChangeReport } from "../../ledger/ledger-api.ts";
-import { askNode, fieldsOf, type ForwardedCall, messageCall } from "./calls.ts";
+import { askNode, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 
 /** Asks a node which of its own contexts have changed. Nodes of version 0.2.0 do not know the method. */
-export const forwardedChangedContexts: ForwardedCall<ChangedRange, ChangeReport> = messageCall(
-  "changed-contexts",
-  { question: ChangedContextsRequestSchema, answer: ChangedContextsAnswerSchema },
-  {
-    toQuestion: (range: ChangedRange) => range,
-    toInput: fieldsOf,
-    toAnswer: ({ mark, changed, unsettled }: ChangeReport) => ({
-      mark,
-      known: changed !== undefined,
-      changed: [...(changed ?? [])],
-      unsettled: [...unsettled],
-    }),
-    toOutput: ({ mark, known, changed, unsettled }) => ({
-      mark,
-      changed: known ? changed : undefined,
-      unsettled,
-    }),
-  },
-);
+export const forwardedChangedContexts: ForwardedCall<ChangedRange, ChangeReport> = {
+  method: "changed-contexts",
+  question: plain(ChangedContextsRequestSchema),
+  answer: mapped(
+    ChangedContextsAnswerSchema,
+    (report) => ({ ...report, known: report.changed !== undefined }),
+    ({ mark, known, changed, unsettled }) => ({ mark, changed: known ? changed : undefined, unsettled }),
+  ),
+};
 
 /** The mark of a node that is down. Its contexts count as changed once when it goes, and once when it returns. */
 const down = "down";

@@ -10,46 +10,34 @@ import type { ConsumerChange, ConsumerRow } from "../../core/consumer.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { refused } from "../../core/reasons.ts";
 import { promisesRequired, type WriteCopies } from "../../core/write-copies.ts";
-import {
-  ConsumerRangeSchema,
-  ConsumerRowsSchema,
-  type StoredConsumer,
-} from "../../gen/converge/peer/v1/forward_pb.ts";
+import { ConsumerRangeSchema, ConsumerRowsSchema } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { type BackgroundJob, startJob } from "../../tasks/background-job.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { othersAlive } from "../rules/view.ts";
-import { askNode, fieldsOf, type ForwardedCall, messageCall } from "./calls.ts";
+import { askNode, type Codec, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import { type Answer, on } from "./cluster-ledger.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 
 /** With a `name` it asks for that row alone. */
 type RowsRequest = ConsumerRange & { readonly name: string };
 
-function rowsOf({ rows }: { readonly rows: readonly StoredConsumer[] }): ConsumerRow[] {
-  return rows.map(fieldsOf);
-}
-
-const readRows = messageCall(
-  "consumers",
-  { question: ConsumerRangeSchema, answer: ConsumerRowsSchema },
-  {
-    toQuestion: (request: RowsRequest) => request,
-    toInput: fieldsOf,
-    toAnswer: (rows: ConsumerRow[]) => ({ rows }),
-    toOutput: rowsOf,
-  },
+const rowList: Codec<ConsumerRow[]> = mapped(
+  ConsumerRowsSchema,
+  (rows) => ({ rows }),
+  ({ rows }) => rows,
 );
 
-const putRows = messageCall(
-  "put-consumers",
-  { question: ConsumerRowsSchema, answer: ConsumerRowsSchema },
-  {
-    toQuestion: (rows: ConsumerRow[]) => ({ rows }),
-    toInput: rowsOf,
-    toAnswer: () => ({}),
-    toOutput: () => {},
-  },
-);
+const readRows: ForwardedCall<RowsRequest, ConsumerRow[]> = {
+  method: "consumers",
+  question: plain(ConsumerRangeSchema),
+  answer: rowList,
+};
+
+const putRows: ForwardedCall<ConsumerRow[], void> = {
+  method: "put-consumers",
+  question: rowList,
+  answer: { encode: () => new Uint8Array(), decode: () => {} },
+};
 
 const answerMs = 2000;
 const catchingUp = { lookMs: 1000, repeatMs: 30_000, backoff: { firstMs: 500, maxMs: 30_000 } };

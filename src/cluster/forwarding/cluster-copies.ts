@@ -2,11 +2,12 @@ import { encodeUtf8 } from "../../core/utf8.ts";
 import { nodeNames } from "../replication/refusals.ts";
 import { ofContext } from "../rules/failures.ts";
 import { type ClusterView, othersAlive } from "../rules/view.ts";
-import { askNode, forwardedLoad, type LoadStep, type LoadStepAnswer } from "./calls.ts";
+import { askNode, type Codec } from "./call-codecs.ts";
+import { forwardedLoad, type LoadStep, type LoadStepAnswer } from "./calls.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { beforeAppend, callFailure, isUnreachable, mayAppendAgain } from "./outcomes.ts";
-import { decodeSnapshotPart, decodeVerifyStep, encodeStreamRequest } from "./streams.ts";
+import { encodeStreamRequest, snapshotParts, verifySteps } from "./streams.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
@@ -31,7 +32,7 @@ export class ClusterCopies {
       contextId,
       "snapshot",
       () => this.#parts.local.snapshot(contextId, holder),
-      decodeSnapshotPart,
+      snapshotParts,
     );
   }
 
@@ -42,7 +43,7 @@ export class ClusterCopies {
   ): AsyncGenerator<VerifyStep, void> {
     const local = (): AsyncGenerator<VerifyStep, void> =>
       this.#parts.local.integrity.verify({ kind: "context", contextId }, signal, holder);
-    return this.#stream(contextId, "verify", local, decodeVerifyStep, signal);
+    return this.#stream(contextId, "verify", local, verifySteps, signal);
   }
 
   /** Serves another node from this one's copy. */
@@ -59,7 +60,7 @@ export class ClusterCopies {
     contextId: string,
     method: "snapshot" | "verify",
     local: () => AsyncGenerator<Item, void>,
-    decode: (bytes: Uint8Array) => Item,
+    { decode }: Codec<Item>,
     signal?: AbortSignal,
   ): AsyncGenerator<Item, void> {
     checkContextId(contextId);
@@ -116,8 +117,8 @@ export class ClusterLoads {
   readonly #parts: ClusterParts;
   readonly #forwarder: Forwarder;
   /** What this node restores for others, by the names that they have for it. */
-  readonly #sessions = new Map<bigint, Session>();
-  #last = 0n;
+  readonly #sessions = new Map<number, Session>();
+  #last = 0;
 
   constructor(parts: ClusterParts, forwarder: Forwarder) {
     this.#parts = parts;
@@ -125,15 +126,18 @@ export class ClusterLoads {
   }
 
   async load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {
-    const begun = await this.#atHome(input, { hops: 0 }, () => 0n);
+    const begun = await this.#atHome(input, { hops: 0 }, () => 0);
     if (begun.nodeId === this.#parts.view.selfId) return await this.#parts.local.load(input, chunks);
     return await this.#send(begun, chunks);
   }
 
   /** Takes a step of a load that came from another node. Rejects with what the load fails with. */
   async step(step: LoadStep, terms: CallTerms): Promise<LoadStepAnswer> {
-    if (step.kind === "begin") return await this.#atHome(step.input, terms, () => this.#begin(step.input));
-    const { load } = step;
+    const { load, options, mustNotErase, chunk, last, abandoned } = step;
+    if (options !== undefined) {
+      const input = { ...options, mayErase: mustNotErase !== true };
+      return await this.#atHome(input, terms, () => this.#begin(input));
+    }
     const session = this.#sessions.get(load);
     if (session === undefined)
       throw new LedgerError("ABORTED", "the node that restores the snapshot has forgotten it", {
@@ -143,29 +147,29 @@ export class ClusterLoads {
       });
     session.cancelIdle();
     const answer = { load, nodeId: this.#parts.view.selfId, result: undefined };
-    if (step.kind === "chunk") {
+    if (!last && !abandoned) {
       // Where the load takes no more it says why.
-      await session.chunks.write(step.bytes).catch(() => session.result);
+      await session.chunks.write(chunk).catch(() => session.result);
       this.#rest(load, session);
       return answer;
     }
     try {
-      const isOver = step.kind === "end" ? session.chunks.close() : session.chunks.abort(abandoned());
+      const isOver = abandoned ? session.chunks.abort(incomplete()) : session.chunks.close();
       isOver.catch(() => {});
-      return step.kind === "end" ? { ...answer, result: await session.result } : answer;
+      return abandoned ? answer : { ...answer, result: await session.result };
     } finally {
       this.#forget(load, session);
     }
   }
 
   /** Finds the home, with nothing of the snapshot taken; `begin` names the load there. */
-  async #atHome(input: LoadInput, terms: CallTerms, begin: () => bigint): Promise<LoadStepAnswer> {
+  async #atHome(input: LoadInput, terms: CallTerms, begin: () => number): Promise<LoadStepAnswer> {
     const { contextId } = input;
     checkContextId(contextId);
     return await this.#forwarder.atHome({
       contextId,
       call: forwardedLoad,
-      input: { kind: "begin", input },
+      input: { load: 0, options: input, mustNotErase: input.mayErase === false },
       terms,
       writes: false,
       retryMs: this.#parts.timing.appendRetryMs,
@@ -183,7 +187,7 @@ export class ClusterLoads {
   }
 
   /** Begins a load for another node and returns its name. Throws UNAVAILABLE if there are too many. */
-  #begin(input: LoadInput): bigint {
+  #begin(input: LoadInput): number {
     const { size } = this.#sessions;
     if (size >= limits.forwardedLoadsMax)
       throw refused("OVERLOADED", `the node restores ${size} snapshots of other nodes already`, {
@@ -192,7 +196,7 @@ export class ClusterLoads {
         remedy: "load again when they are done",
         retryAfterMs: 1000,
       });
-    const load = (this.#last += 1n);
+    const load = (this.#last += 1);
     const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
     const result = this.#parts.local.load(input, readable);
     const session: Session = { chunks: writable.getWriter(), result, cancelIdle: () => {} };
@@ -208,16 +212,16 @@ export class ClusterLoads {
   }
 
   /** Forgets a load of which nothing is heard. */
-  #rest(load: bigint, session: Session): void {
+  #rest(load: number, session: Session): void {
     if (this.#sessions.get(load) !== session) return;
     session.cancelIdle();
     session.cancelIdle = this.#parts.clock.after(this.#parts.timing.loadIdleMs, () => {
-      session.chunks.abort(abandoned()).catch(() => {});
+      session.chunks.abort(incomplete()).catch(() => {});
       this.#forget(load, session);
     });
   }
 
-  #forget(load: bigint, session: Session): void {
+  #forget(load: number, session: Session): void {
     session.cancelIdle();
     this.#sessions.delete(load);
   }
@@ -228,13 +232,13 @@ export class ClusterLoads {
       for await (const chunk of chunks)
         for (let at = 0; at < chunk.length; at += limits.forwardedChunkBytes) {
           const bytes = chunk.subarray(at, at + limits.forwardedChunkBytes);
-          await this.#step(nodeId, { kind: "chunk", load, bytes }, loadIdleMs);
+          await this.#step(nodeId, { load, chunk: bytes }, loadIdleMs);
         }
     } catch (error) {
-      this.#step(nodeId, { kind: "abandon", load }, loadIdleMs).catch(() => {});
+      this.#step(nodeId, { load, abandoned: true }, loadIdleMs).catch(() => {});
       throw error;
     }
-    const { result } = await this.#step(nodeId, { kind: "end", load }, loadEndMs);
+    const { result } = await this.#step(nodeId, { load, last: true }, loadEndMs);
     if (result === undefined) throw new Error("a load ended without a result");
     return result;
   }
@@ -244,12 +248,12 @@ export class ClusterLoads {
     try {
       return await askNode(peers, nodeId, forwardedLoad, step, { timeoutMs });
     } catch (error) {
-      throw callFailure(error, { node: view.nameOf(nodeId), writes: step.kind === "end" });
+      throw callFailure(error, { node: view.nameOf(nodeId), writes: step.last === true });
     }
   }
 }
 
-function abandoned(): LedgerError {
+function incomplete(): LedgerError {
   return new LedgerError("CANCELLED", "the rest of the snapshot did not come", {
     reason: "LOAD_FORGOTTEN",
     remedy: "load again",

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { fromBinary } from "@bufbuild/protobuf";
 import type { EntryReference } from "../../core/causes.ts";
 import { asError } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
@@ -27,38 +28,43 @@ import { within } from "../../tasks/within.ts";
 import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
-import { askNode, fieldsOf, messageCall } from "./calls.ts";
+import { askNode, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import { type Answer, on } from "./cluster-ledger.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import { Forwarder } from "./forwarder.ts";
 import { beforeAppend, mayAppendAgain } from "./outcomes.ts";
 
-const forwardedErase = messageCall(
-  "erase",
-  { question: RecordErasureSchema, answer: EraseResponseSchema },
-  {
-    toQuestion: (input: EraseInput) => input,
-    toInput: (question) => ({ from: undefined, to: undefined, ...fieldsOf(question) }),
-    toAnswer: (recorded: Recorded) => eraseMessage(recorded),
-    toOutput: ({ fromSequence, toSequence, recordSequence, duplicate }) => ({
-      from: Number(fromSequence),
-      to: Number(toSequence),
-      recordSequence: Number(recordSequence),
+const forwardedErase: ForwardedCall<EraseInput, Recorded> = {
+  method: "erase",
+  question: {
+    encode: plain(RecordErasureSchema).encode,
+    // The range stays as the client gave it, beyond safe integers too.
+    decode(body) {
+      const { contextId, from, to, by, reason, idempotencyKey } = fromBinary(RecordErasureSchema, body);
+      return { contextId, from, to, by, reason, idempotencyKey };
+    },
+  },
+  answer: mapped(
+    EraseResponseSchema,
+    (recorded) => eraseMessage(recorded),
+    ({ fromSequence: from, toSequence: to, recordSequence, duplicate }) => ({
+      from,
+      to,
+      recordSequence,
       duplicate,
     }),
-  },
-);
+  ),
+};
 
-const askedErased = messageCall(
-  "erased",
-  { question: ErasedRequestSchema, answer: ErasedAnswerSchema },
-  {
-    toQuestion: ({ contextId, sequence }: EntryReference) => ({ contextId, sequence: BigInt(sequence) }),
-    toInput: ({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }),
-    toAnswer: (done: boolean) => ({ done }),
-    toOutput: ({ done }) => done,
-  },
-);
+const askedErased: ForwardedCall<EntryReference, boolean> = {
+  method: "erased",
+  question: plain(ErasedRequestSchema),
+  answer: mapped(
+    ErasedAnswerSchema,
+    (done) => ({ done }),
+    ({ done }) => done,
+  ),
+};
 
 /** A copy gets the record within so long, or counts as behind. */
 const recordMs = 2000;
@@ -101,12 +107,8 @@ export class ClusterErasures implements Erasures {
           if (await this.#ask(nodeId, place, workMs + wayMs)) return [];
         return [{ node, why: "it does not answer" }];
       } catch (error) {
-        return [
-          {
-            node,
-            why: hasReason(error, "MIN_SEQUENCE_NOT_REACHED") ? "its copy is behind" : asError(error).message,
-          },
-        ];
+        const isBehind = hasReason(error, "MIN_SEQUENCE_NOT_REACHED");
+        return [{ node, why: isBehind ? "its copy is behind" : asError(error).message }];
       }
     });
     return { ...recorded, pending: (await Promise.all(answers)).flat() };

@@ -1,5 +1,5 @@
-import { fromBinary, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
-import { type AskedCall, encodeMessage, type ForwardedCall, messageCall } from "./calls.ts";
+import { create, fromBinary, type MessageInitShape, type MessageShape, toBinary } from "@bufbuild/protobuf";
+import { type AskedCall, type ForwardedCall, type Given, mapped, plain, type Plain } from "./call-codecs.ts";
 import type { ClusterCopies } from "./cluster-copies.ts";
 import type { CallTerms } from "./cluster-parts.ts";
 import type { ClusterReads } from "./cluster-reads.ts";
@@ -12,6 +12,7 @@ import {
   ProveAnswerSchema,
   ProveRequestSchema,
   TileAnswerSchema,
+  type TileRequest,
   TileRequestSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
@@ -85,8 +86,8 @@ export class ClusterIntegrity implements Integrity {
     if (known !== undefined) await this.#local.consistency(log, 0n, undefined, known);
     const local = (): Promise<Consistency> => this.#local.consistency(log, firstSize, secondSize);
     const call = proofCall("consistency", (answer): Consistency => ({
-      first: { size: Number(answer.firstSize), root: answer.firstRoot },
-      second: { size: Number(answer.secondSize), root: answer.secondRoot },
+      first: { size: answer.firstSize, root: answer.firstRoot },
+      second: { size: answer.secondSize, root: answer.secondRoot },
       hashes: answer.hashes,
     }));
     return await this.#ask(log, call, { firstSize, secondSize }, local);
@@ -99,7 +100,7 @@ export class ClusterIntegrity implements Integrity {
   contextEvidence(contextId: string): Promise<ContextEvidence> {
     const call = proofCall("contextEvidence", (answer) => ({
       ...evidenceOf(answer, noHash),
-      generation: Number(answer.generation),
+      generation: answer.generation,
       head: headOf(answer),
     }));
     return this.#ask(context(contextId), call, {}, () => this.#local.contextEvidence(contextId), 1n);
@@ -129,12 +130,12 @@ export class ClusterIntegrity implements Integrity {
   }
 
   tile(log: LogName, tile: { level: number; index: number; width: number }): Promise<Tile> {
-    return this.#ask(log, forwardedTile, tile, () => this.#local.tile(log, tile));
+    return this.#ask(log, forwardedTile, { ...tile, entries: false }, () => this.#local.tile(log, tile));
   }
 
   entryBundle(log: LogName, bundle: { index: number; width: number }): Promise<Tile> {
     const local = (): Promise<Tile> => this.#local.entryBundle(log, bundle);
-    return this.#ask(log, forwardedTile, { ...bundle, level: undefined }, local);
+    return this.#ask(log, forwardedTile, { ...bundle, level: 0, entries: true }, local);
   }
 
   /** What a node signs, or says of its keys, is this one's if it keeps the context, once it has the entry `signs`. */
@@ -174,6 +175,7 @@ const provers = {
 export const proverNames = Object.keys(provers) as (keyof typeof provers)[];
 const { method } = IntegrityService;
 type Prover<Name extends keyof typeof provers> = (typeof method)[(typeof provers)[Name]];
+type Proven<Name extends keyof typeof provers> = Plain<MessageShape<Prover<Name>["output"]>>;
 
 /** Answers a call by name with what `integrity` proves. */
 export async function prove(
@@ -185,29 +187,23 @@ export async function prove(
   const answer = createIntegrityService(integrity)[provers[name]] as (
     question: unknown,
   ) => Promise<MessageInitShape<typeof output>>;
-  return encodeMessage(output, await answer(fromBinary(input, body)));
+  return toBinary(output, create(output, await answer(fromBinary(input, body))));
 }
 
 /** Returns the call of a name, which takes the fields of its request. */
 function proofCall<Name extends keyof typeof provers, Output>(
   name: Name,
-  toOutput: (answer: MessageShape<Prover<Name>["output"]>) => Output,
-): AskedCall<MessageInitShape<Prover<Name>["input"]>, Output> {
+  toOutput: (answer: Proven<Name>) => Output,
+): AskedCall<Given<MessageShape<Prover<Name>["input"]>>, Output> {
   const schemas: Prover<Name> = method[provers[name]];
-  return {
-    method: name,
-    encode: (fields) => encodeMessage<Prover<Name>["input"]>(schemas.input, fields),
-    decodeAnswer: (body) => toOutput(fromBinary<Prover<Name>["output"]>(schemas.output, body)),
-  };
+  const { decode } = plain<Prover<Name>["output"]>(schemas.output);
+  const answer = { decode: (body: Uint8Array) => toOutput(decode(body)) };
+  return { method: name, question: plain<Prover<Name>["input"]>(schemas.input), answer };
 }
 
 export const askedCheckpoint = proofCall(
   "checkpoint",
-  ({ checkpoint: note, origin, ...head }): SignedCheckpoint => ({
-    note,
-    origin,
-    ...headOf(head),
-  }),
+  ({ checkpoint: note, origin, treeSize: size, root }): SignedCheckpoint => ({ note, origin, size, root }),
 );
 
 export const askedKeys = proofCall("verifierKeys", ({ origin, verifierKeys }): LogKeys => ({
@@ -220,55 +216,30 @@ export interface ContextCall {
 }
 
 export interface ProveCall extends ContextCall {
-  readonly entries: readonly Pick<StoredEntry, "sequence" | "contentHash">[];
+  readonly leaves: readonly Pick<StoredEntry, "sequence" | "contentHash">[];
 }
 
-export const forwardedProve: ForwardedCall<ProveCall, readonly Inclusion[]> = messageCall(
-  "prove",
-  { question: ProveRequestSchema, answer: ProveAnswerSchema },
-  {
-    toQuestion: ({ contextId, entries }: ProveCall) => ({
-      contextId,
-      leaves: entries.map(({ sequence, contentHash }) => ({ sequence: BigInt(sequence), contentHash })),
-    }),
-    toInput: ({ contextId, leaves }) => ({
-      contextId,
-      entries: leaves.map(({ sequence, contentHash }) => ({ sequence: Number(sequence), contentHash })),
-    }),
+export const forwardedProve: ForwardedCall<ProveCall, readonly Inclusion[]> = {
+  method: "prove",
+  question: plain(ProveRequestSchema),
+  answer: mapped(
+    ProveAnswerSchema,
     // Only what clients get: who asks knows the leaves.
-    toAnswer: (inclusions: readonly Inclusion[]) => ({ proofs: inclusions.map(inclusionMessage) }),
-    toOutput: ({ proofs }) => proofs.map((proof) => inclusionOf(proof, noHash)),
-  },
-);
+    (inclusions) => ({ proofs: inclusions.map(inclusionMessage) }),
+    ({ proofs }) => proofs.map((proof) => inclusionOf(proof, noHash)),
+  ),
+};
 
-/** A tile of hashes, or an entry bundle, which has no level. */
-export interface TileCall extends ContextCall {
-  readonly level: number | undefined;
-  readonly index: number;
-  readonly width: number;
-}
-
-export const forwardedTile: ForwardedCall<TileCall, Tile> = messageCall(
-  "tile",
-  { question: TileRequestSchema, answer: TileAnswerSchema },
-  {
-    toQuestion: ({ contextId, level, index, width }: TileCall) => ({
-      contextId,
-      entries: level === undefined,
-      level: level ?? 0,
-      index: BigInt(index),
-      width,
-    }),
-    toInput: ({ contextId, entries, level, index, width }) => ({
-      contextId,
-      level: entries ? undefined : level,
-      index: Number(index),
-      width,
-    }),
-    toAnswer: ({ bytes, isFull }: Tile) => ({ content: bytes, full: isFull }),
-    toOutput: ({ content, full }) => ({ bytes: content, isFull: full }),
-  },
-);
+/** Asks for a tile of hashes, or with `entries` for an entry bundle, which has no level. */
+export const forwardedTile: ForwardedCall<Plain<TileRequest>, Tile> = {
+  method: "tile",
+  question: plain(TileRequestSchema),
+  answer: mapped(
+    TileAnswerSchema,
+    ({ bytes, isFull }) => ({ content: bytes, full: isFull }),
+    ({ content, full }) => ({ bytes: content, isFull: full }),
+  ),
+};
 
 const noHash = new Uint8Array();
 
@@ -276,20 +247,17 @@ function treeOf(treeSize: bigint | undefined, profile: ProfileName) {
   return { treeSize, profile: profile === "seed" ? TreeProfile.SEED : TreeProfile.RFC6962 };
 }
 
-function headOf({ treeSize, root }: { readonly treeSize: bigint; readonly root: Uint8Array }): TreeHead {
-  return { size: Number(treeSize), root };
+function headOf({ treeSize, root }: { readonly treeSize: number; readonly root: Uint8Array }): TreeHead {
+  return { size: treeSize, root };
 }
 
-function inclusionOf(proof: InclusionProof | undefined, leaf: Uint8Array): Inclusion {
-  const { leafIndex = 0n, treeSize = 0n, root = noHash, hashes = [] } = proof ?? {};
-  return { index: Number(leafIndex), size: Number(treeSize), root, leaf, hashes };
+function inclusionOf(proof: Plain<InclusionProof> | undefined, leaf: Uint8Array): Inclusion {
+  const { leafIndex: index = 0, treeSize: size = 0, root = noHash, hashes = [] } = proof ?? {};
+  return { index, size, root, leaf, hashes };
 }
 
 /** The checkpoint of evidence is of the tree that the proof is in; its first line is the origin. */
-function evidenceOf(
-  answer: MessageShape<Prover<"evidence" | "contextEvidence">["output"]>,
-  leaf: Uint8Array,
-): Evidence {
+function evidenceOf(answer: Proven<"evidence" | "contextEvidence">, leaf: Uint8Array): Evidence {
   const { proof, record, checkpoint: note } = answer;
   const inclusion = inclusionOf(proof, leaf);
   const { size, root } = inclusion;

@@ -7,10 +7,10 @@
 import type { Holder } from "../../core/shared-pool.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { longestCopies } from "../../ledger/recent-lists.ts";
+import type { ForwardedCall } from "./call-codecs.ts";
 import {
   forwardedAppend,
   forwardedBatch,
-  type ForwardedCall,
   forwardedDescribe,
   forwardedGet,
   forwardedList,
@@ -28,7 +28,7 @@ import { forwardedRecentList, listAllRecent } from "./cluster-recent-lists.ts";
 import { ClusterWatches } from "./cluster-watches.ts";
 import { anyCopySuffix, Forwarder } from "./forwarder.ts";
 import { toldToPeer } from "./outcomes.ts";
-import { decodeWatchOpen, encodeSnapshotPart, encodeVerifyStep, watchMessages } from "./streams.ts";
+import { decodeWatchOpen, snapshotParts, verifySteps, watchMessages } from "./streams.ts";
 import { ClusterFollowing } from "../following/cluster-following.ts";
 import {
   forwardedOrderLag,
@@ -122,7 +122,7 @@ export class ClusterLedger implements LedgerApi {
   ): readonly Inclusion[] | Promise<readonly Inclusion[]> {
     const { routing, local } = this.#parts;
     if (routing.isCurrent(contextId)) return local.prove(contextId, entries);
-    return this.#reads.prove({ contextId, entries }, { hops: 0 });
+    return this.#reads.prove({ contextId, leaves: entries }, { hops: 0 });
   }
 
   get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
@@ -222,12 +222,12 @@ export class ClusterLedger implements LedgerApi {
       const contextId = decodeUtf8(body);
       for await (const part of this.#copies.serve(contextId, () => local.snapshot(contextId))) {
         if (signal.aborted) return;
-        yield encodeSnapshotPart(part);
+        yield snapshotParts.encode(part);
       }
     } else if (method === "verify") {
       const log = { kind: "context", contextId: decodeUtf8(body) } as const;
       for await (const step of this.#copies.serve(log.contextId, () => local.integrity.verify(log, signal)))
-        yield encodeVerifyStep(step);
+        yield verifySteps.encode(step);
     } else throw unknownMethod(method);
   }
 
@@ -245,7 +245,7 @@ export class ClusterLedger implements LedgerApi {
         this.#appends.appendBatch(contextId, given, { ...terms, minCopies, salt, author }),
       ),
       on(forwardedGet, (request, terms) => this.#reads.get(request, terms)),
-      on(forwardedDescribe, (contextId, terms) => this.#reads.describe(contextId, terms)),
+      on(forwardedDescribe, ({ contextId }, terms) => this.#reads.describe(contextId, terms)),
       on(forwardedStoredKeys, ({ contextId, keys }, terms) => this.#reads.storedKeys(contextId, keys, terms)),
       on(forwardedList, (range) => this.#parts.local.list(range)),
       on(forwardedRecentList, (range) => this.#parts.local.listRecent(range)),
@@ -258,10 +258,10 @@ export class ClusterLedger implements LedgerApi {
       on(forwardedOrderNews, (known) => this.#following.news(known)),
       on(forwardedLoad, (step, terms) => this.#loads.step(step, terms)),
       on(forwardedProve, (call, terms) => this.#reads.prove(call, terms)),
-      on(forwardedTile, ({ contextId, level, ...tile }, terms) => {
+      on(forwardedTile, ({ contextId, entries, ...tile }, terms) => {
         const log = { kind: "context", contextId } as const;
         const tiles = this.#proofs(terms);
-        return level === undefined ? tiles.entryBundle(log, tile) : tiles.tile(log, { ...tile, level });
+        return entries ? tiles.entryBundle(log, tile) : tiles.tile(log, tile);
       }),
       ...proverNames.map((name): [string, Answer] => [
         name,
@@ -275,7 +275,10 @@ export function on<Input, Output>(
   call: ForwardedCall<Input, Output>,
   answer: Answer<Input, Output>,
 ): [string, Answer] {
-  return [call.method, async (body, terms) => call.encodeAnswer(await answer(call.decode(body), terms))];
+  return [
+    call.method,
+    async (body, terms) => call.answer.encode(await answer(call.question.decode(body), terms)),
+  ];
 }
 
 function unknownMethod(method: string): LedgerError {

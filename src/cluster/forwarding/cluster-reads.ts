@@ -1,5 +1,6 @@
 import { hasReason } from "../rules/failures.ts";
-import { type AskedCall, forwardedDescribe, forwardedGet, forwardedStoredKeys } from "./calls.ts";
+import type { AskedCall } from "./call-codecs.ts";
+import { forwardedDescribe, forwardedGet, forwardedStoredKeys } from "./calls.ts";
 import type { CallTerms, ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { asHome, isHomeless, notCurrent } from "./outcomes.ts";
@@ -79,7 +80,7 @@ export class ClusterReads {
   async describe(contextId: string, terms: CallTerms): Promise<ContextInfo> {
     checkContextId(contextId);
     const local = (): Promise<ContextInfo> => this.#parts.local.describe(contextId);
-    const reading = { contextId, call: forwardedDescribe, input: contextId, local, needsLatest: true };
+    const reading = { contextId, call: forwardedDescribe, input: { contextId }, local, needsLatest: true };
     return await this.atHome(reading, terms);
   }
 
@@ -100,13 +101,12 @@ export class ClusterReads {
 
   /** Proves entries of an append, where it was answered. */
   async prove(call: ProveCall, terms: CallTerms): Promise<readonly Inclusion[]> {
-    const { contextId, entries } = call;
+    const { contextId, leaves } = call;
     checkContextId(contextId);
-    const local = async (): Promise<readonly Inclusion[]> =>
-      await this.#parts.local.prove(contextId, entries);
+    const local = async (): Promise<readonly Inclusion[]> => await this.#parts.local.prove(contextId, leaves);
     const proofs = await this.atHome({ contextId, call: forwardedProve, input: call, local }, terms);
     // Another node does not send back what it was asked about.
-    return proofs.map((proof, index) => ({ ...proof, leaf: entries[index]?.contentHash ?? proof.leaf }));
+    return proofs.map((proof, index) => ({ ...proof, leaf: leaves[index]?.contentHash ?? proof.leaf }));
   }
 
   /** True if this node keeps the context, or would, and nobody has it. Rejects with UNAVAILABLE if somebody may who does not answer. */

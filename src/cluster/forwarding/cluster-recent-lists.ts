@@ -7,35 +7,31 @@ import type { RecentPage } from "../../ledger/ledger-api.ts";
 import { checkRecentRange, mergeRecent } from "../../ledger/recent-lists.ts";
 import type { LastChangedRange } from "../../ledger/store-port.ts";
 import { contextInfoMessage } from "../../rpc/messages.ts";
-import { contextInfo, type ForwardedCall, messageCall } from "./calls.ts";
+import { type ForwardedCall, mapped } from "./call-codecs.ts";
+import { contextInfo } from "./calls.ts";
 import { pagesOfAll } from "./cluster-census.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 
 /** Asks a node for the contexts that it keeps itself. Nodes of version 0.2.0 do not know the method. */
-export const forwardedRecentList: ForwardedCall<LastChangedRange, RecentPage> = messageCall(
-  "list-recent",
-  { question: ListRecentContextsRequestSchema, answer: ListRecentContextsResponseSchema },
-  {
-    toQuestion: ({ prefix, before, limit }: LastChangedRange) => ({
-      prefix,
-      pageToken: formatPageToken(before),
-      limit,
-    }),
-    toInput: ({ prefix, pageToken, limit }) => ({
-      prefix,
-      before: parsePageToken(pageToken, "page_token"),
-      limit,
-    }),
-    toAnswer: ({ contexts, next }: RecentPage) => ({
+export const forwardedRecentList: ForwardedCall<LastChangedRange, RecentPage> = {
+  method: "list-recent",
+  question: mapped(
+    ListRecentContextsRequestSchema,
+    ({ prefix, before, limit }) => ({ prefix, pageToken: formatPageToken(before), limit }),
+    ({ prefix, pageToken, limit }) => ({ prefix, before: parsePageToken(pageToken, "page_token"), limit }),
+  ),
+  answer: mapped(
+    ListRecentContextsResponseSchema,
+    ({ contexts, next }) => ({
       contexts: contexts.map(contextInfoMessage),
       nextPageToken: formatPageToken(next),
     }),
-    toOutput: ({ contexts, nextPageToken }) => ({
+    ({ contexts, nextPageToken }) => ({
       contexts: contexts.map(contextInfo),
       next: parsePageToken(nextPageToken, "next_page_token"),
     }),
-  },
-);
+  ),
+};
 
 /** Lists the contexts of all nodes by their last change, and names the nodes that gave no list. */
 export async function listAllRecent(parts: ClusterParts, range: LastChangedRange): Promise<RecentPage> {

@@ -345,25 +345,26 @@ export class WatchProxy implements Watching {
 
   #give(news: WatchNews): void {
     try {
-      switch (news.kind) {
+      switch (news.case) {
+        case undefined:
         case "begun":
           return;
         case "entries":
-          return this.#giveEntries(news.entries);
+          return this.#giveEntries(news.value);
         case "heartbeat":
-          this.#isBlocked = !this.#sink.heartbeat(news.sequence);
+          this.#isBlocked = !this.#sink.heartbeat(news.value);
           return;
         case "caughtUp":
-          if (this.#cursor.sequence === "latest") this.#cursor = { sequence: news.sequence };
+          if (this.#cursor.sequence === "latest") this.#cursor = { sequence: news.value };
           if (this.#isCaughtUp) return;
           this.#isCaughtUp = true;
-          return this.#sink.caughtUp(news.sequence);
+          return this.#sink.caughtUp(news.value);
         case "reset":
-          this.#cursor = { sequence: news.sequence };
+          this.#cursor = { sequence: news.value };
           this.#wantsEdge = this.#options.request.proofs;
-          return this.#options.sink.reset(news.sequence);
+          return this.#options.sink.reset(news.value);
         case "edge":
-          return this.#begin(news.frontier);
+          return this.#begin(news.value);
       }
     } catch {
       // A sink that throws although it must not is one whose client has gone.

@@ -4,8 +4,8 @@ import type { Share } from "../../core/shared-pool.ts";
 import { busy } from "../peers/peers.ts";
 import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
+import type { AskedCall } from "./call-codecs.ts";
 import { afterAttempts, askAgain, callFailure, disputed, isMisrouted, isUnreachable } from "./outcomes.ts";
-import type { AskedCall } from "./calls.ts";
 import { LinkShares } from "./link-shares.ts";
 import { type CallTerms, type ClusterParts, forwardsMax } from "./cluster-parts.ts";
 
@@ -149,7 +149,7 @@ export class Forwarder {
     const { peers, view, clock } = this.#parts;
     const leftMs =
       terms.timeoutMs === undefined ? answerMs : terms.timeoutMs - (clock.monotonicMs() - beganMs);
-    const request = { hops: terms.hops + 1, method: call.method + suffix, body: call.encode(input) };
+    const request = { hops: terms.hops + 1, method: call.method + suffix, body: call.question.encode(input) };
     const share = this.#links.take(nodeId, terms.holder);
     // The outcome of a write that is cut would be unknown.
     const signal = writes || terms.holder === undefined ? terms.signal : untilCut(share, terms.signal);
@@ -166,7 +166,7 @@ export class Forwarder {
     } finally {
       share.close();
     }
-    return call.decodeAnswer(body);
+    return call.answer.decode(body);
   }
 }
 

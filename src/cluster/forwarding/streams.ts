@@ -5,14 +5,15 @@
  * @module
  */
 
-import { fromBinary, type MessageInitShape } from "@bufbuild/protobuf";
-import { encodeMessage, storedEntry } from "./calls.ts";
+import { fromBinary } from "@bufbuild/protobuf";
+import { type Codec, type Given, mapped, plain, type Plain } from "./call-codecs.ts";
+import { storedEntry } from "./calls.ts";
 import type { Cursor } from "../../core/cursor.ts";
-import type { Frontier } from "../../core/hasher.ts";
 import { VerifyContextResponseSchema } from "../../gen/converge/ledger/v1/integrity_pb.ts";
 import { SnapshotStreamResponseSchema } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import {
   StreamRequestSchema,
+  type WatchMessage,
   WatchMessageSchema,
   WatchOpenSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
@@ -27,57 +28,45 @@ import type { SnapshotPart } from "../../snapshots/snapshots.ts";
 
 /** Streams go to a node that serves them itself. `body` is as the method defines. */
 export function encodeStreamRequest(method: string, body: Uint8Array): Uint8Array {
-  return encodeMessage(StreamRequestSchema, { method, body, hops: 1 });
+  return plain(StreamRequestSchema).encode({ method, body, hops: 1 });
 }
 
-export function encodeSnapshotPart(part: SnapshotPart): Uint8Array {
-  return encodeMessage(SnapshotStreamResponseSchema, snapshotMessage(part));
-}
+/** A chunk is a view of the bytes. */
+export const snapshotParts: Codec<SnapshotPart> = mapped(
+  SnapshotStreamResponseSchema,
+  snapshotMessage,
+  ({ part }) => {
+    const none = new Uint8Array();
+    if (part.case !== "summary") return { kind: "chunk", bytes: part.value ?? none };
+    const { sequence: latestSequence, sizeBytes: bytes, metadata } = part.value;
+    const { createdAtNs = 0n, entryCount: count = 0, root = none, seedRoot = none } = metadata ?? {};
+    return { kind: "summary", summary: { createdAtNs, count, latestSequence, root, seedRoot }, bytes };
+  },
+);
 
-/** A chunk is a view of the bytes. Throws if it is no message, as all that follow. */
-export function decodeSnapshotPart(bytes: Uint8Array): SnapshotPart {
-  const { part } = fromBinary(SnapshotStreamResponseSchema, bytes);
-  const none = new Uint8Array();
-  if (part.case !== "summary") return { kind: "chunk", bytes: part.value ?? none };
-  const { sequence, sizeBytes, metadata } = part.value;
-  const { createdAtNs = 0n, entryCount = 0n, root = none, seedRoot = none } = metadata ?? {};
-  const latestSequence = Number(sequence);
-  const summary = { createdAtNs, count: Number(entryCount), latestSequence, root, seedRoot };
-  return { kind: "summary", summary, bytes: Number(sizeBytes) };
-}
+export const verifySteps: Codec<VerifyStep> = mapped(
+  VerifyContextResponseSchema,
+  verifyMessage,
+  ({ step }) => {
+    if (step.case === "damage") return { kind: "damage", ...step.value };
+    if (step.case !== "result") return { kind: "progress", verified: 0, total: 0, ...step.value };
+    const { treeSize: size, root, damaged } = step.value;
+    return { kind: "result", head: { size, root }, damaged };
+  },
+);
 
-export function encodeVerifyStep(step: VerifyStep): Uint8Array {
-  return encodeMessage(VerifyContextResponseSchema, verifyMessage(step));
-}
-
-export function decodeVerifyStep(bytes: Uint8Array): VerifyStep {
-  const { step } = fromBinary(VerifyContextResponseSchema, bytes);
-  switch (step.case) {
-    case "damage":
-      return { kind: "damage", sequence: Number(step.value.sequence), detail: step.value.detail };
-    case "result": {
-      const { treeSize, root, damaged } = step.value;
-      return { kind: "result", head: { size: Number(treeSize), root }, damaged: Number(damaged) };
-    }
-    case "progress":
-      return { kind: "progress", verified: Number(step.value.verified), total: Number(step.value.total) };
-    case undefined:
-      return { kind: "progress", verified: 0, total: 0 };
-  }
-}
+const watchMessage = plain(WatchMessageSchema);
 
 /** One message of a watch. */
 export type WatchNews =
-  | { readonly kind: "begun" }
-  | { readonly kind: "entries"; readonly entries: readonly StoredEntry[] }
-  | { readonly kind: "heartbeat" | "caughtUp" | "reset"; readonly sequence: number }
-  | { readonly kind: "edge"; readonly frontier: Frontier };
+  | Exclude<Plain<WatchMessage>["news"], { case: "entries" }>
+  | { readonly case: "entries"; readonly value: readonly StoredEntry[] };
 
 export function encodeWatchOpen({ from, proofs: frontier, ...request }: WatchRequest): Uint8Array {
   const { sequence: at, beyond, hashPrefix = new Uint8Array() } = from;
   const latest = at === "latest";
-  const sequence = latest ? 0n : (beyond ?? BigInt(at));
-  return encodeMessage(WatchOpenSchema, { ...request, latest, sequence, hashPrefix, frontier });
+  const sequence = latest ? 0 : (beyond ?? at);
+  return plain(WatchOpenSchema).encode({ ...request, latest, sequence, hashPrefix, frontier });
 }
 
 export function decodeWatchOpen(body: Uint8Array): WatchRequest {
@@ -95,24 +84,13 @@ export function decodeWatchOpen(body: Uint8Array): WatchRequest {
 }
 
 export function decodeWatchNews(bytes: Uint8Array): WatchNews {
-  const { news } = fromBinary(WatchMessageSchema, bytes);
-  switch (news.case) {
-    case "entries":
-      return { kind: "entries", entries: news.value.entries.map((entry) => storedEntry(entry).stored) };
-    case "heartbeat":
-    case "caughtUp":
-    case "reset":
-      return { kind: news.case, sequence: Number(news.value) };
-    case "edge":
-      return { kind: "edge", frontier: { size: Number(news.value.size), subtrees: news.value.subtrees } };
-    case "begun":
-    case undefined:
-      return { kind: "begun" };
-  }
+  const { news } = watchMessage.decode(bytes);
+  if (news.case !== "entries") return news;
+  return { case: "entries", value: news.value.entries.map((entry) => storedEntry(entry).stored) };
 }
 
-function encodeNews(news: NonNullable<MessageInitShape<typeof WatchMessageSchema>["news"]>): Uint8Array {
-  return encodeMessage(WatchMessageSchema, { news });
+function encodeNews(news: Given<WatchMessage["news"]>): Uint8Array {
+  return watchMessage.encode({ news });
 }
 
 function entriesMessage(entries: readonly StoredEntry[]): Uint8Array {
@@ -136,17 +114,14 @@ export async function* watchMessages(
   const watcher = await watch({
     entries: (span) => put(span.encoded("peer", entriesMessage)),
     proofItems(items) {
-      for (const item of items) {
-        if (item.kind !== "frontier") continue;
-        const { size, subtrees } = item.frontier;
-        put(encodeNews({ case: "edge", value: { size: BigInt(size), subtrees } }));
-      }
+      for (const item of items)
+        if (item.kind === "frontier") put(encodeNews({ case: "edge", value: item.frontier }));
       // A watch between nodes is one of all entries: nothing is left out.
       return put(entriesMessage(items.flatMap((item) => (item.kind === "entry" ? [item.entry] : []))));
     },
-    heartbeat: (sequence) => put(encodeNews({ case: "heartbeat", value: BigInt(sequence) })),
-    caughtUp: (sequence) => put(encodeNews({ case: "caughtUp", value: BigInt(sequence) })),
-    reset: (sequence) => put(encodeNews({ case: "reset", value: BigInt(sequence) })),
+    heartbeat: (sequence) => put(encodeNews({ case: "heartbeat", value: sequence })),
+    caughtUp: (sequence) => put(encodeNews({ case: "caughtUp", value: sequence })),
+    reset: (sequence) => put(encodeNews({ case: "reset", value: sequence })),
     ended: (error) => backlog.end(error),
   });
   yield* streamed(backlog.of(watcher), signal);

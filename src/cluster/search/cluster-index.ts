@@ -16,7 +16,7 @@ import type {
   Ranking,
   WordStatistics,
 } from "../../search/index-port.ts";
-import { askNode, type ForwardedCall } from "../forwarding/calls.ts";
+import { askNode, type ForwardedCall } from "../forwarding/call-codecs.ts";
 import { canDoWithout } from "../forwarding/cluster-census.ts";
 import { type Answer, on } from "../forwarding/cluster-ledger.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";

@@ -4,13 +4,10 @@
  * @module
  */
 
-import type { MessageInitShape } from "@bufbuild/protobuf";
 import { refused } from "../../core/reasons.ts";
 import {
-  type IndexArea,
   IndexCountAnswerSchema,
   IndexCountQuestionSchema,
-  type IndexCounts,
   IndexFindAnswerSchema,
   type IndexFindQuestion,
   IndexFindQuestionSchema,
@@ -26,7 +23,7 @@ import type {
   Ranking,
   WordStatistics,
 } from "../../search/index-port.ts";
-import { fieldsOf, type ForwardedCall, messageCall } from "../forwarding/calls.ts";
+import { type ForwardedCall, type Given, mapped, plain, type Plain } from "../forwarding/call-codecs.ts";
 
 interface Area extends IndexScope {
   /** The nodes among which each context is assigned; none to get an answer for all replicas of a node. */
@@ -54,98 +51,60 @@ export interface FindAnswer extends IndexAnswer {
   readonly assignment: string;
 }
 
-export const countCall: ForwardedCall<CountQuestion, CountAnswer> = messageCall(
-  "index-count",
-  { question: IndexCountQuestionSchema, answer: IndexCountAnswerSchema },
-  {
-    toQuestion: (question: CountQuestion) => ({ area: areaMessage(question), words: [...question.words] }),
-    toInput: ({ area, words }) => ({ ...areaOf(area), words }),
-    toAnswer: (answer: CountAnswer) => ({ counts: countsMessage(answer), assignment: answer.assignment }),
-    toOutput: ({ counts, assignment }) => ({ ...statisticsOf(counts), assignment }),
-  },
-);
+export const countCall: ForwardedCall<CountQuestion, CountAnswer> = {
+  method: "index-count",
+  question: mapped(IndexCountQuestionSchema, withArea, withoutArea),
+  answer: mapped(
+    IndexCountAnswerSchema,
+    ({ assignment, ...counts }) => ({ counts, assignment }),
+    ({ counts, assignment }) => ({ entries: 0, length: 0, frequencies: [], ...counts, assignment }),
+  ),
+};
 
-export const findCall: ForwardedCall<FindQuestion, FindAnswer> = messageCall(
-  "index-find",
-  { question: IndexFindQuestionSchema, answer: IndexFindAnswerSchema },
-  {
-    toQuestion: (question: FindQuestion) => ({
-      ...question,
-      area: areaMessage(question),
-      required: question.required.map((terms) => ({ terms: [...terms] })),
-      inEmbeddings: question.inEmbeddings ?? false,
+export const findCall: ForwardedCall<FindQuestion, FindAnswer> = {
+  method: "index-find",
+  question: mapped(
+    IndexFindQuestionSchema,
+    (question) => ({
+      ...withArea(question),
+      required: question.required.map((terms) => ({ terms })),
       ranking: rankingMessage(question.ranking),
     }),
-    toInput: ({ area, required, fromMs, throughMs, limit, asLeader, inEmbeddings, ranking }) => ({
-      ...areaOf(area),
-      required: required.map(({ terms }) => terms),
-      fromMs,
-      throughMs,
-      limit,
-      asLeader,
-      inEmbeddings,
-      ranking: rankingOf(ranking),
+    (question) => ({
+      ...withoutArea(question),
+      required: question.required.map(({ terms }) => terms),
+      ranking: rankingOf(question.ranking),
     }),
-    toAnswer: ({ candidates, gaps, assignment }: FindAnswer) => ({
-      candidates: [...candidates],
-      gaps: [...gaps],
-      assignment,
-    }),
-    toOutput: ({ candidates, gaps, assignment }) => ({
-      candidates: candidates.map(fieldsOf),
-      gaps,
-      assignment,
-    }),
-  },
-);
+  ),
+  answer: plain(IndexFindAnswerSchema),
+};
 
-export const histogramCall: ForwardedCall<HistogramQuestion, Histogram> = messageCall(
-  "index-histogram",
-  { question: IndexHistogramQuestionSchema, answer: IndexHistogramAnswerSchema },
-  {
-    toQuestion: (question: HistogramQuestion) => ({ ...question, area: areaMessage(question) }),
-    toInput: ({ area, fromMs, stepMs, steps }) => ({ ...areaOf(area), fromMs, stepMs, steps }),
-    toAnswer: ({ counts, gaps }: Histogram) => ({ counts: [...counts], gaps: [...gaps] }),
-    toOutput: fieldsOf,
-  },
-);
+export const histogramCall: ForwardedCall<HistogramQuestion, Histogram> = {
+  method: "index-histogram",
+  question: mapped(IndexHistogramQuestionSchema, withArea, withoutArea),
+  answer: plain(IndexHistogramAnswerSchema),
+};
 
-function areaMessage({ contexts, nodes }: Area): { contexts: Area["contexts"][number][]; nodes: string[] } {
-  return { contexts: [...contexts], nodes: [...nodes] };
+/** A message has the contexts and nodes of its question in a field of their own. */
+function withArea<Question extends Area>(question: Question): Question & { area: Area } {
+  return { ...question, area: question };
 }
 
-function areaOf(area: IndexArea | undefined): Area {
-  const contexts = area?.contexts.map(fieldsOf) ?? [];
-  return { contexts, nodes: area?.nodes ?? [] };
+function withoutArea<Fields extends { area: Area | undefined }>({ area, ...rest }: Fields) {
+  return { ...rest, contexts: area?.contexts ?? [], nodes: area?.nodes ?? [] };
 }
 
-function countsMessage({ entries, length, frequencies }: WordStatistics): Omit<IndexCounts, "$typeName"> {
-  return { entries, length, frequencies: [...frequencies] };
+function rankingMessage(ranking: Ranking): Given<IndexFindQuestion["ranking"]> {
+  if (ranking.kind === "newest") return { case: "newest", value: ranking };
+  if (ranking.kind === "words") return { case: "words", value: { ...ranking, counts: ranking.statistics } };
+  const { model, values } = ranking.vector;
+  return { case: "vector", value: { model, values: new Uint8Array(values) } };
 }
 
-function statisticsOf(counts: IndexCounts | undefined): WordStatistics {
-  return counts === undefined ? { entries: 0, length: 0, frequencies: [] } : fieldsOf(counts);
-}
-
-function rankingMessage(
-  ranking: Ranking,
-): NonNullable<MessageInitShape<typeof IndexFindQuestionSchema>["ranking"]> {
-  if (ranking.kind === "newest") return { case: "newest", value: { before: ranking.before } };
-  if (ranking.kind === "vector") {
-    const { model, values } = ranking.vector;
-    return { case: "vector", value: { model, values: new Uint8Array(values) } };
-  }
-  const { words, near, statistics } = ranking;
-  return {
-    case: "words",
-    value: { words: [...words], near, counts: statistics && countsMessage(statistics) },
-  };
-}
-
-function rankingOf(ranking: IndexFindQuestion["ranking"]): Ranking {
+function rankingOf(ranking: Plain<IndexFindQuestion>["ranking"]): Ranking {
   if (ranking.case === "words") {
     const { words, near, counts } = ranking.value;
-    return { kind: "words", words, near, statistics: counts && statisticsOf(counts) };
+    return { kind: "words", words, near, statistics: counts };
   }
   if (ranking.case === "vector") {
     const { model, values } = ranking.value;
@@ -153,6 +112,5 @@ function rankingOf(ranking: IndexFindQuestion["ranking"]): Ranking {
   }
   if (ranking.case !== "newest")
     throw refused("FORWARD_UNKNOWN", "this node does not know the ranking of the search");
-  const { before } = ranking.value;
-  return { kind: "newest", before: before && fieldsOf(before) };
+  return { kind: "newest", before: ranking.value.before };
 }

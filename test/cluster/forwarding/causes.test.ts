@@ -19,7 +19,7 @@ test("the leader stores the causes that another node has looked up", async () =>
 });
 
 test("a leader of a released version refuses causes, and the caller is told to upgrade it", async () => {
-  const body = forwardedAppend.encode({
+  const body = forwardedAppend.question.encode({
     contextId: "c",
     given: input({ causes }),
     minCopies: 0,

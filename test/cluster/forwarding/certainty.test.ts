@@ -35,7 +35,7 @@ test("a node that has left lists nothing, and says why", async () => {
 test("the contexts of nodes behind cut links are listed too", async () => {
   const view = { selfId: "a", hasExchanged: true, roster: () => ["a", "b"], isAlive: () => true };
   const page = { contexts: [], more: true };
-  const relays = { call: async () => ({ body: forwardedList.encodeAnswer(page) }) };
+  const relays = { call: async () => ({ body: forwardedList.answer.encode(page) }) };
   const peers = {
     call: () => {
       throw new LedgerError("UNAVAILABLE", "cut", { reason: "PEER_UNREACHABLE" });

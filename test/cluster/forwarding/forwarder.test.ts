@@ -20,7 +20,13 @@ async function refusedAfter(timeoutMs: number | undefined) {
   const forwarder = new Forwarder({ ...parts, timing: clusterTiming, routing } as unknown as ClusterParts);
   let refusedMs = Number.NaN;
   const call = forwarder.atHome({
-    ...{ contextId: "c", call: forwardedDescribe, input: "c", writes: false, answerMs: 10_000 },
+    ...{
+      contextId: "c",
+      call: forwardedDescribe,
+      input: { contextId: "c" },
+      writes: false,
+      answerMs: 10_000,
+    },
     ...{ terms: { hops: 0, timeoutMs }, retryMs: 3000, mayRepeat: () => true },
     here: async () => {
       throw new Error("it is not here");
@@ -74,7 +80,13 @@ test("behind a cut link another holder is asked, but not once its client has giv
       routing,
     } as unknown as ClusterParts);
     const call = forwarder.atHome({
-      ...{ contextId: "c", call: forwardedDescribe, input: "c", writes: true, answerMs: 10_000 },
+      ...{
+        contextId: "c",
+        call: forwardedDescribe,
+        input: { contextId: "c" },
+        writes: true,
+        answerMs: 10_000,
+      },
       ...{ terms: { hops: 0, timeoutMs }, retryMs: 3000, mayRepeat: () => false },
       here: async () => {
         throw new Error("it is not here");

@@ -189,7 +189,7 @@ test("questions arrive as they were asked", () => {
       asLeader: true,
       inEmbeddings: true,
     };
-    expect(findCall.decode(findCall.encode(question))).toEqual(question);
+    expect(findCall.question.decode(findCall.question.encode(question))).toEqual(question);
   }
 });
 
