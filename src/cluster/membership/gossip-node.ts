@@ -92,17 +92,12 @@ export class GossipNode {
 
   private constructor(options: GossipNodeOptions) {
     this.#options = options;
-    const { gossip, advertise, counters, log, profile, remembered, keys } = options;
-    const { onPeerConnection, isAllNeeded } = options;
+    const { log, profile, remembered, keys } = options;
     const noticed = noticeLog(log, () => performance.now());
     const seedsTried = seedLog(log, () => performance.now());
     this.#sinceMs = new Map(remembered.map(({ name, lastAliveMs }) => [name, lastAliveMs]));
     const driver = new GossipDriver({
-      gossip,
-      advertise,
-      counters,
-      onPeerConnection,
-      isAllNeeded,
+      ...options,
       streamTimeoutMs: timingProfiles[profile].streamTimeoutMs,
       createMachine: (endpoint) => (this.#made = makeSwim(options, endpoint)),
       onMember: ({ change, member }) => {
@@ -171,7 +166,7 @@ export class GossipNode {
   /** Tells the others what this node says about itself now; returns false, and does nothing, if they know. */
   describe(): boolean {
     const meta = encodeMemberTags(this.#options.tags(formatIp(this.driver.endpoint.address)));
-    if (sameBytes(meta, this.#swim.meta)) return false;
+    if (sameBytes(meta, this.#swim.self.meta)) return false;
     this.driver.command({ kind: "meta", meta });
     this.#options.onIncarnation(this.#swim.incarnation);
     return true;
@@ -212,18 +207,15 @@ export class GossipNode {
 }
 
 function makeSwim(options: GossipNodeOptions, endpoint: Endpoint): Swim {
-  const { name, tags, label, profile, keys, incarnation } = options;
+  const { tags, profile, keys } = options;
   return new Swim({
-    name,
+    ...options,
     endpoint,
     meta: encodeMemberTags(tags(formatIp(endpoint.address))),
-    incarnation,
     incarnationMax: () => Math.max(unixSecondsMin, Math.floor(Date.now() / 1000)) + incarnationsAhead,
     timing: timingProfiles[profile],
-    label,
     keyring: keys.ring,
     cipher: nodeCipher,
-    counters: options.counters,
     random: swimRandom,
     refuses: (meta) => options.refuses(decodeMemberTags(meta)),
     // Ledger nodes are missed, whoever has seen them last: what they keep is.

@@ -55,39 +55,20 @@ class LocalNode {
   /** `leaving` and `stopping` contradict nothing any more. */
   standing: "member" | "leaving" | "stopping" = "member";
   incarnation: number;
-  #meta: Uint8Array;
-  #versions = ownVersions(defaultDelegate);
-  #prefix: Uint8Array | undefined;
+  meta: Uint8Array;
+  versions = ownVersions(defaultDelegate);
 
   constructor({ name, endpoint, incarnation, meta }: SwimOptions) {
     this.name = name;
     this.endpoint = endpoint;
     this.incarnation = incarnation;
-    this.#meta = meta;
-  }
-
-  get meta(): Uint8Array {
-    return this.#meta;
-  }
-
-  set meta(meta: Uint8Array) {
-    this.#meta = meta;
-    this.#prefix = undefined;
-  }
-
-  get versions(): Uint8Array {
-    return this.#versions;
-  }
-
-  set versions(versions: Uint8Array) {
-    this.#versions = versions;
-    this.#prefix = undefined;
+    this.meta = meta;
   }
 
   /** The part of its state on the wire that does not change with its incarnation. */
   get prefix(): Uint8Array {
     const { name, endpoint, meta, versions } = this;
-    return (this.#prefix ??= nodeStatePrefix({ name, ...endpoint, meta, versions }));
+    return nodeStatePrefix({ name, ...endpoint, meta, versions });
   }
 
   alive(): Alive {

@@ -1,3 +1,4 @@
+import { joinBytes } from "../../../core/join-bytes.ts";
 import { refused } from "../../../core/reasons.ts";
 import { limits } from "../../../core/limits.ts";
 import { sameBytes } from "../../../core/same-bytes.ts";
@@ -71,28 +72,16 @@ const blockBytes = 16;
 /** Bytes that sealing adds: version, nonce and tag. */
 export const sealOverhead = versionBytes + nonceBytes + tagBytes;
 
-/**
- * Writes `plain`, sealed with `key`, at `offset` of `target`, which has room for {@link sealOverhead} more bytes. The
- * form is version 1, without padding. `additional` is what the opener must know too.
- */
-export function sealInto(
-  target: Uint8Array,
-  offset: number,
+/** Returns `plain`, sealed with `key` in the form of version 1, without padding. `additional` is what the opener must know too. */
+export function seal(
   plain: Uint8Array,
-  { key, additional, cipher, random }: Sealing,
-): void {
-  const afterVersion = offset + versionBytes;
-  const nonce = target.subarray(afterVersion, afterVersion + nonceBytes);
-  target[offset] = 1;
+  additional: Uint8Array,
+  key: Uint8Array,
+  { cipher, random }: { readonly cipher: Cipher; readonly random: SwimRandom },
+): Uint8Array {
+  const nonce = new Uint8Array(nonceBytes);
   random.fill(nonce);
-  target.set(cipher.seal(key, nonce, plain, additional), afterVersion + nonceBytes);
-}
-
-interface Sealing {
-  readonly key: Uint8Array;
-  readonly additional: Uint8Array;
-  readonly cipher: Cipher;
-  readonly random: SwimRandom;
+  return joinBytes([Uint8Array.of(1), nonce, cipher.seal(key, nonce, plain, additional)]);
 }
 
 /** Returns what is in `sealed`, of version 0 or 1; undefined if no key of `keyring` opens it. */

@@ -57,12 +57,9 @@ export interface Alive extends Endpoint {
   readonly versions: Uint8Array;
 }
 
-export interface Dead {
+/** `from` is equal to `node` if the node left. */
+export interface Dead extends Omit<Suspect, "kind"> {
   readonly kind: "dead";
-  readonly incarnation: number;
-  readonly node: string;
-  /** Equal to `node` if the node left. */
-  readonly from: string;
 }
 
 /** Bytes of the application. */

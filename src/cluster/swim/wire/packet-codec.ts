@@ -1,11 +1,12 @@
 import { crc32 } from "node:zlib";
 import { assert } from "../../../core/assert.ts";
 import { ByteWriter } from "../../../core/byte-writer.ts";
+import { joinBytes } from "../../../core/join-bytes.ts";
 import { limits } from "../../../core/limits.ts";
 import { utf8Length } from "../../../core/utf8.ts";
 import type { SwimOptions, SwimRandom } from "../swim-options.ts";
 import { inflate } from "./compression.ts";
-import { type Cipher, type Keyring, open, sealInto, sealOverhead } from "./keyring.ts";
+import { type Cipher, type Keyring, open, seal, sealOverhead } from "./keyring.ts";
 import { decodeMessage } from "./message-codec.ts";
 import { messageTypes, type PacketMessage, type Refusal } from "./messages.ts";
 import { GossipReader } from "./gossip-reader.ts";
@@ -38,17 +39,12 @@ export class PacketCodec {
   #firstRefusal: Refusal | undefined;
   #refusalOfAll: Refusal | undefined;
 
-  constructor({
-    label,
-    keyring,
-    cipher,
-    random,
-  }: Pick<SwimOptions, "label" | "keyring" | "cipher" | "random">) {
-    this.cipher = cipher;
-    this.random = random;
-    this.labelHeader = labelHeader(label);
+  constructor(options: Pick<SwimOptions, "label" | "keyring" | "cipher" | "random">) {
+    this.cipher = options.cipher;
+    this.random = options.random;
+    this.labelHeader = labelHeader(options.label);
     this.label = this.labelHeader.subarray(labelHeaderOverhead);
-    this.keyring = keyring;
+    this.keyring = options.keyring;
   }
 
   /** Bytes that {@link wrap} adds now, checksum included. */
@@ -63,16 +59,9 @@ export class PacketCodec {
    */
   wrap(body: Uint8Array, options?: { readonly crc?: boolean }): Uint8Array {
     const plain = options?.crc === true ? withCrc(body) : body;
-    const header = this.labelHeader;
     const [key] = this.keyring.keys;
-    if (key === undefined && header.length === 0) return plain;
-    const sealing = key === undefined ? 0 : sealOverhead;
-    const packet = new Uint8Array(header.length + sealing + plain.length);
-    packet.set(header);
-    const { cipher, random, label: additional } = this;
-    if (key === undefined) packet.set(plain, header.length);
-    else sealInto(packet, header.length, plain, { key, additional, cipher, random });
-    return packet;
+    const sealed = key === undefined ? plain : seal(plain, this.label, key, this);
+    return this.labelHeader.length === 0 ? sealed : joinBytes([this.labelHeader, sealed]);
   }
 
   /** Reads a packet. */
@@ -80,7 +69,7 @@ export class PacketCodec {
     const header = this.labelHeader;
     if (bytes.length > limits.gossipPacketBytesMax) return refused("too-large");
     if (bytes.length === 0) return refused("malformed");
-    if (startsWithLabel(bytes, 0, bytes.length, header) !== true) return refused("label");
+    if (!startsWithLabel(bytes, header)) return refused("label");
     const body = header.length === 0 ? bytes : bytes.subarray(header.length);
     if (this.keyring.keys.length > 0) return this.#unseal(body);
     const result = this.#readAll(body);
@@ -187,20 +176,11 @@ export function labelHeader(label: string): Uint8Array {
 /** Bytes of a label header beside the label. */
 const labelHeaderOverhead = 2;
 
-/**
- * Compares what `bytes` begin with, from `start` to `end`, to a label header. Undefined means that more bytes are
- * needed to tell. Without a label of ours, bytes that begin with one are others'.
- */
-export function startsWithLabel(
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-  header: Uint8Array,
-): boolean | undefined {
-  if (header.length === 0) return start < end ? bytes[start] !== messageTypes.label : undefined;
-  const length = Math.min(header.length, end - start);
-  for (let index = 0; index < length; index++) if (bytes[start + index] !== header[index]) return false;
-  return length === header.length ? true : undefined;
+/** Tells if a packet begins with a label header. Without a label of ours, packets that begin with one are others'. */
+export function startsWithLabel(bytes: Uint8Array, header: Uint8Array): boolean {
+  return header.length === 0
+    ? bytes[0] !== messageTypes.label
+    : header.every((byte, at) => bytes[at] === byte);
 }
 
 /** Bytes of a compound beside its parts. */

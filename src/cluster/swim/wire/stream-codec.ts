@@ -4,11 +4,11 @@ import { joinBytes } from "../../../core/join-bytes.ts";
 import { limits } from "../../../core/limits.ts";
 import { inflate } from "./compression.ts";
 import { fieldsReader } from "./fields.ts";
-import { open, sealInto, sealOverhead } from "./keyring.ts";
+import { open, seal, sealOverhead } from "./keyring.ts";
 import { decodeMessage, decodeState } from "./message-codec.ts";
 import { messageTypes, type NodeState, type Refusal, type StreamMessage } from "./messages.ts";
 import { GossipReader } from "./gossip-reader.ts";
-import { type PacketCodec, startsWithLabel } from "./packet-codec.ts";
+import type { PacketCodec } from "./packet-codec.ts";
 
 /** Who opened the stream: the dialler's bytes begin with the label, the acceptor's do not. */
 export type StreamRole = "dialler" | "acceptor";
@@ -20,15 +20,9 @@ export function wrapStream(codec: PacketCodec, body: Uint8Array, role: StreamRol
   if (key === undefined) return header.length === 0 ? body : joinBytes([header, body]);
   const sealedBytes = sealOverhead + body.length;
   assert(sealedBytes <= limits.gossipStreamBytesMax, "what others would refuse is not sent");
-  const bytes = new Uint8Array(header.length + sealHeaderBytes + sealedBytes);
-  bytes.set(header);
-  const sealHeader = bytes.subarray(header.length, header.length + sealHeaderBytes);
-  sealHeader[0] = messageTypes.encrypt;
-  new DataView(sealHeader.buffer, sealHeader.byteOffset).setUint32(1, sealedBytes);
-  const additional = joinBytes([sealHeader, codec.label]);
-  const { cipher, random } = codec;
-  sealInto(bytes, header.length + sealHeaderBytes, body, { key, additional, cipher, random });
-  return bytes;
+  const before = sealHeader(sealedBytes);
+  const sealed = seal(body, joinBytes([before, codec.label]), key, codec);
+  return joinBytes([header, before, sealed]);
 }
 
 /**
@@ -37,118 +31,39 @@ export function wrapStream(codec: PacketCodec, body: Uint8Array, role: StreamRol
  * refused, is passed over. Never throws.
  */
 export class StreamDecoder {
-  readonly #codec: PacketCodec;
-  readonly #role: StreamRole;
   /** Bytes that have come and were not yet consumed. */
   #buffer = new ByteWriter();
   readonly #input = new GossipReader();
-  readonly #message = new StreamMessageReader();
-  #phase: "label" | "type" | "sealed" | "plain" | "done" = "label";
+  /** Undefined once the stream is read. */
+  #reading: Reading | undefined;
   /** How much of the buffer is needed at least before it is worth looking again. */
   #wanted = 1;
   /** Bytes that were read already. */
   #consumed = 0;
 
   constructor(codec: PacketCodec, role: StreamRole) {
-    this.#codec = codec;
-    this.#role = role;
+    this.#reading = readStream(this.#input, codec, role);
   }
 
   push(bytes: Uint8Array): StreamProgress {
-    if (this.#phase === "done") return more;
-    if (this.#consumed + this.#buffer.length + bytes.length > receivedBytesMax)
-      return this.#end(refused("too-large"));
-    this.#buffer.raw(bytes);
-    while (this.#buffer.length >= this.#wanted) {
-      const progress = this.#advance();
-      if (progress.kind !== "more") return this.#end(progress);
-    }
-    return more;
+    if (this.#reading === undefined) return more;
+    if (this.#consumed + this.#buffer.length + bytes.length > receivedBytesMax) return this.#end("too-large");
+    const { length } = this.#buffer.raw(bytes);
+    if (length < this.#wanted) return more;
+    this.#input.over(this.#buffer.view(), 0, length);
+    const step = this.#reading.next();
+    if (step.done === true) return this.#end(step.value);
+    this.#buffer.dropFirst(step.value);
+    this.#consumed += step.value;
+    this.#wanted = this.#input.wanted - step.value;
+    return this.#consumed + this.#wanted > receivedBytesMax ? this.#end("too-large") : more;
   }
 
-  #end(progress: StreamProgress): StreamProgress {
-    this.#phase = "done";
+  #end(read: StreamMessage | Refusal): StreamProgress {
+    this.#reading = undefined;
     this.#buffer = new ByteWriter(0);
-    return progress;
+    return typeof read === "string" ? { kind: "refused", refusal: read } : { kind: "message", message: read };
   }
-
-  /** Looks at what is there; `#wanted` is more than that, or the phase another, afterwards. */
-  #advance(): StreamProgress {
-    switch (this.#phase) {
-      case "label":
-        return this.#readLabel();
-      case "type":
-        return this.#readType();
-      case "sealed":
-        return this.#readSealed();
-      case "plain":
-      case "done":
-        return this.#readPlain();
-    }
-  }
-
-  #readLabel(): StreamProgress {
-    // Nobody puts a label before an answer; if it is there, it is not what it should be.
-    const header = this.#role === "acceptor" ? this.#codec.labelHeader : noHeader;
-    const fits = startsWithLabel(this.#buffer.view(), 0, this.#buffer.length, header);
-    if (fits === false) return refused("label");
-    if (fits === undefined) this.#wanted = this.#buffer.length + 1;
-    else this.#enter("type", header.length, 1);
-    return more;
-  }
-
-  #readType(): StreamProgress {
-    const type = this.#buffer.view()[0];
-    const hasKeys = this.#codec.keyring.keys.length > 0;
-    if (type !== messageTypes.encrypt) {
-      if (hasKeys) return refused("plain");
-      this.#enter("plain", 0, 1);
-    } else if (hasKeys) this.#enter("sealed", 0, sealHeaderBytes);
-    else return refused("key");
-    return more;
-  }
-
-  #readSealed(): StreamProgress {
-    const bytes = this.#buffer.view();
-    const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-    if (length > limits.gossipStreamBytesMax) return refused("too-large");
-    this.#wanted = sealHeaderBytes + length;
-    if (bytes.length < this.#wanted) return more;
-    const { label, keyring, cipher } = this.#codec;
-    const sealed = bytes.subarray(sealHeaderBytes, this.#wanted);
-    const additional = joinBytes([bytes.subarray(0, sealHeaderBytes), label]);
-    const plain = open(sealed, additional, keyring, cipher);
-    if (plain === undefined) return refused("key");
-    return whole(this.#message.read(this.#input.over(plain, 0, plain.length)));
-  }
-
-  #readPlain(): StreamProgress {
-    const bytes = this.#buffer.view();
-    const input = this.#input.over(bytes, 0, bytes.length);
-    const progress = this.#message.read(input);
-    const { consumed } = this.#message;
-    if (progress.kind !== "more") return progress;
-    this.#enter("plain", consumed, input.wanted - consumed);
-    return this.#consumed + this.#wanted > receivedBytesMax ? refused("too-large") : more;
-  }
-
-  #enter(phase: "type" | "sealed" | "plain", consumed: number, wanted: number): void {
-    this.#phase = phase;
-    this.#buffer.dropFirst(consumed);
-    this.#consumed += consumed;
-    this.#wanted = wanted;
-  }
-}
-
-/** The type byte, and the length of what follows it. */
-const sealHeaderBytes = 5;
-/** A message, and the label and layers before it. */
-const receivedBytesMax = limits.gossipStreamBytesMax + 1024;
-const noHeader = new Uint8Array(0);
-const more: StreamProgress = { kind: "more" };
-
-function refused(refusal: Refusal): StreamProgress {
-  return { kind: "refused", refusal };
 }
 
 export type StreamProgress =
@@ -156,103 +71,100 @@ export type StreamProgress =
   | { readonly kind: "message"; readonly message: StreamMessage }
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
-/**
- * Reads one message that may come in parts. States of a push/pull are read once: if more is needed, what begins at
- * {@link consumed} of the input is to be given again with what follows, and until the input's `wanted` in vain.
- */
-class StreamMessageReader {
-  /** Where the first byte is that was not used up. */
-  consumed = 0;
-  readonly #isInflated: boolean;
-  #type: number | undefined;
-  #header: ReturnType<typeof readHeader>;
-  readonly #states: NodeState[] = [];
-  #statesRead = 0;
+/** A message, and the label and layers before it. */
+const receivedBytesMax = limits.gossipStreamBytesMax + 1024;
+const noHeader = new Uint8Array(0);
+const more: StreamProgress = { kind: "more" };
 
-  /** `isInflated` if the message was in a compressed layer. */
-  constructor(isInflated = false) {
-    this.#isInflated = isInflated;
-  }
+/** Where its input is short, it yields how many bytes it has used up, and goes on with an input that begins after these. */
+type Reading<Value = StreamMessage | Refusal> = Generator<number, Value>;
 
-  read(input: GossipReader): StreamProgress {
-    this.consumed = input.offset;
-    if (this.#type === undefined) {
-      const type = input.byte();
-      if (input.problem !== undefined) return more;
-      this.#type = type;
-      this.consumed = input.offset;
-    }
-    switch (this.#type) {
-      case messageTypes.pushPull:
-        return this.#readPushPull(input);
-      case messageTypes.compress:
-        return this.#readCompressed(input);
-      case messageTypes.user:
-        return readUser(input);
-      case messageTypes.error: {
-        const said = readError(input);
-        if (said === undefined) return unread(input);
-        return { kind: "message", message: { kind: "error", error: said.Error } };
-      }
-      case messageTypes.ping:
-      case messageTypes.ack: {
-        const message = decodeMessage(input, this.#type);
-        if (typeof message === "string") return unread(input);
-        assert(message.kind === "ping" || message.kind === "ack", "a message is of its type");
-        return { kind: "message", message };
-      }
-      default:
-        return refused("type");
-    }
-  }
-
-  #readCompressed(input: GossipReader): StreamProgress {
-    if (this.#isInflated) return refused("too-deep");
-    const inflated = inflate(input, limits.gossipStreamBytesMax);
-    if (inflated === "malformed") return unread(input);
-    if (typeof inflated === "string") return refused(inflated);
-    return whole(new StreamMessageReader(true).read(input.over(inflated, 0, inflated.length)));
-  }
-
-  #readPushPull(input: GossipReader): StreamProgress {
-    if (this.#header === undefined) {
-      const said = readHeader(input);
-      if (said === undefined) return unread(input);
-      if (said.Nodes > limits.gossipStatesMax || said.UserStateLen > limits.gossipStreamBytesMax)
-        return refused("too-large");
-      this.#header = said;
-      this.consumed = input.offset;
-    }
-    const { Nodes: nodes, UserStateLen: userStateLen, Join: join } = this.#header;
-    for (; this.#statesRead < nodes; this.#statesRead++) {
-      const state = decodeState(input);
-      if (input.problem !== undefined) return unread(input);
-      if (state !== undefined) this.#states.push(state);
-      this.consumed = input.offset;
-    }
-    const userState = input.verbatim(userStateLen);
-    if (input.problem !== undefined) return more;
-    return { kind: "message", message: { kind: "push-pull", join, states: this.#states, userState } };
+/** Reads one value, again from its beginning as long as the input ends within it. */
+function* take<Value>(input: GossipReader, read: (input: GossipReader) => Value): Reading<Value> {
+  for (;;) {
+    const start = input.offset;
+    const value = read(input);
+    if (input.problem !== "short") return value;
+    yield start;
   }
 }
 
-/** Returns `progress` of input that does not go on. */
-function whole(progress: StreamProgress): StreamProgress {
-  return progress.kind === "more" ? refused("malformed") : progress;
+function* readStream(input: GossipReader, codec: PacketCodec, role: StreamRole): Reading {
+  // Nobody puts a label before an answer; if it is there, it is not what it should be.
+  const header = role === "acceptor" ? codec.labelHeader : noHeader;
+  for (const byte of header) if ((yield* take(input, readByte)) !== byte) return "label";
+  const type = yield* take(input, readByte);
+  if (type === messageTypes.label && header.length === 0) return "label";
+  const hasKeys = codec.keyring.keys.length > 0;
+  if (type !== messageTypes.encrypt) return hasKeys ? "plain" : yield* readMessage(input, type, false);
+  if (!hasKeys) return "key";
+  const length = yield* take(input, () => input.unsigned(4));
+  if (length > limits.gossipStreamBytesMax) return "too-large";
+  const sealed = yield* take(input, () => input.bytes.subarray(input.pass(length), input.offset));
+  const plain = open(sealed, joinBytes([sealHeader(length), codec.label]), codec.keyring, codec.cipher);
+  return plain === undefined ? "key" : readWhole(input, plain, false);
 }
 
-function unread(input: GossipReader): StreamProgress {
-  return input.problem === "short" ? more : refused("malformed");
+/** Reads the message in a layer, where nothing more can come. */
+function readWhole(input: GossipReader, bytes: Uint8Array, isInflated: boolean): StreamMessage | Refusal {
+  if (bytes.length === 0) return "malformed";
+  const step = readMessage(input, input.over(bytes, 0, bytes.length).byte(), isInflated).next();
+  return step.done === true ? step.value : "malformed";
 }
 
-function readUser(input: GossipReader): StreamProgress {
-  const said = readUserHeader(input);
-  if (said === undefined) return unread(input);
-  if (said.UserMsgLen > limits.gossipUserStreamBytesMax) return refused("too-large");
-  const bytes = input.verbatim(said.UserMsgLen);
-  return input.problem === undefined ? { kind: "message", message: { kind: "user", bytes } } : more;
+/** `isInflated` if the message was in a compressed layer. */
+function* readMessage(input: GossipReader, type: number, isInflated: boolean): Reading {
+  switch (type) {
+    case messageTypes.pushPull:
+      return yield* readPushPull(input);
+    case messageTypes.compress: {
+      if (isInflated) return "too-deep";
+      const inflated = yield* take(input, () => inflate(input, limits.gossipStreamBytesMax));
+      return typeof inflated === "string" ? inflated : readWhole(input, inflated, true);
+    }
+    case messageTypes.user: {
+      const said = yield* take(input, readUserHeader);
+      if (said === undefined) return "malformed";
+      if (said.UserMsgLen > limits.gossipUserStreamBytesMax) return "too-large";
+      return { kind: "user", bytes: yield* take(input, () => input.verbatim(said.UserMsgLen)) };
+    }
+    case messageTypes.error: {
+      const said = yield* take(input, readError);
+      return said === undefined ? "malformed" : { kind: "error", error: said.Error };
+    }
+    case messageTypes.ping:
+    case messageTypes.ack: {
+      const message = yield* take(input, () => decodeMessage(input, type));
+      if (typeof message === "string") return "malformed";
+      assert(message.kind === "ping" || message.kind === "ack", "a message is of its type");
+      return message;
+    }
+    default:
+      return "type";
+  }
 }
 
+function* readPushPull(input: GossipReader): Reading {
+  const said = yield* take(input, readHeader);
+  if (said === undefined) return "malformed";
+  if (said.Nodes > limits.gossipStatesMax || said.UserStateLen > limits.gossipStreamBytesMax)
+    return "too-large";
+  const states: NodeState[] = [];
+  for (let left = said.Nodes; left > 0; left--) {
+    const state = yield* take(input, decodeState);
+    if (input.problem !== undefined) return "malformed";
+    if (state !== undefined) states.push(state);
+  }
+  const userState = yield* take(input, () => input.verbatim(said.UserStateLen));
+  return { kind: "push-pull", join: said.Join, states, userState };
+}
+
+/** Returns what goes before so many sealed bytes: the type, and their length. */
+function sealHeader(sealedBytes: number): Uint8Array {
+  return new ByteWriter(5).u8(messageTypes.encrypt).u32(sealedBytes).view();
+}
+
+const readByte = (input: GossipReader): number => input.byte();
 const readHeader = fieldsReader("Nodes", "UserStateLen", "Join");
 const readUserHeader = fieldsReader("UserMsgLen");
 const readError = fieldsReader("Error");

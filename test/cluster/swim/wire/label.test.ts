@@ -17,11 +17,11 @@ describe("a label", () => {
     expect(() => labelHeader("ä".repeat(128))).toThrow("assertion failed");
   });
 
-  test.each<[string, string, Uint8Array, boolean | undefined]>([
+  test.each<[string, string, Uint8Array, boolean]>([
     ["ours", "prod", bytesOf(244, 4, "prod", 0), true],
     ["ours and nothing else", "prod", bytesOf(244, 4, "prod"), true],
-    ["the beginning of ours", "prod", bytesOf(244, 4, "pr"), undefined],
-    ["nothing yet", "prod", bytesOf(), undefined],
+    ["the beginning of ours", "prod", bytesOf(244, 4, "pr"), false],
+    ["nothing", "prod", bytesOf(), false],
     ["another", "prod", bytesOf(244, 4, "test", 0), false],
     ["a longer one", "prod", bytesOf(244, 5, "produ", 0), false],
     ["a shorter one", "prod", bytesOf(244, 3, "pro", 0), false],
@@ -29,8 +29,7 @@ describe("a label", () => {
     ["none", "prod", bytesOf(0, 1, 2), false],
     ["another's, without ours", "", bytesOf(244, 4, "prod", 0), false],
     ["none, without ours", "", bytesOf(0), true],
-    ["nothing yet, without ours", "", bytesOf(), undefined],
   ])("startsWithLabel() tells %s", (_, label, bytes, expected) => {
-    expect(startsWithLabel(bytes, 0, bytes.length, labelHeader(label))).toBe(expected);
+    expect(startsWithLabel(bytes, labelHeader(label))).toBe(expected);
   });
 });

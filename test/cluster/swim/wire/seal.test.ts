@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { nodeCipher } from "../../../../src/cluster/membership/key-holder.ts";
-import { keyringOf, open, sealInto, sealOverhead } from "../../../../src/cluster/swim/wire/keyring.ts";
+import { keyringOf, open, seal } from "../../../../src/cluster/swim/wire/keyring.ts";
 import { SeededRandom } from "../../../sim/harness/seeded-random.ts";
 import { bytesOf } from "./codec.ts";
 import { pattern } from "./golden.ts";
@@ -12,9 +12,7 @@ const random = new SeededRandom(1);
 const none = new Uint8Array(0);
 
 function sealed(plain: Uint8Array, withKey = key, knowing = additional): Uint8Array {
-  const bytes = new Uint8Array(plain.length + sealOverhead);
-  sealInto(bytes, 0, plain, { key: withKey, additional: knowing, cipher: nodeCipher, random });
-  return bytes;
+  return seal(plain, knowing, withKey, { cipher: nodeCipher, random });
 }
 
 /** Returns bytes as an Uint8Array, whatever kind of it they are; undefined as it is. */
