@@ -7,6 +7,7 @@
 
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
+import type { PeerCallKind } from "../../src/cluster/peers/messages.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import {
@@ -20,7 +21,6 @@ import { readFrames, RecordReader } from "../../src/cluster/peers/frames.ts";
 import { Handshake } from "../../src/cluster/peers/handshake.ts";
 import { encodeHello, readOpening } from "../../src/cluster/peers/hello.ts";
 import { emptyKeyring } from "../../src/cluster/swim/wire/keyring.ts";
-import type { PeerCallKind } from "../../src/cluster/rules/peer-messages.ts";
 import { sampleAnswers, sampleRequests } from "../cluster/peers/sample-messages.ts";
 import { sized } from "../support/sized.ts";
 

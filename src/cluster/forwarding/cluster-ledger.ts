@@ -7,6 +7,7 @@
 import type { Holder } from "../../core/shared-pool.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { longestCopies } from "../../ledger/recent-lists.ts";
+import type { PeerRequest } from "../peers/messages.ts";
 import type { ForwardedCall } from "./call-codecs.ts";
 import {
   forwardedAppend,
@@ -37,7 +38,6 @@ import {
   forwardedOrderSizes,
   forwardedOrderStart,
 } from "../following/order-calls.ts";
-import type { ForwardRequest } from "../rules/peer-messages.ts";
 import type { CopyRules } from "../rules/view.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
@@ -192,7 +192,10 @@ export class ClusterLedger implements LedgerApi {
   }
 
   /** Answers a call of a client of another node. Rejects with LedgerError. */
-  async handleForward(request: ForwardRequest, signal: AbortSignal): Promise<{ readonly body: Uint8Array }> {
+  async handleForward(
+    request: PeerRequest<"forward">,
+    signal: AbortSignal,
+  ): Promise<{ readonly body: Uint8Array }> {
     const { method, hops, body } = request;
     const anyCopy = method.endsWith(anyCopySuffix);
     const answer = this.#answers.get(anyCopy ? method.slice(0, -anyCopySuffix.length) : method);

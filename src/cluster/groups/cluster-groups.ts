@@ -5,14 +5,14 @@ import { GroupHost } from "./group-host.ts";
 import { GroupLink } from "./group-link.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { memberOf } from "../membership/member.ts";
-import { groupItem, groupOpen } from "../peers/messages.ts";
+import { groupItem, groupOpen, type PeerAnswer, type PeerRequest } from "../peers/messages.ts";
 import type { CallOptions, Peers } from "../peers/peers.ts";
 import { decode, encode } from "../peers/wire.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { PeerAnswers, Replication } from "../replication/replication.ts";
 import { groupHomeless, groupHomeUnreachable, sessionOver } from "../rules/group-home.ts";
 import { GroupSeats } from "../rules/group-seats.ts";
-import type { GroupNews, PeerCalls } from "../rules/peer-messages.ts";
+import type { GroupNews } from "../rules/peer-messages.ts";
 import type { ClusterView } from "../rules/view.ts";
 import type { RosterMember } from "../store/tables.ts";
 import { retryWait } from "../../core/backoff.ts";
@@ -154,10 +154,10 @@ export class ClusterGroups implements Groups {
   async #ask<Kind extends GroupCall>(
     nodeId: string,
     kind: Kind,
-    request: PeerCalls[Kind]["request"],
+    request: PeerRequest<Kind>,
     signal: AbortSignal,
     options: CallOptions,
-  ): Promise<PeerCalls[Kind]["answer"]> {
+  ): Promise<PeerAnswer<Kind>> {
     const { peers, view } = this.#parts;
     if (nodeId === view.selfId) return await this.answers[kind](request, nodeId, signal);
     return await peers.call(nodeId, kind, request, options);

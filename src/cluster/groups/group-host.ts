@@ -1,7 +1,8 @@
+import type { PeerAnswer } from "../peers/messages.ts";
 import type { GroupHomes } from "./group-answers.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { GroupHome, notGroupHome, sessionOver } from "../rules/group-home.ts";
-import type { AnnounceRefusal, AnnounceRequest, GroupNews, PeerCalls } from "../rules/peer-messages.ts";
+import type { AnnounceRefusal, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
 import type { GroupMember, GroupMessage } from "../../groups/groups.ts";
 
 /** Groups that are looked at between two turns of the event loop. */
@@ -28,7 +29,7 @@ export class GroupHost {
   }
 
   /** Takes what a node says of its members. Rejects with LedgerError GROUP_SESSION_OVER, NOT_JOINED. */
-  async announce(nodeId: string, request: AnnounceRequest): Promise<PeerCalls["announce"]["answer"]> {
+  async announce(nodeId: string, request: AnnounceRequest): Promise<PeerAnswer<"announce">> {
     if (!this.#parts.view.hasExchanged) throw notExchanged();
     const homes = await Promise.all(request.items.map(({ contextId }) => this.#isHere(contextId)));
     const refusals: AnnounceRefusal[] = [];

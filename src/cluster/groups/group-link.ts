@@ -1,7 +1,8 @@
+import type { PeerAnswer } from "../peers/messages.ts";
 import type { GroupHomes } from "./group-answers.ts";
 import { sessionOver } from "../rules/group-home.ts";
 import type { GroupSeats } from "../rules/group-seats.ts";
-import type { AnnounceItem, AnnounceRequest, GroupNews, PeerCalls } from "../rules/peer-messages.ts";
+import type { AnnounceItem, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
 import { retryWait } from "../../core/backoff.ts";
 import { limits } from "../../core/limits.ts";
 
@@ -10,10 +11,7 @@ interface GroupLinkParts extends Pick<GroupHomes, "clock" | "random" | "timing">
   readonly home: string;
   /** What the members that are announced in a session are to hear. The first item is empty, and says that the node listens. */
   readonly open: (session: number, signal: AbortSignal) => AsyncIterable<readonly GroupNews[]>;
-  readonly announce: (
-    request: AnnounceRequest,
-    signal: AbortSignal,
-  ) => Promise<PeerCalls["announce"]["answer"]>;
+  readonly announce: (request: AnnounceRequest, signal: AbortSignal) => Promise<PeerAnswer<"announce">>;
   readonly seats: GroupSeats;
   /** No member's group is kept there any more; called once, unless the link was stopped. */
   readonly onIdle: () => void;

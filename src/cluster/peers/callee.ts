@@ -3,6 +3,7 @@ import { itemCostBytes } from "./caller.ts";
 import { callOf, readRequest, streamOf, writeAnswer, writeError } from "./codec.ts";
 import type { Connection, Ending } from "./connection.ts";
 import { Assembly, type Frame, frameKind } from "./frames.ts";
+import type { PeerCallKind } from "./messages.ts";
 import {
   busy,
   cancelled,
@@ -17,7 +18,6 @@ import {
   unreachable,
 } from "./peers.ts";
 import { type Allowance, countOutcome, type Shared } from "./shared.ts";
-import type { PeerCallKind } from "../rules/peer-messages.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { fromStoreError } from "../../ledger/store-failure.ts";

@@ -4,9 +4,8 @@ import { codeNumbers, type ErrorFacts, LedgerError } from "../../core/errors.ts"
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { codeNames } from "../../rpc/connect-error.ts";
-import type { PeerCallKind, PeerCalls } from "../rules/peer-messages.ts";
 import type { PeerStreamKind } from "./peers.ts";
-import { messages } from "./messages.ts";
+import { messages, type PeerAnswer, type PeerCallKind, type PeerRequest } from "./messages.ts";
 import { convert, decode, double, encode, field, message, optional, text, uint } from "./wire.ts";
 
 const streamKinds: readonly PeerStreamKind[] = ["watch", "snapshot", "group", "relay"];
@@ -32,34 +31,22 @@ export function streamOf(number: number): PeerStreamKind | undefined {
 }
 
 /** Returns a request as it travels. */
-export function writeRequest<Kind extends PeerCallKind>(
-  kind: Kind,
-  request: PeerCalls[Kind]["request"],
-): Uint8Array {
+export function writeRequest<Kind extends PeerCallKind>(kind: Kind, request: PeerRequest<Kind>): Uint8Array {
   return encode(messages[kind][1], request);
 }
 
 /** Reads a request; its arrays are views of `bytes`. Throws LedgerError INVALID_ARGUMENT naming the field at fault. */
-export function readRequest<Kind extends PeerCallKind>(
-  kind: Kind,
-  bytes: Uint8Array,
-): PeerCalls[Kind]["request"] {
+export function readRequest<Kind extends PeerCallKind>(kind: Kind, bytes: Uint8Array): PeerRequest<Kind> {
   return decode(messages[kind][1], bytes);
 }
 
 /** Returns an answer as it travels. */
-export function writeAnswer<Kind extends PeerCallKind>(
-  kind: Kind,
-  answer: PeerCalls[Kind]["answer"],
-): Uint8Array {
+export function writeAnswer<Kind extends PeerCallKind>(kind: Kind, answer: PeerAnswer<Kind>): Uint8Array {
   return encode(messages[kind][2], answer);
 }
 
 /** Reads an answer; its arrays are views of `bytes`. Throws LedgerError INTERNAL PEER_ANSWER_INVALID naming the field at fault. */
-export function readAnswer<Kind extends PeerCallKind>(
-  kind: Kind,
-  bytes: Uint8Array,
-): PeerCalls[Kind]["answer"] {
+export function readAnswer<Kind extends PeerCallKind>(kind: Kind, bytes: Uint8Array): PeerAnswer<Kind> {
   try {
     return decode(messages[kind][2], bytes);
   } catch (error) {

@@ -1,5 +1,6 @@
 /**
- * What nodes ask of each other, and answer, as `proto/converge/peer/v1/peer.proto` has it.
+ * What nodes ask of each other, and answer, as `proto/converge/peer/v1/peer.proto` has it. Every request is answered once, or
+ * fails; a request that failed may have been carried out.
  *
  * @module
  */
@@ -14,22 +15,20 @@ import { checkContextId } from "../../core/validate.ts";
 import type { GroupChange, GroupMember, GroupMessage } from "../../groups/groups.ts";
 import type {
   AnnounceRefusal,
+  AnnounceRequest,
   DigestResult,
-  ForkNews,
   GroupNews,
   Holding,
-  PeerCallKind,
-  PeerCalls,
   PeerFork,
   PeerRow,
   PrepareResult,
-  RelayRequest,
   ReplicateResult,
 } from "../rules/peer-messages.ts";
-import { claimStages, type RunVerdict } from "../rules/runs.ts";
+import { claimStages, type RunClaim, type RunVerdict } from "../rules/runs.ts";
 import {
   bool,
   bytes,
+  type Carried,
   checked,
   choice,
   convert,
@@ -121,6 +120,7 @@ const item = message({
   committed: number(7),
 });
 
+/** A run of neighbouring nodes on one level of a context's tree. */
 const run = message({
   level: number(1, 53),
   first: number(2),
@@ -134,11 +134,13 @@ const buckets = convert(
   (all) => Uint8Array.from(all),
 );
 
+/** A context as anti-entropy compares it. */
 const digestEntry = message({
   contextId: field(1, contextId),
   latest: number(2),
   committed: number(3),
   accepted: field(4, epoch, noEpoch),
+  /** SHA-256(context id ‖ committed ‖ root of the committed entries). */
   item: field(5, hash, noBytes),
 });
 
@@ -170,8 +172,11 @@ const fork = convert(
   },
   ({ foundAtNs, ...rest }) => ({ ...rest, ...fromNs(foundAtNs) }),
 );
+/** What a node knows of the forks of a context. */
 const forkNews = {
+  /** Of every record it has 8 bytes, packed, that change with whatever is in it. */
   known: field(2, packed(8, limits.forksPerContextMax), noBytes),
+  /** Records that the other one lacks. */
   forks: list(3, fork, limits.forksPerContextMax),
 };
 
@@ -222,9 +227,12 @@ const refusal = convert(
 );
 
 const body = field(1, bytes(limits.peerMessageBytesMax), noBytes);
-export const relay = message<RelayRequest>({
+/** A call on its way round a cut link: first to a node that reaches both, then to the one that is to answer it. */
+export const relay = message({
+  /** The node that asks, and the one that is to answer. */
   from: field(1, nodeId),
   to: field(2, nodeId),
+  /** The kind of the call, and its request, as they travel. */
   call: number(3, 255),
   body: field(4, bytes(limits.peerMessageBytesMax), noBytes),
 });
@@ -241,16 +249,9 @@ const stage = convert(
   (value) => claimStages.indexOf(value) + 1,
 );
 
-type Messages = {
-  readonly [Kind in PeerCallKind]: readonly [
-    number: number,
-    request: Wire<PeerCalls[Kind]["request"]>,
-    answer: Wire<PeerCalls[Kind]["answer"]>,
-  ];
-};
-
-/** Every call with its number in the proto's CallKind. */
-export const messages: Messages = {
+/** Every call: its number in the proto's CallKind, its request and its answer. */
+const calls = {
+  /** There is a result for each item, in order. */
   replicate: [
     1,
     message({ items: list(1, item, limits.peerItemsMax) }),
@@ -265,12 +266,15 @@ export const messages: Messages = {
       "not-holder": [3, notHolder],
     }),
   ],
+  /** Answered when the history is adopted and on disk. */
   adopt: [3, message({ ...begun, target: field(4, position), committed: number(5) }), result],
+  /** Hashes in the tree of the first `size` entries. */
   nodes: [
     4,
     message({ contextId: field(1, contextId), size: number(2), runs: list(3, run, limits.peerRunsMax) }),
     message({ hashes: hashes(1, limits.peerRunNodesMax) }),
   ],
+  /** At least one row if there is one. */
   rows: [
     5,
     message({
@@ -281,16 +285,23 @@ export const messages: Messages = {
     }),
     message({ rows: rows(1) }),
   ],
+  /** What the node has of a context; nothing if it has nothing. */
   holding: [6, context, message({ holding: optional(1, holding) })],
   digest: [
     7,
-    message({ all: field(1, hash), buckets: field(2, bytes(256 * hashBytes, 256 * hashBytes), noBytes) }),
+    message({
+      /** Of the contexts that both nodes keep. */
+      all: field(1, hash),
+      /** Sums of the 256 buckets, packed; empty if the other has not said yet that `all` differs. */
+      buckets: field(2, bytes(256 * hashBytes, 256 * hashBytes), noBytes),
+    }),
     choice<DigestResult>({
       equal: [1, nothing],
       differs: [2, nothing],
       buckets: [3, message({ differing: field(1, buckets, []) })],
     }),
   ],
+  /** Contexts of some buckets, in the byte order of their ids, at most `limit` after `startAfter`. */
   buckets: [
     8,
     message({
@@ -300,51 +311,70 @@ export const messages: Messages = {
     }),
     message({
       entries: list(1, digestEntry, limits.peerBucketEntriesMax),
+      /** The context after which to ask on, which need not be of these buckets; undefined if there is nothing more. */
       through: optional(2, text(limits.contextIdBytesMax)),
     }),
   ],
+  /** Entries that lost their place in a fork; the home appends those it lacks. Settled if all are in the committed history. */
   offer: [
     9,
     message({
       contextId: field(1, contextId),
+      /** Entries after this one may be in the home's history in another place. */
       forkedAfter: number(2),
+      /** The home's, whose history the sender has: what it lost of that, and came before, was offered before. */
       epoch: field(3, epoch, noEpoch),
       rows: list(4, offered, limits.peerRowsMax),
     }),
     message({ settled: field(1, bool, false) }),
   ],
+  /** New holders of a context, under the epoch of its home. */
   holders: [10, message({ ...begun, position: field(4, position) }), result],
+  /** The receiver is the leader of a context whose copies differ, and is to make them equal. */
   nudge: [11, context, message({})],
+  /** A call of a client on its way to the home of its context. */
   forward: [
     12,
     message({
+      /** Nodes it has passed. */
       hops: number(1, 255),
+      /** The operation, which defines how the body is encoded. */
       method: field(2, text(limits.peerMethodBytesMax, 1)),
       body: field(3, bytes(limits.peerMessageBytesMax), noBytes),
     }),
     message({ body }),
   ],
-  forks: [13, message({ contextId: field(1, contextId), ...forkNews }), message<ForkNews>(forkNews)],
+  /**
+   * What both know of forks of a context, afterwards, if it is asked until nothing comes and nothing is left to tell. Of records
+   * that the asker lacks at least one is answered, if there is any.
+   */
+  forks: [13, message({ contextId: field(1, contextId), ...forkNews }), message(forkNews)],
+  /** The receiver keeps groups that the sender has members of. */
   announce: [
     14,
-    message({
+    message<AnnounceRequest>({
       session: number(1),
       number: number(2),
       items: list(3, announced, limits.groupAnnounceGroupsMax),
     }),
     message({ refusals: list(1, refusal, limits.peerRowsMax) }),
   ],
+  /** The receiver hands a message to all members of a group that it keeps, and answers how many there are. */
   broadcast: [
     15,
     message({ contextId: field(1, contextId), message: field(2, groupMessage) }),
     message({ members: number(1) }),
   ],
+  /** Who is in a group that the receiver keeps. */
   group: [16, context, message({ members: members(1) })],
+  /** How many clients of the receiver watch a context. */
   watchers: [17, context, message({ watchers: number(1) })],
+  /** The receiver answers a call of a node that does not reach it, or asks the one that is to answer. The answer is as it travels. */
   relay: [18, relay, message({ body })],
+  /** The process that asks is to be the only one that counts as its node. */
   claim: [
     19,
-    message({
+    message<RunClaim>({
       stage: field(1, stage),
       run: field(2, placedRun),
       after: optional(3, message(ownRun)),
@@ -356,7 +386,16 @@ export const messages: Messages = {
       known: [3, message({ known: field(1, placedRun), isRunning: field(2, bool, false) })],
     }),
   ],
-};
+} as const;
+
+export type PeerCallKind = keyof typeof calls;
+export type PeerRequest<Kind extends PeerCallKind> = Carried<(typeof calls)[Kind][1]>;
+export type PeerAnswer<Kind extends PeerCallKind> = Carried<(typeof calls)[Kind][2]>;
+export type DigestEntry = Carried<typeof digestEntry>;
+
+export const messages: {
+  readonly [Kind in PeerCallKind]: readonly [number, Wire<PeerRequest<Kind>>, Wire<PeerAnswer<Kind>>];
+} = calls;
 
 /** Opens a stream of groups. */
 export const groupOpen = message({ session: number(1) });

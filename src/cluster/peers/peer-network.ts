@@ -5,8 +5,8 @@ import { limits } from "../../core/limits.ts";
 import type { Log } from "../../core/log.ts";
 import { parsePeerAddress } from "../../core/peer-address.ts";
 import { peerProtocol, type VersionRange } from "./hello.ts";
-import type { PeerCallKind, PeerCalls } from "../rules/peer-messages.ts";
 import type { PlacedRun } from "../rules/runs.ts";
+import type { PeerAnswer, PeerCallKind, PeerRequest } from "./messages.ts";
 import {
   busy,
   type CallOptions,
@@ -164,9 +164,9 @@ export class PeerNetwork implements Peers {
   async call<Kind extends PeerCallKind>(
     nodeId: string,
     kind: Kind,
-    request: PeerCalls[Kind]["request"],
+    request: PeerRequest<Kind>,
     options: CallOptions,
-  ): Promise<PeerCalls[Kind]["answer"]> {
+  ): Promise<PeerAnswer<Kind>> {
     const count = (error?: LedgerError): void => countOutcome(this.counters.asked, kind, error?.code ?? "OK");
     try {
       const body = writeRequest(kind, request);

@@ -1,8 +1,8 @@
 import { type Member, memberOf } from "../membership/member.ts";
-import type { PeerCallKind, PeerCalls } from "../rules/peer-messages.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
+import type { PeerAnswer, PeerCallKind, PeerRequest } from "./messages.ts";
 
 export interface CallOptions {
   readonly timeoutMs: number;
@@ -25,9 +25,9 @@ export interface Peers {
   call<Kind extends PeerCallKind>(
     nodeId: string,
     kind: Kind,
-    request: PeerCalls[Kind]["request"],
+    request: PeerRequest<Kind>,
     options: CallOptions,
-  ): Promise<PeerCalls[Kind]["answer"]>;
+  ): Promise<PeerAnswer<Kind>>;
   /**
    * Opens a stream of messages that another node sends until it or the caller ends it. Back-pressure reaches the sender.
    * `kind` and `body` are for the handler there. Throws what `call` rejects with, also for `connectMs`, for which there is no limit
@@ -49,9 +49,9 @@ export interface PeerHandlers {
   call<Kind extends PeerCallKind>(
     fromNodeId: string,
     kind: Kind,
-    request: PeerCalls[Kind]["request"],
+    request: PeerRequest<Kind>,
     signal: AbortSignal,
-  ): Promise<PeerCalls[Kind]["answer"]>;
+  ): Promise<PeerAnswer<Kind>>;
   open(
     fromNodeId: string,
     kind: PeerStreamKind,

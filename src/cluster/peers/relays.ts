@@ -9,7 +9,7 @@ import {
   writeAnswer,
   writeRequest,
 } from "./codec.ts";
-import { relay as relayMessage } from "./messages.ts";
+import { type PeerAnswer, type PeerCallKind, type PeerRequest, relay as relayMessage } from "./messages.ts";
 import {
   type CallOptions,
   type PeerHandlers,
@@ -19,7 +19,6 @@ import {
   unreachable,
 } from "./peers.ts";
 import { decode, encode } from "./wire.ts";
-import type { PeerCallKind, PeerCalls, RelayRequest } from "../rules/peer-messages.ts";
 import { type ClusterView, othersAlive } from "../rules/view.ts";
 import type { Clock } from "../../core/ports.ts";
 
@@ -70,9 +69,9 @@ export class Relays implements Peers {
   async call<Kind extends PeerCallKind>(
     nodeId: string,
     kind: Kind,
-    request: PeerCalls[Kind]["request"],
+    request: PeerRequest<Kind>,
     options: CallOptions,
-  ): Promise<PeerCalls[Kind]["answer"]> {
+  ): Promise<PeerAnswer<Kind>> {
     const { peers, clock, view } = this.#parts;
     const untilMs = clock.monotonicMs() + options.timeoutMs;
     let failure: unknown;
@@ -131,9 +130,9 @@ export class Relays implements Peers {
   /** Answers what another node passes on, or passes on what is for another one. Rejects with LedgerError. */
   async handle(
     fromNodeId: string,
-    request: RelayRequest,
+    request: PeerRequest<"relay">,
     signal: AbortSignal,
-  ): Promise<PeerCalls["relay"]["answer"]> {
+  ): Promise<PeerAnswer<"relay">> {
     const { peers, view, handlers } = this.#parts;
     const { from, to, call, body } = request;
     if (to !== view.selfId) {
@@ -178,6 +177,6 @@ export class Relays implements Peers {
 }
 
 /** One node in between is enough: more would pass on what goes round in circles. */
-function requireOwn(fromNodeId: string, { from, to }: RelayRequest): void {
+function requireOwn(fromNodeId: string, { from, to }: PeerRequest<"relay">): void {
   if (from !== fromNodeId) throw unreachable(to, "it was passed on once already");
 }

@@ -6,8 +6,8 @@
 
 import type { Log } from "../../core/log.ts";
 import type { CallCode } from "../../core/metrics.ts";
-import type { PeerCallKind } from "../rules/peer-messages.ts";
 import { type HandshakeProblem, handshakeProblems, type HandshakeSelf } from "./handshake.ts";
+import type { PeerCallKind } from "./messages.ts";
 import type { PeerStreamKind } from "./peers.ts";
 
 export interface Shared {

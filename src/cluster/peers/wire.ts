@@ -20,6 +20,9 @@ export interface Wire<T> {
   read(reader: Reader, end: number): T;
 }
 
+/** The type of the values that a wire carries. */
+export type Carried<Of> = Of extends Wire<infer Value> ? Readonly<Value> : never;
+
 /** One field of a message. */
 export interface Field<T> {
   readonly number: number;

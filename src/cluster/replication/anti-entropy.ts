@@ -1,9 +1,9 @@
+import type { DigestEntry, PeerAnswer, PeerRequest } from "../peers/messages.ts";
 import { othersAlive } from "../rules/view.ts";
 import { logFailure, pageMax, type ReplicationInside, type ReplicationParts } from "./parts.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import type { Digested } from "./context-replica.ts";
 import { bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
-import type { BucketsRequest, BucketsResult, DigestEntry, PeerCalls } from "../rules/peer-messages.ts";
 import { isHeld } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
 import { compareCodePoints } from "../../core/entry.ts";
@@ -217,10 +217,7 @@ export class DigestKeeper {
   }
 
   /** Answers another node that compares. */
-  async compare(
-    fromNodeId: string,
-    { all, buckets }: PeerCalls["digest"]["request"],
-  ): Promise<PeerCalls["digest"]["answer"]> {
+  async compare(fromNodeId: string, { all, buckets }: PeerRequest<"digest">): Promise<PeerAnswer<"digest">> {
     await this.settle();
     const digest = this.#digestOf(fromNodeId);
     const { hasher } = this.#parts;
@@ -249,7 +246,10 @@ export class DigestKeeper {
   }
 
   /** Returns what this node keeps of some buckets with another, after a look at a bounded number of contexts. */
-  async buckets(fromNodeId: string, { buckets, startAfter, limit }: BucketsRequest): Promise<BucketsResult> {
+  async buckets(
+    fromNodeId: string,
+    { buckets, startAfter, limit }: PeerRequest<"buckets">,
+  ): Promise<PeerAnswer<"buckets">> {
     const { replicas, view, hasher, clock } = this.#parts;
     const wanted = new Set(buckets);
     const entries: DigestEntry[] = [];
@@ -324,7 +324,7 @@ interface Pair {
 export async function* pairsWith(
   { digests, peers }: Pick<AntiEntropyParts, "digests" | "peers">,
   nodeId: string,
-  range: BucketsRequest,
+  range: PeerRequest<"buckets">,
   timeoutMs: number,
 ): AsyncGenerator<Pair, void> {
   const own = entriesOf(range, (next) => digests.buckets(nodeId, next));
@@ -344,11 +344,11 @@ export async function* pairsWith(
 
 /** Gives all contexts of some buckets that a node has, which is asked for one page after the other. */
 async function* entriesOf(
-  range: BucketsRequest,
-  ask: (next: BucketsRequest) => Promise<BucketsResult>,
+  range: PeerRequest<"buckets">,
+  ask: (next: PeerRequest<"buckets">) => Promise<PeerAnswer<"buckets">>,
 ): AsyncGenerator<DigestEntry, undefined> {
   for (let after: string | undefined = range.startAfter; after !== undefined;) {
-    const { entries, through }: BucketsResult = await ask({ ...range, startAfter: after });
+    const { entries, through }: PeerAnswer<"buckets"> = await ask({ ...range, startAfter: after });
     yield* entries;
     after = through;
   }

@@ -1,3 +1,4 @@
+import type { PeerRequest } from "../peers/messages.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import type { ForkExchange } from "./fork-exchange.ts";
@@ -7,7 +8,6 @@ import { notHome } from "./refusals.ts";
 import type { Replicas } from "./replicas.ts";
 import type { Replication } from "./replication.ts";
 import { type Epoch, sameEpoch } from "../rules/epoch.ts";
-import type { OfferRequest } from "../rules/peer-messages.ts";
 import { homeOf } from "../rules/view.ts";
 import type { Archive } from "../store/tables.ts";
 import { decodeEntry } from "../../core/entry-wire.ts";
@@ -61,7 +61,7 @@ export class ArchiveKeeper {
    * Takes what another holder, or this one, has archived; returns if all of it is in the committed history. Rejects with
    * UNAVAILABLE if that one has the history of another epoch: it may be about to lose entries that have their place before these.
    */
-  async offered({ contextId, forkedAfter, epoch, rows }: OfferRequest): Promise<boolean> {
+  async offered({ contextId, forkedAfter, epoch, rows }: PeerRequest<"offer">): Promise<boolean> {
     await this.#parts.routing.lead(contextId);
     return await this.#merging.run(async () => {
       const { state, lead } = await this.#parts.contexts.open(contextId);

@@ -1,3 +1,4 @@
+import type { PeerRequest } from "../peers/messages.ts";
 import { compareEpochs, type Epoch, laterEpoch, sameEpoch } from "../rules/epoch.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
@@ -11,7 +12,6 @@ import { SerialQueue } from "../../tasks/serial.ts";
 import type {
   AdoptRequest,
   Holding,
-  PeerCalls,
   PrepareResult,
   ReplicateItem,
   ReplicateResult,
@@ -77,7 +77,7 @@ export class Follower extends LocalCopy {
     });
   }
 
-  prepare(request: PeerCalls["prepare"]["request"]): Promise<PrepareResult> {
+  prepare(request: PeerRequest<"prepare">): Promise<PrepareResult> {
     return this.turns.run(async () => {
       const before = judgePrepare(await this.view(), request);
       if (before.kind !== "promise") return before;
@@ -101,7 +101,7 @@ export class Follower extends LocalCopy {
   }
 
   /** Takes new holders from the leader. */
-  acceptHolders(request: PeerCalls["holders"]["request"]): Promise<ReplicateResult> {
+  acceptHolders(request: PeerRequest<"holders">): Promise<ReplicateResult> {
     return this.turns.run(async () => {
       const view = await this.view();
       const verdict = judgeHolders(view, request);

@@ -1,6 +1,6 @@
+import type { PeerAnswer, PeerRequest } from "../peers/messages.ts";
 import { forkKey } from "./fork-records.ts";
 import { logFailure, pagesOf, type ReplicationParts, replicationTiming, Retry } from "./parts.ts";
-import type { PeerCalls } from "../rules/peer-messages.ts";
 import type { ForkRecord } from "../store/tables.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
@@ -98,8 +98,8 @@ export class ForkExchange {
   /** Takes what another node knows, and tells what this one knows beyond that. */
   async answer(
     from: string,
-    { contextId, known, forks }: PeerCalls["forks"]["request"],
-  ): Promise<PeerCalls["forks"]["answer"]> {
+    { contextId, known, forks }: PeerRequest<"forks">,
+  ): Promise<PeerAnswer<"forks">> {
     const told = forks.map((fork) => ({ ...fork, contextId }));
     if (await this.#parts.replicas.recordForks(contextId, told)) this.#parts.learned(contextId, from);
     const own = await this.#known(contextId);

@@ -5,10 +5,11 @@
  * @module
  */
 
+import type { PeerRequest } from "../peers/messages.ts";
 import { pagesOf } from "./parts.ts";
 import { asked } from "./incoming-rows.ts";
 import { checkTree } from "./tree-check.ts";
-import type { PeerRow, RowsRequest } from "../rules/peer-messages.ts";
+import type { PeerRow } from "../rules/peer-messages.ts";
 import type { ClusterWrite } from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
 import { isTimeBased } from "../../core/entry-id.ts";
@@ -66,7 +67,7 @@ interface Proven {
 }
 
 /** Entries of one copy. */
-export type RowRange = Omit<RowsRequest, "contextId">;
+export type RowRange = Omit<PeerRequest<"rows">, "contextId">;
 
 /** All methods throw LedgerError. Those that write leave it to the caller that nobody changes the context meanwhile. */
 export class Repairs {

@@ -1,4 +1,5 @@
 import { frontierRoot } from "../../proofs/merkle/frontier.ts";
+import type { PeerAnswer, PeerCallKind, PeerRequest } from "../peers/messages.ts";
 import { acknowledgedAtMost, canHaveLeader } from "./acknowledged.ts";
 import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
 import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
@@ -14,7 +15,7 @@ import { nobodyHome, notExchanged } from "./refusals.ts";
 import { RepairKeeper } from "./repair-keeper.ts";
 import { CopyPace, servedRows } from "./served-history.ts";
 import { sharedOf } from "./shared-context.ts";
-import type { PeerCallKind, PeerCalls, ReplicateItem, ReplicateResult } from "../rules/peer-messages.ts";
+import type { ReplicateItem, ReplicateResult } from "../rules/peer-messages.ts";
 import { hasBegun } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
 import { LedgerError } from "../../core/errors.ts";
@@ -27,10 +28,10 @@ export type Route = { readonly kind: "here" } | { readonly kind: "there"; readon
 /** How a node answers others, by what they ask. */
 export type PeerAnswers<Kinds extends PeerCallKind = PeerCallKind> = {
   readonly [Kind in Kinds]: (
-    request: PeerCalls[Kind]["request"],
+    request: PeerRequest<Kind>,
     from: string,
     signal: AbortSignal,
-  ) => Promise<PeerCalls[Kind]["answer"]>;
+  ) => Promise<PeerAnswer<Kind>>;
 };
 
 /**

@@ -1,6 +1,6 @@
 import { limits } from "../../core/limits.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
-import type { RowsRequest } from "../rules/peer-messages.ts";
+import type { PeerRequest } from "../peers/messages.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import { delay, fewEntries, type ReplicationParts } from "./parts.ts";
 import type { RowRange } from "./repairs.ts";
@@ -50,7 +50,10 @@ export class CopyPace {
   }
 
   /** Resolves when the next page of a context may be read. The last entries are waited for by appends, and come at once. */
-  async room(contextId: string, { after, through }: Pick<RowsRequest, "after" | "through">): Promise<void> {
+  async room(
+    contextId: string,
+    { after, through }: Pick<PeerRequest<"rows">, "after" | "through">,
+  ): Promise<void> {
     if (through - after <= fewEntries) return;
     const sentMs = this.#sentMs.get(contextId);
     const nowMs = this.#clock.monotonicMs();

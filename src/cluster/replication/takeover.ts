@@ -1,3 +1,4 @@
+import type { PeerRequest } from "../peers/messages.ts";
 import { compareEpochs, type Epoch, noEpoch, sameEpoch } from "../rules/epoch.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
@@ -15,14 +16,14 @@ import {
   type Promises,
 } from "./promise-round.ts";
 import { copyDamaged, deposed, notHome, tooFewHolders } from "./refusals.ts";
-import type { Holding, PeerCalls } from "../rules/peer-messages.ts";
+import type { Holding } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, nextEpoch } from "../rules/takeover.ts";
 import { promisedTo, sameHolders, termsOf } from "../rules/terms.ts";
 import { homeOf, othersAlive } from "../rules/view.ts";
 
 const attemptsMax = 4;
 
-type Claim = PeerCalls["prepare"]["request"];
+type Claim = PeerRequest<"prepare">;
 
 /** A context that this node does not keep, as far as it knows. */
 export interface NewContext {

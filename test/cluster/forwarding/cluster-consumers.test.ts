@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { ClusterConsumers } from "../../../src/cluster/forwarding/cluster-consumers.ts";
 import type { ClusterParts } from "../../../src/cluster/forwarding/cluster-parts.ts";
-import type { ForwardRequest } from "../../../src/cluster/rules/peer-messages.ts";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { ConsumerStore } from "../../../src/consumers/consumer-store.ts";
 import type { ConsumerRow } from "../../../src/core/consumer.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
@@ -25,7 +25,7 @@ function threeNodes(writeCopies: WriteCopies = "majority") {
     const call = async (
       nodeId: "a" | "b" | "c",
       _: string,
-      { method, body, hops }: ForwardRequest,
+      { method, body, hops }: PeerRequest<"forward">,
     ): Promise<object> => {
       if (down.has(nodeId)) throw new Error("unreachable");
       return {

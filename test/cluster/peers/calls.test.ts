@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
+import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { StoreError } from "../../../src/ledger/store-port.ts";
@@ -7,7 +7,7 @@ import { failure, handlersOf, nodeId, startNode, steadyClock, testKey } from "./
 import { sampleAnswers, sampleRequests } from "./sample-messages.ts";
 import { until, within } from "../../support/until.ts";
 
-type Forward = PeerCalls["forward"]["request"];
+type Forward = PeerRequest<"forward">;
 const timeoutMs = 10_000;
 const forward = (body: Uint8Array = new Uint8Array(0)): Forward => ({ hops: 0, method: "x", body });
 const echo = handlersOf({ forward: ({ body }: Forward) => ({ body }) });
@@ -50,7 +50,7 @@ describe.each([
         },
       },
     });
-    const kinds = Object.keys(sampleRequests) as (keyof PeerCalls)[];
+    const kinds = Object.keys(sampleRequests) as PeerCallKind[];
     for (const kind of kinds) {
       const request = sampleRequests[kind].at(-1);
       const answer = await a.network.call(b.id, kind, request as never, { timeoutMs });

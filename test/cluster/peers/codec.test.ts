@@ -12,9 +12,8 @@ import {
   writeError,
   writeRequest,
 } from "../../../src/cluster/peers/codec.ts";
-import { groupItem, groupOpen } from "../../../src/cluster/peers/messages.ts";
+import { groupItem, groupOpen, type PeerCallKind } from "../../../src/cluster/peers/messages.ts";
 import { decode, encode } from "../../../src/cluster/peers/wire.ts";
-import type { PeerCallKind } from "../../../src/cluster/rules/peer-messages.ts";
 import vectors from "../../vectors/peer-messages.json" with { type: "json" };
 import { messageSchema, numbersOf } from "./peer-proto.ts";
 import { hash, id, sampleAnswers, sampleNews, sampleRequests } from "./sample-messages.ts";

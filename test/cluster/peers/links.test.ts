@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { createServer, connect, type AddressInfo, type Socket } from "node:net";
 import { gossipKeyId } from "../../../src/cluster/membership/key-holder.ts";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { addKey, keyringOf, removeKey, useKey } from "../../../src/cluster/swim/wire/keyring.ts";
 import { peerTiming } from "../../../src/cluster/peers/shared.ts";
-import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { until, within } from "../../support/until.ts";
 import {
   closeLater,
@@ -16,7 +16,7 @@ import {
   testKey,
 } from "./peer-pair.ts";
 
-type Forward = PeerCalls["forward"]["request"];
+type Forward = PeerRequest<"forward">;
 const echo = handlersOf({ forward: ({ body }: Forward) => ({ body }) });
 const none = new Uint8Array(0);
 const quick = { retryMsMin: 5, retryMsMax: 20 };

@@ -1,8 +1,8 @@
 /** Processes that have the id of a node, over real connections: only the one that was let in counts. */
 
 import { expect, test } from "bun:test";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { CountsAsNode } from "../../../src/cluster/peers/peers.ts";
-import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import type { RunClaim } from "../../../src/cluster/rules/runs.ts";
 import { failure, handlersOf, startNode, type TestNode } from "./peer-pair.ts";
 
@@ -13,7 +13,7 @@ const claim: RunClaim = {
   ...{ stage: "hold", run: { run: run("a"), step: 0, address: "" }, after: undefined, isLetIn: false },
 };
 const handlers = handlersOf({
-  forward: ({ body: asked }: PeerCalls["forward"]["request"]) => ({ body: asked }),
+  forward: ({ body: asked }: PeerRequest<"forward">) => ({ body: asked }),
   claim: () => ({ kind: "granted" }),
 });
 

@@ -35,7 +35,7 @@ class World {
       call: async (to, kind, request, { signal = never }) => {
         this.#pass(selfId, to, kind);
         if (kind !== "relay") return await this.#handlersOf(to).call(selfId, kind, request, signal);
-        return await this.at(to).handle(selfId, request as never, signal);
+        return (await this.at(to).handle(selfId, request as never, signal)) as never;
       },
       open: (to, kind, body, signal) => this.#open(selfId, { to, kind, body, signal }),
     };

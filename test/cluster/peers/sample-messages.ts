@@ -1,14 +1,9 @@
+import type { PeerAnswer, PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { GroupMember, GroupMessage } from "../../../src/groups/groups.ts";
-import type {
-  GroupNews,
-  PeerCallKind,
-  PeerCalls,
-  PrepareResult,
-  ReplicateResult,
-} from "../../../src/cluster/rules/peer-messages.ts";
+import type { GroupNews, PrepareResult, ReplicateResult } from "../../../src/cluster/rules/peer-messages.ts";
 
-type Samples = { readonly [Kind in PeerCallKind]: readonly PeerCalls[Kind]["request"][] };
-type Answers = { readonly [Kind in PeerCallKind]: readonly PeerCalls[Kind]["answer"][] };
+type Samples = { readonly [Kind in PeerCallKind]: readonly PeerRequest<Kind>[] };
+type Answers = { readonly [Kind in PeerCallKind]: readonly PeerAnswer<Kind>[] };
 
 export function id(digit: string): string {
   return digit.repeat(32);

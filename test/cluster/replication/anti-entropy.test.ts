@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import type { Replica } from "../../../src/cluster/store/tables.ts";
 import { AntiEntropy, DigestKeeper } from "../../../src/cluster/replication/anti-entropy.ts";
-import type { BucketsRequest } from "../../../src/cluster/rules/peer-messages.ts";
 import { FakeParts, unreachable } from "./fake-parts.ts";
 
 const epoch = { counter: 1, nodeId: "a" };
@@ -41,7 +41,7 @@ function world({ own, theirs, stuck = new Set() }: { own: Kept; theirs: Kept; st
   const digests = {
     unsettled: new Set<string>(),
     differing: (nodeId: string, timeoutMs: number) => fresh().differing(nodeId, timeoutMs),
-    buckets: (nodeId: string, request: BucketsRequest) => fresh().buckets(nodeId, request),
+    buckets: (nodeId: string, request: PeerRequest<"buckets">) => fresh().buckets(nodeId, request),
   } as Partial<DigestKeeper> as DigestKeeper;
   const compared = new AntiEntropy({
     ...parts,

@@ -1,5 +1,6 @@
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { type ContextReplica, learnFrom } from "../../../src/cluster/replication/context-replica.ts";
-import type { Holding, RowsRequest } from "../../../src/cluster/rules/peer-messages.ts";
+import type { Holding } from "../../../src/cluster/rules/peer-messages.ts";
 import type { LedgerError } from "../../../src/core/errors.ts";
 import { FakeParts, unreachable } from "./fake-parts.ts";
 import { holding, own, terms } from "./later-holders.ts";
@@ -63,7 +64,7 @@ test("what was copied in part is gone when a history can be copied anew", async 
   const other = await OtherCopy.of(rows);
   // So much is written before all of it is there.
   const first = await other.answer("rows", { after: 0, through: 4096, bytesMax: 1e9 } as never);
-  fake.answer = ({ request }) => ((request as RowsRequest).after === 0 ? first : unreachable());
+  fake.answer = ({ request }) => ((request as PeerRequest<"rows">).after === 0 ? first : unreachable());
   const request = { contextId, epoch, holders, committed: 0, target: await other.position() };
   const adopt = () => node.meanwhile(replication.answers.adopt(request, second));
   expect(await factsOf(adopt())).toMatchObject({ reason: "PEER_UNREACHABLE" });
@@ -82,7 +83,7 @@ test("a history is copied on from where a connection was lost", async () => {
   const other = await OtherCopy.of(rows);
   const asked: number[] = [];
   fake.answer = async ({ kind, request }) => {
-    const { after } = request as RowsRequest;
+    const { after } = request as PeerRequest<"rows">;
     if (kind !== "rows" || asked.push(after) % 2 === 0) unreachable();
     const answer = await other.answer(kind, request);
     return { rows: (answer as { rows: unknown[] }).rows.slice(0, 1) };

@@ -1,6 +1,6 @@
+import type { PeerCallKind } from "../../../src/cluster/peers/messages.ts";
 import type { ReplicationParts } from "../../../src/cluster/replication/parts.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
-import type { PeerCallKind } from "../../../src/cluster/rules/peer-messages.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";

@@ -1,14 +1,8 @@
+import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import { Replication } from "../../../src/cluster/replication/replication.ts";
 import { noEpoch } from "../../../src/cluster/rules/epoch.ts";
-import type {
-  NodesRequest,
-  PeerCallKind,
-  PeerCalls,
-  PeerRow,
-  Position,
-  RowsRequest,
-} from "../../../src/cluster/rules/peer-messages.ts";
+import type { PeerRow, Position } from "../../../src/cluster/rules/peer-messages.ts";
 import { placementOrder } from "../../../src/cluster/rules/placement.ts";
 import type { ContextState } from "../../../src/ledger/context-state.ts";
 import { frontierRoot } from "../../../src/proofs/merkle/frontier.ts";
@@ -55,7 +49,7 @@ export class OneNode implements Disposable {
 export function hasNothing({ kind, request }: AskedPeer): unknown {
   if (kind === "holding") return { holding: undefined };
   if (kind !== "prepare") return undefined;
-  const { epoch, holders: named } = request as PeerCalls["prepare"]["request"];
+  const { epoch, holders: named } = request as PeerRequest<"prepare">;
   const nothing = { committed: 0, latest: 0, root: new Uint8Array(32), leaving: false };
   return { kind: "promised", promised: epoch, accepted: noEpoch, holders: named, ...nothing };
 }
@@ -87,7 +81,7 @@ export class OtherCopy {
 
   /** Answers who compares copies, or takes this one. */
   async answer(kind: PeerCallKind, request: never): Promise<unknown> {
-    const { size, runs, ...range } = request as NodesRequest & RowsRequest;
+    const { size, runs, ...range } = request as PeerRequest<"nodes"> & PeerRequest<"rows">;
     if (kind === "nodes") return { hashes: await this.#replicas.nodes(this.#state, size, runs) };
     if (kind === "rows") return { rows: await this.#replicas.rows(this.#state, range) };
     throw new Error(`nobody answers ${kind}`);

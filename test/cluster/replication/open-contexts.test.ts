@@ -1,6 +1,6 @@
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { ContextReplica } from "../../../src/cluster/replication/context-replica.ts";
 import { OpenContexts } from "../../../src/cluster/replication/open-contexts.ts";
-import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { limits } from "../../../src/core/limits.ts";
 import type { ContextState } from "../../../src/ledger/context-state.ts";
 import { contextId, hasNothing, holders, OneNode, rowsOf, second, third } from "./one-node.ts";
@@ -84,7 +84,7 @@ test.each([
   fake.answer = (asked) => {
     const { to, kind, request } = asked;
     if (kind !== "replicate") return hasNothing(asked);
-    const { items } = request as PeerCalls["replicate"]["request"];
+    const { items } = request as PeerRequest<"replicate">;
     const results = items.map(({ after, rows }) => ({ kind: "stored", latest: after + rows.length }));
     return to === second ? { results } : undefined;
   };

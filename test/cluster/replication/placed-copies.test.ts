@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
+import type { DigestEntry } from "../../../src/cluster/peers/messages.ts";
 import type { DigestKeeper } from "../../../src/cluster/replication/anti-entropy.ts";
 import type { ContextReplica } from "../../../src/cluster/replication/context-replica.ts";
 import { copiesLeft, PlacedCopies } from "../../../src/cluster/replication/placed-copies.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import { noEpoch } from "../../../src/cluster/rules/epoch.ts";
-import type { DigestEntry } from "../../../src/cluster/rules/peer-messages.ts";
 import { placementOrder } from "../../../src/cluster/rules/placement.ts";
 import { rosterMark } from "../../../src/cluster/rules/view.ts";
 import type { Archive, Replica } from "../../../src/cluster/store/tables.ts";

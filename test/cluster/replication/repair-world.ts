@@ -1,6 +1,6 @@
+import type { PeerCallKind } from "../../../src/cluster/peers/messages.ts";
 import type { Peers } from "../../../src/cluster/peers/peers.ts";
 import { type PeerAnswers, Replication } from "../../../src/cluster/replication/replication.ts";
-import type { PeerCallKind } from "../../../src/cluster/rules/peer-messages.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { LedgerError } from "../../../src/core/errors.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import type { AdoptRequest, PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
+import type { AdoptRequest } from "../../../src/cluster/rules/peer-messages.ts";
 import type { AskedPeer } from "./fake-parts.ts";
 import { contextId, hasNothing, holders, OneNode, rowsOf, second, self, third } from "./one-node.ts";
 import { contextId as sharedContext, RepairWorld } from "./repair-world.ts";
@@ -176,6 +177,6 @@ function takesAll(asked: AskedPeer): unknown {
   if (asked.kind === "adopt")
     return { kind: "stored", latest: (asked.request as AdoptRequest).target.latest };
   if (asked.kind !== "replicate") return hasNothing(asked);
-  const { items } = asked.request as PeerCalls["replicate"]["request"];
+  const { items } = asked.request as PeerRequest<"replicate">;
   return { results: items.map(({ after, rows }) => ({ kind: "stored", latest: after + rows.length })) };
 }

@@ -1,9 +1,9 @@
+import type { PeerAnswer } from "../../../src/cluster/peers/messages.ts";
 import { sharedOf } from "../../../src/cluster/replication/shared-context.ts";
 import { decodeEntry, encodeEntry } from "../../../src/core/entry-wire.ts";
 import { contentHash } from "../../../src/core/entry.ts";
 import { ReplicationCounts } from "../../../src/cluster/replication/open-contexts.ts";
 import { Rewriter, type RewriterParts } from "../../../src/cluster/replication/repair-keeper.ts";
-import type { PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import { contextId, flipped, type RepairNode, RepairWorld, textOf } from "./repair-world.ts";
 import { factsOf, hasher, input } from "../../support/ledger-world.ts";
 import { silentLog } from "../../support/silent-log.ts";
@@ -135,7 +135,7 @@ test("what another holder has does not take the place of what can be read here a
     if (kind !== "rows") return answer;
     // The disk answers again, and that node has another entry, which was never committed.
     follower.broken.length = 0;
-    const [row] = (answer as PeerCalls["rows"]["answer"]).rows;
+    const [row] = (answer as PeerAnswer<"rows">).rows;
     const entry = { ...decodeEntry(row?.wire ?? new Uint8Array()), payload: Buffer.from("never committed") };
     const other = { wire: encodeEntry(entry), contentHash: contentHash(contextId, entry, hasher) };
     return { rows: [other] } as unknown as typeof answer;

@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Follower } from "../../../src/cluster/replication/follower.ts";
 import { SerialQueue } from "../../../src/tasks/serial.ts";
 import { CatchUp, takeOver } from "../../../src/cluster/replication/takeover.ts";
-import type { Holding, PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
+import type { Holding } from "../../../src/cluster/rules/peer-messages.ts";
 import { placementOrder } from "../../../src/cluster/rules/placement.ts";
 import type { Terms } from "../../../src/cluster/rules/terms.ts";
 import { FakeParts, unreachable } from "./fake-parts.ts";
@@ -44,7 +45,7 @@ test("a takeover asks the holders that stand when it promises itself, not those 
   const run = takeOver(copy as unknown as Follower, claim);
   await fake.time.run(10_000);
   await run;
-  const asked = fake.asked.map(({ request }) => (request as PeerCalls["prepare"]["request"]).holders.join());
+  const asked = fake.asked.map(({ request }) => (request as PeerRequest<"prepare">).holders.join());
   expect(new Set(asked)).toEqual(new Set(["a,b,d"]));
   expect(begun).toEqual([["a", "b", "d"]]);
 });

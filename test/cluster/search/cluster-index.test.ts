@@ -2,8 +2,8 @@
 
 import { expect, test } from "bun:test";
 import { clusterTiming } from "../../../src/cluster/forwarding/cluster-parts.ts";
+import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Peers } from "../../../src/cluster/peers/peers.ts";
-import type { ForwardRequest } from "../../../src/cluster/rules/peer-messages.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import { ClusterIndex } from "../../../src/cluster/search/cluster-index.ts";
 import { findCall, type FindQuestion } from "../../../src/cluster/search/index-calls.ts";
@@ -47,7 +47,9 @@ class SearchedWorld extends ReplicatedWorld {
     super({ nodes: 3, replicas: 3, writeCopies });
     for (const node of this.nodes) {
       const { nodeId, replication: routing, view } = node;
-      const relays = { call: (to: string, _: string, request: ForwardRequest) => this.#call(to, request) };
+      const relays = {
+        call: (to: string, _: string, request: PeerRequest<"forward">) => this.#call(to, request),
+      };
       const parts = {
         routing,
         clock: turnClock,
@@ -91,7 +93,7 @@ class SearchedWorld extends ReplicatedWorld {
     return [leader, second, third];
   }
 
-  async #call(nodeId: string, { method, body, hops }: ForwardRequest): Promise<{ body: unknown }> {
+  async #call(nodeId: string, { method, body, hops }: PeerRequest<"forward">): Promise<{ body: unknown }> {
     if (this.older.has(nodeId)) throw refused("FORWARD_UNKNOWN", "unknown");
     return {
       body: await new Map(this.#indexes.get(nodeId)?.answers).get(method)?.(body, {

@@ -1,9 +1,9 @@
+import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { PeerAnswers } from "../../../src/cluster/replication/replication.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { type GroupItem, groupStream } from "../../../src/groups/discovery-service.ts";
 import { ClusterGroups } from "../../../src/cluster/groups/cluster-groups.ts";
 import type { GroupTiming } from "../../../src/cluster/groups/group-answers.ts";
-import type { PeerCallKind, RelayRequest } from "../../../src/cluster/rules/peer-messages.ts";
 import type { Peers, PeerStreamKind } from "../../../src/cluster/peers/peers.ts";
 import { Relays } from "../../../src/cluster/peers/relays.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
@@ -197,7 +197,11 @@ export class GroupWorld {
         );
         const answer =
           kind === "relay"
-            ? await this.#node(Number(to.slice(0, 1))).relays.handle(from, request as RelayRequest, signal)
+            ? await this.#node(Number(to.slice(0, 1))).relays.handle(
+                from,
+                request as PeerRequest<"relay">,
+                signal,
+              )
             : await answerOf(groups, { from, kind, request: request as never, signal });
         if (this.lossy.has(link) || this.#node(Number(to.slice(0, 1))).groups !== groups)
           throw failure("PEER_LOST");

@@ -1,5 +1,5 @@
+import type { PeerAnswer, PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
-import type { PeerCallKind, PeerCalls } from "../../../src/cluster/rules/peer-messages.ts";
 import {
   readAnswer,
   readError,
@@ -40,8 +40,8 @@ export const goodPeerConditions: PeerConditions = {
 export type PeerServer = <Kind extends PeerCallKind>(
   from: string,
   kind: Kind,
-  request: PeerCalls[Kind]["request"],
-) => Promise<PeerCalls[Kind]["answer"]>;
+  request: PeerRequest<Kind>,
+) => Promise<PeerAnswer<Kind>>;
 
 interface Serving {
   readonly server: PeerServer;
@@ -124,10 +124,10 @@ export class SimulatedPeers {
       readonly process: Process;
       readonly to: string;
       readonly kind: Kind;
-      readonly request: PeerCalls[Kind]["request"];
+      readonly request: PeerRequest<Kind>;
     },
     options: CallOptions,
-  ): Promise<PeerCalls[Kind]["answer"]> {
+  ): Promise<PeerAnswer<Kind>> {
     const { from, process, to, kind } = call;
     const sent = this.#read(kind, () => writeRequest(kind, call.request));
     this.calls += 1;
