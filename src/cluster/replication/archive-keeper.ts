@@ -29,32 +29,19 @@ const retryMsMax = 30_000;
  * Offers what was superseded here to the leader of its context, again and again, until all of it is in the committed history
  * there; and takes what others offer, where this node is the leader.
  */
-export class ArchiveKeeper {
+export class ArchiveKeeper extends RetriedWork {
   readonly #parts: ArchiveKeeperParts;
   readonly #merging = new SerialQueue();
-  readonly #offering: RetriedWork;
   #pending = 0;
 
   constructor(parts: ArchiveKeeperParts) {
+    super(parts, { ...replicationTiming, retryMsMax }, "superseded entries were not sent to the leader");
     this.#parts = parts;
-    const bounds = { ...replicationTiming, retryMsMax };
-    this.#offering = new RetriedWork(parts, bounds, "superseded entries were not sent to the leader", () =>
-      this.#offerAll(),
-    );
   }
 
   /** Archives that were not settled when they were last offered. */
   get pending(): number {
     return this.#pending;
-  }
-
-  /** There may be something to offer. */
-  wake(): void {
-    this.#offering.wake();
-  }
-
-  stop(): void {
-    this.#offering.stop();
   }
 
   /**
@@ -101,7 +88,7 @@ export class ArchiveKeeper {
   }
 
   /** Returns true if nothing is left to offer. */
-  async #offerAll(): Promise<boolean> {
+  protected async work(): Promise<boolean> {
     const archives = await this.#parts.replicas.archives(undefined);
     this.#pending = archives.length;
     let isOver = archives.length < limits.archivesListedMax;

@@ -146,7 +146,7 @@ export class ClusterReplication implements ReplicationView {
     };
   }
 
-  /** Compares copies of equal length by their roots, and shorter ones with the beginning of this node's, if it has one. */
+  /** Compares shorter copies with the beginning of this node's, if it has one. */
   async #isForked(
     contextId: string,
     nodeIds: readonly string[],
@@ -154,9 +154,6 @@ export class ClusterReplication implements ReplicationView {
   ): Promise<boolean> {
     const { replication, view } = this.#node.running;
     const copies = answers.filter((answer): answer is Holding => !("error" in answer));
-    for (const one of copies)
-      for (const other of copies)
-        if (one.latest === other.latest && !sameBytes(one.root, other.root)) return true;
     const own = answers[nodeIds.indexOf(view.selfId)];
     if (own === undefined || "error" in own) return false;
     for (const { latest, root } of copies) {

@@ -153,27 +153,27 @@ export class Retry {
 }
 
 /** Work that is done when there may be some, once at a time, and again after a while as long as something is left of it. */
-export class RetriedWork {
+export abstract class RetriedWork {
   readonly #log: Log;
   readonly #failure: string;
-  readonly #work: () => Promise<boolean>;
   readonly #retry: Retry;
   readonly #stopping = new AbortController();
   #isRunning = false;
   #isAwake = false;
 
-  /** `work` returns true if nothing is left; `failure` is logged if it rejects. */
+  /** `failure` is logged if the work rejects. */
   constructor(
     parts: Pick<ReplicationParts, "clock" | "random" | "log">,
     bounds: RetryBounds,
     failure: string,
-    work: () => Promise<boolean>,
   ) {
     this.#log = parts.log;
     this.#failure = failure;
-    this.#work = work;
     this.#retry = new Retry(parts, bounds, 2);
   }
+
+  /** Returns true if nothing is left. */
+  protected abstract work(): Promise<boolean>;
 
   get isStopped(): boolean {
     return this.signal.aborted;
@@ -203,7 +203,7 @@ export class RetriedWork {
     while (this.#isAwake && !this.isStopped) {
       this.#isAwake = false;
       try {
-        isDone = await this.#work();
+        isDone = await this.work();
       } catch (error) {
         isDone = false;
         logFailure(this.#log, this.#failure, error);

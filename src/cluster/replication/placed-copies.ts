@@ -41,16 +41,14 @@ interface Round {
  * those that are to keep it, and each of them has heard of it. The node tells the others once it is so. Then they know
  * of everything that it had, and may begin new contexts should it be dead: what it has begun since was promised by more than half of these nodes.
  */
-export class PlacedCopies {
+export class PlacedCopies extends RetriedWork {
   readonly #parts: PlacedCopiesParts;
-  readonly #looking: RetriedWork;
   #round: Round | undefined;
 
   constructor(parts: PlacedCopiesParts) {
+    super(parts, { retryMsMin: 500, retryMsMax: 5000 }, notLookedThrough);
     this.#parts = parts;
-    const bounds = { retryMsMin: 500, retryMsMax: 5000 };
-    this.#looking = new RetriedWork(parts, bounds, notLookedThrough, () => this.#look());
-    this.#looking.wake();
+    this.wake();
   }
 
   /** The mark of the roster that all of it has found its place in; undefined before, and while a node is about to leave. */
@@ -72,11 +70,7 @@ export class PlacedCopies {
   /** The cluster looks different. */
   changed(): void {
     this.#follow();
-    if (this.#round !== undefined && !this.#isOver(this.#round)) this.#looking.wake();
-  }
-
-  stop(): void {
-    this.#looking.stop();
+    if (this.#round !== undefined && !this.#isOver(this.#round)) this.wake();
   }
 
   /** Begins again if the roster is another one. */
@@ -94,7 +88,7 @@ export class PlacedCopies {
   }
 
   /** Returns true if there is nothing to do until the cluster changes. */
-  async #look(): Promise<boolean> {
+  protected async work(): Promise<boolean> {
     this.#follow();
     const round = this.#round;
     if (round === undefined) return true;
@@ -175,9 +169,8 @@ const beginsMs = 5000;
  * leave, and others take their copies one context after the other once they have joined; and entries that only those had besides it
  * which are lost for good, until others have theirs. It tells them, because nobody may begin a context again that is here.
  */
-export class SoleCopies {
+export class SoleCopies extends RetriedWork {
   readonly #parts: ReplicationParts;
-  readonly #looking: RetriedWork;
   readonly #unsubscribe: () => void;
   readonly #beginsMs: number;
   #mayBe = true;
@@ -190,15 +183,15 @@ export class SoleCopies {
   #roster: readonly string[] = [];
 
   constructor(parts: ReplicationParts, options: { readonly beginsMs?: number } = {}) {
+    super(parts, replicationTiming, notLookedThrough);
     this.#parts = parts;
     this.#beginsMs = options.beginsMs ?? beginsMs;
-    this.#looking = new RetriedWork(parts, replicationTiming, notLookedThrough, () => this.#look());
     this.#unsubscribe = parts.view.onChange(() => {
       this.#noteNodes();
-      if (this.#mayBe) this.#looking.wake();
+      if (this.#mayBe) this.wake();
     });
     this.#noteNodes();
-    this.#looking.wake();
+    this.wake();
   }
 
   /** False only if there are none, or if one copy of each is all that is wanted. */
@@ -206,9 +199,9 @@ export class SoleCopies {
     return this.#parts.rules.replicas > 1 && (this.#mayBe || this.#beginsAlone);
   }
 
-  stop(): void {
+  override stop(): void {
     this.#unsubscribe();
-    this.#looking.stop();
+    super.stop();
   }
 
   /** One that waits for its cluster has nobody on its roster, and begins nothing: it may have what it had before. */
@@ -235,7 +228,7 @@ export class SoleCopies {
   }
 
   /** Returns true if there is nothing to look for until the cluster changes. */
-  async #look(): Promise<boolean> {
+  protected async work(): Promise<boolean> {
     this.#noteNodes();
     if (this.#beginsAlone) return true;
     const nowMs = this.#parts.clock.monotonicMs();

@@ -33,11 +33,10 @@ type RepairKeeperParts = Omit<ReplicationInside, "locations">;
  * Repairs what is found to be damaged on this node, one entry after the other, with what other replicas have: at once when it is
  * found, and again and again while nobody has what is needed.
  */
-export class RepairKeeper {
+export class RepairKeeper extends RetriedWork {
   readonly #parts: RepairKeeperParts;
   readonly #timing: RepairTiming;
   readonly #forget: () => void;
-  readonly #repairing: RetriedWork;
   readonly #rewriter: Rewriter;
   /** Contexts in which something is wrong that no tree explains: they are not read again and again. */
   readonly #hopeless = new Set<string>();
@@ -45,10 +44,10 @@ export class RepairKeeper {
   readonly #rewritten = new Set<string>();
 
   constructor(parts: RepairKeeperParts, timing = repairTiming) {
+    super(parts, timing, "a round of repairs failed");
     this.#parts = parts;
     this.#timing = timing;
-    this.#repairing = new RetriedWork(parts, timing, "a round of repairs failed", () => this.#repairAll());
-    this.#rewriter = new Rewriter({ ...parts, signal: this.#repairing.signal });
+    this.#rewriter = new Rewriter({ ...parts, signal: this.signal });
     this.#forget = parts.replicas.repairs.onFound(() => {
       this.#hopeless.clear();
       this.wake();
@@ -57,22 +56,17 @@ export class RepairKeeper {
     this.wake();
   }
 
-  /** There may be something to repair, or somebody new to repair it with. */
-  wake(): void {
-    this.#repairing.wake();
-  }
-
-  stop(): void {
-    this.#repairing.stop();
+  override stop(): void {
+    super.stop();
     this.#forget();
   }
 
   /** Returns true if nothing is left that can be repaired. */
-  async #repairAll(): Promise<boolean> {
+  protected async work(): Promise<boolean> {
     const { replicas, contexts, log } = this.#parts;
     let isDone = true;
     for (const damaged of await replicas.repairs.contexts()) {
-      if (this.#repairing.isStopped) return true;
+      if (this.isStopped) return true;
       const { contextId } = damaged;
       try {
         if (!(await contexts.use(contextId, (replica) => this.#repairCopy(replica, damaged)))) isDone = false;
@@ -88,7 +82,7 @@ export class RepairKeeper {
     let isDone = true;
     let isUnwritable = this.#parts.replicas.repairs.isUncuttable(replica.contextId);
     for (const sequence of sequences) {
-      if (this.#repairing.isStopped) return true;
+      if (this.isStopped) return true;
       const outcome = await this.#repairEntry(replica, sequence);
       if (outcome === "unwritable") isUnwritable = true;
       if (outcome !== "intact") isDone = false;
@@ -133,8 +127,7 @@ export class RepairKeeper {
     // They are marked now, and repaired before the tree is looked at again.
     if (damaged > 0) return false;
     const verifies = async (): Promise<boolean> => {
-      if (!(await replicas.repairs.verifyAll(state, this.#repairing.signal)))
-        return this.#repairing.isStopped;
+      if (!(await replicas.repairs.verifyAll(state, this.signal))) return this.isStopped;
       this.#rewritten.delete(contextId);
       return true;
     };
