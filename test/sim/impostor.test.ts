@@ -45,8 +45,8 @@ describe("a member that lives keeps its name from somebody else who says that it
 
     simulation.run(soonMs);
     expect(places(cluster, others)).toEqual(others.map(() => "alive where it is"));
-    expect(cluster.node(victim).counters.refutations).toBeGreaterThan(0);
-    expect(cluster.node(others[0] ?? 0).counters.nameConflicts).toBeGreaterThan(0);
+    expect(cluster.node(victim).node.counters.refutations).toBeGreaterThan(0);
+    expect(cluster.node(others[0] ?? 0).node.counters.nameConflicts).toBeGreaterThan(0);
     simulation.run(60_000);
     expect(places(cluster, others)).toEqual(others.map(() => "alive where it is"));
   });

@@ -47,13 +47,6 @@ export class GossipDriver {
   #endpoint: Endpoint | undefined;
   #ended: Promise<void> | undefined;
 
-  /** Returns a driver that has begun. */
-  static async start(options: GossipDriverOptions): Promise<GossipDriver> {
-    const driver = new GossipDriver(options);
-    await driver.begin();
-    return driver;
-  }
-
   constructor(options: GossipDriverOptions) {
     this.#options = options;
     this.counters = options.counters ?? new GossipCounts();

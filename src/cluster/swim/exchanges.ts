@@ -1,12 +1,10 @@
 import { type Endpoint, sameEndpoint } from "./endpoint.ts";
-import type { Gossiper } from "./gossiper.ts";
 import type { StreamId } from "./machine.ts";
 import { stateCodes } from "./member-table.ts";
 import type { NodeContext } from "./node-context.ts";
-import type { Rumours } from "./rumours.ts";
-import type { StreamOutcome, Streams } from "./streams.ts";
+import type { StreamOutcome } from "./streams.ts";
 import { pushPullInterval } from "./timing.ts";
-import { isFlexible, movedInto, narrow, type VersionAgreement, type VersionRange } from "./versions.ts";
+import { isFlexible, movedInto, narrow, type VersionRange } from "./versions.ts";
 import { type EncodedState, encodePushPull, nodeStatePrefix } from "./wire/message-codec.ts";
 import { type Alive, type NodeState, nodeStates, type PushPull } from "./wire/messages.ts";
 
@@ -24,21 +22,10 @@ interface Failure {
 /** Exchanges of whole states: to join, at intervals with somebody at random, and to find lost members again. */
 export class Exchanges {
   readonly #node: NodeContext;
-  readonly #gossiper: Gossiper;
-  readonly #rumours: Rumours;
-  readonly #versions: VersionAgreement;
-  readonly #streams: Streams;
   #seeds: readonly Endpoint[] = [];
 
-  constructor(
-    node: NodeContext,
-    parts: { gossiper: Gossiper; rumours: Rumours; versions: VersionAgreement; streams: Streams },
-  ) {
+  constructor(node: NodeContext) {
     this.#node = node;
-    this.#gossiper = parts.gossiper;
-    this.#rumours = parts.rumours;
-    this.#versions = parts.versions;
-    this.#streams = parts.streams;
   }
 
   start(): void {
@@ -98,7 +85,7 @@ export class Exchanges {
   answer(stream: StreamId, asked: PushPull): void {
     const range = this.#rangeWith(asked.states);
     this.#merge(asked.states);
-    this.#streams.reply(stream, this.#encode(false, range));
+    this.#node.streams.reply(stream, this.#encode(false, range));
   }
 
   #exchange(
@@ -107,13 +94,18 @@ export class Exchanges {
     ended?: (failure: Failure | undefined, members: number) => void,
   ): void {
     const { streamTimeoutMs } = this.#node.options.timing;
-    this.#streams.open(to, this.#encode(join, this.#versions.range()), streamTimeoutMs, (outcome) => {
-      const refused = join ? this.#firstRefused(statesOf(outcome)) : undefined;
-      if (refused !== undefined) this.#node.outbox.notice({ kind: "member-refused", ...refused });
-      const failure =
-        refused === undefined ? this.#mergeAnswer(to, outcome) : { ...refused, isRefusal: true };
-      ended?.(failure, failure === undefined ? statesOf(outcome).length : 0);
-    });
+    this.#node.streams.open(
+      to,
+      this.#encode(join, this.#node.versions.range()),
+      streamTimeoutMs,
+      (outcome) => {
+        const refused = join ? this.#firstRefused(statesOf(outcome)) : undefined;
+        if (refused !== undefined) this.#node.outbox.notice({ kind: "member-refused", ...refused });
+        const failure =
+          refused === undefined ? this.#mergeAnswer(to, outcome) : { ...refused, isRefusal: true };
+        ended?.(failure, failure === undefined ? statesOf(outcome).length : 0);
+      },
+    );
   }
 
   /** Returns what went wrong, undefined if all is merged. */
@@ -126,7 +118,7 @@ export class Exchanges {
     const { message } = outcome;
     if (message.kind === "error") return { reason: `the other node says: ${message.error}` };
     if (message.kind !== "push-pull") return { reason: `the answer is no state but ${message.kind}` };
-    const { self, table } = this.#node;
+    const { self, table, gossiper } = this.#node;
     const before = self.incarnation;
     const refusal = this.#merge(message.states);
     if (refusal !== undefined) return { reason: refusal };
@@ -134,7 +126,7 @@ export class Exchanges {
     // It holds something untrue about this node, and might otherwise hear of it last.
     if (self.incarnation !== before) {
       const [slot = -1] = table.pick(1, (other) => sameEndpoint(table.profileOf(other).endpoint, from));
-      this.#gossiper.send(slot, from, self.alive());
+      gossiper.send(slot, from, self.alive());
     }
     return undefined;
   }
@@ -163,7 +155,7 @@ export class Exchanges {
   #merge(states: readonly NodeState[]): string | undefined {
     const { counters, outbox, self } = this.#node;
     const alive = states.filter(({ state, name }) => state === nodeStates.alive && name !== self.name);
-    const refusal = this.#versions.refusal(alive.map(({ versions }) => versions));
+    const refusal = this.#node.versions.refusal(alive.map(({ versions }) => versions));
     if (refusal !== undefined) {
       counters.versionsRefused++;
       outbox.notice({ kind: "versions-refused", reason: refusal });
@@ -175,14 +167,13 @@ export class Exchanges {
 
   #apply({ name: node, state, ...said }: NodeState): void {
     const { incarnation } = said;
-    const { self, table } = this.#node;
+    const { self, table, rumours } = this.#node;
     const asAlive: Alive = { kind: "alive", node, ...said };
-    if (state === nodeStates.alive) this.#rumours.alive(asAlive);
-    else if (node !== self.name && table.find(node) === -1)
-      this.#rumours.gone(asAlive, state === nodeStates.left);
-    else if (state === nodeStates.left) this.#rumours.dead({ kind: "dead", node, incarnation, from: node });
+    if (state === nodeStates.alive) rumours.alive(asAlive);
+    else if (node !== self.name && table.find(node) === -1) rumours.gone(asAlive, state === nodeStates.left);
+    else if (state === nodeStates.left) rumours.dead({ kind: "dead", node, incarnation, from: node });
     // Dead only as far as the other knows: it gets the time of a suspect to contradict.
-    else this.#rumours.suspect({ kind: "suspect", node, incarnation, from: self.name });
+    else rumours.suspect({ kind: "suspect", node, incarnation, from: self.name });
   }
 
   /** Returns what all versions must lie within for members and newcomers. */
@@ -190,18 +181,18 @@ export class Exchanges {
     const strangers = states.filter(
       ({ state, versions }) => state === nodeStates.alive && !isFlexible(versions),
     );
-    return strangers.map(({ versions }) => versions).reduce(narrow, this.#versions.range());
+    return strangers.map(({ versions }) => versions).reduce(narrow, this.#node.versions.range());
   }
 
   /** Members that move to the versions of `range` once they hear of them, dead ones too, are shown as if they had. */
   #encode(join: boolean, range: VersionRange): Uint8Array {
-    const { self, table } = this.#node;
+    const { self, table, rumours } = this.#node;
     const { prefix, incarnation } = self;
     const states: EncodedState[] = [{ prefix, incarnation, state: nodeStates.alive }];
     if (self.standing === "leaving") states[0] = { prefix, incarnation, state: nodeStates.left };
     if (self.standing === "stopping") states[0] = { prefix, incarnation, state: nodeStates.dead };
     for (const slot of table.slots()) {
-      if (this.#rumours.isHearsay(slot)) continue;
+      if (rumours.isHearsay(slot)) continue;
       states.push({
         prefix: this.#prefixOf(slot, range),
         incarnation: table.incarnationOf(slot),
@@ -218,12 +209,12 @@ export class Exchanges {
   }
 
   #forgetLeft(): void {
-    const { table, nowMs } = this.#node;
+    const { table, nowMs, rumours } = this.#node;
     for (const slot of [...table.retired()]) {
       const isOld = nowMs - (table.since(slot) ?? nowMs) > leftRememberedMs;
       if (table.stateOf(slot) !== stateCodes.left || !isOld) continue;
       table.remove(slot);
-      this.#rumours.removed(slot);
+      rumours.removed(slot);
     }
   }
 }

@@ -1,16 +1,21 @@
 import { GossipCounts } from "../membership/cluster.ts";
 import { limits } from "../../core/limits.ts";
 import type { Endpoint } from "./endpoint.ts";
+import { Exchanges } from "./exchanges.ts";
+import { Gossiper } from "./gossiper.ts";
 import type { Effect, Notice, StreamId, Timer } from "./machine.ts";
 import { MemberTable, NameTable } from "./member-table.ts";
+import { Prober } from "./prober.ts";
+import { Rumours } from "./rumours.ts";
+import { Streams } from "./streams.ts";
 import type { SwimOptions } from "./swim-options.ts";
 import type { Timing } from "./timing.ts";
-import { defaultDelegate, ownVersions } from "./versions.ts";
+import { defaultDelegate, ownVersions, VersionAgreement } from "./versions.ts";
 import { nodeStatePrefix } from "./wire/message-codec.ts";
 import type { Alive, Refusal } from "./wire/messages.ts";
 import { PacketCodec } from "./wire/packet-codec.ts";
 
-/** What the parts of one node share. */
+/** The parts of one node, and what they share. */
 export class NodeContext {
   readonly options: SwimOptions;
   readonly self: LocalNode;
@@ -19,6 +24,12 @@ export class NodeContext {
   readonly outbox = new Outbox();
   readonly counters: GossipCounts;
   readonly codec: PacketCodec;
+  readonly gossiper = new Gossiper(this);
+  readonly versions = new VersionAgreement(this);
+  readonly rumours = new Rumours(this);
+  readonly streams = new Streams(this);
+  readonly exchanges = new Exchanges(this);
+  readonly prober: Prober;
   /** The time of the input that is being handled, in milliseconds. */
   nowMs = 0;
 
@@ -29,6 +40,7 @@ export class NodeContext {
     this.awareness = new Awareness(options.timing);
     this.codec = new PacketCodec(options);
     this.counters = options.counters ?? new GossipCounts();
+    this.prober = new Prober(this);
   }
 
   /** Members that count, this node included: what waits and repetitions grow with. */

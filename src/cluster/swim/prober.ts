@@ -1,10 +1,8 @@
 import type { Endpoint } from "./endpoint.ts";
-import type { Gossiper } from "./gossiper.ts";
 import type { StreamId } from "./machine.ts";
 import { stateCodes } from "./member-table.ts";
 import type { NodeContext } from "./node-context.ts";
-import type { Rumours } from "./rumours.ts";
-import type { StreamOutcome, Streams } from "./streams.ts";
+import type { StreamOutcome } from "./streams.ts";
 import { answersStreamPings, protocolMaxOf, sendsNacks } from "./versions.ts";
 import { encodeMessage, encodeStreamMessage } from "./wire/message-codec.ts";
 import type { Ack, IndirectPing, Nack, Ping, Source } from "./wire/messages.ts";
@@ -42,19 +40,13 @@ const seqNoEnd = 2 ** 32;
  */
 export class Prober {
   readonly #node: NodeContext;
-  readonly #gossiper: Gossiper;
-  readonly #rumours: Rumours;
   /** Begins anywhere: acks of an earlier life of this node, and made-up ones, hardly ever meet a probe. */
   #seqNo: number;
-  readonly #streams: Streams;
   #round: Round | undefined;
   readonly #relays = new Map<number, Relay>();
 
-  constructor(node: NodeContext, gossiper: Gossiper, rumours: Rumours, streams: Streams) {
+  constructor(node: NodeContext) {
     this.#node = node;
-    this.#streams = streams;
-    this.#gossiper = gossiper;
-    this.#rumours = rumours;
     this.#seqNo = node.options.random.below(seqNoEnd - 1);
   }
 
@@ -75,7 +67,7 @@ export class Prober {
   timeout(seqNo: number): void {
     const round = this.#round;
     if (round?.seqNo !== seqNo) return;
-    const { table, options, nowMs } = this.#node;
+    const { table, options, nowMs, gossiper, streams } = this.#node;
     const { slot, name } = round;
     const { endpoint, versions } = table.profileOf(slot);
     round.isIndirect = true;
@@ -88,14 +80,12 @@ export class Prober {
       const profile = table.profileOf(helper);
       const nack = protocolMaxOf(profile.versions) >= sendsNacks;
       if (nack) round.nacksExpected++;
-      this.#gossiper.send(helper, profile.endpoint, { ...ask, nack });
+      gossiper.send(helper, profile.endpoint, { ...ask, nack });
     }
     if (protocolMaxOf(versions) < answersStreamPings) return;
     const ping = encodeStreamMessage({ kind: "ping", seqNo, node: name, source: this.#source() });
     const left = Math.max(1, round.endsMs - nowMs);
-    round.stream = this.#streams.open(endpoint, ping, left, (outcome) =>
-      this.#streamAnswered(round, outcome),
-    );
+    round.stream = streams.open(endpoint, ping, left, (outcome) => this.#streamAnswered(round, outcome));
   }
 
   /** Suspects the member of the probe `seqNo` if it has got no answer. */
@@ -103,12 +93,12 @@ export class Prober {
     const round = this.#round;
     if (round?.seqNo !== seqNo) return;
     this.#finish(round);
-    const { awareness, counters, self } = this.#node;
+    const { awareness, counters, self, rumours } = this.#node;
     counters.probesFailed++;
     // Helpers that said nothing at all make it likely that it is this node that does not hear.
     awareness.change(round.nacksExpected > 0 ? round.nacksExpected - round.nacks : 1);
     const { name: node, incarnation } = round;
-    this.#rumours.suspect({ kind: "suspect", node, incarnation, from: self.name });
+    rumours.suspect({ kind: "suspect", node, incarnation, from: self.name });
   }
 
   /** Tells the asker of the ping `seqNo` that its member did not answer. */
@@ -121,8 +111,8 @@ export class Prober {
 
   /** Answers a ping that came over a stream; the stream ends either way. */
   streamPing(stream: StreamId, { seqNo, node }: Ping): void {
-    if (node !== "" && node !== this.#node.self.name) return this.#streams.close(stream);
-    this.#streams.reply(stream, encodeStreamMessage({ kind: "ack", seqNo, payload: nothing }));
+    if (node !== "" && node !== this.#node.self.name) return this.#node.streams.close(stream);
+    this.#node.streams.reply(stream, encodeStreamMessage({ kind: "ack", seqNo, payload: nothing }));
   }
 
   /** Answers a ping, unless another node is meant. */
@@ -142,7 +132,7 @@ export class Prober {
     const port = ask.port === 0 ? this.#node.self.endpoint.port : ask.port;
     const target = this.#node.table.find(ask.node);
     const ping = { kind: "ping", seqNo, node: ask.node, source: this.#source() } as const;
-    this.#gossiper.send(target, { address: ask.address, port }, ping);
+    this.#node.gossiper.send(target, { address: ask.address, port }, ping);
   }
 
   ack(seqNo: number): void {
@@ -180,7 +170,7 @@ export class Prober {
 
   #finish(round: Round): void {
     this.#round = undefined;
-    if (round.stream !== undefined) this.#streams.close(round.stream);
+    if (round.stream !== undefined) this.#node.streams.close(round.stream);
   }
 
   #next(): number | undefined {
@@ -196,7 +186,7 @@ export class Prober {
   }
 
   #probe(slot: number): void {
-    const { table, awareness, nowMs, options, outbox, self } = this.#node;
+    const { table, awareness, nowMs, options, outbox, self, gossiper } = this.#node;
     const { endpoint, name } = table.profileOf(slot);
     const { probeIntervalMs, probeTimeoutMs } = options.timing;
     const seqNo = this.#nextSeqNo();
@@ -207,7 +197,7 @@ export class Prober {
     const ping = encodeMessage({ kind: "ping", seqNo, node: name, source: this.#source() });
     const isSuspect = table.stateOf(slot) !== stateCodes.alive;
     const suspect = { kind: "suspect", node: name, incarnation, from: self.name } as const;
-    this.#gossiper.sendAll(slot, endpoint, isSuspect ? [ping, encodeMessage(suspect)] : [ping]);
+    gossiper.sendAll(slot, endpoint, isSuspect ? [ping, encodeMessage(suspect)] : [ping]);
     outbox.timer("probe-timeout", probeTimeoutMs, seqNo);
     outbox.timer("probe-end", waitMs, seqNo);
   }
@@ -218,7 +208,7 @@ export class Prober {
   }
 
   #answer(asker: string, to: Endpoint, message: Ack | Nack): void {
-    this.#gossiper.send(this.#node.table.find(asker), to, message);
+    this.#node.gossiper.send(this.#node.table.find(asker), to, message);
   }
 
   #nextSeqNo(): number {

@@ -3,12 +3,11 @@ import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { Moves, Suspicion } from "./doubts.ts";
 import { type Endpoint, normalAddress, sameEndpoint } from "./endpoint.ts";
-import type { Gossiper } from "./gossiper.ts";
 import type { Effect } from "./machine.ts";
 import { notDead, noMember, sameParts, stateCodes } from "./member-table.ts";
 import type { NodeContext } from "./node-context.ts";
 import { suspicionTimeout } from "./timing.ts";
-import { areVersions, defaultDelegate, movedInto, ownVersions, type VersionAgreement } from "./versions.ts";
+import { areVersions, defaultDelegate, movedInto, ownVersions } from "./versions.ts";
 import { encodeMessage } from "./wire/message-codec.ts";
 import type { Alive, Dead, Suspect } from "./wire/messages.ts";
 
@@ -27,8 +26,6 @@ type Change = Extract<Effect, { kind: "member" }>["change"];
  */
 export class Rumours {
   readonly #node: NodeContext;
-  readonly #gossiper: Gossiper;
-  readonly #versions: VersionAgreement;
   readonly #suspicions = new Map<number, Suspicion>();
   /** Members that left because somebody forgot them. */
   readonly #forgotten = new Set<number>();
@@ -38,10 +35,8 @@ export class Rumours {
   readonly #answeredMs = new Map<number, number>();
   readonly #moves = new Moves();
 
-  constructor(node: NodeContext, gossiper: Gossiper, versions: VersionAgreement) {
+  constructor(node: NodeContext) {
     this.#node = node;
-    this.#gossiper = gossiper;
-    this.#versions = versions;
   }
 
   isForgotten(slot: number): boolean {
@@ -199,7 +194,7 @@ export class Rumours {
     }
     const { incarnation } = message;
     const isSame =
-      !isElsewhere && sameBytes(message.meta, self.meta) && this.#versions.mayBeOwn(message.versions);
+      !isElsewhere && sameBytes(message.meta, self.meta) && this.#node.versions.mayBeOwn(message.versions);
     if (incarnation < self.incarnation || (incarnation === self.incarnation && isSame)) return;
     if (this.#isPlausible(incarnation)) this.#accused("alive", incarnation, self.name);
   }
@@ -221,17 +216,17 @@ export class Rumours {
    * gossip, however many pass the accusation on.
    */
   #answerAccuser(name: string): void {
-    const { table, self, nowMs, options } = this.#node;
+    const { table, self, nowMs, options, gossiper } = this.#node;
     const slot = table.find(name);
     if (slot === -1 || !table.isActive(slot)) return;
     const sinceMs = nowMs - (this.#answeredMs.get(slot) ?? Number.NEGATIVE_INFINITY);
     if (sinceMs < options.timing.gossipIntervalMs) return;
     this.#answeredMs.set(slot, nowMs);
-    this.#gossiper.sendAlone(slot, table.profileOf(slot).endpoint, self.alive());
+    gossiper.sendAlone(slot, table.profileOf(slot).endpoint, self.alive());
   }
 
   #broadcastSelf(): void {
-    this.#gossiper.broadcast(encodeMessage(this.#node.self.alive()), selfSubject);
+    this.#node.gossiper.broadcast(encodeMessage(this.#node.self.alive()), selfSubject);
   }
 
   /** Tells if a known member may be where a message says it is. */
@@ -250,7 +245,7 @@ export class Rumours {
 
   /** Tells if all members understand the versions of one that comes, or comes back. */
   #areUnderstood({ versions, node: name }: Alive): boolean {
-    const refusal = this.#versions.refusal([versions]);
+    const refusal = this.#node.versions.refusal([versions]);
     if (refusal === undefined) return true;
     this.#node.counters.versionsRefused++;
     this.#node.outbox.notice({ kind: "versions-refused", reason: `member ${quote(name)}: ${refusal}` });
@@ -272,7 +267,7 @@ export class Rumours {
     const { table, nowMs } = this.#node;
     const { meta, versions, incarnation } = message;
     const before = table.stateOf(slot);
-    const rangeBefore = this.#versions.range();
+    const rangeBefore = this.#node.versions.range();
     const profile = table.names.profile(slot, { endpoint, meta, versions });
     const isChanged = isNew || !sameParts(table.profileOf(slot), profile);
     this.#suspicions.delete(slot);
@@ -281,7 +276,7 @@ export class Rumours {
     if (!isNew) this.#move(slot, message, endpoint);
     table.setProfile(slot, profile);
     table.setState(slot, stateCodes.alive, incarnation, nowMs);
-    const range = this.#versions.range();
+    const range = this.#node.versions.range();
     this.#passOn(slot, { ...message, ...endpoint, versions: movedInto(range, versions) });
     if (before === stateCodes.dead || before === stateCodes.left) this.#changed(slot, "joined");
     else if (isChanged) this.#changed(slot, "updated");
@@ -293,7 +288,7 @@ export class Rumours {
   /** Replaces every rumour that may still be queued with a version that a new member does not understand. */
   #versionsNarrowed(): void {
     const { table } = this.#node;
-    const range = this.#versions.range();
+    const range = this.#node.versions.range();
     for (const slot of table.slots()) {
       const { name: node, endpoint, meta, versions: known } = table.profileOf(slot);
       const versions = movedInto(range, known);
@@ -301,17 +296,17 @@ export class Rumours {
       const incarnation = table.incarnationOf(slot);
       this.#passOn(slot, { kind: "alive", node, incarnation, ...endpoint, meta, versions });
     }
-    if (this.#versions.adapt()) this.announce();
+    if (this.#node.versions.adapt()) this.announce();
   }
 
   /** Tells whoever may still be where a member was that it is said to be somewhere else, so that it can contradict. */
   #move(slot: number, message: Alive, to: Endpoint): void {
-    const { table, options, nowMs } = this.#node;
+    const { table, options, nowMs, gossiper } = this.#node;
     const from = table.profileOf(slot).endpoint;
     if (sameEndpoint(from, to)) return;
     const forMs = options.timing.gossipToTheDeadMs;
     const left = this.#moves.moved(slot, { from, to }, { nowMs, forMs });
-    if (left !== undefined) this.#gossiper.sendAlone(slot, left, { ...message, ...to });
+    if (left !== undefined) gossiper.sendAlone(slot, left, { ...message, ...to });
   }
 
   #beginSuspicion(slot: number, message: Suspect): void {
@@ -348,11 +343,11 @@ export class Rumours {
 
   /** Tells a member what is said about it: with luck it is not so. */
   #tell(slot: number, message: Suspect | Dead): void {
-    this.#gossiper.sendAlone(slot, this.#node.table.profileOf(slot).endpoint, message);
+    this.#node.gossiper.sendAlone(slot, this.#node.table.profileOf(slot).endpoint, message);
   }
 
   #passOn(slot: number, message: Alive | Suspect | Dead): void {
-    this.#gossiper.broadcast(encodeMessage(message), slot);
+    this.#node.gossiper.broadcast(encodeMessage(message), slot);
   }
 
   #changed(slot: number, change: Change): void {

@@ -22,13 +22,10 @@ interface Session {
 /** Streams that are open: each brings one message, and at most one goes back. */
 export class Streams {
   readonly #node: NodeContext;
-  readonly #answer: (stream: StreamId, message: StreamMessage) => void;
   readonly #sessions = new Map<StreamId, Session>();
 
-  /** `answer` gets what comes on streams that others opened, and writes to or closes each. */
-  constructor(node: NodeContext, answer: (stream: StreamId, message: StreamMessage) => void) {
+  constructor(node: NodeContext) {
     this.#node = node;
-    this.#answer = answer;
   }
 
   /** Connects, sends a message, and calls `report` once with what comes back. */
@@ -91,5 +88,14 @@ export class Streams {
     if (session === undefined) return;
     this.#sessions.delete(stream);
     session.report?.({ kind: "ended", error });
+  }
+
+  /** Takes the message on a stream that another node opened. */
+  #answer(stream: StreamId, message: StreamMessage): void {
+    const { exchanges, prober, outbox } = this.#node;
+    if (message.kind === "push-pull") return exchanges.answer(stream, message);
+    if (message.kind === "ping") return prober.streamPing(stream, message);
+    if (message.kind === "user") outbox.push({ kind: "user-message", bytes: message.bytes, reliable: true });
+    outbox.closeStream(stream);
   }
 }

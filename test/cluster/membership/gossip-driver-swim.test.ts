@@ -6,12 +6,13 @@
 
 import { afterEach, describe, expect, test } from "bun:test";
 import { formatEndpoint } from "../../../src/cluster/membership/addresses.ts";
-import { GossipDriver } from "../../../src/cluster/membership/gossip-driver.ts";
+import type { GossipDriver } from "../../../src/cluster/membership/gossip-driver.ts";
 import { nodeCipher } from "../../../src/cluster/membership/key-holder.ts";
 import { Swim } from "../../../src/cluster/swim/swim.ts";
 import { type Timing, timingProfiles } from "../../../src/cluster/swim/timing.ts";
 import { emptyKeyring, keyringOf } from "../../../src/cluster/swim/wire/keyring.ts";
 import { until } from "../../support/until.ts";
+import { begunDriver } from "./begun-driver.ts";
 import { hasIpv6 } from "./loopback.ts";
 
 /** Of a cluster in a hurry. */
@@ -36,7 +37,7 @@ const nodes: Node[] = [];
 async function startNode(name: string, host: string, keys?: readonly Uint8Array[]): Promise<Node> {
   const made: Swim[] = [];
   const received: string[] = [];
-  const driver = await GossipDriver.start({
+  const driver = await begunDriver({
     gossip: { host, port: 0 },
     advertise: undefined,
     streamTimeoutMs: timing.streamTimeoutMs,

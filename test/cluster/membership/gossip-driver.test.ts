@@ -3,10 +3,11 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { formatEndpoint } from "../../../src/cluster/membership/addresses.ts";
-import { GossipDriver, type GossipDriverOptions } from "../../../src/cluster/membership/gossip-driver.ts";
+import type { GossipDriver, GossipDriverOptions } from "../../../src/cluster/membership/gossip-driver.ts";
 import type { Endpoint } from "../../../src/cluster/swim/endpoint.ts";
 import type { Effect, Input, Timer as SwimTimer } from "../../../src/cluster/swim/machine.ts";
 import { until, within } from "../../support/until.ts";
+import { begunDriver } from "./begun-driver.ts";
 import { FakeMachine } from "./fake-machine.ts";
 import { endpoint } from "./loopback.ts";
 
@@ -25,7 +26,7 @@ async function start(
   const machine = new FakeMachine();
   if (react !== undefined) machine.react = react;
   const heard: unknown[] = [];
-  const driver = await GossipDriver.start({
+  const driver = await begunDriver({
     gossip: { host: "127.0.0.1", port: 0 },
     advertise: undefined,
     streamTimeoutMs: 5000,
@@ -356,7 +357,7 @@ describe("GossipDriver.crashed", () => {
   });
 });
 
-describe("GossipDriver.start()", () => {
+describe("GossipDriver.begin()", () => {
   async function isFree(port: number): Promise<boolean> {
     const server = createServer();
     return await new Promise((resolve) => {

@@ -6,8 +6,8 @@
  */
 
 import { writeSync } from "node:fs";
-import { GossipDriver } from "../../../src/cluster/membership/gossip-driver.ts";
 import type { Effect, Input } from "../../../src/cluster/swim/machine.ts";
+import { begunDriver } from "./begun-driver.ts";
 
 const tickMs = 300;
 
@@ -33,7 +33,7 @@ function handle(input: Input, nowMs: number): readonly Effect[] {
   return isTick ? [{ kind: "set-timer", timer: { kind: "probe", id: 0, token: 0 }, afterMs: tickMs }] : [];
 }
 
-const driver = await GossipDriver.start({
+const driver = await begunDriver({
   gossip: { host: "127.0.0.1", port: 0 },
   advertise: undefined,
   streamTimeoutMs: 1000,

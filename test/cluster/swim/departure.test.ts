@@ -66,9 +66,9 @@ describe.each([
     node.input({ kind: "meta", meta: Uint8Array.of(1) });
     // memberlist without an application makes ledger nodes speak its version of it.
     node.hears("x", aliveOf("c", { versions: Uint8Array.of(1, 5, 2, 0, 0, 0) }));
-    expect([node.swim.incarnation, node.swim.counters.refutations]).toEqual([ownIncarnation, 0]);
+    expect([node.swim.incarnation, node.swim.node.counters.refutations]).toEqual([ownIncarnation, 0]);
     const said = node.sent(node.pass(20_000), "alive").filter((one) => one.node === selfName);
-    expect([said, node.swim.queued]).toEqual([[], 0]);
+    expect([said, node.swim.node.gossiper.queued]).toEqual([[], 0]);
   });
 
   test(`is ${state} to those who exchange states meanwhile`, () => {

@@ -200,7 +200,7 @@ describe("an exchange that another node asks for", () => {
     const node = new SoloNode({ members: ["b"] });
     expect(changes(node.hearsOnStream("x", pushPullOf([stateOf("b", "left")])))).toEqual(["left b"]);
     expect(node.sent(node.pass(199), "dead")).toEqual([]);
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
   });
 
   test("takes newer states, and no older ones", () => {
@@ -299,7 +299,7 @@ describe("an exchange that tells of members who are gone and were never heard of
     );
     expect(changes(effects)).toEqual(["joined b", "died c"]);
     expect(node.member("c")).toMatchObject({ state: "dead", endpoint: placeOf("c"), meta });
-    expect(node.swim.counters.deaths).toBe(0);
+    expect(node.swim.node.counters.deaths).toBe(0);
     expect(node.states(node.hearsOnStream("b", pushPullOf([])))).toContainEqual(
       expect.objectContaining({ name: "c", state: stateOf("c", "dead").state, meta }),
     );
@@ -505,7 +505,7 @@ describe("two nodes", () => {
   test("of different labels do not know each other", () => {
     const [joiner, member] = joined({ label: "prod" }, { label: "test" });
     expect([joiner.view(), member.view()]).toEqual([{ a: "alive" }, { b: "alive" }]);
-    expect(member.swim.counters.refused).toEqual({ label: 1 });
+    expect(member.swim.node.counters.refused).toEqual({ label: 1 });
     expect(ended(joiner.take())).toMatchObject([{ error: expect.stringMatching(/label/) }]);
   });
 

@@ -221,7 +221,7 @@ describe("a probe", () => {
     const { seqNo } = tick(node);
     expect(node.hears("b", ackOf(seqNo))).toEqual([]);
     expect([node.ring("probe-timeout"), end(node)]).toEqual([[], []]);
-    expect(node.swim.counters).toMatchObject({
+    expect(node.swim.node.counters).toMatchObject({
       probesAnswered: 1,
       probesAnsweredIndirectly: 0,
       probesFailed: 0,
@@ -286,10 +286,10 @@ describe("a probe", () => {
     const { seqNo } = tick(node);
     node.hears("b", ackOf(seqNo + 1), ackOf(seqNo - 1));
     node.pass(999);
-    expect(node.swim.counters.probesAnswered).toBe(0);
+    expect(node.swim.node.counters.probesAnswered).toBe(0);
     expect(changes(end(node))).toEqual(["suspected b"]);
     node.hears("b", ackOf(seqNo));
-    expect(node.swim.counters).toMatchObject({
+    expect(node.swim.node.counters).toMatchObject({
       probesAnswered: 0,
       probesAnsweredIndirectly: 0,
       probesFailed: 1,
@@ -352,7 +352,7 @@ describe("a probe without an answer in time", () => {
       { to: target, ...suspectOf(target, { from: selfName, incarnation }) },
     ]);
     expect(effects).toContainEqual({ kind: "close-stream", stream: 1 });
-    expect([node.swim.counters.probesFailed, node.swim.counters.suspicions]).toEqual([1, 1]);
+    expect([node.swim.node.counters.probesFailed, node.swim.node.counters.suspicions]).toEqual([1, 1]);
   });
 
   test("does not suspect a member that has shown itself meanwhile under a new incarnation", () => {
@@ -366,7 +366,7 @@ describe("a probe without an answer in time", () => {
     const { node, seqNo } = unanswered(["b", "c"]);
     expect(node.hears("c", ackOf(seqNo))).toEqual([{ kind: "close-stream", stream: 1 }]);
     expect(end(node)).toEqual([]);
-    expect(node.swim.counters).toMatchObject({
+    expect(node.swim.node.counters).toMatchObject({
       probesAnswered: 0,
       probesAnsweredIndirectly: 1,
       probesFailed: 0,
@@ -387,7 +387,7 @@ describe("a ping on a stream", () => {
     const effects = node.isAnswered(1, ackOf(seqNo));
     expect(notices(effects)).toEqual([{ kind: "udp-unanswered", member: target }]);
     expect([changes(end(node)), node.view()["b"]]).toEqual([[], "alive"]);
-    expect(node.swim.counters).toMatchObject({ probesAnsweredIndirectly: 1, probesFailed: 0 });
+    expect(node.swim.node.counters).toMatchObject({ probesAnsweredIndirectly: 1, probesFailed: 0 });
   });
 
   test.each([
@@ -412,7 +412,7 @@ describe("a ping on a stream", () => {
     const { node, seqNo } = unanswered(["b"]);
     node.hears("b", ackOf(seqNo));
     expect(node.isAnswered(1, ackOf(seqNo))).toEqual([]);
-    expect(node.swim.counters.probesAnsweredIndirectly).toBe(1);
+    expect(node.swim.node.counters.probesAnsweredIndirectly).toBe(1);
   });
 
   test("has what is left of the probe, a millisecond at least", () => {

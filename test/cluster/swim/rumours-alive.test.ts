@@ -35,7 +35,7 @@ describe("alive of a new member", () => {
       { kind: "set-timer", timer: { kind: "gossip", id: 0, token: 1 }, afterMs: expect.any(Number) },
       { kind: "member", change: "joined", member },
     ] as never);
-    expect([node.swim.queued, node.member("b")]).toEqual([1, member as never]);
+    expect([node.swim.node.gossiper.queued, node.member("b")]).toEqual([1, member as never]);
     expect(node.sent(node.pass(199), "alive")).toEqual([{ to: "b", ...message }]);
   });
 
@@ -51,7 +51,7 @@ describe("alive of a new member", () => {
     const mapped = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, ...placeOf("b").address);
     node.hears("x", aliveOf("b", { address: mapped, incarnation: incarnation + 1 }));
     expect(node.member("b")).toMatchObject({ endpoint: placeOf("b"), incarnation: incarnation + 1 });
-    expect(node.swim.counters.nameConflicts).toBe(0);
+    expect(node.swim.node.counters.nameConflicts).toBe(0);
   });
 
   test("of an IPv6 address is taken as it is", () => {
@@ -72,7 +72,7 @@ describe("alive of a new member", () => {
     const node = new SoloNode();
     expect(node.hears("x", aliveOf("b", other))).toEqual([]);
     expect(node.view()).toEqual({ me: "alive" });
-    expect(node.swim.counters.invalidMessages).toBe(1);
+    expect(node.swim.node.counters.invalidMessages).toBe(1);
   });
 
   test("may have as much of everything as can be", () => {
@@ -89,7 +89,7 @@ describe("alive of a known member", () => {
     const node = new SoloNode();
     node.hears("x", aliveOf("b"));
     expect(node.hears("x", aliveOf("b"))).toEqual([]);
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
   });
 
   test.each([incarnation - 1, incarnation])("of incarnation %d is dropped, whatever it says", (old) => {
@@ -101,7 +101,7 @@ describe("alive of a known member", () => {
   test("of a newer incarnation is passed on, and is no news if it says the same", () => {
     const node = new SoloNode({ members: ["b"] });
     const effects = node.hears("x", aliveOf("b", { incarnation: incarnation + 1 }));
-    expect([changes(effects), node.swim.queued]).toEqual([[], 1]);
+    expect([changes(effects), node.swim.node.gossiper.queued]).toEqual([[], 1]);
     expect(node.member("b")?.incarnation).toBe(incarnation + 1);
   });
 
@@ -140,7 +140,7 @@ describe("alive of a known member", () => {
     const node = new SoloNode({ members: ["b", "c"] });
     node.hears("x", suspectOf("b"));
     node.hears("x", aliveOf("b", { incarnation: incarnation + 1 }));
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
     const effects = node.pass(199);
     expect(node.sent(effects, "suspect")).toEqual([]);
     expect(node.sent(effects, "alive").length).toBeGreaterThan(0);
@@ -171,7 +171,7 @@ describe("alive of a member at another address", () => {
       { kind: "notice", notice: { kind: "name-conflict", name: "b", known: placeOf("b"), other } },
     ]);
     expect(node.member("b")).toMatchObject({ endpoint: placeOf("b"), incarnation });
-    expect(node.swim.counters.nameConflicts).toBe(1);
+    expect(node.swim.node.counters.nameConflicts).toBe(1);
   });
 
   test("is dropped while it is suspect", () => {
@@ -231,7 +231,7 @@ describe("alive of this node", () => {
       { kind: "refuted", said: "alive", by: selfName },
     ]);
     expect([node.swim.incarnation, node.swim.healthScore]).toEqual([ownIncarnation + more, 1]);
-    expect(node.swim.counters).toMatchObject({ refutations: 1, nameConflicts: 0 });
+    expect(node.swim.node.counters).toMatchObject({ refutations: 1, nameConflicts: 0 });
     expect(node.sent(node.pass(199), "alive")).toEqual([
       { to: "b", ...selfAlive({ incarnation: ownIncarnation + more }) },
     ]);
@@ -249,7 +249,7 @@ describe("alive of this node", () => {
     ]);
     const old = selfAlive({ ...elsewhere, incarnation: 1 });
     expect(notices(node.hears("b", old))).toMatchObject([{ kind: "name-conflict" }]);
-    expect(node.swim.counters).toMatchObject({ refutations: 1, nameConflicts: 2 });
+    expect(node.swim.node.counters).toMatchObject({ refutations: 1, nameConflicts: 2 });
     expect(node.swim.members()).toHaveLength(2);
   });
 
@@ -261,7 +261,7 @@ describe("alive of this node", () => {
     expect(said).toMatchObject([{ incarnation: incarnationMax }]);
     node.hears("b", selfAlive({ incarnation: incarnationMax, meta: new Uint8Array() }));
     node.hears("b", selfAlive({ incarnation: incarnationMax + 1 }));
-    expect([node.swim.incarnation, node.swim.counters.invalidMessages]).toEqual([incarnationMax, 2]);
+    expect([node.swim.incarnation, node.swim.node.counters.invalidMessages]).toEqual([incarnationMax, 2]);
     const other = new SoloNode();
     expect(changes(other.hears("x", ...said.map((message) => ({ ...message, node: "c" }))))).toEqual([
       "joined c",

@@ -21,7 +21,7 @@ describe("dead of a member", () => {
     const said = deadOf("b", { incarnation: incarnation + 1 });
     expect(changes(effects)).toEqual(["died b"]);
     expect(node.packets(effects)).toEqual([{ to: "b", messages: [said] }]);
-    expect([node.swim.queued, node.swim.counters.deaths]).toEqual([1, 1]);
+    expect([node.swim.node.gossiper.queued, node.swim.node.counters.deaths]).toEqual([1, 1]);
     expect(node.member("b")).toMatchObject({ state: "dead", incarnation: incarnation + 1 });
     expect(node.sent(node.pass(199), "dead").toSorted((one, other) => (one.to < other.to ? -1 : 1))).toEqual([
       { to: "b", ...said },
@@ -32,7 +32,7 @@ describe("dead of a member", () => {
   test("by its own word is that it left", () => {
     const node = new SoloNode({ members: ["b"] });
     expect(changes(node.hears("x", leftOf("b")))).toEqual(["left b"]);
-    expect([node.view()["b"], node.swim.counters.deaths]).toEqual(["left", 0]);
+    expect([node.view()["b"], node.swim.node.counters.deaths]).toEqual(["left", 0]);
   });
 
   test("of a suspect ends the suspicion", () => {
@@ -57,7 +57,7 @@ describe("dead of a member", () => {
     const node = new SoloNode({ members: ["b", "c"], timing: { retransmitMult: 1 } });
     node.hears("x", deadOf("b"));
     node.pass(5000);
-    expect([node.hears("x", deadOf("b", { from: "y" })), node.swim.queued]).toEqual([[], 0]);
+    expect([node.hears("x", deadOf("b", { from: "y" })), node.swim.node.gossiper.queued]).toEqual([[], 0]);
   });
 
   test.each([
@@ -88,14 +88,14 @@ describe("dead of a member", () => {
     expect(changes(effects)).toEqual(["forgotten b"]);
     expect(node.packets(effects)).toEqual([]);
     expect(node.view()).toEqual({ me: "alive", c: "alive" });
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
   });
 
   test("of an incarnation beyond any is counted and dropped", () => {
     const node = new SoloNode({ members: ["b"] });
     const beyond = { incarnation: incarnationMax };
     expect(node.hears("x", deadOf("b", beyond), leftOf("b", beyond))).toEqual([]);
-    expect([node.view()["b"], node.swim.counters.invalidMessages]).toEqual(["alive", 2]);
+    expect([node.view()["b"], node.swim.node.counters.invalidMessages]).toEqual(["alive", 2]);
     expect(changes(node.hears("x", deadOf("b", { incarnation: incarnationMax - 1 })))).toEqual(["died b"]);
   });
 });
@@ -110,7 +110,7 @@ describe("at one incarnation", () => {
   test.each(pairs)("%s then %s is %s", (first, second, state) => {
     const node = new SoloNode();
     node.hears("x", aliveOf("b"), said[first], said[second]);
-    expect(node.swim.stateCodeOf(0)).toBe(1 + kinds.indexOf(state ?? "alive"));
+    expect(node.swim.node.table.stateOf(0)).toBe(1 + kinds.indexOf(state ?? "alive"));
   });
 });
 
@@ -137,7 +137,7 @@ describe("dead of this node", () => {
     const node = new SoloNode({ members: ["b"] });
     for (let times = 0; times < 5; times++)
       node.hears("b", deadOf(selfName, { incarnation: ownIncarnation + times }));
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
     expect(node.sent(node.pass(199), "alive").map((said) => said.incarnation)).toEqual([ownIncarnation + 5]);
   });
 });

@@ -32,11 +32,11 @@ describe("suspect of a member", () => {
     const effects = node.hears("x", suspectOf("b", { from: "c" }));
     expect(changes(effects)).toEqual(["suspected b"]);
     expect(node.packets(effects)).toEqual([{ to: "b", messages: [suspectOf("b", { from: "c" })] }]);
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
     expect(node.member("b")).toMatchObject({ state: "suspect", incarnation });
     const rounds = node.sent(node.pass(199), "suspect");
     expect(rounds.map(({ to, from }) => `${to} of ${from}`).toSorted()).toEqual(["b of c", "c of c"]);
-    expect(node.swim.counters.suspicions).toBe(1);
+    expect(node.swim.node.counters.suspicions).toBe(1);
   });
 
   test("makes it dead when its time is over, and that takes the place of the suspicion", () => {
@@ -47,7 +47,7 @@ describe("suspect of a member", () => {
     expect(changes(effects)).toEqual(["died b"]);
     expect(node.sent(effects, "dead")).toEqual([{ to: "b", ...deadOf("b", { from: selfName }) }]);
     expect(node.view()["b"]).toBe("dead");
-    expect(node.swim.counters).toMatchObject({ suspicions: 2, deaths: 1 });
+    expect(node.swim.node.counters).toMatchObject({ suspicions: 2, deaths: 1 });
     const next = node.pass(199);
     expect(node.sent(next, "suspect").filter((message) => message.node === "b")).toEqual([]);
     expect(node.sent(next, "dead").length).toBeGreaterThan(0);
@@ -90,7 +90,7 @@ describe("suspect of a member", () => {
     (beyond) => {
       const node = new SoloNode({ members: ["b"] });
       expect(node.hears("x", suspectOf("b", { incarnation: beyond }))).toEqual([]);
-      expect([node.view()["b"], node.swim.counters.invalidMessages]).toEqual(["alive", 1]);
+      expect([node.view()["b"], node.swim.node.counters.invalidMessages]).toEqual(["alive", 1]);
       expect(changes(node.hears("x", suspectOf("b", { incarnation: incarnationMax - 1 })))).toEqual([
         "suspected b",
       ]);
@@ -103,9 +103,9 @@ describe("suspect of a suspect", () => {
     const node = new SoloNode({ members: ["b", "c", "d"], timing: { retransmitMult: 1 } });
     node.hears("x", suspectOf("b"));
     node.pass(10_000);
-    expect(node.swim.queued).toBe(0);
+    expect(node.swim.node.gossiper.queued).toBe(0);
     expect(node.hears("x", suspectOf("b"))).toEqual([]);
-    expect(node.swim.queued).toBe(0);
+    expect(node.swim.node.gossiper.queued).toBe(0);
     expect(changes(node.pass(maxMs - 10_000))).toEqual(["died b"]);
   });
 
@@ -115,7 +115,7 @@ describe("suspect of a suspect", () => {
     const effects = node.hears("x", suspectOf("b", { from: "y" }));
     // 24 - 20 · ln 2 / ln 3 = 11.381 s since the beginning.
     expect(effects).toMatchObject([{ kind: "set-timer", afterMs: 10_381 }]);
-    expect(node.swim.queued).toBe(1);
+    expect(node.swim.node.gossiper.queued).toBe(1);
     expect(changes(node.pass(10_380))).toEqual([]);
     expect(new Set(node.sent(node.take(), "suspect").map(({ from }) => from))).toEqual(new Set(["y"]));
     expect(changes(node.pass(1))).toEqual(["died b"]);
@@ -210,7 +210,7 @@ describe("suspect of this node", () => {
     expect(node.sent(node.pass(199), "alive")).toMatchObject([
       { to: "b", node: selfName, incarnation: ownIncarnation + 3 },
     ]);
-    expect([node.view()["me"], node.swim.counters.refutations]).toEqual(["alive", 1]);
+    expect([node.view()["me"], node.swim.node.counters.refutations]).toEqual(["alive", 1]);
   });
 
   test("of this incarnation is contradicted; of an old one its author alone is told, if it is there", () => {
@@ -226,13 +226,13 @@ describe("suspect of this node", () => {
     node.nowMs += 200;
     expect(node.sent(node.hears("x", accused("c")), "alive")).toMatchObject([{ to: "c", incarnation }]);
     for (const from of ["d", "nobody", selfName]) expect(node.hears("b", accused(from))).toEqual([]);
-    expect([node.swim.incarnation, node.swim.counters.refutations]).toEqual([incarnation, 1]);
+    expect([node.swim.incarnation, node.swim.node.counters.refutations]).toEqual([incarnation, 1]);
   });
 
   test("of an incarnation beyond any is counted and dropped: it could not be contradicted", () => {
     const node = new SoloNode({ members: ["b"] });
     expect(node.hears("b", suspectOf(selfName, { incarnation: incarnationMax }))).toEqual([]);
-    expect([node.swim.incarnation, node.swim.counters.invalidMessages]).toEqual([ownIncarnation, 1]);
+    expect([node.swim.incarnation, node.swim.node.counters.invalidMessages]).toEqual([ownIncarnation, 1]);
     node.hears("b", suspectOf(selfName, { incarnation: incarnationMax - 1 }));
     expect(node.swim.incarnation).toBe(incarnationMax);
   });

@@ -35,7 +35,7 @@ describe("nodes that join through one", () => {
     expect(agreedAfterMs(cluster, 2 * timing.pushPullIntervalMs)).toBeDefined();
     cluster.simulation.run(60_000);
     expect(disagreements(cluster)).toEqual([]);
-    expect(cluster.alive().map((machine) => cluster.node(machine).counters.suspicions)).toEqual(
+    expect(cluster.alive().map((machine) => cluster.node(machine).node.counters.suspicions)).toEqual(
       cluster.alive().map(() => 0),
     );
   });
@@ -102,7 +102,7 @@ describe("a node that", () => {
       cluster.simulation.jumpClock(2, { processMs });
       cluster.simulation.run(60_000);
       expect(disagreements(cluster)).toEqual([]);
-      expect(cluster.alive().map((machine) => cluster.node(machine).counters.deaths)).toEqual([
+      expect(cluster.alive().map((machine) => cluster.node(machine).node.counters.deaths)).toEqual([
         0, 0, 0, 0, 0,
       ]);
     },
@@ -117,7 +117,7 @@ describe("a node that", () => {
     expect(cluster.view(0, 2)).toBe("dead");
     expect(agreedAfterMs(cluster, 1000)).toBeDefined();
     expect(cluster.node(2).incarnation).toBe(incarnation + 1);
-    expect(cluster.alive().map((machine) => cluster.node(machine).counters.refutations)).toEqual([
+    expect(cluster.alive().map((machine) => cluster.node(machine).node.counters.refutations)).toEqual([
       0, 0, 1, 0, 0,
     ]);
   });
@@ -146,7 +146,7 @@ describe("a node that", () => {
     cluster.simulation.run(5000);
     expect(disagreements(cluster)).toEqual([]);
     expect(conflicts).toEqual(new Set([0, 1, 2, 3]));
-    expect(cluster.node(2).counters).toMatchObject({ refutations: 1, nameConflicts: 1 });
+    expect(cluster.node(2).node.counters).toMatchObject({ refutations: 1, nameConflicts: 1 });
   });
 });
 

@@ -29,6 +29,7 @@ import {
 import { encodeCompound, PacketCodec } from "../../../src/cluster/swim/wire/packet-codec.ts";
 import { StreamDecoder, type StreamRole, wrapStream } from "../../../src/cluster/swim/wire/stream-codec.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
+import { preload } from "./preload.ts";
 
 export interface SoloOptions extends Partial<Omit<SwimOptions, "timing">> {
   /** Where it is not that of the lan. */
@@ -88,7 +89,10 @@ export class SoloNode {
       timing: { ...timingProfiles.lan, ...options.timing },
     };
     this.swim = new Swim(whole);
-    this.swim.preload(members.map((member) => (typeof member === "string" ? aliveOf(member) : member)));
+    preload(
+      this.swim,
+      members.map((member) => (typeof member === "string" ? aliveOf(member) : member)),
+    );
     this.#codec = new PacketCodec({ ...whole, random: new SeededRandom(2) });
   }
 

@@ -33,7 +33,7 @@ describe("a stream that another node opens", () => {
       { kind: "notice", notice: { kind: "refused", from: placeOf("b"), refusal } },
       { kind: "close-stream", stream },
     ]);
-    expect(node.swim.counters.refused).toEqual({ [refusal]: 1 });
+    expect(node.swim.node.counters.refused).toEqual({ [refusal]: 1 });
   });
 
   test.each([
@@ -105,6 +105,6 @@ describe("a stream that this node opens", () => {
     const effects = node.input({ kind: "stream-data", stream: 1, bytes: Uint8Array.of(99) });
     expect(notices(effects)).toEqual([{ kind: "refused", from: placeOf("b"), refusal: "type" }]);
     expect(effects).toContainEqual({ kind: "close-stream", stream: 1 });
-    expect(node.swim.counters.refused).toEqual({ type: 1 });
+    expect(node.swim.node.counters.refused).toEqual({ type: 1 });
   });
 });

@@ -39,7 +39,7 @@ describe("a packet", () => {
       expect(node.input({ kind: "packet", from: placeOf("b"), bytes })).toEqual([
         { kind: "notice", notice: { kind: "refused", from: placeOf("b"), refusal } },
       ]);
-      expect(node.swim.counters.refused).toEqual({ [refusal]: times });
+      expect(node.swim.node.counters.refused).toEqual({ [refusal]: times });
     }
   });
 
@@ -49,7 +49,7 @@ describe("a packet", () => {
     const effects = node.input({ kind: "packet", from: placeOf("b"), bytes });
     expect(node.packets(effects)).toMatchObject([{ to: "b", messages: [{ kind: "ack", seqNo: 7 }] }]);
     node.input({ kind: "packet", from: placeOf("b"), bytes: bytes.slice() });
-    expect(node.swim.counters.refused).toEqual({ malformed: 4 });
+    expect(node.swim.node.counters.refused).toEqual({ malformed: 4 });
   });
 
   test("that nobody asked for changes nothing", () => {
@@ -77,7 +77,7 @@ describe("keys", () => {
     node.input({ kind: "packet", ...outsider });
     const stream = node.opens("b");
     node.input({ kind: "stream-data", stream, bytes: outsider.bytes });
-    expect([node.view(), node.swim.counters.refused]).toEqual([{ me: "alive" }, { plain: 2 }]);
+    expect([node.view(), node.swim.node.counters.refused]).toEqual([{ me: "alive" }, { plain: 2 }]);
     node.input({ kind: "keyring", keyring: emptyKeyring });
     node.input({ kind: "packet", from: placeOf("b"), bytes: encodeMessage(aliveOf("b")) });
     expect(node.view()).toEqual({ me: "alive", b: "alive" });
@@ -96,7 +96,7 @@ describe("what a node says about itself", () => {
     expect(node.swim.members()[0]).toEqual({ ...self, meta, incarnation: ownIncarnation + 1 });
     const [state] = node.states(node.hearsOnStream("b", pushPullOf([])));
     expect(state).toEqual(stateOf(selfName, "alive", { incarnation: ownIncarnation + 1, meta }));
-    expect(node.swim.counters.refutations).toBe(0);
+    expect(node.swim.node.counters.refutations).toBe(0);
   });
 
   test("is at most so long", () => {
@@ -120,12 +120,12 @@ describe("Swim.members()", () => {
   });
 });
 
-describe("Swim.preload()", () => {
+describe("preloaded members", () => {
   test("makes members alive without a word, and this node none of them", () => {
     const node = new SoloNode({ members: ["b", aliveOf(selfName, { incarnation: 1 })] });
-    expect([node.view(), node.swim.queued]).toEqual([{ me: "alive", b: "alive" }, 0]);
+    expect([node.view(), node.swim.node.gossiper.queued]).toEqual([{ me: "alive", b: "alive" }, 0]);
     expect(node.member("b")).toMatchObject({ incarnation, endpoint: placeOf("b") });
-    expect(node.swim.stateCodeOf(0)).toBe(1);
+    expect(node.swim.node.table.stateOf(0)).toBe(1);
   });
 });
 

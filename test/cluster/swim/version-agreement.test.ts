@@ -172,7 +172,7 @@ describe("a member whose versions do not fit those of others", () => {
       { kind: "versions-refused", reason },
     ]);
     expect(node.view()).toEqual({ me: "alive", s: "alive" });
-    expect([node.swim.counters.versionsRefused, node.swim.queued]).toEqual([1, 0]);
+    expect([node.swim.node.counters.versionsRefused, node.swim.node.gossiper.queued]).toEqual([1, 0]);
   });
 
   test.each([
@@ -199,7 +199,7 @@ describe("a member whose versions do not fit those of others", () => {
     expect(notices(effects)).toMatchObject([{ kind: "versions-refused" }]);
     expect(node.states(effects).map(({ name }) => name)).toEqual(["me", "s"]);
     expect(node.view()).toEqual({ me: "alive", s: "alive" });
-    expect(node.swim.counters.versionsRefused).toBe(1);
+    expect(node.swim.node.counters.versionsRefused).toBe(1);
   });
 
   test("cannot be joined, and the one who tries says so", () => {

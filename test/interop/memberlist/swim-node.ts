@@ -1,7 +1,6 @@
 import { unbase64 } from "../../../src/core/base64.ts";
 import type { GossipCounts } from "../../../src/cluster/membership/cluster.ts";
 import { formatEndpoint } from "../../../src/cluster/membership/addresses.ts";
-import { GossipDriver } from "../../../src/cluster/membership/gossip-driver.ts";
 import { nodeCipher } from "../../../src/cluster/membership/key-holder.ts";
 import type { Effect, Notice } from "../../../src/cluster/swim/machine.ts";
 import { Swim } from "../../../src/cluster/swim/swim.ts";
@@ -13,6 +12,7 @@ import {
   removeKey,
   useKey,
 } from "../../../src/cluster/swim/wire/keyring.ts";
+import { begunDriver } from "../../cluster/membership/begun-driver.ts";
 import { patienceMs, until, within } from "../../support/until.ts";
 import type { ClusterNode } from "./cluster-node.ts";
 
@@ -58,7 +58,7 @@ export async function startSwimNode({
   const timing = timingProfiles.lan;
   let ring: Keyring = keyringOf(keys.map(keyOf));
   let swim: Swim | undefined;
-  const driver = await GossipDriver.start({
+  const driver = await begunDriver({
     gossip: { host: bind, port: 0 },
     advertise: undefined,
     streamTimeoutMs: timing.streamTimeoutMs,
@@ -92,7 +92,7 @@ export async function startSwimNode({
     address: formatEndpoint(driver.endpoint),
     changes,
     get counters() {
-      return machine.counters;
+      return machine.node.counters;
     },
     get healthScore() {
       return machine.healthScore;

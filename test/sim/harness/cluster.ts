@@ -6,6 +6,7 @@ import { type Timing, timingProfiles } from "../../../src/cluster/swim/timing.ts
 import { defaultDelegate, ownVersions } from "../../../src/cluster/swim/versions.ts";
 import { type Cipher, emptyKeyring } from "../../../src/cluster/swim/wire/keyring.ts";
 import type { Alive } from "../../../src/cluster/swim/wire/messages.ts";
+import { preload } from "../../cluster/swim/preload.ts";
 import { endpointOf } from "./addresses.ts";
 import { beginUnixMs, type Life, Simulation, type SimulationOptions } from "./simulation.ts";
 
@@ -143,7 +144,7 @@ export class Cluster {
 
   /** How one node sees another: undefined if it does not know it. Fast. */
   view(observer: number, subject: number): MemberState | undefined {
-    return stateNames[this.node(observer).stateCodeOf(subject)];
+    return stateNames[this.node(observer).node.table.stateOf(subject)];
   }
 
   #start(life: Life): Swim {
@@ -155,7 +156,7 @@ export class Cluster {
       ...{ timing: this.timing, label: "", keyring: emptyKeyring, cipher: noCipher },
       ...{ random: life.random, names: this.#names, belongsEvenDead: () => true },
     });
-    if (this.#founders.length > 0) node.preload(this.#founders);
+    if (this.#founders.length > 0) preload(node, this.#founders);
     return node;
   }
 
