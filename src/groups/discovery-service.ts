@@ -116,15 +116,9 @@ export async function* groupStream(
   const unsent = new UnsentEvents();
   const seat = await groups.join(join, unsent, signal);
   // One that is too slow is no member while it catches up.
-  unsent.onCut = () => seat.leave();
-  if (unsent.failure !== undefined) seat.leave();
-  const source = {
-    bell: unsent.bell,
-    take: () => unsent.take(),
-    failure: () => unsent.failure,
-    close: () => seat.leave(),
-  };
-  yield* streamed<GroupItem>(source, signal, heartbeatMs, { kind: "heartbeat" });
+  unsent.close = () => seat.leave();
+  if (unsent.failure() !== undefined) seat.leave();
+  yield* streamed<GroupItem>(unsent, signal, heartbeatMs, { kind: "heartbeat" });
 }
 
 /** What one stream has been told and its client has not taken; bounded. */
@@ -133,11 +127,11 @@ class UnsentEvents implements GroupSink {
   #bytes = 0;
   #failure: LedgerError | undefined;
   readonly bell = new Bell();
-  /** Called once when the client is found to be too slow. */
-  onCut = (): void => {};
+  /** Ends the membership; also called when the client is found to be too slow. */
+  close = (): void => {};
 
   /** Why nothing more comes. */
-  get failure(): LedgerError | undefined {
+  failure(): LedgerError | undefined {
     return this.#failure;
   }
 
@@ -150,7 +144,7 @@ class UnsentEvents implements GroupSink {
       this.#events.length = 0;
       this.ended(tooSlow());
       // Not now: whoever tells many of one event tells the others first.
-      queueMicrotask(() => this.onCut());
+      queueMicrotask(() => this.close());
     }
     this.bell.ring();
   }

@@ -108,7 +108,7 @@ export interface Runner {
   start(): Promise<void>;
   /** Ends the child, a start in progress included. Never rejects; calls after the first wait with it. */
   stop(): Promise<void>;
-  /** Reports a crash of the descendant at `names`. Returns false if no such child runs. */
-  fail(names: readonly string[], error: Error): boolean;
-  states(): readonly ChildState[];
+  /** Only a group has these two. Reports a crash of the descendant at `names`. Returns false if no such child runs. */
+  fail?(names: readonly string[], error: Error): boolean;
+  states?(): readonly ChildState[];
 }

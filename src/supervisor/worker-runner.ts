@@ -1,7 +1,7 @@
 import { asError } from "../core/errors.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
 import { within } from "../tasks/within.ts";
-import type { ChildState, Runner, RunningChild, SupervisorWorld, WorkerSpec } from "./spec.ts";
+import type { Runner, RunningChild, SupervisorWorld, WorkerSpec } from "./spec.ts";
 
 /** One life of a worker. */
 export class WorkerRunner implements Runner {
@@ -29,14 +29,6 @@ export class WorkerRunner implements Runner {
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
-  }
-
-  fail(): boolean {
-    return false;
-  }
-
-  states(): readonly ChildState[] {
-    return [];
   }
 
   async #start(): Promise<void> {

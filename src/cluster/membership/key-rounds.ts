@@ -184,21 +184,19 @@ export type KeyMessage =
 const magic = [0xc1, 0x63, 0x6c, 0x6b];
 const messageBytesMax = 16 * 1024;
 
-function isKeyMessage(bytes: Uint8Array): boolean {
-  return magic.every((byte, index) => bytes[index] === byte);
-}
-
-/** Tells if a user message is about keys. */
 export function encodeKeyMessage(message: KeyMessage): Uint8Array {
   // A Buffer would write itself before a replacer sees it.
-  const isKey = message.kind === "request" && message.request.operation === "add";
-  const said = isKey ? { ...message, request: withText(message.request) } : message;
+  const request = message.kind === "request" ? message.request : undefined;
+  const said =
+    request?.operation === "add"
+      ? { ...message, request: { ...request, key: base64(request.key) } }
+      : message;
   return new Uint8Array([...magic, ...encodeUtf8(JSON.stringify(said))]);
 }
 
 /** Returns the message; undefined if `bytes` are none. */
 export function decodeKeyMessage(bytes: Uint8Array): KeyMessage | undefined {
-  if (!isKeyMessage(bytes) || bytes.length > messageBytesMax) return undefined;
+  if (magic.some((byte, index) => bytes[index] !== byte) || bytes.length > messageBytesMax) return undefined;
   const value = jsonIfValid(bytes.subarray(magic.length));
   const { kind, round, from, request, state, error } = fieldsOf(value);
   if (typeof round !== "string" || typeof from !== "string") return undefined;
@@ -209,10 +207,6 @@ export function decodeKeyMessage(bytes: Uint8Array): KeyMessage | undefined {
   const keys = readState(state);
   if (kind !== "answer" || keys === undefined) return undefined;
   return { kind, round, from, state: keys, error: typeof error === "string" ? error : undefined };
-}
-
-function withText({ operation, key }: Extract<KeyRequest, { operation: "add" }>): object {
-  return { operation, key: base64(key) };
 }
 
 function readRequest(value: unknown): KeyRequest | undefined {

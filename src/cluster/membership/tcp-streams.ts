@@ -47,7 +47,8 @@ export class TcpStreams {
   readonly #sockets = new Set<Socket>();
   /** Of nodes, handed on. */
   readonly #peers = new Set<Socket>();
-  readonly #silent: SilentSockets;
+  /** Connections that have not said yet what they are, the oldest first. */
+  readonly #silent = new Set<Socket>();
   #inbound = 0;
   #lastInbound = 0;
   /** What all streams together may still receive. */
@@ -69,7 +70,6 @@ export class TcpStreams {
   constructor(server: Server, options: TcpStreamsOptions) {
     this.#server = server;
     this.#options = options;
-    this.#silent = new SilentSockets(options);
     this.port = (server.address() as AddressInfo).port;
     server.on("connection", (socket) => this.#accept(socket));
     const died = (error: Error): void => {
@@ -114,8 +114,7 @@ export class TcpStreams {
   stop(): Promise<void> {
     this.#stopped ??= new Promise((resolve) => {
       this.#server.close(() => resolve());
-      this.#silent.stop();
-      for (const socket of [...this.#sockets, ...this.#peers]) socket.destroy();
+      for (const socket of [...this.#silent, ...this.#sockets, ...this.#peers]) socket.destroy();
     });
     return this.#stopped;
   }
@@ -133,7 +132,7 @@ export class TcpStreams {
       this.#open(socket, from);
       return;
     }
-    this.#silent.add(socket, (first) => {
+    this.#awaitFirst(socket, (first) => {
       if (first[0] !== peerConnectionByte) {
         this.#open(socket, from)?.received(first);
         return;
@@ -142,6 +141,42 @@ export class TcpStreams {
       socket.on("close", () => this.#peers.delete(socket));
       onPeerConnection(socket, first, from);
     });
+  }
+
+  /**
+   * Calls `onFirst` with the first bytes of `socket`, which nobody listens to then, unless it says nothing. Silent connections are
+   * bounded in number and time: whoever connects has something to say.
+   */
+  #awaitFirst(socket: Socket, onFirst: (first: Uint8Array) => void): void {
+    const { after, counters } = this.#options;
+    const [oldest] = this.#silent;
+    if (oldest !== undefined && this.#silent.size >= limits.gossipSilentMax) oldest.destroy();
+    this.#silent.add(socket);
+    const finish = (): void => {
+      this.#silent.delete(socket);
+      cancel();
+      socket.off("data", onData);
+      socket.off("end", onEnd);
+      socket.off("close", onClose);
+    };
+    const onData = (bytes: Uint8Array): void => {
+      finish();
+      onFirst(bytes);
+      socket.off("error", onError);
+    };
+    const onEnd = (): void => {
+      socket.destroy();
+    };
+    const onClose = (): void => {
+      finish();
+      counters.streamErrors += 1;
+    };
+    const onError = (): void => undefined;
+    const cancel = after(Math.min(firstByteMs, this.#options.timeoutMs), () => socket.destroy());
+    socket.on("data", onData);
+    socket.on("end", onEnd);
+    socket.on("close", onClose);
+    socket.on("error", onError);
   }
 
   /** Begins a stream of somebody else, unless there are too many. */
@@ -276,54 +311,5 @@ class TcpStream {
     this.#cancelLinger?.();
     this.#options.budget.bytes += this.#receivedBytes;
     this.#report("the stream was closed");
-  }
-}
-
-/** Connections that have not said yet what they are. Bounded in number and time: whoever connects has something to say. */
-class SilentSockets {
-  readonly #options: TcpStreamsOptions;
-  /** The oldest first. */
-  readonly #sockets = new Set<Socket>();
-
-  constructor(options: TcpStreamsOptions) {
-    this.#options = options;
-  }
-
-  /** Calls `onFirst` with the first bytes of `socket`, which nobody listens to then, unless it says nothing. */
-  add(socket: Socket, onFirst: (first: Uint8Array) => void): void {
-    const { after, counters } = this.#options;
-    const [oldest] = this.#sockets;
-    if (oldest !== undefined && this.#sockets.size >= limits.gossipSilentMax) oldest.destroy();
-    this.#sockets.add(socket);
-    const finish = (): void => {
-      this.#sockets.delete(socket);
-      cancel();
-      socket.off("data", onData);
-      socket.off("end", onEnd);
-      socket.off("close", onClose);
-    };
-    const onData = (bytes: Uint8Array): void => {
-      finish();
-      onFirst(bytes);
-      socket.off("error", onError);
-    };
-    const onEnd = (): void => {
-      socket.destroy();
-    };
-    const onClose = (): void => {
-      finish();
-      counters.streamErrors += 1;
-    };
-    const onError = (): void => undefined;
-    const cancel = after(Math.min(firstByteMs, this.#options.timeoutMs), () => socket.destroy());
-    socket.on("data", onData);
-    socket.on("end", onEnd);
-    socket.on("close", onClose);
-    socket.on("error", onError);
-  }
-
-  /** Cuts all of them. */
-  stop(): void {
-    for (const socket of this.#sockets) socket.destroy();
   }
 }

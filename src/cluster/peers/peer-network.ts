@@ -4,6 +4,7 @@ import { assert } from "../../core/assert.ts";
 import { limits } from "../../core/limits.ts";
 import type { Log } from "../../core/log.ts";
 import { parsePeerAddress } from "../../core/peer-address.ts";
+import { within } from "../../tasks/within.ts";
 import { peerProtocol, type VersionRange } from "./hello.ts";
 import type { PlacedRun } from "../rules/runs.ts";
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "./messages.ts";
@@ -227,25 +228,16 @@ export class PeerNetwork implements Peers {
 
   /** Sends it now, or when there is a connection; not at all if that takes longer than `connectMs`. */
   #begin(link: PeerLink, asked: Asked, connectMs?: number): void {
+    const failed = (error: unknown): void => asked.ended(asLedgerError(error));
     try {
       const connection = link.connection();
       if (!(connection instanceof Promise)) return this.#sendBy(connection, asked);
-      const cancelLate =
-        connectMs === undefined
-          ? undefined
-          : this.#shared.clock.after(connectMs, () => asked.ended(unconnected(link.nodeId, connectMs)));
-      connection.then(
-        (caller) => {
-          cancelLate?.();
-          this.#sendBy(caller, asked);
-        },
-        (error: unknown) => {
-          cancelLate?.();
-          asked.ended(asLedgerError(error));
-        },
-      );
+      const sent = connection.then((caller) => this.#sendBy(caller, asked), failed);
+      if (connectMs === undefined) return;
+      const late = (): void => failed(unconnected(link.nodeId, connectMs));
+      within(this.#shared.clock, connectMs, sent, late).catch(reportError);
     } catch (error) {
-      asked.ended(asLedgerError(error));
+      failed(error);
     }
   }
 
@@ -277,14 +269,7 @@ export class PeerNetwork implements Peers {
     assert(nodeId !== this.#options.nodeId, "a node does not ask itself");
     const known = this.#links.get(nodeId);
     if (known !== undefined) return known;
-    const link = this.#newLink(nodeId);
-    if (this.#isStopped) link.stop();
-    else this.#links.set(nodeId, link);
-    return link;
-  }
-
-  #newLink(nodeId: string): PeerLink {
-    return new PeerLink(this.#shared, {
+    const link = new PeerLink(this.#shared, {
       nodeId,
       random: this.#options.random ?? Math.random,
       onIdle: () => this.#links.delete(nodeId),
@@ -293,6 +278,9 @@ export class PeerNetwork implements Peers {
         return address === undefined ? undefined : this.#dial(nodeId, address, { signal });
       },
     });
+    if (this.#isStopped) link.stop();
+    else this.#links.set(nodeId, link);
+    return link;
   }
 }
 

@@ -43,23 +43,27 @@ export class GroupHome {
 
   /** Begins to listen to a node, and forgets what it has announced before. */
   open(nodeId: string, id: number): GroupSession {
-    const former = this.#sessions.get(nodeId);
-    if (former !== undefined) this.#end(former, sessionOver("the node has restarted"));
+    this.closeNode(nodeId, "the node has restarted");
     const session: GroupSession = { nodeId, id, outbox: new GroupOutbox() };
     this.#sessions.set(nodeId, session);
     return session;
   }
 
   /** Forgets everything that a node has announced, at once. Twice is once. */
-  close({ nodeId, outbox }: GroupSession, why = "the stream has ended"): void {
-    const session = this.#sessions.get(nodeId);
-    if (session?.outbox === outbox) this.#end(session, sessionOver(why));
+  close(session: GroupSession): void {
+    if (this.#sessions.get(session.nodeId) === session)
+      this.closeNode(session.nodeId, "the stream has ended");
   }
 
-  /** Likewise, for a node that is dead. */
-  closeNode(nodeId: string): void {
+  /** Likewise, for whatever session a node has. */
+  closeNode(nodeId: string, why = "the node is dead"): void {
     const session = this.#sessions.get(nodeId);
-    if (session !== undefined) this.#end(session, sessionOver("the node is dead"));
+    if (session === undefined) return;
+    this.#sessions.delete(nodeId);
+    session.outbox.end(sessionOver(why));
+    for (const settling of this.#settling.values()) settling.delete(session);
+    for (const [contextId, memberId] of this.#table.membersOf(session))
+      this.#left(session, contextId, memberId);
   }
 
   /**
@@ -149,14 +153,6 @@ export class GroupHome {
     if (delivery === undefined || this.#settling.has(contextId)) return;
     const news = { kind: "event", contextId, event: delivery.event } as const;
     for (const { outbox } of delivery.links) outbox.push(news);
-  }
-
-  #end(session: GroupSession, error: LedgerError): void {
-    this.#sessions.delete(session.nodeId);
-    session.outbox.end(error);
-    for (const settling of this.#settling.values()) settling.delete(session);
-    for (const [contextId, memberId] of this.#table.membersOf(session))
-      this.#left(session, contextId, memberId);
   }
 }
 
