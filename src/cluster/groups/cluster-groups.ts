@@ -1,11 +1,12 @@
 import { orAborted } from "../../tasks/or-aborted.ts";
 import { within } from "../../tasks/within.ts";
+import { groupItem, groupOpen } from "../peers/group-news.ts";
 import { askHome, type GroupHomes, type GroupTiming, groupTiming } from "./group-answers.ts";
 import { GroupHost } from "./group-host.ts";
 import { GroupLink } from "./group-link.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { memberOf } from "../membership/member.ts";
-import { groupItem, groupOpen, type PeerAnswer, type PeerRequest } from "../peers/messages.ts";
+import type { PeerAnswer, PeerRequest } from "../peers/messages.ts";
 import type { CallOptions, Peers } from "../peers/peers.ts";
 import { decode, encode } from "../peers/wire.ts";
 import { notExchanged } from "../replication/refusals.ts";

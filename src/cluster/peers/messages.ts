@@ -12,12 +12,11 @@ import { hex, unhex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { checkContextId } from "../../core/validate.ts";
-import type { GroupChange, GroupMember, GroupMessage } from "../../groups/groups.ts";
+import type { GroupMember, GroupMessage } from "../../groups/groups.ts";
 import type {
   AnnounceRefusal,
   AnnounceRequest,
   DigestResult,
-  GroupNews,
   Holding,
   PeerFork,
   PeerRow,
@@ -51,10 +50,10 @@ const nsPerSecond = 1_000_000_000n;
 const hash = bytes(hashBytes, hashBytes);
 const nodeId = digits(16);
 const holders = (number: number): Field<readonly string[]> => list(number, nodeId, limits.holdersMax);
-const number = (at: number, max?: number): Field<number> => field(at, uint(max), 0);
-const nothing = message<object>({});
+export const number = (at: number, max?: number): Field<number> => field(at, uint(max), 0);
+export const nothing = message<object>({});
 
-const contextId = checked(text(limits.contextIdBytesMax), (id) => {
+export const contextId = checked(text(limits.contextIdBytesMax), (id) => {
   try {
     checkContextId(id);
   } catch (error) {
@@ -180,10 +179,10 @@ const forkNews = {
   forks: list(3, fork, limits.forksPerContextMax),
 };
 
-const memberId = text(limits.groupMemberIdBytesMax);
+export const memberId = text(limits.groupMemberIdBytesMax);
 const word = text(limits.groupMetadataBytesMax);
 const pair = message({ name: field(1, word, ""), value: field(2, word, "") });
-const member = convert(
+export const member = convert(
   message({
     memberId: field(1, text(limits.groupMemberIdBytesMax, 1)),
     name: field(2, text(limits.groupMemberNameBytesMax), ""),
@@ -201,8 +200,9 @@ const member = convert(
     metadata: Object.entries(metadata).map(([name, value]) => ({ name, value })),
   }),
 );
-const members = (at: number): Field<readonly GroupMember[]> => list(at, member, limits.groupMembersMax);
-const groupMessage = message<GroupMessage>({
+export const members = (at: number): Field<readonly GroupMember[]> =>
+  list(at, member, limits.groupMembersMax);
+export const groupMessage = message<GroupMessage>({
   id: field(1, digits(16)),
   fromMemberId: field(2, memberId, ""),
   payload: field(3, bytes(limits.groupPayloadBytesMax), noBytes),
@@ -396,52 +396,6 @@ export type DigestEntry = Carried<typeof digestEntry>;
 export const messages: {
   readonly [Kind in PeerCallKind]: readonly [number, Wire<PeerRequest<Kind>>, Wire<PeerAnswer<Kind>>];
 } = calls;
-
-/** Opens a stream of groups. */
-export const groupOpen = message({ session: number(1) });
-
-const changes: readonly GroupChange[] = ["joined", "updated", "left"];
-const news = convert(
-  message({
-    contextId: field(1, contextId),
-    state: optional(2, message({ number: number(1), members: members(2) })),
-    message: optional(3, groupMessage),
-    change: optional(4, message({ kind: number(1), member: field(2, member) })),
-    replaced: optional(5, memberId),
-    moved: optional(6, nothing),
-  }),
-  /** Undefined for news of a kind that a later version has. */
-  ({ contextId: id, state, message: sent, change, replaced, moved }): GroupNews | undefined => {
-    if (state !== undefined) return { kind: "state", contextId: id, ...state };
-    if (sent !== undefined)
-      return { kind: "event", contextId: id, event: { kind: "message", message: sent } };
-    const kind = change === undefined ? undefined : changes[change.kind - 1];
-    if (change !== undefined && kind !== undefined)
-      return { kind: "event", contextId: id, event: { kind: "change", change: kind, member: change.member } };
-    if (replaced !== undefined) return { kind: "replaced", contextId: id, memberId: replaced };
-    return moved === undefined ? undefined : { kind: "moved", contextId: id };
-  },
-  (one) => {
-    const event = one?.kind === "event" ? one.event : undefined;
-    return {
-      contextId: one?.contextId ?? "",
-      state: one?.kind === "state" ? one : undefined,
-      message: event?.kind === "message" ? event.message : undefined,
-      change:
-        event?.kind === "change"
-          ? { kind: changes.indexOf(event.change) + 1, member: event.member }
-          : undefined,
-      replaced: one?.kind === "replaced" ? one.memberId : undefined,
-      moved: one?.kind === "moved" ? {} : undefined,
-    };
-  },
-);
-/** What such a stream brings. */
-export const groupItem = convert(
-  message({ news: list(1, news, limits.groupNodeUnsentMax) }),
-  ({ news: all }): readonly GroupNews[] => all.filter((one) => one !== undefined),
-  (all) => ({ news: all }),
-);
 
 /** So many bytes, as twice as many hexadecimal digits. */
 function digits(length: number): Wire<string> {

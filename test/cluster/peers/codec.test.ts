@@ -1,5 +1,6 @@
 import { create, type DescMessage, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
+import { groupItem, groupOpen } from "../../../src/cluster/peers/group-news.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import {
@@ -12,7 +13,7 @@ import {
   writeError,
   writeRequest,
 } from "../../../src/cluster/peers/codec.ts";
-import { groupItem, groupOpen, type PeerCallKind } from "../../../src/cluster/peers/messages.ts";
+import type { PeerCallKind } from "../../../src/cluster/peers/messages.ts";
 import { decode, encode } from "../../../src/cluster/peers/wire.ts";
 import vectors from "../../vectors/peer-messages.json" with { type: "json" };
 import { messageSchema, numbersOf } from "./peer-proto.ts";
