@@ -173,12 +173,6 @@ function tooSlow(): LedgerError {
   return refused("GROUP_MEMBER_TOO_SLOW", text, { limit: events });
 }
 
-const kinds: Readonly<Record<GroupChange, GroupChangeKind>> = {
-  joined: GroupChangeKind.JOINED,
-  updated: GroupChangeKind.UPDATED,
-  left: GroupChangeKind.LEFT,
-};
-
 function groupViewMessage(view: GroupView): MessageInitShape<typeof DiscoveryServiceMembersResponseSchema> {
   return {
     members: [...view.members],
@@ -201,8 +195,10 @@ function eventOf(
       return { case: "joined", value: { memberId, members: [...item.members] } };
     case "message":
       return { case: "message", value: item.message };
-    case "change":
-      return { case: "change", value: { kind: kinds[item.change], member: item.member } };
+    case "change": {
+      const kind = GroupChangeKind[item.change.toUpperCase() as Uppercase<GroupChange>];
+      return { case: "change", value: { kind, member: item.member } };
+    }
     case "heartbeat":
       return { case: "heartbeat", value: {} };
   }
@@ -254,13 +250,8 @@ function tooLong(said: string, value: number, limit: number): LedgerError {
   });
 }
 
-const states: Readonly<Record<ServerState, StateNumber>> = {
-  alive: StateNumber.ALIVE,
-  suspect: StateNumber.SUSPECT,
-  dead: StateNumber.DEAD,
-  left: StateNumber.LEFT,
-};
-
 export function memberStateNumber(state: ServerState | undefined): StateNumber {
-  return state === undefined ? StateNumber.UNSPECIFIED : states[state];
+  return state === undefined
+    ? StateNumber.UNSPECIFIED
+    : StateNumber[state.toUpperCase() as Uppercase<ServerState>];
 }

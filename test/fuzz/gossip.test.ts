@@ -366,7 +366,7 @@ describe("gossip of noise", () => {
     });
     expect(growth).toBeLessThan(heapGrowthMax);
     expect(node.swim.members().length).toBeLessThan(limits.membersMax);
-    expect(node.swim.node.gossiper.queued).toBeLessThanOrEqual(node.swim.members().length);
+    expect(node.swim.node.gossiper.queue.length).toBeLessThanOrEqual(node.swim.members().length);
     expect(node.view()["me"]).toBe("alive");
     expect(sizes.size).toBeGreaterThan(3);
     expect(changed).toEqual(

@@ -1,3 +1,4 @@
+import { singleFlight } from "../../tasks/serial.ts";
 import type { PeerAnswer } from "../peers/messages.ts";
 import type { GroupHomes } from "./group-answers.ts";
 import { notExchanged } from "../replication/refusals.ts";
@@ -20,8 +21,7 @@ export class GroupHost {
   #seen = "";
   #settling:
     { readonly over: PromiseWithResolvers<void>; readonly latestMs: number; cancel: () => void } | undefined;
-  #isChecking = false;
-  #isOutOfDate = false;
+  readonly #check = singleFlight(() => this.#dropMoved());
 
   constructor(parts: GroupHomes) {
     this.#parts = parts;
@@ -99,8 +99,7 @@ export class GroupHost {
 
   /** Lets go of groups that are at home elsewhere now. */
   check(): void {
-    this.#isOutOfDate = true;
-    if (!this.#isChecking) this.#check().catch(reportError);
+    this.#check().catch(reportError);
   }
 
   stop(): void {
@@ -111,19 +110,14 @@ export class GroupHost {
   }
 
   /** Never rejects. */
-  async #check(): Promise<void> {
-    this.#isChecking = true;
-    while (this.#isOutOfDate) {
-      this.#isOutOfDate = false;
-      for (const [index, contextId] of this.#home.contextIds().entries()) {
-        if (index % checkedAtOnce === checkedAtOnce - 1) await this.#parts.clock.yield();
-        if (this.#stopped.signal.aborted) break;
-        // A look that fails says nothing; the next one may.
-        const isHere = this.#home.has(contextId) ? await this.#isHere(contextId).catch(() => true) : true;
-        if (!isHere) this.#home.drop(contextId);
-      }
+  async #dropMoved(): Promise<void> {
+    for (const [index, contextId] of this.#home.contextIds().entries()) {
+      if (index % checkedAtOnce === checkedAtOnce - 1) await this.#parts.clock.yield();
+      if (this.#stopped.signal.aborted) break;
+      // A look that fails says nothing; the next one may.
+      const isHere = this.#home.has(contextId) ? await this.#isHere(contextId).catch(() => true) : true;
+      if (!isHere) this.#home.drop(contextId);
     }
-    this.#isChecking = false;
   }
 
   #settle(): void {

@@ -1,7 +1,7 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { ServiceImpl } from "@connectrpc/connect";
 import type { Cluster, GossipStatus } from "./cluster.ts";
-import type { JoinOutcome, KeyReport, KeyRequest, Member, MemberChange, MemberChangeKind } from "./member.ts";
+import type { JoinOutcome, KeyReport, KeyRequest, Member, MemberChange } from "./member.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { requirePeerAddress } from "../../core/peer-address.ts";
@@ -193,7 +193,7 @@ async function* memberStream(
     *take(): Generator<MemberEvent> {
       yield* first.splice(0);
       for (let change = pending.take(); change !== undefined; change = pending.take())
-        yield { case: "change", value: { kind: kinds[change.kind], member: memberMessage(change.member) } };
+        yield { case: "change", value: changeMessage(change) };
     },
     close: unsubscribe,
   };
@@ -206,15 +206,9 @@ const copies: Readonly<Record<WriteCopies, CopiesNumber>> = {
   all: CopiesNumber.ALL,
 };
 
-const kinds: Readonly<Record<MemberChangeKind, KindNumber>> = {
-  joined: KindNumber.JOINED,
-  updated: KindNumber.UPDATED,
-  suspected: KindNumber.SUSPECTED,
-  recovered: KindNumber.RECOVERED,
-  died: KindNumber.DIED,
-  left: KindNumber.LEFT,
-  forgotten: KindNumber.FORGOTTEN,
-};
+function changeMessage({ kind, member }: MemberChange) {
+  return { kind: KindNumber[kind.toUpperCase() as Uppercase<typeof kind>], member: memberMessage(member) };
+}
 
 function memberMessage(member: Member): MemberMessage {
   const { name, state, isSelf, incarnation, stateSinceMs, gossipAddress, tags } = member;

@@ -16,7 +16,8 @@ import {
 /** Sends packets, and passes messages on: a few random members each round, and along with every packet. */
 export class Gossiper {
   readonly #node: NodeContext;
-  readonly #queue = new BroadcastQueue();
+  /** Messages that are being passed on. */
+  readonly queue = new BroadcastQueue();
   /** The token of the next round; undefined while there is nothing to say. */
   #round: number | undefined;
 
@@ -24,14 +25,9 @@ export class Gossiper {
     this.#node = node;
   }
 
-  /** Messages that are being passed on. */
-  get queued(): number {
-    return this.#queue.length;
-  }
-
   /** Passes a message on to everybody, in place of an older one about the same subject. */
   broadcast(bytes: Uint8Array, subject: Subject, ended?: () => void): void {
-    this.#queue.push(bytes, subject, ended);
+    this.queue.push(bytes, subject, ended);
     const { gossipIntervalMs } = this.#node.options.timing;
     if (this.#round === undefined) this.#arm(this.#node.options.random.below(gossipIntervalMs));
   }
@@ -48,7 +44,7 @@ export class Gossiper {
 
   /** As {@link send}, with several encoded messages in one packet. */
   sendAll(slot: number, to: Endpoint, own: readonly Uint8Array[]): void {
-    if (this.#queue.length === 0) return this.#sendPacket(slot, to, own);
+    if (this.queue.length === 0) return this.#sendPacket(slot, to, own);
     const used = own.reduce((sum, { length }) => sum + compoundPartOverhead + length, compoundOverhead);
     this.#sendPacket(slot, to, [...own, ...this.#take(used, compoundPartsMax - own.length)]);
   }
@@ -69,13 +65,13 @@ export class Gossiper {
       this.#sendPacket(slot, table.profileOf(slot).endpoint, parts);
     }
     // Without listeners the next member that joins begins the rounds anew.
-    if (this.#queue.length > 0 && listeners.length > 0) this.#arm(gossipIntervalMs);
+    if (this.queue.length > 0 && listeners.length > 0) this.#arm(gossipIntervalMs);
   }
 
   #take(usedBytes: number, countMax: number): Uint8Array[] {
     const { packetRoom, clusterSize, options } = this.#node;
     const room = { bytesMax: packetRoom - usedBytes, overheadBytes: compoundPartOverhead, countMax };
-    return this.#queue.take(room, retransmitLimit(options.timing.retransmitMult, clusterSize));
+    return this.queue.take(room, retransmitLimit(options.timing.retransmitMult, clusterSize));
   }
 
   #sendPacket(slot: number, to: Endpoint, parts: readonly Uint8Array[]): void {

@@ -68,7 +68,7 @@ describe.each([
     node.hears("x", aliveOf("c", { versions: Uint8Array.of(1, 5, 2, 0, 0, 0) }));
     expect([node.swim.incarnation, node.swim.node.counters.refutations]).toEqual([ownIncarnation, 0]);
     const said = node.sent(node.pass(20_000), "alive").filter((one) => one.node === selfName);
-    expect([said, node.swim.node.gossiper.queued]).toEqual([[], 0]);
+    expect([said, node.swim.node.gossiper.queue.length]).toEqual([[], 0]);
   });
 
   test(`is ${state} to those who exchange states meanwhile`, () => {

@@ -200,7 +200,7 @@ describe("an exchange that another node asks for", () => {
     const node = new SoloNode({ members: ["b"] });
     expect(changes(node.hearsOnStream("x", pushPullOf([stateOf("b", "left")])))).toEqual(["left b"]);
     expect(node.sent(node.pass(199), "dead")).toEqual([]);
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
   });
 
   test("takes newer states, and no older ones", () => {

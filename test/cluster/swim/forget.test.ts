@@ -43,7 +43,7 @@ describe("forget", () => {
     node.hears("x", leftOf("b"));
     node.pass(60_000);
     expect(changes(forget(node, "b"))).toEqual(["forgotten b"]);
-    expect([node.view(), node.swim.node.gossiper.queued]).toEqual([{ me: "alive", c: "alive" }, 0]);
+    expect([node.view(), node.swim.node.gossiper.queue.length]).toEqual([{ me: "alive", c: "alive" }, 0]);
   });
 
   test.each(["alive", "suspect", selfName])("refuses a member that is not dead: %s", (kind) => {
@@ -111,7 +111,7 @@ describe("remember", () => {
       ...gone,
       ...{ state: "dead", incarnation: 0, versions: ledgerVersions, isSelf: false },
     });
-    expect(node.swim.node.gossiper.queued).toBe(0);
+    expect(node.swim.node.gossiper.queue.length).toBe(0);
   });
 
   test("is looked for, and comes back with whatever incarnation it has", () => {

@@ -60,7 +60,7 @@ describe("a round of gossip", () => {
     node.hears("x", suspectOf("b", { from: "y" }));
     const effects = node.pass(3000);
     expect(node.sent(effects, "suspect")).toHaveLength(4);
-    expect([node.swim.node.gossiper.queued, node.waits("gossip")]).toEqual([0, []]);
+    expect([node.swim.node.gossiper.queue.length, node.waits("gossip")]).toEqual([0, []]);
     node.hears("x", aliveOf("c", { incarnation: incarnation + 1 }));
     expect(node.waits("gossip")).toHaveLength(1);
   });
@@ -88,7 +88,7 @@ describe("a round of gossip", () => {
     const node = new SoloNode();
     node.input({ kind: "broadcast", bytes: Uint8Array.of(1) });
     expect(node.packets(node.pass(10_000))).toEqual([]);
-    expect([node.swim.node.gossiper.queued, node.waits("gossip")]).toEqual([1, []]);
+    expect([node.swim.node.gossiper.queue.length, node.waits("gossip")]).toEqual([1, []]);
     node.hears("x", aliveOf("b"));
     expect(node.sent(node.pass(199), "user")).toEqual([{ to: "b", kind: "user", bytes: Uint8Array.of(1) }]);
   });
@@ -135,7 +135,7 @@ describe("a round of gossip", () => {
     const node = new SoloNode();
     for (let index = 0; index < limits.gossipQueueMax + 10; index++)
       node.input({ kind: "broadcast", bytes: new Uint8Array() });
-    expect(node.swim.node.gossiper.queued).toBe(limits.gossipQueueMax);
+    expect(node.swim.node.gossiper.queue.length).toBe(limits.gossipQueueMax);
   });
 });
 

@@ -35,7 +35,7 @@ describe("alive of a new member", () => {
       { kind: "set-timer", timer: { kind: "gossip", id: 0, token: 1 }, afterMs: expect.any(Number) },
       { kind: "member", change: "joined", member },
     ] as never);
-    expect([node.swim.node.gossiper.queued, node.member("b")]).toEqual([1, member as never]);
+    expect([node.swim.node.gossiper.queue.length, node.member("b")]).toEqual([1, member as never]);
     expect(node.sent(node.pass(199), "alive")).toEqual([{ to: "b", ...message }]);
   });
 
@@ -89,7 +89,7 @@ describe("alive of a known member", () => {
     const node = new SoloNode();
     node.hears("x", aliveOf("b"));
     expect(node.hears("x", aliveOf("b"))).toEqual([]);
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
   });
 
   test.each([incarnation - 1, incarnation])("of incarnation %d is dropped, whatever it says", (old) => {
@@ -101,7 +101,7 @@ describe("alive of a known member", () => {
   test("of a newer incarnation is passed on, and is no news if it says the same", () => {
     const node = new SoloNode({ members: ["b"] });
     const effects = node.hears("x", aliveOf("b", { incarnation: incarnation + 1 }));
-    expect([changes(effects), node.swim.node.gossiper.queued]).toEqual([[], 1]);
+    expect([changes(effects), node.swim.node.gossiper.queue.length]).toEqual([[], 1]);
     expect(node.member("b")?.incarnation).toBe(incarnation + 1);
   });
 
@@ -140,7 +140,7 @@ describe("alive of a known member", () => {
     const node = new SoloNode({ members: ["b", "c"] });
     node.hears("x", suspectOf("b"));
     node.hears("x", aliveOf("b", { incarnation: incarnation + 1 }));
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
     const effects = node.pass(199);
     expect(node.sent(effects, "suspect")).toEqual([]);
     expect(node.sent(effects, "alive").length).toBeGreaterThan(0);

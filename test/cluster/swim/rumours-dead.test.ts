@@ -21,7 +21,7 @@ describe("dead of a member", () => {
     const said = deadOf("b", { incarnation: incarnation + 1 });
     expect(changes(effects)).toEqual(["died b"]);
     expect(node.packets(effects)).toEqual([{ to: "b", messages: [said] }]);
-    expect([node.swim.node.gossiper.queued, node.swim.node.counters.deaths]).toEqual([1, 1]);
+    expect([node.swim.node.gossiper.queue.length, node.swim.node.counters.deaths]).toEqual([1, 1]);
     expect(node.member("b")).toMatchObject({ state: "dead", incarnation: incarnation + 1 });
     expect(node.sent(node.pass(199), "dead").toSorted((one, other) => (one.to < other.to ? -1 : 1))).toEqual([
       { to: "b", ...said },
@@ -57,7 +57,10 @@ describe("dead of a member", () => {
     const node = new SoloNode({ members: ["b", "c"], timing: { retransmitMult: 1 } });
     node.hears("x", deadOf("b"));
     node.pass(5000);
-    expect([node.hears("x", deadOf("b", { from: "y" })), node.swim.node.gossiper.queued]).toEqual([[], 0]);
+    expect([node.hears("x", deadOf("b", { from: "y" })), node.swim.node.gossiper.queue.length]).toEqual([
+      [],
+      0,
+    ]);
   });
 
   test.each([
@@ -88,7 +91,7 @@ describe("dead of a member", () => {
     expect(changes(effects)).toEqual(["forgotten b"]);
     expect(node.packets(effects)).toEqual([]);
     expect(node.view()).toEqual({ me: "alive", c: "alive" });
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
   });
 
   test("of an incarnation beyond any is counted and dropped", () => {
@@ -137,7 +140,7 @@ describe("dead of this node", () => {
     const node = new SoloNode({ members: ["b"] });
     for (let times = 0; times < 5; times++)
       node.hears("b", deadOf(selfName, { incarnation: ownIncarnation + times }));
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
     expect(node.sent(node.pass(199), "alive").map((said) => said.incarnation)).toEqual([ownIncarnation + 5]);
   });
 });

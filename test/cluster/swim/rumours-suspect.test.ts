@@ -32,7 +32,7 @@ describe("suspect of a member", () => {
     const effects = node.hears("x", suspectOf("b", { from: "c" }));
     expect(changes(effects)).toEqual(["suspected b"]);
     expect(node.packets(effects)).toEqual([{ to: "b", messages: [suspectOf("b", { from: "c" })] }]);
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
     expect(node.member("b")).toMatchObject({ state: "suspect", incarnation });
     const rounds = node.sent(node.pass(199), "suspect");
     expect(rounds.map(({ to, from }) => `${to} of ${from}`).toSorted()).toEqual(["b of c", "c of c"]);
@@ -103,9 +103,9 @@ describe("suspect of a suspect", () => {
     const node = new SoloNode({ members: ["b", "c", "d"], timing: { retransmitMult: 1 } });
     node.hears("x", suspectOf("b"));
     node.pass(10_000);
-    expect(node.swim.node.gossiper.queued).toBe(0);
+    expect(node.swim.node.gossiper.queue.length).toBe(0);
     expect(node.hears("x", suspectOf("b"))).toEqual([]);
-    expect(node.swim.node.gossiper.queued).toBe(0);
+    expect(node.swim.node.gossiper.queue.length).toBe(0);
     expect(changes(node.pass(maxMs - 10_000))).toEqual(["died b"]);
   });
 
@@ -115,7 +115,7 @@ describe("suspect of a suspect", () => {
     const effects = node.hears("x", suspectOf("b", { from: "y" }));
     // 24 - 20 · ln 2 / ln 3 = 11.381 s since the beginning.
     expect(effects).toMatchObject([{ kind: "set-timer", afterMs: 10_381 }]);
-    expect(node.swim.node.gossiper.queued).toBe(1);
+    expect(node.swim.node.gossiper.queue.length).toBe(1);
     expect(changes(node.pass(10_380))).toEqual([]);
     expect(new Set(node.sent(node.take(), "suspect").map(({ from }) => from))).toEqual(new Set(["y"]));
     expect(changes(node.pass(1))).toEqual(["died b"]);

@@ -123,7 +123,7 @@ describe("Swim.members()", () => {
 describe("preloaded members", () => {
   test("makes members alive without a word, and this node none of them", () => {
     const node = new SoloNode({ members: ["b", aliveOf(selfName, { incarnation: 1 })] });
-    expect([node.view(), node.swim.node.gossiper.queued]).toEqual([{ me: "alive", b: "alive" }, 0]);
+    expect([node.view(), node.swim.node.gossiper.queue.length]).toEqual([{ me: "alive", b: "alive" }, 0]);
     expect(node.member("b")).toMatchObject({ incarnation, endpoint: placeOf("b") });
     expect(node.swim.node.table.stateOf(0)).toBe(1);
   });

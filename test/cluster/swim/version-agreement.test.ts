@@ -172,7 +172,7 @@ describe("a member whose versions do not fit those of others", () => {
       { kind: "versions-refused", reason },
     ]);
     expect(node.view()).toEqual({ me: "alive", s: "alive" });
-    expect([node.swim.node.counters.versionsRefused, node.swim.node.gossiper.queued]).toEqual([1, 0]);
+    expect([node.swim.node.counters.versionsRefused, node.swim.node.gossiper.queue.length]).toEqual([1, 0]);
   });
 
   test.each([
