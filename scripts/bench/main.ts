@@ -16,10 +16,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
-import { docsFolder, renderReport } from "./report/files.ts";
+import { docsFolder, readReport, renderReport } from "./report/files.ts";
 import { refusalOfReportOptions } from "./report/options.ts";
 import type { Part } from "./report/repeat.ts";
 import { runReport } from "./report/run.ts";
+import { scoreLines } from "./report/scores.ts";
 import { agentRows, refusalOfAgentOptions } from "./rows/agents.ts";
 import { appendConnect, appendGrpc } from "./rows/append.ts";
 import { appendAgainstOlder } from "./rows/append-against-older.ts";
@@ -163,6 +164,7 @@ export async function main(): Promise<number> {
     return values.help ? 0 : 2;
   }
   const folder = resolve(values.out);
+  const format = values.markdown ? "markdown" : "text";
   const reportRefusal = refusalOfReportOptions(values, positionals);
   if (reportRefusal !== undefined) {
     console.error(reportRefusal);
@@ -170,6 +172,7 @@ export async function main(): Promise<number> {
   }
   if (values.render) {
     await renderReport(folder);
+    await printScores(folder, format);
     return 0;
   }
   if (Bun.which(server[0] ?? "") === null && !existsSync(server[0] ?? "")) {
@@ -207,12 +210,19 @@ export async function main(): Promise<number> {
   for (const fact of facts) bench.log(fact);
   if (values.report) {
     const repeated = values.part as readonly Part[] | undefined;
-    return (await runReport(bench, { folder, locomoFolder: values.locomo, repeated })) ? 0 : 1;
+    const hasPassed = await runReport(bench, { folder, locomoFolder: values.locomo, repeated });
+    await printScores(folder, format);
+    return hasPassed ? 0 : 1;
   }
   const { lines, failed } = await runRows(bench, chosen);
-  console.log(table(lines, values.markdown ? "markdown" : "text"));
+  console.log(table(lines, format));
   if (values.json !== undefined) await Bun.write(values.json, JSON.stringify({ facts, lines }, null, 2));
   return failed || lines.some((line) => verdictOf(line) === "MISSED") ? 1 : 0;
+}
+
+/** Prints the everyday calls of the report in `folder` with their bars. A report does not fail for a missed bar. */
+async function printScores(folder: string, format: "text" | "markdown"): Promise<void> {
+  console.log(table(scoreLines(await readReport(folder)), format));
 }
 
 /** Runs rows one after the other; one that cannot run is reported and does not keep the others from running. */

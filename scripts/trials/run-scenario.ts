@@ -102,6 +102,7 @@ async function tried(
     ...{ executable: options.executable, other: options.other },
     ...{ network, scratch, writeCopies, timing: options.timing },
     nodes: scenario.nodes ?? 3,
+    isStandalone: scenario.isStandalone ?? false,
     flags: scenario.flags ?? [],
     dataOf: new Map(disk === undefined ? [] : [[0, join(disk.path, "data")]]),
   });

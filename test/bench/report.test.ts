@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { verdictOf } from "../../scripts/bench/line.ts";
 import { canSyncEveryMessage } from "../../scripts/bench/peers/nats.ts";
 import { metricUnits, type Report, type System } from "../../scripts/bench/report/data.ts";
 import { dataFile, readReport, renderReport } from "../../scripts/bench/report/files.ts";
@@ -6,10 +7,12 @@ import { refusalOfReportOptions } from "../../scripts/bench/report/options.ts";
 import { headlines } from "../../scripts/bench/report/page/headlines.ts";
 import { renderPage } from "../../scripts/bench/report/page/page.ts";
 import { ranking } from "../../scripts/bench/report/page/ranking.ts";
+import { standing } from "../../scripts/bench/report/page/standing.ts";
 import { recallPercent } from "../../scripts/bench/report/parts/recall.ts";
 import { type Entrant, measureInRounds } from "../../scripts/bench/report/parts/rounds.ts";
 import { Recorder } from "../../scripts/bench/report/recorder.ts";
 import { partMetrics, withoutParts } from "../../scripts/bench/report/repeat.ts";
+import { scoreLines } from "../../scripts/bench/report/scores.ts";
 import type { Bench } from "../../scripts/bench/run/bench.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 
@@ -37,6 +40,48 @@ test.each([
 ] as const)("ranking() of %s %j", (metric, peers, expected) => {
   const report = reportOf({ [metric]: { ledger: [99, 100, 101], ...peers } });
   expect(ranking(report, "Label", metric)).toBe(`- **Label:** ${expected}`);
+});
+
+test("standing() sorts the everyday calls by who is ahead", () => {
+  const report = reportOf({
+    readRate: { ledger: [150], postgres: [100] },
+    missRate: { ledger: [25], postgres: [100] },
+    oneWriterP50: { ledger: [1], postgres: [1.02] },
+    deliveryP50: { ledger: [1], postgres: [2] },
+    steadyP99: { ledger: [1] },
+  });
+  expect(standing(report, "postgres")).toBe(
+    "The ledger is faster than PostgreSQL in reads of active contexts (1.5×) and live delivery (2.0×). PostgreSQL is faster in reads that miss the cache (4.0×). The ledger and PostgreSQL are level in the p50 of one writer.",
+  );
+});
+
+test("scoreLines() scores rates and times as speed, and leaves out what was not measured", () => {
+  const report = reportOf({
+    readRate: { ledger: [150], postgres: [100] },
+    missRate: { ledger: [25] },
+    oneWriterP50: { ledger: [1], older: [8], postgres: [0.8] },
+    restartedP50: { ledger: [2] },
+    idleShare: { ledger: [2] },
+  });
+  expect(scoreLines(report).map((line) => [line.bar?.score.value, verdictOf(line)])).toEqual([
+    [1.5, "aim"],
+    [0.8, "ok"],
+    [0.4, "MISSED"],
+    [2, "ok"],
+    [undefined, "-"],
+  ]);
+});
+
+test.each([
+  [300, true],
+  [4000, false],
+])("with a process of %p MB the page claims misses: %p", (memory, isClaimed) => {
+  const figures = {
+    missRate: { ledger: [1] },
+    missData: { ledger: [3000] },
+    missMemory: { ledger: [1, memory] },
+  };
+  expect(/at least 90% of the reads miss/.test(renderPage(reportOf(figures)))).toBe(isClaimed);
 });
 
 test("a figure has its spread, a headline has the median, and a missing figure is marked", () => {

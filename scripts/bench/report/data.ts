@@ -67,7 +67,7 @@ export const metricUnits = {
   chatTurn: "ms",
   chatDisk: "MB",
   setupManyWritersRate: "/s",
-  setupOneWriterP50: "ms",
+  setupRestP50: "ms",
 } as const satisfies Record<string, Unit>;
 
 export type Metric = keyof typeof metricUnits;

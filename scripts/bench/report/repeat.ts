@@ -32,7 +32,7 @@ export const partMetrics = {
   proofs: ["proofTime", "verifyTime", "proofBytes"],
   python: ["pythonRate"],
   langgraph: ["counterTurn", "chatTurn", "chatDisk"],
-  setups: ["setupManyWritersRate", "setupOneWriterP50"],
+  setups: ["setupManyWritersRate", "setupRestP50"],
 } as const satisfies Record<string, readonly Metric[]>;
 
 export type Part = keyof typeof partMetrics;

@@ -3,7 +3,7 @@ import { damagedPage, flippedBit, fullDisk } from "./disks.ts";
 import { cleanPartition, cutLink, mergeWinnerKilled, oneWayPartition, slowLink } from "./networks.ts";
 import { alone, joinLate, killHome, longAbsence, restartTwo, startAtOnce, stopHome } from "./processes.ts";
 import type { Scenario } from "./scenario.ts";
-import { upgrade, upgradeTwo } from "./versions.ts";
+import { upgrade, upgradeOne, upgradeTwo } from "./versions.ts";
 
 export const scenarios: readonly Scenario[] = [
   alone,
@@ -24,4 +24,5 @@ export const scenarios: readonly Scenario[] = [
   copiedDirectory,
   upgrade,
   upgradeTwo,
+  upgradeOne,
 ];

@@ -10,6 +10,8 @@ export interface Scenario {
   readonly what: string;
   readonly needs?: Need;
   readonly nodes?: number;
+  /** True for one server without gossip. */
+  readonly isStandalone?: boolean;
   /** Places in the network where no node of the cluster is. */
   readonly sparePlaces?: number;
   /** What the story is about; else whatever the command says. */

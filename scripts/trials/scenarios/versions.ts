@@ -1,6 +1,7 @@
 /** Stories about clusters whose nodes run different versions. */
 
 import { until } from "../../../test/support/until.ts";
+import { NewestReads } from "../check/newest-reads.ts";
 import type { TrialNode } from "../world/node.ts";
 import { goesOn, isReady } from "./progress.ts";
 import type { Scenario, Trial } from "./scenario.ts";
@@ -26,12 +27,30 @@ export const upgradeTwo: Scenario = {
   nodes: 2,
 };
 
+export const upgradeOne: Scenario = {
+  ...upgrade,
+  name: "upgrade-one",
+  what: "a server without a cluster runs another version, is upgraded, and is killed",
+  nodes: 1,
+  isStandalone: true,
+};
+
 /** No node goes back: a program refuses a ledger with steps of the schema that it lacks. */
 async function oneAtATime(trial: Trial): Promise<readonly string[]> {
   const { nodes, options } = trial.cluster;
   const found: string[] = [];
-  for (const node of nodes) {
+  const newestReads = new NewestReads();
+  const loadAndRead = async (): Promise<void> => {
     await trial.load();
+    found.push(
+      ...(await newestReads.check(
+        nodes.map(({ url }) => url),
+        trial.contexts,
+      )),
+    );
+  };
+  for (const node of nodes) {
+    await loadAndRead();
     trial.say(`${node.name} goes on with this version`);
     await node.end();
     node.executable = options.executable;
@@ -43,7 +62,8 @@ async function oneAtATime(trial: Trial): Promise<readonly string[]> {
     await killed.start();
     found.push(...(await together(trial, `${killed.name} was killed`)));
   }
-  await trial.load();
+  await loadAndRead();
+  trial.say(`${newestReads.summary} were checked`);
   return [...found, ...(await errorsIn(nodes))];
 }
 

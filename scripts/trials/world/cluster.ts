@@ -17,6 +17,8 @@ export interface ClusterOptions {
   /** Data and logs are put here; the caller removes it. */
   readonly scratch: string;
   readonly nodes: number;
+  /** True for one server without gossip. */
+  readonly isStandalone?: boolean;
   readonly replicas?: number;
   readonly writeCopies?: WriteCopies;
   readonly timing?: "local" | "lan";
@@ -51,6 +53,7 @@ export class Cluster implements AsyncDisposable {
       replicas = 3,
       writeCopies = "majority",
       timing = "local",
+      isStandalone = false,
     } = options;
     const { replicates } = await abilitiesOf(executable);
     const copies = replicates ? ["--replicas", String(replicas), "--write-copies", writeCopies] : [];
@@ -64,18 +67,17 @@ export class Cluster implements AsyncDisposable {
       const own = join(scratch, `${name}.key`);
       // A node writes its key file itself when keys change, so each has its own.
       if (network.isPrivate) await copyFile(key, own);
-      const secret = network.isPrivate ? ["--gossip-key-file", own, "--insecure"] : [];
+      const secret = network.isPrivate ? ["--gossip-key-file", own] : [];
+      const clustering = isStandalone ? [] : ["--gossip-timing", timing, ...copies, ...secret];
       nodes.push(
         new TrialNode({
-          ...{ executable, name, index, data, place: network.place(index) },
+          ...{ executable, name, index, data, isStandalone, place: network.place(index) },
           logFile: join(scratch, `${name}.log`),
           flags: [
-            "--gossip-timing",
-            timing,
             "--watch-heartbeat-ms",
             heartbeatMs,
-            ...copies,
-            ...secret,
+            ...clustering,
+            ...(network.isPrivate ? ["--insecure"] : []),
             ...(options.flags ?? []),
           ],
         }),
@@ -120,6 +122,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Waits until every running node sees every other one alive. */
   async formed(): Promise<void> {
+    if (this.options.isStandalone === true) return;
     const expected = this.running.map(({ name }) => name).sort();
     for (const node of this.running)
       await until(

@@ -10,7 +10,12 @@ export async function contextNames(
   const names: string[] = [];
   for (let nth = 1; names.length < count; nth += 1) {
     const name = `trial ${seed} ${nth}`;
-    if (names.length > 0 || (await homeOf(cluster, name)) === cluster.node(0)) names.push(name);
+    if (
+      names.length > 0 ||
+      cluster.options.isStandalone === true ||
+      (await homeOf(cluster, name)) === cluster.node(0)
+    )
+      names.push(name);
   }
   return names;
 }

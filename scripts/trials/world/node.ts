@@ -11,6 +11,8 @@ export interface NodeSettings {
   /** What it writes is appended to this file. */
   readonly logFile: string;
   readonly flags: readonly string[];
+  /** True for a server without gossip, which is no node of any cluster. */
+  readonly isStandalone?: boolean;
 }
 
 const readyMsMax = 30_000;
@@ -74,10 +76,11 @@ export class TrialNode implements AsyncDisposable {
   /** Starts the process and waits until it says that it is ready. Throws with its last words if it ends before. */
   async start(moreFlags: readonly string[] = []): Promise<void> {
     if (this.#child !== undefined) throw new Error(`${this.name} runs already`);
-    const { place, data, flags, name, logFile } = this.settings;
+    const { place, data, flags, name, logFile, isStandalone = false } = this.settings;
     const { host } = place;
     const listeners = ["--grpc", `${host}:${place.grpcPort}`, "--http", `${host}:${place.httpPort}`];
-    const own = ["--data", data, ...listeners, "--gossip", this.gossip, "--node-name", name];
+    const membership = isStandalone ? [] : ["--gossip", this.gossip, "--node-name", name];
+    const own = ["--data", data, ...listeners, ...membership];
     const log = openSync(logFile, "a");
     const child = Bun.spawn([...place.prefix, this.executable, "serve", ...own, ...flags, ...moreFlags], {
       stdio: ["ignore", "pipe", log],

@@ -1,12 +1,12 @@
 import { median } from "../../measure/statistics.ts";
-import { type Metric, metricUnits, type Report, type Samples, systemNames } from "../data.ts";
+import { type Metric, metricUnits, type Report, type Samples, type System, systemNames } from "../data.ts";
 import { samplesOf, systemsWith } from "./figures.ts";
 
 /** A smaller difference than this factor is a tie, even if the ranges of the rounds do not overlap. */
 const tieFactor = 1.05;
 /** From this factor on, medians are ranked even if the ranges overlap: one outlying round must not hide a clear lead. */
 const clearFactor = 2;
-const list = new Intl.ListFormat("en-GB");
+export const list = new Intl.ListFormat("en-GB");
 
 /**
  * Returns the sentences that say which peers beat the ledger, which ones it beats, and by what factor, as an item of a list.
@@ -19,15 +19,9 @@ export function ranking(report: Report, label: string, metric: Metric): string |
   const unit = metricUnits[metric];
   const [winners, losers, ties]: [string[], string[], string[]] = [[], [], []];
   for (const peer of peers) {
-    const theirs = samplesOf(report, metric, peer) ?? [];
-    const ratio = median(theirs) / median(ours);
-    const factor = Math.max(ratio, 1 / ratio);
-    const isPeerBetter = unit === "/s" ? ratio > 1 : ratio < 1;
-    if (factor < tieFactor || (factor < clearFactor && overlap(ours, theirs))) ties.push(systemNames[peer]);
-    else
-      (isPeerBetter ? winners : losers).push(
-        `${systemNames[peer]} (${factor.toFixed(factor < 10 ? 1 : 0)}×)`,
-      );
+    const standing = standingAgainst(report, metric, peer);
+    if (standing === undefined || standing.ahead === "neither") ties.push(systemNames[peer]);
+    else (standing.ahead === "peer" ? winners : losers).push(`${systemNames[peer]} (${standing.factor})`);
   }
   const better = unit === "B" || unit === "MB" ? "smaller" : "faster";
   const subject = (names: readonly string[]): string =>
@@ -38,6 +32,24 @@ export function ranking(report: Report, label: string, metric: Metric): string |
     ...(ties.length > 0 ? [`${subject(ties)} too close to rank.`] : []),
   ];
   return `- **${label}:** ${sentences.join(" ")}`;
+}
+
+export interface Standing {
+  readonly ahead: "ledger" | "peer" | "neither";
+  /** Between the medians, as `1.4×`. */
+  readonly factor: string;
+}
+
+/** Returns undefined unless the ledger and the peer have the figure. */
+export function standingAgainst(report: Report, metric: Metric, peer: System): Standing | undefined {
+  const [ours, theirs] = [samplesOf(report, metric, "ledger"), samplesOf(report, metric, peer)];
+  if (ours === undefined || theirs === undefined) return undefined;
+  const ratio = median(theirs) / median(ours);
+  const factor = Math.max(ratio, 1 / ratio);
+  const isPeerBetter = metricUnits[metric] === "/s" ? ratio > 1 : ratio < 1;
+  const isTie = factor < tieFactor || (factor < clearFactor && overlap(ours, theirs));
+  const leader = isPeerBetter ? "peer" : "ledger";
+  return { ahead: isTie ? "neither" : leader, factor: `${factor.toFixed(factor < 10 ? 1 : 0)}×` };
 }
 
 function overlap(a: Samples, b: Samples): boolean {

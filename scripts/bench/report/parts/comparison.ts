@@ -25,12 +25,16 @@ export async function compareStores(
   chosen: readonly Comparison[] = comparisons,
 ): Promise<void> {
   await using running = new AsyncDisposableStack();
+  const started: (readonly [System, Store])[] = [];
+  for (const [system, start] of starters)
+    await recorder.attempt(systemNames[system], async () =>
+      started.push([system, running.use(await start())]),
+    );
   const beganMs = performance.now();
   // Fills are not measured, so all run at once.
   const fills = await Promise.all(
-    starters.map(([system, start]) =>
+    started.map(([system, store]) =>
       recorder.attempt(systemNames[system], async () => {
-        const store = running.use(await start());
         const filled = await fill(bench, recorder, store, chosen.includes("reads"));
         bench.log(`${system}: filled after ${((performance.now() - beganMs) / 1000).toFixed(0)} s`);
         return { ...filled, system, store, whileRunning: suspend(running, store) };

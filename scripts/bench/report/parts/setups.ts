@@ -1,4 +1,5 @@
 import { until } from "../../../../test/support/until.ts";
+import { cpuSeconds } from "../../measure/cpu-seconds.ts";
 import { startLedger } from "../../peers/ledger.ts";
 import { startDatabase, startLedgerOn } from "../../peers/postgres.ts";
 import { agentLoad } from "../../rows/agents/load.ts";
@@ -14,16 +15,34 @@ import { type Entrant, measureInRounds } from "./rounds.ts";
 const settleMsMax = 120_000;
 /** A cluster has settled when it takes full load for this long without a refusal. */
 const settledSeconds = 5;
+/** A server is at rest when it takes less than this share of a core. */
+const restingShareMax = 0.1;
+
+interface Setup {
+  readonly system: System;
+  /** Of the ledger's servers. */
+  readonly pids: readonly number[];
+}
 
 export async function measureEmbedded(bench: Bench, recorder: Recorder): Promise<void> {
   await using ledger = await startLedger(bench);
-  await measureSetup(bench, recorder, "embedded", ledgerTarget(bench, ledger.url, ledger.ports.grpc));
+  await measureSetup(
+    bench,
+    recorder,
+    { system: "embedded", pids: [ledger.pid] },
+    ledgerTarget(bench, ledger.url, ledger.ports.grpc),
+  );
 }
 
 export async function measureOnPostgres(bench: Bench, recorder: Recorder): Promise<void> {
   await using database = await startDatabase(bench);
   await using ledger = await startLedgerOn(bench, database);
-  await measureSetup(bench, recorder, "onPostgres", ledgerTarget(bench, ledger.url, ledger.ports.grpc));
+  await measureSetup(
+    bench,
+    recorder,
+    { system: "onPostgres", pids: [ledger.pid] },
+    ledgerTarget(bench, ledger.url, ledger.ports.grpc),
+  );
 }
 
 export async function measureCluster(bench: Bench, recorder: Recorder): Promise<void> {
@@ -40,26 +59,47 @@ export async function measureCluster(bench: Bench, recorder: Recorder): Promise<
     },
     settleMsMax,
   );
-  await measureSetup(bench, recorder, "cluster", target);
+  const pids = opened.cluster.nodes.flatMap(({ pid }) => pid ?? []);
+  await measureSetup(bench, recorder, { system: "cluster", pids }, target);
 }
 
 /** Each setup runs alone and is never suspended: nodes of a cluster would declare each other dead. */
 async function measureSetup(
   bench: Bench,
   recorder: Recorder,
-  system: System,
+  { system, pids }: Setup,
   store: AppendTarget,
 ): Promise<void> {
   const load = await fillTarget(bench, store, recorder.report.sizes.setupContexts);
   const entrant: Entrant = { system, store, whileRunning: (work) => work() };
+  // One writer comes first, because a full load leaves work behind.
+  await waitForRest(bench, pids);
   await measureInRounds(bench, recorder, [entrant], {
-    name: "appends",
-    share: 0.4,
+    name: "one writer",
+    share: 0.15,
     turn: async (_, seconds) => {
-      const one = await agentLoad(bench, { ...load, seconds: seconds / 4, concurrency: oneCaller });
-      const many = await agentLoad(bench, { ...load, seconds });
-      const figures = { setupOneWriterP50: one.p50_us / 1000, setupManyWritersRate: rateOf(many) };
-      return { appended: one.entries + many.entries, figures };
+      const one = await agentLoad(bench, { ...load, seconds, concurrency: oneCaller });
+      return { appended: one.entries, figures: { setupRestP50: one.p50_us / 1000 } };
     },
   });
+  await measureInRounds(bench, recorder, [entrant], {
+    name: "many writers",
+    share: 0.3,
+    turn: async (_, seconds) => {
+      const many = await agentLoad(bench, { ...load, seconds });
+      return { appended: many.entries, figures: { setupManyWritersRate: rateOf(many) } };
+    },
+  });
+}
+
+/** Waits until the processes have finished the work of the fill, at most for three times `--agent-seconds`. */
+async function waitForRest(bench: Bench, pids: readonly number[]): Promise<void> {
+  const totalSeconds = async (): Promise<number> =>
+    (await Promise.all(pids.map(cpuSeconds))).reduce((sum, seconds) => sum + seconds, 0);
+  for (let waited = 0; waited < 3 * bench.agentSeconds; waited++) {
+    const before = await totalSeconds();
+    await Bun.sleep(1000);
+    if ((await totalSeconds()) - before < restingShareMax * pids.length) return;
+  }
+  bench.log("the servers are still busy with the fill");
 }
