@@ -73,21 +73,21 @@ export class NewestReads {
     const ranges = [{ key: "", limit: 20 }, ...keys.map((key) => ({ key, limit: 8 }))];
     // A node that answers from its own copy must first have all entries.
     const places = [{ read: "READ_HOME" }, { read: "READ_ANY", minSequence: String(this.#model.length) }];
-    for (const { key, limit } of ranges) {
-      const expected = textOf(
-        this.#model
-          .filter((entry) => key === "" || entry.key === key)
-          .slice(-limit)
-          .toReversed(),
-      );
-      for (const request of places.map((place) => ({ contextId, key, limit, ...place })))
-        for (const url of urls)
+    const reads = ranges.flatMap(({ key, limit }) => {
+      const ofKey = this.#model.filter((entry) => key === "" || entry.key === key);
+      const expected = textOf(ofKey.slice(-limit).toReversed());
+      return places.flatMap((place) =>
+        urls.map(async (url) => {
+          const request = { contextId, key, limit, ...place };
           for (const answer of (await this.#newest(url, request)).map(textOf))
             if (answer !== expected)
               this.#found.push(
                 `${when}, ${url} answers ${JSON.stringify(request)} with ${answer}, not ${expected}`,
               );
-    }
+        }),
+      );
+    });
+    await Promise.all(reads);
   }
 
   /** The newest entries must be those that a read from the other end returns, and no older than those of the read before. */
