@@ -9,7 +9,7 @@ import { tombstoneKey } from "../core/erasure.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { Commit, NewRow } from "../ledger/store-port.ts";
 import { idHash } from "./entries/frame.ts";
-import type { IdHashes } from "./heap/stored-ids.ts";
+import type { IdHashes } from "./heap/log-pointers.ts";
 
 /** Log numbers are consecutive, so about this many logs have a filter: 11 MiB when all are in use. */
 const slots = 2 ** 17;

@@ -28,7 +28,7 @@ import { type FactRead, factReads, FactsReader } from "./facts.ts";
 import { FileReaders } from "./file-readers.ts";
 import { LastChanged } from "./heads/last-changed.ts";
 import { UnloggedHeads } from "./heads/unlogged-heads.ts";
-import { type IdHashes, idHashReader, type ReadIdHashes } from "./heap/stored-ids.ts";
+import type { IdHashes } from "./heap/log-pointers.ts";
 import { toStoreError, unlessDamaged } from "./sqlite-failure.ts";
 
 /** Pages that the reader keeps in memory; any commit empties it, the system's page cache stays. */
@@ -44,7 +44,6 @@ export class SqliteReader {
   #unlogged: UnloggedHeads | undefined;
   #lastChanged: LastChanged | undefined;
   #order: OrderReader | undefined;
-  #idHashes: ReadIdHashes | undefined;
   #closed = false;
 
   /**
@@ -90,9 +89,8 @@ export class SqliteReader {
 
   /** Undefined also after damage, which a search for one id may not meet. */
   idHashes(log: number, through: number): IdHashes | undefined {
-    const { heap } = this.#file;
     return this.#inSnapshot(`find entries of log ${log} by id`, () =>
-      unlessDamaged(() => heap && (this.#idHashes ??= idHashReader(this.#db, heap.pointers))(log, through)),
+      unlessDamaged(() => this.#file.heap?.pointers.idHashes(log, through)),
     );
   }
 

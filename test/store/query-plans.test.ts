@@ -127,7 +127,6 @@ async function useEverything(): Promise<void> {
     ]);
     await readOrderAndConsumers(reader);
     await useIndexes(open.db, open.wal, reader);
-    reader.idHashes(1, Infinity);
     reader.inheritedAccess();
     reader.totals();
     reader.erased([1]);

@@ -6,8 +6,9 @@
 
 import type { Database } from "bun:sqlite";
 import { stretchEntries } from "../entries/frame.ts";
+import { idSeedOf } from "../entries/stored-block.ts";
 import { prepareAll, type Statements } from "../statements.ts";
-import { pointerBytes, type PointerSpan, stretchNumber, unsealPointers } from "./pointers.ts";
+import { idHashAt, pointerBytes, type PointerSpan, stretchNumber, unsealPointers } from "./pointers.ts";
 import type { Tail } from "./tail.ts";
 
 /** The log of a context. */
@@ -31,14 +32,24 @@ export interface SpanRange {
   readonly newestFirst?: boolean | undefined;
 }
 
+/** The hashes of the ids of some entries that follow sequence `after`. */
+export interface IdHashes {
+  readonly seed: number;
+  readonly after: number;
+  readonly hashes: readonly number[];
+}
+
 const noPointers = new Uint8Array(0);
 
 /** Methods throw what SQLite throws, and PointerDamage. */
 export class LogPointers {
+  readonly #db: Database;
   readonly #tail: Tail;
   readonly #sql: Statements<typeof texts>;
+  #seed: number | undefined;
 
   constructor(db: Database, tail: Tail) {
+    this.#db = db;
     this.#tail = tail;
     this.#sql = prepareAll(db, texts, "numbers");
   }
@@ -73,6 +84,25 @@ export class LogPointers {
     const through = Math.min(range.through, open.first - 1);
     if (after < through) yield* this.#stretches({ log, after, through, newestFirst }, hash);
     if (hasOpen && newestFirst !== true) yield open;
+  }
+
+  /** Returns the hashes of the last 128 entries up to a sequence, unless the log has rows outside the heap. */
+  idHashes(log: number, upTo: number): IdHashes | undefined {
+    const state = this.stateOf(log);
+    if (state?.hasBlocks !== false || this.#sql.staging.get(log) !== null) return undefined;
+    const through = Math.min(upTo, state.latest);
+    const after = Math.max(0, through - 2 * stretchEntries);
+    const hashes: number[] = [];
+    for (const { bytes, at, first, count } of this.spans(state, { log, after, through }))
+      for (
+        let index = Math.max(0, after + 1 - first);
+        index < count && first + index <= through;
+        index += 1
+      ) {
+        const hash = idHashAt(bytes, at + pointerBytes * index);
+        if (hash !== undefined) hashes.push(hash);
+      }
+    return { seed: (this.#seed ??= idSeedOf(this.#db)), after, hashes };
   }
 
   /** Returns the 64 pointers of a row of `stretch`. */
@@ -159,6 +189,7 @@ const found = `${onLevel(0)} UNION ${onLevel(1)} ORDER BY number`;
 
 const texts = {
   state: "SELECT latest, merged, has_blocks, pointers FROM head WHERE log = ?",
+  staging: "SELECT 1 FROM staging WHERE log = ?",
   stretch: "SELECT pointers FROM stretch WHERE log = ? AND number = ?",
   oldestStretches: `${stretches} ORDER BY number`,
   newestStretches: `${stretches} ORDER BY number DESC`,
