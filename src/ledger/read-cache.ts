@@ -91,7 +91,7 @@ export class ReadCache {
       return kept;
     }
     this.#misses += 1;
-    const page = await this.#parts.store.read(range);
+    const page = await this.#parts.store.read({ ...range, mayWait: true });
     if (cached !== undefined && cached === this.#valid(state) && isSound(page, range))
       this.#keep(cached, range, page);
     return page;

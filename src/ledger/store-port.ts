@@ -203,6 +203,8 @@ export interface ReadRange {
   readonly lengthsOnly?: boolean;
   /** True to get zeros, and no error, for wires that damage has made unreadable in a sound block. */
   readonly forErasure?: boolean;
+  /** True if the store may take turns of the event loop to share the work with another thread. */
+  readonly mayWait?: boolean;
   /** True for the last rows of the range, the last one first. */
   readonly newestFirst?: boolean;
 }

@@ -11,6 +11,7 @@ import { singleFlight } from "../tasks/serial.ts";
 import { requireServable } from "./copy-marks.ts";
 import { dataPaths, fileBytes } from "./data-directory.ts";
 import { type FactRead, factReads, type FactsReader } from "./facts.ts";
+import { unpacking } from "./heap/packed-entries.ts";
 import { IdFilters } from "./id-filters.ts";
 import type { IndexWrite } from "./indexes/index-writer.ts";
 import type { SqliteReader } from "./sqlite-reader.ts";
@@ -73,6 +74,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
         return reader.head(contextId);
       }),
     ...readsOf((work) => access.read(work)),
+    read: unpacking((range) => access.read((reader) => reader.read(range))),
     totals: () => access.read((reader) => new FileTotals(reader.totals(), wal, access)),
     findByIds(log, ids) {
       const mayHave = (): boolean => ids.some((id) => filters.mayHave(log, id));

@@ -8,15 +8,17 @@ import type { Database, Statement } from "bun:sqlite";
 import { hashBytes } from "../../core/hasher.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
-import type { ReadRange, StoredEntry } from "../../ledger/store-port.ts";
+import type { StoredEntry } from "../../ledger/store-port.ts";
 import { hasOwnId } from "../entries/block-ids.ts";
 import { entriesOf, withBlanks } from "../entries/block-reader.ts";
 import { FrameCursor, idHash } from "../entries/frame.ts";
 import { type BlockRow, idSeedOf, toBlock } from "../entries/stored-block.ts";
+import { blank } from "../page-reader.ts";
 import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
-import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
+import { contentSize, heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
 import type { LogPointers, LogState, SpanRange } from "./log-pointers.ts";
+import type { PackedEntry, PackedRange } from "./packed-entries.ts";
 import { idHashAt, keyHash, keyHashAt, pointerBytes, type PointerSpan, positionAt } from "./pointers.ts";
 import type { Tail } from "./tail.ts";
 import { TailIds } from "./tail-ids.ts";
@@ -36,7 +38,7 @@ export class HeapReader {
     this.#sql = prepareAll(db, texts, "numbers");
   }
 
-  read(state: LogState | undefined, range: ReadRange): StoredEntry[] {
+  read(state: LogState | undefined, range: PackedRange): StoredEntry[] {
     const { log, entriesMax, lengthsOnly = false } = range;
     const page: StoredEntry[] = [];
     if (entriesMax <= 0 || range.after >= range.through) return page;
@@ -50,8 +52,15 @@ export class HeapReader {
     for (const [position, sequence] of this.blocks(state, range, key)) {
       const row = rowAt(statement, position, log, sequence);
       if (key !== undefined && row.key instanceof Uint8Array && !sameBytes(row.key, key)) continue;
-      const block = lengthsOnly ? withBlanks(row) : plainRow(row, wiresOf);
-      for (const entry of entriesOf(block, range, key, entriesMax - page.length)) {
+      const entries =
+        (range.leavesPacked === true ? packedEntry(row) : undefined) ??
+        entriesOf(
+          lengthsOnly ? withBlanks(row) : plainRow(row, wiresOf),
+          range,
+          key,
+          entriesMax - page.length,
+        );
+      for (const entry of entries) {
         page.push(entry);
         bytesLeft -= entry.wire.length;
         if (bytesLeft <= 0 || page.length >= entriesMax) return page;
@@ -179,6 +188,12 @@ function rowAt(statement: Statement, position: number, log: number, sequence: nu
   const row = statement.get(position) as HeapRow | null;
   if (row?.log === log && row.last >= sequence && row.last - row.count < sequence) return row;
   throw new DamageError(`the block of entry ${sequence} is missing or malformed`);
+}
+
+/** Returns the entry of a compressed block that has only one and needs no frame. */
+function packedEntry({ last, frame, hashes, wires, plainBytes }: HeapRow): [PackedEntry] | undefined {
+  if (frame !== null || !(wires instanceof Uint8Array) || plainBytes !== contentSize(wires)) return undefined;
+  return [{ sequence: last, contentHash: hashes, wire: blank(plainBytes), packed: wires }];
 }
 
 function plainRow(row: HeapRow, wiresOf = plainWires): BlockRow {

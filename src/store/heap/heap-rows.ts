@@ -68,7 +68,7 @@ export function plainOrZeroWires(row: HeapRow): Uint8Array {
 }
 
 /** https://www.rfc-editor.org/rfc/rfc8878#section-3.1.1.1 */
-function contentSize(frame: Uint8Array): number {
+export function contentSize(frame: Uint8Array): number {
   const descriptor = frame[4] ?? 0;
   const isSingleSegment = (descriptor & 0x20) !== 0;
   const sizeBytes = 2 ** (descriptor >> 6);
