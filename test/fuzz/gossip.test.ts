@@ -10,7 +10,7 @@ import { describe, expect, test } from "bun:test";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";
 import { utf8Length } from "../../src/core/utf8.ts";
-import { encodeMessage, encodeStreamMessage } from "../../src/cluster/swim/wire/message-codec.ts";
+import { encodeMessage } from "../../src/cluster/swim/wire/message-codec.ts";
 import {
   type NodeState,
   type PacketMessage,
@@ -41,6 +41,7 @@ import {
 } from "../cluster/swim/solo-node.ts";
 import { codecOf, compressed } from "../cluster/swim/wire/codec.ts";
 import { golden, pattern } from "../cluster/swim/wire/golden.ts";
+import { encodeStreamMessage } from "../cluster/swim/wire/stream-messages.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { sized } from "../support/sized.ts";
 

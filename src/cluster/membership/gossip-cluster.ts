@@ -219,7 +219,7 @@ export class GossipCluster implements Cluster {
     const { roster } = this.#options.ledger;
     const kept = roster.members().find((member) => member.name === name);
     try {
-      this.#running.forget(name);
+      this.#running.driver.command({ kind: "forget", name });
     } catch (error) {
       // One whose address was never heard again is known to the roster alone.
       if (kept === undefined || !hasReason(error, "MEMBER_NOT_FOUND")) throw error;

@@ -178,11 +178,6 @@ export class GossipNode {
     await this.driver.stop();
   }
 
-  /** Throws LedgerError MEMBER_NOT_FOUND, MEMBER_NOT_DEAD. */
-  forget(name: string): void {
-    this.driver.command({ kind: "forget", name });
-  }
-
   #join(): void {
     const { seeds, remembered, name } = this.#options;
     const others = remembered.filter((member) => member.name !== name);

@@ -4,7 +4,7 @@ import { stateCodes } from "./member-table.ts";
 import type { NodeContext } from "./node-context.ts";
 import type { StreamOutcome } from "./streams.ts";
 import { answersStreamPings, protocolMaxOf, sendsNacks } from "./versions.ts";
-import { encodeMessage, encodeStreamMessage } from "./wire/message-codec.ts";
+import { encodeMessage } from "./wire/message-codec.ts";
 import type { Ack, IndirectPing, Nack, Ping, Source } from "./wire/messages.ts";
 
 /** One probe under way. */
@@ -83,7 +83,7 @@ export class Prober {
       gossiper.send(helper, profile.endpoint, { ...ask, nack });
     }
     if (protocolMaxOf(versions) < answersStreamPings) return;
-    const ping = encodeStreamMessage({ kind: "ping", seqNo, node: name, source: this.#source() });
+    const ping = encodeMessage({ kind: "ping", seqNo, node: name, source: this.#source() });
     const left = Math.max(1, round.endsMs - nowMs);
     round.stream = streams.open(endpoint, ping, left, (outcome) => this.#streamAnswered(round, outcome));
   }
@@ -112,7 +112,7 @@ export class Prober {
   /** Answers a ping that came over a stream; the stream ends either way. */
   streamPing(stream: StreamId, { seqNo, node }: Ping): void {
     if (node !== "" && node !== this.#node.self.name) return this.#node.streams.close(stream);
-    this.#node.streams.reply(stream, encodeStreamMessage({ kind: "ack", seqNo, payload: nothing }));
+    this.#node.streams.reply(stream, encodeMessage({ kind: "ack", seqNo, payload: nothing }));
   }
 
   /** Answers a ping, unless another node is meant. */

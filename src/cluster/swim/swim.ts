@@ -15,7 +15,7 @@ import { noMember } from "./member-table.ts";
 import { NodeContext } from "./node-context.ts";
 import { selfSubject } from "./rumours.ts";
 import type { SwimOptions } from "./swim-options.ts";
-import { encodeMessage, encodeStreamMessage } from "./wire/message-codec.ts";
+import { encodeMessage, encodeUserStream } from "./wire/message-codec.ts";
 import type { PacketMessage } from "./wire/messages.ts";
 
 /** A good-bye that has not gone round after so many rounds of gossip is over all the same. */
@@ -194,7 +194,7 @@ export class Swim {
     const { table, options, streams } = this.node;
     const slot = table.find(to);
     if (slot === -1 || !table.isActive(slot)) throw noMember(to, " that is alive");
-    const body = encodeStreamMessage({ kind: "user", bytes });
+    const body = encodeUserStream(bytes);
     streams.post(table.profileOf(slot).endpoint, body, options.timing.streamTimeoutMs);
   }
 }

@@ -15,7 +15,7 @@ import { Swim } from "../../../src/cluster/swim/swim.ts";
 import { type Timing, timingProfiles } from "../../../src/cluster/swim/timing.ts";
 import { defaultDelegate, ownVersions } from "../../../src/cluster/swim/versions.ts";
 import { emptyKeyring } from "../../../src/cluster/swim/wire/keyring.ts";
-import { encodeMessage, encodeStreamMessage } from "../../../src/cluster/swim/wire/message-codec.ts";
+import { encodeMessage } from "../../../src/cluster/swim/wire/message-codec.ts";
 import {
   type Alive,
   type Dead,
@@ -30,6 +30,7 @@ import { encodeCompound, PacketCodec } from "../../../src/cluster/swim/wire/pack
 import { StreamDecoder, type StreamRole, wrapStream } from "../../../src/cluster/swim/wire/stream-codec.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { preload } from "./preload.ts";
+import { encodeStreamMessage } from "./wire/stream-messages.ts";
 
 export interface SoloOptions extends Partial<Omit<SwimOptions, "timing">> {
   /** Where it is not that of the lan. */

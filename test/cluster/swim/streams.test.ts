@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
-import { encodeStreamMessage } from "../../../src/cluster/swim/wire/message-codec.ts";
 import { nameAt, notices, placeOf, pushPullOf, SoloNode, stateOf } from "./solo-node.ts";
+import { encodeStreamMessage } from "./wire/stream-messages.ts";
 
 const request = encodeStreamMessage(pushPullOf([stateOf("b", "alive")]));
 

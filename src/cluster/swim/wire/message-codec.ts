@@ -8,7 +8,6 @@ import {
   type PacketMessage,
   type Refusal,
   type Source,
-  type StreamMessage,
 } from "./messages.ts";
 import type { GossipReader } from "./gossip-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
@@ -49,19 +48,9 @@ export function encodeMessage(message: PacketMessage): Uint8Array {
   }
 }
 
-/** Returns a message as it goes over a stream. */
-export function encodeStreamMessage(message: StreamMessage): Uint8Array {
-  switch (message.kind) {
-    case "push-pull":
-      return encodePushPull(message, message.states.map(encodedState));
-    case "user":
-      return joinBytes([encoded(messageTypes.user, { UserMsgLen: message.bytes.length }), message.bytes]);
-    case "error":
-      return encoded(messageTypes.error, { Error: message.error });
-    case "ping":
-    case "ack":
-      return encodeMessage(message);
-  }
+/** Returns bytes of the application as they go over a stream. Pings and acks are the same there as in packets. */
+export function encodeUserStream(bytes: Uint8Array): Uint8Array {
+  return joinBytes([encoded(messageTypes.user, { UserMsgLen: bytes.length }), bytes]);
 }
 
 /** Returns what of a state stays the same as long as the member says nothing new about itself. */
@@ -95,11 +84,7 @@ export function encodePushPull(
 /** For messages that are not long; what is written is copied out of it at once. */
 const small = new MsgpackWriter(2048);
 
-function encodedState(state: NodeState): EncodedState {
-  return { prefix: nodeStatePrefix(state), incarnation: state.incarnation, state: state.state };
-}
-
-function encoded(type: number, said: Partial<Fields>): Uint8Array {
+export function encoded(type: number, said: Partial<Fields>): Uint8Array {
   return writeFields(small.reset().u8(type).map(Object.keys(said).length), said).copy();
 }
 

@@ -1,10 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../../../src/core/limits.ts";
-import {
-  encodePushPull,
-  encodeStreamMessage,
-  nodeStatePrefix,
-} from "../../../../src/cluster/swim/wire/message-codec.ts";
+import { encodePushPull, nodeStatePrefix } from "../../../../src/cluster/swim/wire/message-codec.ts";
 import type { NodeState, Refusal, StreamMessage } from "../../../../src/cluster/swim/wire/messages.ts";
 import type { PacketCodec } from "../../../../src/cluster/swim/wire/packet-codec.ts";
 import {
@@ -16,6 +12,7 @@ import {
 import { bytesOf, codecOf, compressed, compressLayer } from "./codec.ts";
 import { deflateLzw } from "./deflate-lzw.ts";
 import { golden, pattern } from "./golden.ts";
+import { encodeStreamMessage } from "./stream-messages.ts";
 
 const more: StreamProgress = { kind: "more" };
 const keys = [16, 32].map((length) => pattern({ length, seed: length, alphabet: 256 }));
