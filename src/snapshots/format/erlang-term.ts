@@ -6,13 +6,6 @@ import { damagedSnapshot } from "./snapshot-error.ts";
 /** How messages call the map that a snapshot is. */
 export const outerMap = "its outer map";
 
-export interface ErlangTermOptions {
-  /** Where the term begins in the bytes. */
-  readonly start: number;
-  /** Returns the error for a term whose bytes end inside of `part`. */
-  readonly ended: (part: string) => LedgerError;
-}
-
 /**
  * Reads an Erlang external term from front to back, without building it: a cursor over its bytes. Knows
  * what snapshots consist of (atoms, binaries, integers of up to 64 bits, lists, maps, the empty list) and
@@ -28,7 +21,8 @@ export class ErlangTerm {
   readonly #view: DataView;
   readonly #ended: (part: string) => LedgerError;
 
-  constructor(bytes: Uint8Array, { start, ended }: ErlangTermOptions) {
+  /** The term begins at `start`. `ended` returns the error for a term whose bytes end inside of `part`. */
+  constructor(bytes: Uint8Array, start: number, ended: (part: string) => LedgerError) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.at = start;

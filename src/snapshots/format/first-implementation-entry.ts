@@ -51,17 +51,19 @@ export function readFirstImplementationEntry(
   return { entry, idBytes: id, storedHash: fields.content_hash };
 }
 
-interface Fields {
-  readonly id?: Uint8Array;
-  readonly key?: Uint8Array;
-  readonly payload?: Uint8Array;
-  readonly sequence?: bigint;
-  readonly appended_at_ns?: bigint;
-  readonly metadata?: { readonly pairs: Metadata; readonly recordBytes: number };
+const fieldReaders = {
+  id: (term) => term.binary("id"),
+  key: (term) => term.binary("key"),
+  payload: (term) => term.binary("payload"),
+  sequence: (term) => term.integer("sequence"),
+  appended_at_ns: (term) => term.integer("appended_at_ns"),
+  metadata: readMetadata,
   /** Absent or nil in entries that are older than it. */
-  readonly lamport_clock?: bigint | undefined;
-  readonly content_hash?: Uint8Array | undefined;
-}
+  lamport_clock: (term) => (term.skipNil() ? undefined : term.integer("lamport_clock")),
+  content_hash: (term) => (term.skipNil() ? undefined : term.binary("content_hash")),
+} satisfies Record<string, (term: ErlangTerm) => unknown>;
+
+type Fields = { readonly [Name in keyof typeof fieldReaders]?: ReturnType<(typeof fieldReaders)[Name]> };
 
 /** What the record of an entry takes without its texts. */
 const fixedRecordBytes = recordHeader.length + 3 * 4 + 3 * 8 + 4 + 8 + 32;
@@ -71,32 +73,11 @@ function readFields(term: ErlangTerm): Fields {
   for (let left = term.pairs("entry"); left > 0; left -= 1) {
     const name = term.atom("name of a field");
     if (Object.hasOwn(fields, name)) throw term.damaged(`has ${name} twice`);
-    Object.assign(fields, readField(term, name));
+    if (!Object.hasOwn(fieldReaders, name))
+      throw term.damaged(`has the field ${quote(name)}, which no entry has`);
+    Object.assign(fields, { [name]: fieldReaders[name as keyof Fields](term) });
   }
   return fields;
-}
-
-function readField(term: ErlangTerm, name: string): Fields {
-  switch (name) {
-    case "id":
-      return { id: term.binary(name) };
-    case "key":
-      return { key: term.binary(name) };
-    case "payload":
-      return { payload: term.binary(name) };
-    case "sequence":
-      return { sequence: term.integer(name) };
-    case "appended_at_ns":
-      return { appended_at_ns: term.integer(name) };
-    case "metadata":
-      return { metadata: readMetadata(term) };
-    case "lamport_clock":
-      return { lamport_clock: term.skipNil() ? undefined : term.integer(name) };
-    case "content_hash":
-      return { content_hash: term.skipNil() ? undefined : term.binary(name) };
-    default:
-      throw term.damaged(`has the field ${quote(name)}, which no entry has`);
-  }
 }
 
 function readMetadata(term: ErlangTerm): { pairs: Metadata; recordBytes: number } {

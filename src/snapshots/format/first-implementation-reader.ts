@@ -25,7 +25,7 @@ import { sameBytes } from "../../core/same-bytes.ts";
 import { legacyLeaf } from "../../proofs/merkle/legacy-leaf.ts";
 import { ErlangTerm, outerMap } from "./erlang-term.ts";
 import { readFirstImplementationEntry } from "./first-implementation-entry.ts";
-import type { LoadReader, LoadReaderOptions, LoadSummary } from "./load-reader.ts";
+import type { LoadReaderOptions, LoadSummary } from "./load-reader.ts";
 import { createSeenIds, type SeenIds } from "./seen-ids.ts";
 import { EntryCopier, type LoadedEntry } from "./snapshot-entry.ts";
 import { damagedSnapshot, snapshotError, snapshotRootMismatch, truncatedSnapshot } from "./snapshot-error.ts";
@@ -39,9 +39,8 @@ type FirstImplementationReaderOptions = Omit<LoadReaderOptions, "zstd">;
 type Batches<Result> = Generator<readonly LoadedEntry[], Result, undefined>;
 
 /** Holds the snapshot, at most 64 MiB packed and unpacked, until it is whole. */
-export class FirstImplementationReader implements LoadReader {
-  readonly isHeld = true;
-  contextId = "";
+export class FirstImplementationReader {
+  header: Pick<OuterMap, "contextId"> | undefined;
   readonly #options: FirstImplementationReaderOptions;
   #held = new ByteWriter(64 * 1024);
 
@@ -68,10 +67,10 @@ export class FirstImplementationReader implements LoadReader {
       const facts = { reason: "SNAPSHOT_UNVERIFIED", field: "allow_unverified", value: 1, remedy };
       throw snapshotError(message, facts);
     }
-    this.contextId = outer.contextId;
+    this.header = outer;
     const tally = new SnapshotTally(this.#options.hasher);
     const ids = createSeenIds(this.#options.hasher);
-    yield* this.#entries(term, outer, { tally, ids });
+    yield* this.#entries(term, outer, tally, ids);
     const seedRoot = tally.seedRoot();
     if (outer.root !== undefined && !sameBytes(outer.root, seedRoot)) {
       const said = hex(outer.root);
@@ -82,11 +81,7 @@ export class FirstImplementationReader implements LoadReader {
   }
 
   /** Yields the entries in batches, each verified against the hash it was stored with. */
-  *#entries(
-    term: ErlangTerm,
-    outer: OuterMap,
-    { tally, ids }: { readonly tally: SnapshotTally; readonly ids: SeenIds },
-  ): Batches<void> {
+  *#entries(term: ErlangTerm, outer: OuterMap, tally: SnapshotTally, ids: SeenIds): Batches<void> {
     const { contextId, contextIdBytes } = outer;
     const { hasher } = this.#options;
     let batch: LoadedEntry[] = [];
@@ -129,7 +124,7 @@ function hashedOf(contextId: string, entry: Entry, hasher: Hasher): Uint8Array {
 /** Returns the term of a snapshot, unpacked. */
 function termOf(blob: Uint8Array, inflate: Inflate): ErlangTerm {
   if (blob[1] !== packedTag) {
-    return new ErlangTerm(blob, { start: 1, ended: (part) => truncatedSnapshot(blob.length, part) });
+    return new ErlangTerm(blob, 1, (part) => truncatedSnapshot(blob.length, part));
   }
   if (blob.length < packedHeaderBytes) throw truncatedSnapshot(blob.length, "its header");
   const termBytes = new DataView(blob.buffer, blob.byteOffset).getUint32(2);
@@ -141,7 +136,7 @@ function termOf(blob: Uint8Array, inflate: Inflate): ErlangTerm {
     const reason = asError(error).message;
     throw damagedSnapshot(`it cannot be unpacked: ${reason}`, { cause: error });
   }
-  return new ErlangTerm(term, { start: 0, ended: (part) => damagedSnapshot(`its term ends in ${part}`) });
+  return new ErlangTerm(term, 0, (part) => damagedSnapshot(`its term ends in ${part}`));
 }
 
 const packedTag = 80;
@@ -166,21 +161,20 @@ function* readOuterMap(term: ErlangTerm): Batches<OuterMap> {
     if (!fieldsOf[version].includes(name))
       throw term.damaged(`has the field ${quote(name)}, which version ${version} has not`);
   }
-  moveTo(term, places, "context_id");
-  const id = term.binary("context_id");
+  const id = moveTo(term, places, "context_id").binary("context_id");
   if (id.length > limits.contextIdBytesMax)
     throw term.damaged(`has a context_id of ${id.length} bytes, over ${limits.contextIdBytesMax}`);
   const root = version === 2 ? readRoot(term, places) : undefined;
-  moveTo(term, places, "sequence");
-  const sequence = term.integer("sequence");
-  moveTo(term, places, "entries");
-  const count = term.elements("entries");
+  const sequence = moveTo(term, places, "sequence").integer("sequence");
+  const count = moveTo(term, places, "entries").elements("entries");
   const entriesAt = term.at;
   if (sequence !== BigInt(count)) throw term.damaged(`has sequence ${sequence} and ${count} entries`);
+  const contextId = term.text("context_id", id);
   return {
     version,
-    contextId: term.text("context_id", id),
+    contextId,
     contextIdBytes: id.length,
+
     count,
     entriesAt,
     root,
@@ -209,15 +203,16 @@ function* placesOf(term: ErlangTerm): Batches<Map<string, number>> {
   return places;
 }
 
-function moveTo(term: ErlangTerm, places: ReadonlyMap<string, number>, name: string): void {
+/** Returns the term, whose next value is then that of the field. */
+function moveTo(term: ErlangTerm, places: ReadonlyMap<string, number>, name: string): ErlangTerm {
   const at = places.get(name);
   if (at === undefined) throw term.damaged(`has no ${name}`);
   term.at = at;
+  return term;
 }
 
 function readVersion(term: ErlangTerm, places: ReadonlyMap<string, number>): 1 | 2 {
-  moveTo(term, places, "version");
-  const version = term.integer("version");
+  const version = moveTo(term, places, "version").integer("version");
   if (version === 1n) return 1;
   if (version === 2n) return 2;
   const only = "and only versions 1 and 2 can be loaded";

@@ -21,8 +21,10 @@ export interface LoadReaderOptions {
   readonly allowUnverified: boolean;
 }
 
+type Roots = Pick<SnapshotSummary, "count" | "root" | "seedRoot">;
+
 /** What all entries of a snapshot amount to. */
-export interface LoadSummary extends Pick<SnapshotSummary, "count" | "root" | "seedRoot"> {
+export interface LoadSummary extends Roots {
   /** True if the snapshot had no root that its entries could be compared with. */
   readonly unverified: boolean;
   /** False if there were more ids than are remembered: the caller has to look for repeated ones itself. */
@@ -45,37 +47,24 @@ export interface LoadReader {
  * the reader must not be used. Nothing may become visible before `finish` has returned.
  */
 export function createLoadReader(options: LoadReaderOptions): LoadReader {
-  let reader: LoadReader | undefined;
+  const { hasher, zstd, into } = options;
+  let reader: FirstImplementationReader | SnapshotReader | undefined;
   return {
     get contextId() {
-      return reader?.contextId ?? "";
+      return reader?.header?.contextId ?? "";
     },
     get isHeld() {
-      return reader?.isHeld ?? false;
+      return reader instanceof FirstImplementationReader;
     },
     *push(chunk) {
-      const [first] = chunk;
-      if (first === undefined) return;
-      reader ??=
-        first === erlangTermTag ? new FirstImplementationReader(options) : createVersion3Reader(options);
+      if (chunk.length === 0) return;
+      if (chunk[0] === erlangTermTag) reader ??= new FirstImplementationReader(options);
+      reader ??= new SnapshotReader({ hasher, zstd, into });
       yield* reader.push(chunk);
     },
     *finish() {
-      reader ??= createVersion3Reader(options);
-      return yield* reader.finish();
-    },
-  };
-}
-
-function createVersion3Reader({ hasher, zstd, into }: LoadReaderOptions): LoadReader {
-  const reader = new SnapshotReader({ hasher, zstd, into });
-  return {
-    get contextId() {
-      return reader.header?.contextId ?? "";
-    },
-    isHeld: false,
-    push: (chunk) => reader.push(chunk),
-    *finish() {
+      if (reader instanceof FirstImplementationReader) return yield* reader.finish();
+      reader ??= new SnapshotReader({ hasher, zstd, into });
       // The entries have all come before.
       yield [];
       return { ...reader.finish(), unverified: false, hasAllIds: reader.hasAllIds };
@@ -104,11 +93,7 @@ export function parseExpectedRoot(text: string): ExpectedRoot {
 }
 
 /** Throws INVALID_ARGUMENT unless one of the snapshot's two roots is the expected one. */
-export function checkExpectedRoot(
-  expected: ExpectedRoot,
-  summary: Pick<SnapshotSummary, "count" | "root" | "seedRoot">,
-): void {
-  const { count, root, seedRoot } = summary;
+export function checkExpectedRoot(expected: ExpectedRoot, { count, root, seedRoot }: Roots): void {
   const isSame = sameBytes(expected.root, root) || sameBytes(expected.root, seedRoot);
   if (isSame && expected.count === count) return;
   throw snapshotRootMismatch("expected_root", {

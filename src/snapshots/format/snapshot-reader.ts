@@ -41,26 +41,32 @@ type Request = number | readonly LoadedEntry[];
  * INVALID_ARGUMENT; after that the reader must not be used. Memory: one block, and a bounded number of ids.
  */
 export class SnapshotReader {
+  /** What the snapshot says about itself; undefined until it has arrived. */
+  header: SnapshotHeader | undefined;
+  readonly #options: SnapshotReaderOptions;
+  readonly #ids: SeenIds;
+  readonly #tally: SnapshotTally;
+  readonly #digest;
   readonly #pieces = new PieceBuffer();
-  readonly #parser: SnapshotParser;
-  readonly #steps: Generator<Request, SnapshotSummary, Uint8Array>;
+  readonly #steps = this.#parse();
   #request: IteratorResult<Request, SnapshotSummary>;
+  /** Bytes read so far. */
+  #offset = 0;
+  /** What is being read, for the message if it ends here. */
+  #part = "its header";
   #isOpen = true;
 
   constructor(options: SnapshotReaderOptions) {
-    this.#parser = new SnapshotParser(options);
-    this.#steps = this.#parser.parse();
+    this.#options = options;
+    this.#ids = options.ids ?? createSeenIds(options.hasher);
+    this.#tally = new SnapshotTally(options.hasher);
+    this.#digest = options.hasher.stream();
     this.#request = this.#steps.next(nothing);
-  }
-
-  /** What the snapshot says about itself; undefined until it has arrived. */
-  get header(): SnapshotHeader | undefined {
-    return this.#parser.header;
   }
 
   /** False if there were more ids than are remembered: the caller has to look for repeated ones itself. */
   get hasAllIds(): boolean {
-    return this.#parser.ids.isComplete;
+    return this.#ids.isComplete;
   }
 
   /**
@@ -85,7 +91,7 @@ export class SnapshotReader {
       }
     }
     if (this.#request.done && this.#pieces.waiting > 0) {
-      throw damagedSnapshot(`it continues after its end at byte ${this.#parser.offset}`);
+      throw damagedSnapshot(`it continues after its end at byte ${this.#offset}`);
     }
     this.#isOpen = true;
   }
@@ -98,42 +104,21 @@ export class SnapshotReader {
     );
     this.#isOpen = false;
     if (!this.#request.done) {
-      throw truncatedSnapshot(this.#parser.offset + this.#pieces.waiting, this.#parser.part);
+      throw truncatedSnapshot(this.#offset + this.#pieces.waiting, this.#part);
     }
     return this.#request.value;
   }
-}
 
-const nothing = new Uint8Array(0);
-
-/** The format, read from front to back; every `yield` of a number is answered with that many bytes. */
-class SnapshotParser {
-  header: SnapshotHeader | undefined;
-  /** Bytes read so far. */
-  offset = 0;
-  /** What is being read, for the message if it ends here. */
-  part = "its header";
-  readonly ids: SeenIds;
-  readonly #options: SnapshotReaderOptions;
-  readonly #tally: SnapshotTally;
-  readonly #digest;
-
-  constructor(options: SnapshotReaderOptions) {
-    this.#options = options;
-    this.ids = options.ids ?? createSeenIds(options.hasher);
-    this.#tally = new SnapshotTally(options.hasher);
-    this.#digest = options.hasher.stream();
-  }
-
-  *parse(): Generator<Request, SnapshotSummary, Uint8Array> {
+  /** The format, read from front to back; every `yield` of a number is answered with that many bytes. */
+  *#parse(): Generator<Request, SnapshotSummary, Uint8Array> {
     this.header = yield* this.#header();
     const { contextId } = this.header;
     const { hasher, into } = this.#options;
     const copier = EntryCopier.between(contextId, into, hasher);
-    const blocks = new BlockReader({ contextId, hasher, tally: this.#tally, ids: this.ids, copier });
+    const blocks = new BlockReader({ contextId, hasher, tally: this.#tally, ids: this.#ids, copier });
     for (;;) {
-      this.part = `the part at byte ${this.offset}`;
-      const start = this.offset;
+      this.#part = `the part at byte ${this.#offset}`;
+      const start = this.#offset;
       const [tag] = yield* this.#take(1);
       if (tag === endTag) {
         blocks.finish();
@@ -165,7 +150,7 @@ class SnapshotParser {
 
   /** Returns the plain bytes of one block. */
   *#block(start: number): Generator<Request, Uint8Array, Uint8Array> {
-    this.part = `the block at byte ${start}`;
+    this.#part = `the block at byte ${start}`;
     const sizes = yield* this.#take(8);
     const frameBytes = readU32(sizes, 0);
     const plainBytes = readU32(sizes, 4);
@@ -194,7 +179,7 @@ class SnapshotParser {
 
   /** Reads what follows the end tag and compares it with what was read before. */
   *#end(header: SnapshotHeader): Generator<Request, SnapshotSummary, Uint8Array> {
-    this.part = "its end";
+    this.#part = "its end";
     const end = yield* this.#take(endBytes);
     const { count, lamport } = this.#tally;
     checkEqual("count", readU64(end, 0), BigInt(count));
@@ -206,7 +191,7 @@ class SnapshotParser {
     checkRoot("rfc6962", end.subarray(56, 88), root);
     const digest = this.#digest.digest();
     const said = yield digest.length;
-    this.offset += said.length;
+    this.#offset += said.length;
     if (!sameBytes(said, digest))
       throw damagedSnapshot("its last 32 bytes are not the SHA-256 of the bytes before");
     return { ...header, count, latestSequence: count, lamport, root, seedRoot, digest };
@@ -216,10 +201,12 @@ class SnapshotParser {
   *#take(bytes: number): Generator<Request, Uint8Array, Uint8Array> {
     const piece = yield bytes;
     this.#digest.update(piece);
-    this.offset += bytes;
+    this.#offset += bytes;
     return piece;
   }
 }
+
+const nothing = new Uint8Array(0);
 
 function checkMagic(magic: Uint8Array): void {
   if (sameBytes(magic, snapshotMagic)) return;
