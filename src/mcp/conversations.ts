@@ -36,7 +36,7 @@ export const conversationsTool = tool(
         description: "Only those last changed since: 2h or 7d ago, or 2026-12-24T14:00 in UTC.",
       },
       until: { type: "string", description: "Only those last changed before a time, written like since." },
-      failed: { type: "boolean", default: false, description: "True for only those with a failure." },
+      failed: { type: "boolean", description: "True for only those with a failure." },
       limit: { type: "integer", maximum: 50, default: 20, description: "At most this many results." },
       page: { type: "string", maxLength: 4000, description: "The value from next." },
     },

@@ -34,7 +34,7 @@ export const reads = { readOnlyHint: true, openWorldHint: false };
 type Parameter = { description: string } & (
   | { type: "string"; default?: string; maxLength?: number }
   | { type: "integer"; default?: number; maximum?: number }
-  | { type: "boolean"; default: false }
+  | { type: "boolean"; default?: never }
   | { type: "array"; items: { type: "string" }; maxItems: number; default?: never }
 );
 
@@ -48,10 +48,13 @@ interface ValueTypes {
 /** Of each type, the value that means "not given". Some hosts make a model fill in every argument. */
 const emptyValues: ValueTypes = { string: "", integer: 0, boolean: false, array: [] };
 
+/** A boolean is false unless it is given. */
+type WithDefault = { default: unknown } | { type: "boolean" };
+
 type Arguments<Table extends Record<string, Parameter>, Needed> = {
   readonly [Name in keyof Table]:
     | ValueTypes[Table[Name]["type"]]
-    | (Name extends Needed ? never : Table[Name] extends { default: unknown } ? never : undefined);
+    | (Name extends Needed ? never : Table[Name] extends WithDefault ? never : undefined);
 };
 
 interface About<Table, Needed extends string> extends Omit<Definition, "inputSchema"> {
@@ -104,7 +107,7 @@ export function tool<Table extends Record<string, Parameter>, Needed extends str
       const values = Object.fromEntries(
         checked.map(({ name, parameter, value }) => {
           const isGiven = value !== undefined && !(value === 0 && isFilledIn);
-          return [name, isGiven ? value : parameter.default];
+          return [name, isGiven ? value : parameter.type === "boolean" ? false : parameter.default];
         }),
       );
       const missing = required.find((name) => values[name] === undefined);

@@ -41,7 +41,6 @@ const limit = {
 const refs = { type: "array", items: { type: "string" }, maxItems: limits.causesMax } as const;
 const fromStart = {
   type: "boolean",
-  default: false,
   description: "True to begin with the first entry when after is 0, oldest first.",
 } as const;
 
@@ -77,7 +76,6 @@ const remember = tool(
       },
       retire: {
         type: "boolean",
-        default: false,
         description: "True if those entries no longer hold and have no new version. The text then says why.",
       },
       idempotency_key: {
@@ -251,7 +249,7 @@ const contexts = tool(
         type: "string",
         description: "Only names that sort after this one; with recent, the value from next. Empty for all.",
       },
-      recent: { type: "boolean", default: false, description: "List the most recently changed first." },
+      recent: { type: "boolean", description: "List the most recently changed first." },
       limit: { ...limit, default: 50 },
     },
   },

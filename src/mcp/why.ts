@@ -22,16 +22,8 @@ export const whyTool = tool(
     annotations: reads,
     properties: {
       ref: { type: "string", description: "The ref of the entry: CONTEXT@SEQUENCE, such as memory@12." },
-      effects: {
-        type: "boolean",
-        default: false,
-        description: "True for what was built on it, false for what led to it.",
-      },
-      named_only: {
-        type: "boolean",
-        default: false,
-        description: "True to follow only the causes that authors named.",
-      },
+      effects: { type: "boolean", description: "True for what was built on it, false for what led to it." },
+      named_only: { type: "boolean", description: "True to follow only the causes that authors named." },
       depth: { ...bound, default: 100, description: "Follow at most this many links from the entry." },
       limit: { ...bound, default: 50, description: "At most this many entries." },
     },
