@@ -20,7 +20,6 @@ export interface Kind<T> {
   readonly unit?: keyof typeof units;
   /** The flag may be given several times. In the environment commas separate, in the file it is a list. */
   readonly isList: boolean;
-  readonly choices?: readonly string[];
   /** Reads text of a flag or of the environment; a list comes as one text an element. */
   fromText(texts: readonly string[]): Reading<T>;
   /** Reads what a TOML file holds. */
@@ -215,11 +214,10 @@ export function nameOfLog(slashes: "slashes" | "no slashes"): Kind<string> {
 
 export function oneOf<const Choice extends string>(...choices: readonly Choice[]): Kind<Choice> {
   const remedy = `write one of ${choices.join(", ")}`;
-  const kind = text("NAME", choices.join(", "), (value) => {
+  return text("NAME", choices.join(", "), (value) => {
     const choice = choices.find((each) => each === value);
     return choice === undefined ? { remedy } : { value: choice };
   });
-  return { ...kind, choices };
 }
 
 const units = {

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { formatHostPort, type HostPort } from "../config.ts";
-import { asError, quote, systemErrorText } from "../core/errors.ts";
+import { asError, errorCode, quote, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import { requestBudget } from "../rpc/byte-budget.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
@@ -66,7 +66,11 @@ export function listenerParts(
         const isHostAllowed = hostCheck(host, config.allowHost);
         return await open({ ...common, host, port, tls: tls(), isHostAllowed, gate: gates[name] });
       } catch (error) {
-        throw listenError({ flag: `--${name}`, address: config[name] }, error);
+        const [flag, address] = [`--${name}`, config[name]];
+        const why = reasonOf(flag, address, error);
+        throw new ListenError(`cannot listen on ${flag} ${formatHostPort(address)}: ${why}`, {
+          cause: error,
+        });
       }
     },
   });
@@ -131,37 +135,18 @@ export class ListenError extends Error {
   override readonly name = "ListenError";
 }
 
-export interface ListenAttempt {
-  readonly flag: "--grpc" | "--http";
-  readonly address: HostPort;
-}
-
 /** Returns why a listener could not be opened, for people. */
-export function listenError(attempt: ListenAttempt, error: unknown): ListenError {
-  const { flag, address } = attempt;
-  const why = reasonOf(attempt, error);
-  return new ListenError(`cannot listen on ${flag} ${formatHostPort(address)}: ${why}`, { cause: error });
-}
-
-function reasonOf(attempt: ListenAttempt, error: unknown): string {
-  const { flag, address } = attempt;
+function reasonOf(flag: string, { host, port }: HostPort, error: unknown): string {
+  const code = errorCode(error);
+  if (code === "EADDRINUSE")
+    return `the port is in use: another converge-ledger or another program listens there; stop that, or choose another port with ${flag} HOST:PORT`;
+  if (code === "EACCES")
+    return `this user may not listen on port ${port}; choose one from 1024 on with ${flag} HOST:PORT, or give the server the capability CAP_NET_BIND_SERVICE`;
   const failure = asError(error);
-  switch ("code" in failure ? failure.code : undefined) {
-    case "EADDRINUSE":
-      return `the port is in use: another converge-ledger or another program listens there; stop that, or choose another port with ${flag} HOST:PORT`;
-    case "EACCES":
-      return `this user may not listen on port ${address.port}; choose one from 1024 on with ${flag} HOST:PORT, or give the server the capability CAP_NET_BIND_SERVICE`;
-    case "EADDRNOTAVAIL":
-    case "EINVAL":
-      return notHere(attempt);
-    default:
-      // What the system does not know by name has no code.
-      return failure.message.startsWith("Failed to listen at") ? notHere(attempt) : systemErrorText(failure);
-  }
-}
-
-function notHere({ flag, address }: ListenAttempt): string {
-  return `${quote(address.host)} is no address of this machine; choose one that "ip address" or "ifconfig" shows with ${flag} HOST:PORT, or 127.0.0.1`;
+  // What the system does not know by name has no code.
+  if (code === "EADDRNOTAVAIL" || code === "EINVAL" || failure.message.startsWith("Failed to listen at"))
+    return `${quote(host)} is no address of this machine; choose one that "ip address" or "ifconfig" shows with ${flag} HOST:PORT, or 127.0.0.1`;
+  return systemErrorText(failure);
 }
 
 /** Calls of a listener that was closed for a while may go on for a day. */
