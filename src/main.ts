@@ -42,6 +42,7 @@ process.exit(await runCli(process.argv.slice(2), processIo(process), tools()));
 /** What commands use of the rest of the program. Loaded when it is used: most commands need none of it. */
 function tools(): Tools {
   const loadHasher = async (): Promise<Hasher> => await (await import("./hash/load-hasher.ts")).loadHasher();
+  const storeAccess: Tools["storeAccess"] = (passwordFile) => ({ workerUrl, env: process.env, passwordFile });
   return {
     serve,
     demo,
@@ -56,19 +57,10 @@ function tools(): Tools {
       await using store = await (await postgresAt(url, passwordFile, { mayCreate: false })).open();
       yield* verifyStore(store, await loadHasher());
     },
-    async backupAt(place) {
-      const { backupAt } = await import("./backup/backup-tools.ts");
-      return backupAt(place, { workerUrl, env: process.env, passwordFile: undefined }, await loadHasher());
-    },
-    async listRemovals(request) {
-      const { listRemovals } = await import("./backup/backup-tools.ts");
-      const access = { workerUrl, env: process.env, passwordFile: request.passwordFile };
-      await listRemovals(request, access, await loadHasher());
-    },
+    storeAccess,
     async copy(request) {
       const { copyLedger } = await import("./copy/copy-ledger.ts");
-      const access = { workerUrl, env: process.env, passwordFile: request.passwordFile };
-      return await copyLedger(request, access, await loadHasher());
+      return await copyLedger(request, storeAccess(request.passwordFile), await loadHasher());
     },
     async changeKeys(config, change) {
       const { changeKeys } = await import("./server/node-key-tools.ts");

@@ -51,7 +51,7 @@ export interface VerifyResult extends BackupSummary {
   readonly memberIds: string[];
 }
 
-export interface RestoreRequest extends VerifyRequest, Pick<Access, "passwordFile"> {
+export interface RestoreRequest extends VerifyRequest {
   /** Gets the ledger, or with `store` only the key. */
   readonly data: string;
   readonly store: string | undefined;

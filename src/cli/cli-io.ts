@@ -40,14 +40,8 @@ export class ClosedPipeError extends Error {
   override readonly name = "ClosedPipeError";
 }
 
-/** The parts of Node's process object that a {@link CliIo} is made of. */
-type ProcessLike = Pick<
-  NodeJS.Process,
-  "argv" | "execArgv" | "execPath" | "env" | "stdin" | "stdout" | "stderr" | "once" | "removeListener"
->;
-
 /** Returns the terminal, pipes or files that a process was started with. */
-export function processIo(host: ProcessLike): CliIo {
+export function processIo(host: NodeJS.Process): CliIo {
   return {
     env: host.env,
     rawArguments: rawArguments(host.argv),
@@ -62,14 +56,14 @@ export function processIo(host: ProcessLike): CliIo {
   };
 }
 
-function ownCommand({ argv, env, execArgv, execPath }: ProcessLike): readonly string[] {
+function ownCommand({ argv, env, execArgv, execPath }: NodeJS.Process): readonly string[] {
   if (Bun.isStandaloneExecutable) return [execPath];
   // bin/converge-ledger.js sets these.
   const [runtime, script] = [env["CONVERGE_LAUNCHER_RUNTIME"], env["CONVERGE_LAUNCHER_SCRIPT"]];
   return runtime && script ? [runtime, script] : [execPath, ...execArgv, ...argv.slice(1, 2)];
 }
 
-function stdinOf(host: ProcessLike): CliIo["stdin"] {
+function stdinOf(host: NodeJS.Process): CliIo["stdin"] {
   let reading = false;
   return {
     isTerminal: host.stdin.isTTY ?? false,

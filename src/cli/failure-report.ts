@@ -81,52 +81,36 @@ function textOf(error: ReportedError, json: boolean): string {
     .join("");
 }
 
-/** What people type who know other programs, and what it is here. */
-const commands: Readonly<Record<string, string>> = {
-  watch: "tail CTX -f",
-  follow: "tail CTX -f",
-  subscribe: "tail CTX -f",
-  list: "ls",
-  contexts: "ls",
-  read: "get CTX",
-  cat: "get CTX",
-  add: "append CTX KEY PAYLOAD",
-  put: "append CTX KEY PAYLOAD",
-  publish: "append CTX KEY PAYLOAD",
-  remember: "append CTX KEY PAYLOAD",
-  recall: "search WORDS",
-  start: "serve",
-  server: "serve",
-  run: "serve",
-  health: "status",
-  ping: "status",
-};
-
-const options: Readonly<Record<string, string>> = {
-  "--port": "--http HOST:PORT, and --grpc HOST:PORT for gRPC",
-  "--host": "--http HOST:PORT, and --grpc HOST:PORT for gRPC",
-  "--listen": "--http HOST:PORT, and --grpc HOST:PORT for gRPC",
-  "--addr": "--http HOST:PORT, and --grpc HOST:PORT for gRPC",
-  "--data-dir": "--data DIR",
-  "--dir": "--data DIR",
-  "--url": "it after the command, as in: tail CTX --url URL",
-  "--server": "--url URL",
-  "--address": "--url URL",
-  "--endpoint": "--url URL",
-  "--token": "CONVERGE_LEDGER_TOKEN or --token-file FILE: other users can see arguments",
-  "--cacert": "--ca FILE",
-  "--cert": "--client-cert FILE",
-  "--file": "--input FILE",
-  "--last": "tail CTX -n N",
-  "--count": "--limit N",
+/** What it is here, and what people type for it who know other programs. */
+const habits: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  command: {
+    "tail CTX -f": ["watch", "follow", "subscribe"],
+    ls: ["list", "contexts"],
+    "get CTX": ["read", "cat"],
+    "append CTX KEY PAYLOAD": ["add", "put", "publish", "remember"],
+    "search WORDS": ["recall"],
+    serve: ["start", "server", "run"],
+    status: ["health", "ping"],
+  },
+  option: {
+    "--http HOST:PORT, and --grpc HOST:PORT for gRPC": ["--port", "--host", "--listen", "--addr"],
+    "--data DIR": ["--data-dir", "--dir"],
+    "it after the command, as in: tail CTX --url URL": ["--url"],
+    "--url URL": ["--server", "--address", "--endpoint"],
+    "CONVERGE_LEDGER_TOKEN or --token-file FILE: other users can see arguments": ["--token"],
+    "--ca FILE": ["--cacert"],
+    "--client-cert FILE": ["--cert"],
+    "--input FILE": ["--file"],
+    "tail CTX -n N": ["--last"],
+    "--limit N": ["--count"],
+  },
 };
 
 /** Returns what to add to a complaint of the parser; empty if nothing is known to be meant. */
 function usageHint(complaint: string): string {
   if (complaint.startsWith("too many arguments for 'append'"))
     return 'put a text with spaces in quotes: "hello world"';
-  const [, kind, name = ""] = /unknown (command|option) '([^']*)'/.exec(complaint) ?? [];
-  const known = kind === "command" ? commands : options;
-  const meant = Object.hasOwn(known, name) ? known[name] : undefined;
+  const [, kind = "", name = ""] = /unknown (command|option) '([^']*)'/.exec(complaint) ?? [];
+  const [meant] = Object.entries(habits[kind] ?? {}).find(([, typed]) => typed.includes(name)) ?? [];
   return meant === undefined ? "" : `use ${meant}`;
 }

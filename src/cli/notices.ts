@@ -1,10 +1,8 @@
-import type { ConsumeNotice } from "../client/consume.ts";
 import type { Failure } from "../client/failure.ts";
 import { oncePerMinute } from "../client/once-per-minute.ts";
 import type { ErasedNotice } from "../client/watch-all.ts";
 import { patternHint } from "../core/context-pattern.ts";
 import type { CliIo } from "./cli-io.ts";
-import type { EntryPrinter } from "./print.ts";
 import type { Session } from "./session.ts";
 import { escapeText } from "./text.ts";
 
@@ -92,48 +90,11 @@ export function noContextsText(prefix: string): string {
 }
 
 /** Returns a context's newest sequence, 0 if it has no entries. */
-export async function latestSequence({ client, signal }: Session, contextId: string): Promise<bigint> {
+export async function latestSequence(session: Session, contextId: string): Promise<bigint> {
   try {
-    return (await client.describe(contextId, { signal })).latestSequence;
+    return (await session.client.describe(contextId, { signal: session.signal })).latestSequence;
   } catch (error) {
-    const { readFailure } = await import("../client/failure.ts");
-    if (readFailure(error).code === "NOT_FOUND") return 0n;
+    if (session.readFailure(error).code === "NOT_FOUND") return 0n;
     throw error;
-  }
-}
-
-/** Says on standard error, between the entries of before and after, that the history behind `sequence` is another one. */
-export async function tellReset(
-  listener: Listener,
-  printer: EntryPrinter,
-  sequence: bigint,
-  contextId?: string,
-): Promise<void> {
-  await printer.flush();
-  const whose = contextId === undefined ? "the history" : `the history of context ${escapeText(contextId)}`;
-  const what = sequence === 0n ? whose : `${whose} after ${sequence}`;
-  const message = `${what} was replaced, as by a restore from an older copy; all of the new one follows`;
-  await notify(listener, "reset", message, { contextId });
-}
-
-/** Says on standard error what a watch of many contexts has delivered beside entries. */
-export async function tellOfWatch(
-  listener: Listener,
-  printer: EntryPrinter,
-  item: ConsumeNotice,
-): Promise<void> {
-  switch (item.kind) {
-    case "reset":
-      return await tellReset(listener, printer, item.sequence, item.contextId);
-    case "failure": {
-      const { contextId, failure, skipped } = item;
-      const gap =
-        skipped === undefined ? "" : `; entries ${skipped.after + 1n} to ${skipped.through} are left out`;
-      const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}${gap}`;
-      return await notify(listener, "failure", message, { contextId });
-    }
-    case "replay":
-      return await notify(listener, "replay", item.message, { reason: item.reason });
-    case "caught-up":
   }
 }

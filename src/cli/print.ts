@@ -1,11 +1,12 @@
 import type { Message } from "@bufbuild/protobuf";
+import type { ConsumeNotice } from "../client/consume.ts";
 import type { PageRange } from "../client/read-pages.ts";
 import { withoutSalt } from "../core/entry.ts";
 import { encodeUtf8, withoutControls } from "../core/utf8.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { WriteCopies } from "../gen/converge/ledger/v1/membership_pb.ts";
 import type { Values } from "./grammar.ts";
-import { sayWhyEmpty, tellReset } from "./notices.ts";
+import { notify, sayWhyEmpty } from "./notices.ts";
 import type { jsonOption } from "./options.ts";
 import type { Schemas, Session } from "./session.ts";
 import { erasedText, escapeText, metadataText, payloadText, timeText, valueName } from "./text.ts";
@@ -21,11 +22,6 @@ export const entryOptions = {
   "--key <KEY>": "only entries with this key",
   "--format <FORMAT>": { help: "how to print entries", choices: entryFormats, default: "text" },
 } as const;
-
-/** Returns the format that --format and --json ask for. */
-export function chosenFormat(options: EntryOptions): EntryFormat {
-  return options.json ? "json" : options.format;
-}
 
 /** Returns the bytes that stand for an entry on standard output, with the name of its context if that is given. */
 export function formatEntry(
@@ -79,9 +75,9 @@ export class EntryPrinter {
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
 
-  constructor(session: Session, format: EntryFormat) {
+  constructor(session: Session, { json, format }: EntryOptions) {
     this.#session = session;
-    this.#format = format;
+    this.#format = json ? "json" : format;
   }
 
   /** `contextId` is printed with the entry, for entries of several contexts. */
@@ -100,6 +96,27 @@ export class EntryPrinter {
     this.#waitingBytes = 0;
     await this.#session.io.stdout.write(bytes);
   }
+
+  /** Says on standard error, between the entries of before and after, that the history behind `sequence` is another one. */
+  async tellReset(sequence: bigint, contextId?: string): Promise<void> {
+    await this.flush();
+    const whose = contextId === undefined ? "the history" : `the history of context ${escapeText(contextId)}`;
+    const what = sequence === 0n ? whose : `${whose} after ${sequence}`;
+    const message = `${what} was replaced, as by a restore from an older copy; all of the new one follows`;
+    await notify(this.#session, "reset", message, { contextId });
+  }
+
+  /** Says on standard error what a watch of many contexts has delivered beside entries. */
+  async tellOfWatch(item: ConsumeNotice): Promise<void> {
+    if (item.kind === "reset") return await this.tellReset(item.sequence, item.contextId);
+    if (item.kind === "replay") await notify(this.#session, "replay", item.message, { reason: item.reason });
+    if (item.kind !== "failure") return;
+    const { contextId, failure, skipped } = item;
+    const gap =
+      skipped === undefined ? "" : `; entries ${skipped.after + 1n} to ${skipped.through} are left out`;
+    const message = `context ${escapeText(contextId)} cannot be read now: ${failure.message}${gap}`;
+    await notify(this.#session, "failure", message, { contextId });
+  }
 }
 
 /** Entries of a context, as a command was asked for them. */
@@ -109,17 +126,17 @@ interface Range
 }
 
 /** Prints entries in order, and says on standard error what somebody who sees none, or other ones than before, should know. */
-export async function printRange(session: Session, range: Range, format: EntryFormat): Promise<void> {
+export async function printRange(session: Session, range: Range, options: EntryOptions): Promise<void> {
   const { client, signal } = session;
   const { contextId, ...rest } = range;
-  const printer = new EntryPrinter(session, format);
+  const printer = new EntryPrinter(session, options);
   const resets: bigint[] = [];
   const onReset = (sequence: bigint): void => {
     resets.push(sequence);
   };
   let isEmpty = true;
   for await (const entry of client.get(contextId, { ...rest, signal, onReset })) {
-    for (const sequence of resets.splice(0)) await tellReset(session, printer, sequence);
+    for (const sequence of resets.splice(0)) await printer.tellReset(sequence);
     await printer.print(entry);
     isEmpty = false;
   }

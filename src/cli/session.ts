@@ -1,3 +1,4 @@
+import type { Failure } from "../client/failure.ts";
 import { refused } from "../core/reasons.ts";
 import type { LogChoice } from "../client/integrity-calls.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
@@ -26,6 +27,7 @@ export interface Session {
   /** For calls that `client` does not make. */
   readonly credentials: Credentials;
   readonly schemas: Schemas;
+  readonly readFailure: (error: unknown) => Failure;
 }
 
 export type Schemas = typeof import("./schemas.ts");
@@ -71,7 +73,8 @@ export async function withSession<Result>(
     controller.abort(new Ended(interruptedExitCode));
     io.stdin.close();
   });
-  const onRetry = tellRateLimit({ io, json: options.json ?? false });
+  const { json = false } = options;
+  const onRetry = tellRateLimit({ io, json });
   const { token, fetch } = credentials;
   const client = createLedgerClient({
     url,
@@ -86,11 +89,12 @@ export async function withSession<Result>(
     return await work({
       io,
       url,
-      json: options.json ?? false,
+      json,
       signal: controller.signal,
       client,
       credentials,
       schemas,
+      readFailure,
     });
   } catch (error) {
     controller.signal.throwIfAborted();

@@ -6,8 +6,8 @@
 
 import type { TailOptions } from "./commands/tail.ts";
 import { Ended, UsageError } from "./errors.ts";
-import { tellErased, tellOfWatch } from "./notices.ts";
-import { chosenFormat, EntryPrinter } from "./print.ts";
+import { tellErased } from "./notices.ts";
+import { EntryPrinter } from "./print.ts";
 import type { Session } from "./session.ts";
 
 const terminatedExitCode = 143;
@@ -27,7 +27,7 @@ export async function tailConsumer(
   using held = new DisposableStack();
   held.defer(io.onInterrupt(() => terminated.abort(new Ended(terminatedExitCode)), "SIGTERM"));
   const signal = AbortSignal.any([session.signal, terminated.signal]);
-  const printer = new EntryPrinter(session, chosenFormat(options));
+  const printer = new EntryPrinter(session, options);
   await client.consume(
     name,
     {
@@ -35,7 +35,7 @@ export async function tailConsumer(
       key: options.key ?? "",
       signal,
       untilCaughtUp: options.follow !== true,
-      onNotice: (notice) => tellOfWatch(session, printer, notice),
+      onNotice: (notice) => printer.tellOfWatch(notice),
       onErased: tellErased(session),
     },
     async ({ contextId, entry }) => {

@@ -1,4 +1,4 @@
-import type { BackupTools, ListRequest } from "../backup/backup-tools.ts";
+import type { Access } from "../backup/backup-tools.ts";
 import type { Resolved, ServerConfig } from "../config.ts";
 import type { CopyRequest, CopyResult } from "../copy/copy-ledger.ts";
 import type { Hasher } from "../core/hasher.ts";
@@ -22,10 +22,8 @@ export interface Tools {
   verifyData(directory: string): AsyncIterable<DataStep>;
   /** Does the same with a PostgreSQL database, whose servers may run. */
   verifyDatabase(url: string, passwordFile: string | undefined): AsyncIterable<DataStep>;
-  /** Takes a directory or an s3:// address. Throws an Error that says why it cannot be used. */
-  backupAt(place: string): Promise<BackupTools>;
-  /** Prints the erasures and token revocations of a ledger. Throws an Error that says why it cannot. */
-  listRemovals(request: ListRequest): Promise<void>;
+  /** Returns what it takes to open a data directory or a database without a server. */
+  storeAccess(passwordFile: string | undefined): Access;
   /** Copies a whole ledger and verifies the copy. Throws an Error that says why it cannot. */
   copy(request: CopyRequest): Promise<CopyResult>;
   /**

@@ -7,9 +7,10 @@
 import { createClient } from "@connectrpc/connect";
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { cpSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { backupAt, type BackupServer, type Progress } from "../../src/backup/backup-tools.ts";
+import type { BackupServer, Progress } from "../../src/backup/backup-tools.ts";
 import { directoryPlace } from "../../src/backup/places/directory-place.ts";
 import type { Place } from "../../src/backup/places/place.ts";
+import { restoreBackup, verifyBackup } from "../../src/backup/restore-backup.ts";
 import { restoredGeneration } from "../../src/backup/restored-generation.ts";
 import { takeBackup } from "../../src/backup/take-backup.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
@@ -58,7 +59,8 @@ const take = (name: string, calls: Partial<BackupServer> = {}, place: Partial<Pl
     { server: { ...server, ...calls }, keyFile: undefined, progress: quiet },
     hasher,
   );
-const verify = (name: string) => backupAt(at(name), access, hasher).verify({ trusted: [], progress: quiet });
+const verify = (name: string) =>
+  verifyBackup(directoryPlace(at(name)), { trusted: [], progress: quiet }, access, hasher);
 const failure = (work: Promise<unknown>): Promise<string> => work.then(() => "it succeeded", String);
 
 test("a file that is changed, cut or missing is named", async () => {
@@ -163,7 +165,7 @@ test("many contexts share files and calls; a restore that was cut off does not s
     trusted: [],
   };
   const restore = (progress: Progress) =>
-    backupAt(at("many"), access, hasher).restore({ ...request, progress });
+    restoreBackup(directoryPlace(at("many")), { ...request, progress }, access, hasher);
   expect(await failure(restore(() => Promise.reject(new Error("cut off"))))).toContain("cut off");
   expect(await failure(startServerProcess(request))).toContain("is not finished");
   await restore(quiet);
@@ -176,7 +178,7 @@ test("a restore that continues from a newer backup erases what was erased since"
   await take("many");
   const request = { data: at("resumed"), store: undefined, keyFile: undefined, trusted: [] };
   const restore = (progress: Progress) =>
-    backupAt(at("many"), access, hasher).restore({ ...request, progress });
+    restoreBackup(directoryPlace(at("many")), { ...request, progress }, access, hasher);
   const isKept = () => filesWith(at("resumed"), "erased-meanwhile").length > 0;
   await failure(
     restore(async (phase) => {

@@ -13,8 +13,9 @@ export const clientTools: Tools = {
   verifyDatabase: () => {
     throw new Error("verifyDatabase was called");
   },
-  listRemovals: () => Promise.reject(new Error("listRemovals was called")),
-  backupAt: () => Promise.reject(new Error("backupAt was called")),
+  storeAccess: () => {
+    throw new Error("storeAccess was called");
+  },
   copy: () => Promise.reject(new Error("copy was called")),
   changeKeys: () => Promise.reject(new Error("changeKeys was called")),
   storedKeys: () => Promise.reject(new Error("storedKeys was called")),

@@ -5,7 +5,7 @@
  */
 
 import { AwsV4Signer } from "aws4fetch";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { type Backoff, backoffMs } from "../../core/backoff.ts";
 import { defined } from "../../core/defined.ts";
 import { asError } from "../../core/errors.ts";
@@ -140,9 +140,9 @@ export class S3Client {
       .map(([parameter, value]) => `${parameter}=${uriEncode(value)}`)
       .sort()
       .join("&");
-    const headers = new Headers({ "x-amz-content-sha256": digest("sha256", body, "hex") });
+    const headers = new Headers({ "x-amz-content-sha256": hash("sha256", body ?? "", "hex") });
     // A bucket with Object Lock refuses an upload without a checksum; this is the one that every provider knows.
-    if (body !== undefined) headers.set("content-md5", digest("md5", body, "base64"));
+    if (body !== undefined) headers.set("content-md5", hash("md5", body, "base64"));
     return new AwsV4Signer({
       method: methods[action],
       url: `${endpoint}/${bucket}/${key.split("/").map(uriEncode).join("/")}${search && `?${search}`}`,
@@ -177,12 +177,6 @@ export class S3Client {
 function retryAfter({ headers }: Response): number {
   const seconds = /^\d+$/.exec(headers.get("retry-after") ?? "")?.[0] ?? 0;
   return Math.min(1000 * Number(seconds), retryAfterMsMax);
-}
-
-function digest(algorithm: string, body: Uint8Array | undefined, encoding: "hex" | "base64"): string {
-  return createHash(algorithm)
-    .update(body ?? "")
-    .digest(encoding);
 }
 
 /** Encodes all but the unreserved characters of RFC 3986, as the signature does. */

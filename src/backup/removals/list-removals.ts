@@ -7,7 +7,7 @@ import { formatList } from "./removal-list.ts";
 import type { Removal } from "./removal.ts";
 import { serverSource } from "./server-source.ts";
 
-export interface ListRequest extends Pick<Access, "passwordFile"> {
+export interface ListRequest {
   /** A running server, or the address of another source. */
   readonly source: BackupServer | string;
   readonly waiting: Waiting;

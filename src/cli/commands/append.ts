@@ -54,20 +54,10 @@ type AppendOptions = OptionsOf<typeof grammar>;
 
 /** `append CTX KEY PAYLOAD`: adds one entry, or one for each line of JSON. */
 export const appendCommand = defineCommand(grammar, async ({ io }, context, key, payload, options) => {
-  await (options.jsonLines ? appendMany : appendOne)(io, { context, key, payload }, options);
-});
-
-interface AppendArguments {
-  readonly context: string;
-  readonly key: string | undefined;
-  readonly payload: string | undefined;
-}
-
-async function appendOne(
-  io: CliIo,
-  { context, key, payload }: AppendArguments,
-  options: AppendOptions,
-): Promise<void> {
+  if (options.jsonLines) {
+    checkLinesFlags(payload, options);
+    return await withSession(io, options, (session) => appendLines(session, context, key, options));
+  }
   if (key === undefined) throw new UsageError("missing KEY: converge-ledger append CTX KEY PAYLOAD");
   const causes = (options.cause ?? []).map(entryReference);
   const bytes = await readPayload(io, payload, options.input);
@@ -91,7 +81,7 @@ async function appendOne(
       await notify(session, "empty", `${source} was empty, and so is the payload of this entry`);
     }
   });
-}
+});
 
 /** Other programs take @FILE for the content of a file; here it is text. */
 async function tellOfFileName(session: Session, payload: string): Promise<void> {
@@ -120,11 +110,8 @@ async function readPayload(
   return bytes;
 }
 
-async function appendMany(
-  io: CliIo,
-  { context, key, payload }: AppendArguments,
-  options: AppendOptions,
-): Promise<void> {
+/** Throws UsageError for what does not go with --json-lines. */
+function checkLinesFlags(payload: string | undefined, options: AppendOptions): void {
   if (payload !== undefined && payload !== "-")
     throw new UsageError("--json-lines reads payloads from its lines");
   if (payload === "-" && (options.input ?? "-") !== "-")
@@ -137,7 +124,6 @@ async function appendMany(
   }
   if (options.cause !== undefined)
     throw new UsageError('with --json-lines, causes belong into the lines, as "causes":["CTX@SEQ"]');
-  await withSession(io, options, (session) => appendLines(session, context, key, options));
 }
 
 /**
@@ -232,7 +218,9 @@ async function sendBatch(
     .appendBatch(contextId, entries, { signal, minCopies })
     .catch(async (error: unknown) => {
       const lines = `lines ${batch[0]?.number} to ${batch.at(-1)?.number}`;
-      const line = await lineOfRefusedCause(batch, error);
+      const { namesRefusedCause } = await import("../../json-lines/line-causes.ts");
+      const failure = isCallError(error) ? session.readFailure(error) : {};
+      const line = batch.find(({ entry }) => namesRefusedCause(entry.causes, failure))?.number;
       const notice = { notice: "batch-refused", lines, line, appendedBefore: appended };
       const because = line === undefined ? "" : `, because of a cause in line ${line}`;
       const text = `${lines} were not appended together${because}; ${entriesWere(appended)} appended before them`;
@@ -242,13 +230,6 @@ async function sendBatch(
   const lines = answer.receipts.map((receipt) => (json ? schemas.jsonLine(receipt) : receiptText(receipt)));
   await io.stdout.write(lines.join(""));
   return Number(answer.receipts.at(-1)?.sequence ?? 0n);
-}
-
-async function lineOfRefusedCause(batch: readonly ReadLine[], error: unknown): Promise<number | undefined> {
-  if (!isCallError(error)) return undefined;
-  const failure = (await import("../../client/failure.ts")).readFailure(error);
-  const { namesRefusedCause } = await import("../../json-lines/line-causes.ts");
-  return batch.find(({ entry }) => namesRefusedCause(entry.causes, failure))?.number;
 }
 
 function receiptText({ sequence, id, duplicate }: Pick<Receipt, "sequence" | "id" | "duplicate">): string {

@@ -71,9 +71,14 @@ async function take(io: CliIo, tools: Tools, place: string, options: BackupOptio
   if (withoutKey && options.keyFile !== undefined)
     throw new UsageError("use either --key-file or --without-key");
   const keyFile = withoutKey ? false : options.keyFile;
-  const backup = await tools.backupAt(place);
+  const { openPlace, takeBackup } = await import("../../backup/backup-tools.ts");
+  // An address that cannot be used is refused before any other work.
+  openPlace(place, io.env);
+  const hasher = await tools.loadHasher();
   const result = await withServer(io, await loadTarget(io, options), (server) =>
-    withProgress(io, json, (progress, waiting) => backup.take({ server, keyFile, progress }, waiting)),
+    withProgress(io, json, (progress, waiting) =>
+      takeBackup(openPlace(place, io.env, waiting), { server, keyFile, progress }, hasher),
+    ),
   );
   if (json) return await io.stdout.write(`${JSON.stringify(result)}\n`);
   const written = `${sizeText(result.writtenBytes)} written`;
@@ -95,9 +100,10 @@ async function verify(io: CliIo, tools: Tools, place: string, options: BackupOpt
     );
   const trusted = await trustedKeys(options.key, tools);
   const target = offline ? undefined : await loadTarget(io, options);
-  const backup = await tools.backupAt(place);
+  const { openPlace, verifyBackup } = await import("../../backup/backup-tools.ts");
+  const [access, hasher] = [tools.storeAccess(undefined), await tools.loadHasher()];
   const result = await withProgress(io, json, (progress, waiting) =>
-    backup.verify({ trusted, progress }, waiting),
+    verifyBackup(openPlace(place, io.env, waiting), { trusted, progress }, access, hasher),
   );
   const notRecorded = target && (await record(io, target, result));
   const recorded = !offline && notRecorded === undefined;

@@ -55,8 +55,7 @@ async function reset(session: Session, name: string, cursor: string): Promise<vo
   try {
     await client.consumers.save(name, { prefix, key, cursor }, { signal });
   } catch (error) {
-    const { readFailure } = await import("../../client/failure.ts");
-    if (readFailure(error).field !== "cursor") throw error;
+    if (session.readFailure(error).field !== "cursor") throw error;
     throw new UsageError(
       `--to names no cursor of ${escapeText(prefix)}*; use --to start, --to now, or a cursor that a watch has sent`,
     );

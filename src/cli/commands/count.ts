@@ -38,8 +38,7 @@ export const countCommand = serverCommand(grammar, async (session, contexts, opt
   try {
     await count(session, contexts, options);
   } catch (error) {
-    const { readFailure } = await import("../../client/failure.ts");
-    const { reason, message } = readFailure(error);
+    const { reason, message } = session.readFailure(error);
     if (reason !== "SOURCES_OVERLAP") throw error;
     await notify(session, "sources", escapeText(message));
     await count(session, contexts, { ...options, groupBy: ["step.source", ...(options.groupBy ?? [])] });

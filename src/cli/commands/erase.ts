@@ -71,14 +71,13 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
 
 /** One entry may stand for a value that `put` has split. It comes last, so that after a failure it still names its parts. */
 async function withParts(
-  { client, io, signal }: Session,
+  { client, io, readFailure, signal }: Session,
   contextId: string,
   entries: ErasedEntries,
 ): Promise<ErasedEntries[]> {
   const { from, to } = typeof entries === "object" ? entries : {};
   if (from === undefined || from !== to) return [entries];
   const { rangesOfValue } = await import("../../client/value-calls.ts");
-  const { readFailure } = await import("../../client/failure.ts");
   try {
     const [entry] = await client.last(contextId, { before: BigInt(from) + 1n, limit: 1, signal });
     if (entry?.sequence === from) return await rangesOfValue(client, contextId, entry, { signal });

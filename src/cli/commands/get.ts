@@ -5,7 +5,7 @@ import { UsageError } from "../errors.ts";
 import { latestSequence, notify } from "../notices.ts";
 import { count, sequence } from "../options.ts";
 import { exactOption, refusePattern } from "../patterns.ts";
-import { chosenFormat, entryOptions, printRange } from "../print.ts";
+import { entryOptions, printRange } from "../print.ts";
 import { pointInTime } from "../selection-options.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
@@ -60,7 +60,7 @@ export const getCommand = serverCommand(grammar, async (session, contextId, opti
   const start = timeNs === undefined ? 0n : await sequenceAt(session, contextId, timeNs);
   const after = start > options.after ? start : options.after;
   const range = { contextId, key, after, before, limit, newestFirst };
-  await printRange(session, range, chosenFormat(options));
+  await printRange(session, range, options);
   if (timeNs !== undefined && start > 0n && start === (await latestSequence(session, contextId))) {
     const time = new Date(Number(timeNs / 1_000_000n)).toISOString();
     await notify(session, "empty", `context ${escapeText(contextId)} has no entries since ${time}`);

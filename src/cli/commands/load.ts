@@ -1,5 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { stat } from "node:fs/promises";
+import { pause } from "../../client/pause.ts";
 import type { LoadStreamRequestSchema, LoadStreamResponse } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
@@ -33,16 +34,12 @@ Examples:
 export const loadCommand = serverCommand(grammar, async (session, contextId, file, flags) => {
   const { failIfExists = false, expectRoot = "", allowUnverified = false } = flags;
   const options = { contextId, failIfExists, expectedRoot: expectRoot, allowUnverified };
-  const [{ readFailure }, { pause }] = await Promise.all([
-    import("../../client/failure.ts"),
-    import("../../client/pause.ts"),
-  ]);
   const tell = tellRateLimit(session);
   for (;;) {
     try {
       return await printAnswer(session, await send(session, file, options), answerText);
     } catch (error) {
-      const failure = readFailure(error);
+      const failure = session.readFailure(error);
       // A pipe cannot be read again.
       if (failure.reason !== "RATE_LIMITED" || (await sizeOf(file)) === undefined) throw error;
       tell(failure);

@@ -24,9 +24,11 @@ export const removalsCommand = defineCommand(grammar, async ({ io, tools }, addr
   const print = (line: string): Promise<void> => io.stdout.write(line);
   const warn = (problem: string): Promise<void> =>
     tellNotice(io, json, "unreadable", `the list lacks the removals of a damaged part: ${problem}`);
+  const { listRemovals } = await import("../../backup/backup-tools.ts");
+  const hasher = await tools.loadHasher();
   const list = (source: BackupServer | string, passwordFile?: string): Promise<void> =>
     withProgress(io, json, (_, waiting) =>
-      tools.listRemovals({ source, passwordFile, waiting, print, warn }),
+      listRemovals({ source, waiting, print, warn }, tools.storeAccess(passwordFile), hasher),
     );
   if (address === undefined) return await withServer(io, await loadTarget(io, options), list);
   checkRemovalSource(address);

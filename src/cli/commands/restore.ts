@@ -54,19 +54,13 @@ export const restoreCommand = defineCommand(grammar, async ({ io, tools }, place
   checkPlace(place);
   for (const address of removalsFrom) checkRemovalSource(address);
   const { config } = await loadSettings(io, "server", options);
-  const { data, store, keyFile, storePasswordFile: passwordFile } = config;
+  const { data, store, keyFile } = config;
   if (data.includes("://")) throw new UsageError("--data is a directory; name a database with --store");
-  const request = {
-    data,
-    store,
-    keyFile,
-    passwordFile,
-    removalsFrom,
-    trusted: await trustedKeys(options.key, tools),
-  };
-  const backup = await tools.backupAt(place);
+  const request = { data, store, keyFile, removalsFrom, trusted: await trustedKeys(options.key, tools) };
+  const { openPlace, restoreBackup } = await import("../../backup/backup-tools.ts");
+  const [access, hasher] = [tools.storeAccess(config.storePasswordFile), await tools.loadHasher()];
   const result = await withProgress(io, json, (progress, waiting) =>
-    backup.restore({ ...request, progress }, waiting),
+    restoreBackup(openPlace(place, io.env, waiting), { ...request, progress }, access, hasher, waiting),
   );
   if (json) return await io.stdout.write(`${JSON.stringify({ ...result, verified: true })}\n`);
   await io.stdout.write(row(summaryCells(withoutPassword(store ?? data), "restored", result)));

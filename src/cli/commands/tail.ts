@@ -3,10 +3,10 @@ import type { WatchAllItem } from "../../client/watch-all.ts";
 import type { WatchItem } from "../../client/watch.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
-import { latestSequence, noContextsText, notify, sayWhyEmpty, tellOfWatch, tellReset } from "../notices.ts";
+import { latestSequence, noContextsText, notify, sayWhyEmpty } from "../notices.ts";
 import { count } from "../options.ts";
 import { exactOption } from "../patterns.ts";
-import { chosenFormat, entryOptions, EntryPrinter, printRange } from "../print.ts";
+import { entryOptions, EntryPrinter, printRange } from "../print.ts";
 import type { Session } from "../session.ts";
 import { tailConsumer } from "../tail-consumer.ts";
 
@@ -59,17 +59,17 @@ export const tailCommand = serverCommand(grammar, async (session, context, optio
 async function tailEntries(session: Session, contextId: string, options: TailOptions): Promise<void> {
   const { client, signal } = session;
   const { limit, key = "" } = options;
+  const printer = new EntryPrinter(session, options);
   const { after, entries } =
     limit > 0
       ? await findLastEntries(client, contextId, { key, limit, signal })
       : { after: await latestSequence(session, contextId), entries: [] };
   if (entries?.length === 0 && (limit > 0 || after === 0n)) await sayWhyEmpty(session, { contextId, key });
   if (options.follow) {
-    await follow(session, client.watch(contextId, { key, after, signal }), options);
+    await follow(session, printer, client.watch(contextId, { key, after, signal }));
   } else if (entries === undefined) {
-    await printRange(session, { contextId, key, after, limit }, chosenFormat(options));
+    await printRange(session, { contextId, key, after, limit }, options);
   } else {
-    const printer = new EntryPrinter(session, chosenFormat(options));
     for (const entry of entries) await printer.print(entry);
     await printer.flush();
   }
@@ -78,10 +78,9 @@ async function tailEntries(session: Session, contextId: string, options: TailOpt
 /** Prints entries as they come: in large writes while catching up, then each at once. */
 async function follow(
   session: Session,
+  printer: EntryPrinter,
   items: AsyncIterable<WatchItem>,
-  options: TailOptions,
 ): Promise<void> {
-  const printer = new EntryPrinter(session, chosenFormat(options));
   let live = false;
   for await (const item of items) {
     switch (item.kind) {
@@ -96,7 +95,7 @@ async function follow(
         await notify(session, "gap", `entries before ${item.nextSequence} are not available any more`);
         break;
       case "reset":
-        await tellReset(session, printer, item.sequence);
+        await printer.tellReset(item.sequence);
         break;
     }
     if (live) await printer.flush();
@@ -138,7 +137,7 @@ async function findLastEntries(
 async function tailContexts(session: Session, prefix: string, options: TailOptions): Promise<void> {
   const { client, signal } = session;
   const { key = "", limit } = options;
-  const printer = new EntryPrinter(session, chosenFormat(options));
+  const printer = new EntryPrinter(session, options);
   // It begins before the last entries are read, so that nothing is missed in between.
   const items = options.follow ? client.watchAll({ prefix, key, after: "now", signal }) : undefined;
   const early = items === undefined ? [] : await untilCaughtUp(items);
@@ -152,7 +151,7 @@ async function tailContexts(session: Session, prefix: string, options: TailOptio
   const through = new Map(last.map(({ contextId, entry }) => [contextId, entry.sequence]));
   const print = async (item: WatchAllItem): Promise<void> => {
     if (item.kind === "reset") through.delete(item.contextId);
-    if (item.kind !== "entry") return await tellOfWatch(session, printer, item);
+    if (item.kind !== "entry") return await printer.tellOfWatch(item);
     if (item.entry.sequence <= (through.get(item.contextId) ?? 0n)) return;
     await printer.print(item.entry, item.contextId);
     await printer.flush();
