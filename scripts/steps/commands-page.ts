@@ -4,7 +4,7 @@
  * @module
  */
 
-import { Command, type Option } from "commander";
+import type { Command, Option } from "commander";
 import { processIo } from "../../src/cli/cli-io.ts";
 import { createProgram } from "../../src/cli/cli.ts";
 import { parserOf } from "../../src/cli/grammar.ts";

@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Grammar } from "../command.ts";
 
 const scripts = {
@@ -10,7 +10,7 @@ const scripts = {
 
 const grammar = {
   description: "print a script that completes commands and options in a shell",
-  arguments: [["<SHELL>", "the shell", { choices: Object.keys(scripts) as (keyof typeof scripts)[] }]],
+  arguments: [["<SHELL>", "the shell", { choices: ["bash", "zsh", "fish", "powershell"] }]],
   examples: `
 Examples:
   source <(converge-ledger completion bash)
