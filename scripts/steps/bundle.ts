@@ -18,6 +18,7 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
     entrypoints: [
       `${projectRoot}/src/main.ts`,
       `${projectRoot}/src/server/store-writer.ts`,
+      `${projectRoot}/src/server/reader-thread-entry.ts`,
       `${projectRoot}/src/search/index/engine-worker-entry.ts`,
     ],
     root: `${projectRoot}/src`,

@@ -1,7 +1,11 @@
 import { basename } from "node:path";
 import { projectRoot } from "./project.ts";
 
-const entries = ["src/server/store-writer.ts", "src/search/index/engine-worker-entry.ts"];
+const entries = [
+  "src/server/store-writer.ts",
+  "src/server/reader-thread-entry.ts",
+  "src/search/index/engine-worker-entry.ts",
+];
 
 /**
  * Bundles the server's Workers, and returns the variable that test/support/bundled-workers.ts reads: the path of each bundle by that

@@ -24,6 +24,12 @@ export function weightOf({ entries, bytes, keys }: PageCost): number {
   return Math.max(entries, bytes / bytesPerEntry) + entriesPerKey * keys;
 }
 
+/** Returns the entries and the weight of pages. */
+export function workOf(costs: readonly (PageCost | undefined)[]): [entries: number, weight: number] {
+  const sum = (of: (cost: PageCost) => number) => costs.reduce((all, cost) => all + (cost ? of(cost) : 0), 0);
+  return [sum(({ entries }) => entries), sum(weightOf)];
+}
+
 /** Holds a scrub to its rate, and back while the server is busy. */
 export class ScrubPace {
   readonly #clock: Clock;

@@ -8,8 +8,8 @@
 import { limits } from "../core/limits.ts";
 import type { Random } from "../core/ports.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
-import { auditedStore, orderFault } from "./order-audit.ts";
-import { ScrubPace, turnEntries, weightOf } from "./scrub-pace.ts";
+import { auditedStore, type AuditPace, orderFault } from "./order-audit.ts";
+import { ScrubPace, turnEntries, weightOf, workOf } from "./scrub-pace.ts";
 import { randomStart } from "./scrub-start.ts";
 import { isDamage } from "./verification-page.ts";
 import type { DamageObserver } from "../ledger/observer.ts";
@@ -21,10 +21,22 @@ import {
   StoreError,
 } from "../ledger/store-port.ts";
 
+/** Takes verified entries and their weight. Resolves with false to end the check. */
+export type ScreenPace = (entries: number, weight: number) => Promise<boolean>;
+
+/** Checks on another thread, which marks nothing. The scrub repeats a check that resolves with undefined or false. */
+export interface Screener {
+  /** Resolves with the last id of a page of contexts that are all intact. */
+  intactPage(startAfter: string, limit: number, pace: ScreenPace): Promise<string | undefined>;
+  isIntact(contextId: string, pace: ScreenPace): Promise<boolean | undefined>;
+  isOrderIntact(pace: AuditPace): Promise<boolean | undefined>;
+}
+
 export interface ScrubberParts extends Pick<LedgerInside, "clock" | "verification" | "damage"> {
   readonly store: Pick<Store, "head" | "list" | "order" | "changes">;
   /** Of the processes that share a store, one scrubs. */
   readonly others?: Pick<OtherWriters, "doesUpkeep"> | undefined;
+  readonly screener?: Screener | undefined;
   readonly random: Random;
   readonly observer: DamageObserver;
   /** Entries that wait for their commit. */
@@ -94,6 +106,17 @@ export class Scrubber {
     return this.#stopping.signal.aborted;
   }
 
+  /** Only a verification on this thread takes marks off. */
+  get #screener(): Screener | undefined {
+    return this.#parts.damage.count === 0 ? this.#parts.screener : undefined;
+  }
+
+  readonly #screened: ScreenPace = async (entries, weight) => {
+    this.#entries += entries;
+    await this.#pace.spentInBurst(weight);
+    return !this.#isStopped;
+  };
+
   async #run(): Promise<void> {
     const { store, random, clock, damage, entriesPerSecond } = this.#parts;
     // What earlier runs have marked is known and reported even if nothing is scrubbed.
@@ -122,7 +145,8 @@ export class Scrubber {
     if (node?.head !== undefined) unseen.delete(node.head.log);
     await this.#awaitUpkeep();
     await this.#untilDone(() => this.#auditOrder());
-    await this.#untilDone(() => this.#verify(nodeLogId));
+    if (!(await this.#screener?.isIntact(nodeLogId, this.#screened)))
+      await this.#untilDone(() => this.#verify(nodeLogId));
     if (!(await this.#walk("", (log) => unseen.delete(log))) || node === undefined) return false;
     for (const log of unseen) await damage.forget(log);
     return true;
@@ -132,6 +156,9 @@ export class Scrubber {
   async #walk(after: string, see: (log: number) => void = () => {}): Promise<boolean> {
     const { store, damage } = this.#parts;
     for (let startAfter = after; !this.#isStopped;) {
+      const screened = await this.#screener?.intactPage(startAfter, listedContexts, this.#screened);
+      startAfter = screened ?? startAfter;
+      if (screened !== undefined) continue;
       const range = { prefix: "", startAfter, limit: listedContexts };
       const page = await this.#untilDone(async () => {
         try {
@@ -167,15 +194,8 @@ export class Scrubber {
     );
     const costs = (await this.#untilDone(() => verification.screen(short))) ?? [];
     const left = new Set(contexts);
-    let weight = 0;
-    for (const [index, context] of short.entries()) {
-      const cost = costs[index];
-      if (cost === undefined) continue;
-      left.delete(context);
-      this.#entries += cost.entries;
-      weight += weightOf(cost);
-    }
-    await this.#pace.spentInBurst(weight);
+    for (const [index, context] of short.entries()) if (costs[index] !== undefined) left.delete(context);
+    await this.#screened(...workOf(costs));
     for (const { contextId } of left) await this.#untilDone(() => this.#verify(contextId));
   }
 
@@ -203,7 +223,8 @@ export class Scrubber {
       return !this.#isStopped;
     };
     try {
-      const fault = await orderFault(auditedStore(store), pace);
+      const isIntact = await this.#screener?.isOrderIntact(pace);
+      const fault = isIntact ? undefined : await orderFault(auditedStore(store), pace);
       if (!this.#isStopped) damage.orderAudited(fault);
     } catch (error) {
       // An older file that cannot be written has no order yet.
@@ -238,7 +259,7 @@ export class Scrubber {
 }
 
 /** Splits contexts into groups that take about one turn of the event loop. A long context is a group of its own. */
-function* inTurns(contexts: readonly StoredContext[]): Generator<StoredContext[]> {
+export function* inTurns(contexts: readonly StoredContext[]): Generator<StoredContext[]> {
   let turn: StoredContext[] = [];
   let weight = 0;
   for (const context of contexts) {

@@ -40,6 +40,11 @@ export interface BatchLimits {
   readonly end: number;
 }
 
+/** Runs {@link readBatch} on another thread. Resolves with undefined if the caller must do it. */
+export interface BatchReader {
+  batch(manifest: Manifest, limits: BatchLimits, hasRemovals: boolean): Promise<Batch | undefined>;
+}
+
 const pageChanges = 256;
 /** Ends a batch among contexts that are left out. */
 const pagesMax = 64;
@@ -50,7 +55,7 @@ export async function readBatch(
   source: IndexSource,
   manifest: Manifest,
   limits: BatchLimits,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<Batch> {
   for (let { entriesMax } = limits; ;) {
     const { changes, position } = await nextChanges(source, manifest, entriesMax, limits.end);

@@ -2,6 +2,7 @@ import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
 import type { Clock, Random } from "../core/ports.ts";
 import type { OtherWriters, Store } from "../ledger/store-port.ts";
+import type { BatchReader } from "./batch.ts";
 import type { IndexStore } from "./index-store.ts";
 import type { IndexDefinition } from "./manifest.ts";
 import type { SegmentEngine } from "./segments.ts";
@@ -24,6 +25,7 @@ export interface IndexParts extends IndexSource {
   readonly definition: IndexDefinition;
   /** True if this server has no settings for the index. It then neither extends nor deletes a stored one. */
   readonly onlyKeeps?: boolean | undefined;
+  readonly batchReader?: BatchReader | undefined;
   readonly indexStore: IndexStore;
   readonly engine: Omit<SegmentEngine, "build">;
   readonly random: Random;

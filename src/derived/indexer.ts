@@ -60,8 +60,10 @@ export class Indexer<Entry extends LedgerEntry> {
   /** Indexes entries after the position of `base`, and returns them. Writes nothing if the index has moved meanwhile. */
   async addBatch(base: Manifest, limits: BatchLimits, signal: AbortSignal): Promise<AddedBatch> {
     const { parts, writer } = this.#index;
-    const entriesMax = Math.min(limits.entriesMax, this.#builder.batchEntriesMax);
-    const batch = await readBatch(parts, base, { ...limits, entriesMax }, signal);
+    const bounds = { ...limits, entriesMax: Math.min(limits.entriesMax, this.#builder.batchEntriesMax) };
+    const batch =
+      (await parts.batchReader?.batch(base, bounds, parts.hasRemovals)) ??
+      (await readBatch(parts, base, bounds, signal));
     const mark = await markAt(parts, batch.position);
     let entries = batch.entries.length === 0 ? [] : await this.#builder.prepare(batch.entries, signal);
     let built = await this.#build(base, entries);

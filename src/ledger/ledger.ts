@@ -20,7 +20,7 @@ import {
   withStoredCauses,
 } from "../core/validate.ts";
 import { DamageList } from "../damage/damage-list.ts";
-import { Scrubber, type ScrubReading } from "../damage/scrubber.ts";
+import { type Screener, Scrubber, type ScrubReading } from "../damage/scrubber.ts";
 import { Verification } from "../damage/verification.ts";
 import { LocalErasures } from "../erasure/local-erasures.ts";
 import { RepairOrder } from "../erasure/repair-order.ts";
@@ -90,6 +90,7 @@ export interface LedgerParts {
   readonly outsiders?: ProofsParts["outsiders"];
   /** Entries verified in the background each second, once that was started; 0 means none. */
   readonly scrubRate: number;
+  readonly screener?: Screener | undefined;
 }
 
 /** What those work with who keep its contexts together with other nodes. */
@@ -211,6 +212,7 @@ export class Ledger implements LedgerApi {
       damage,
       observer,
       queued: () => this.queued,
+      screener: parts.screener,
       entriesPerSecond: parts.scrubRate,
     };
     this.#newScrubber = () => new Scrubber(scrubberParts);

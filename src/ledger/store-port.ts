@@ -409,6 +409,8 @@ export interface Store {
 export interface OpenStore extends Store {
   /** Resolves with the reason if it cannot go on: call `abort` and open it again. */
   readonly crashed: Promise<Error>;
+  /** Returns the SQLite file, while other connections of this process may read it. */
+  sharedFile?(): string | undefined;
   /** Waits for the commits under way, and releases the storage. */
   close(): Promise<void>;
   /** Releases the storage in the middle of whatever it does, as a crash would. */

@@ -49,6 +49,7 @@ export function derivedIndexFeature<Entry extends LedgerEntry>(
     indexStore,
     engine,
     store: storage.store,
+    batchReader: server.readerThread.reads,
     others: postgres,
     hasRemovals: config.gossip !== undefined,
     clock,

@@ -23,6 +23,7 @@ import { systemRandom } from "../system/system-clock.ts";
 import type { Extension, ServerInside } from "./extension.ts";
 import type { NoticeBoard } from "./notice-board.ts";
 import { plugged } from "./plugged.ts";
+import { createReaderThread, type ReaderThread } from "./reader-thread.ts";
 import { damageReports, dateReports, RefusalLog, WriteAbility } from "./reports.ts";
 import type { Witnessing } from "./witnessing.ts";
 
@@ -53,6 +54,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly signer: NodeSigner;
   readonly renewals: Renewals;
   readonly storage: ReplaceableStore;
+  readonly readerThread: ReaderThread;
   readonly ledgerParts: ServerInside["ledgerParts"];
   /** The ledger on this node's store. */
   readonly local: Ledger;
@@ -69,6 +71,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const { clock } = links;
   const renewals = new Renewals(clock, notices);
   const storage = new ReplaceableStore();
+  const readerThread = createReaderThread(clock, log);
   const { hasher, nodesHashed } = await chooseHasher();
   const { data: directory, keyFile, logName, nodeName } = config;
   const isShared = postgres !== undefined;
@@ -114,6 +117,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
     signer,
     outsiders: witnessing?.outsiders,
     scrubRate: config.scrubRate,
+    screener: readerThread.reads,
   };
   const extension = plugged[0]?.({
     ...base,
@@ -124,7 +128,8 @@ export async function createFoundation(options: FoundationOptions, links: Server
   });
   const local: Ledger = extension?.local ?? new Ledger(ledgerParts);
   const ledger: Foundation["ledger"] = extension?.ledger ?? local;
-  return { ...base, ledgerParts, local, ledger, extension, witnessing, nodesHashed };
+  local.erasures.addDerived(readerThread);
+  return { ...base, readerThread, ledgerParts, local, ledger, extension, witnessing, nodesHashed };
 }
 
 /** Returns the addresses of the listeners, once they listen. */

@@ -4,9 +4,9 @@ import type { IndexEngine } from "../search/index/engine-port.ts";
 import { startEngineWorker } from "../search/index/engine-worker.ts";
 import { searchIndexName, wordsBuilder, wordsDefinition } from "../search/index/word-index.ts";
 import { StoreIndex } from "../search/index/store-index.ts";
+import { SqliteIndexes } from "../store/indexes/sqlite-indexes.ts";
 import { derivedIndexFeature, type DerivedIndexFeature } from "./derived-indexes.ts";
 import type { Foundation } from "./foundation.ts";
-import { indexStoreOf } from "./index-store.ts";
 
 export interface SearchIndexFeature extends DerivedIndexFeature {
   /** Answers for this node's store. */
@@ -17,7 +17,7 @@ export interface SearchIndexFeature extends DerivedIndexFeature {
 
 /** The index of words. With `--index none` it still takes part in erasures, and its thread starts only if a call needs it. */
 export function searchIndexFeature(server: Foundation): SearchIndexFeature {
-  const indexStore = indexStoreOf(server);
+  const indexStore = server.postgres?.indexes ?? new SqliteIndexes(server.storage.store);
   const engine = startEngineWorker((name, rows) => indexStore.read(name, rows));
   const feature = derivedIndexFeature(server, {
     name: searchIndexName,

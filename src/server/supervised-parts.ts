@@ -32,6 +32,7 @@ export function supervisedParts(
     await signer.begin(opened).catch(failed);
     replaceable.attach(opened);
     for (const feature of features) await feature.opened?.().catch(failed);
+    server.readerThread.attach(opened);
     let hasCrashed = false;
     const crashed = opened.crashed.finally(() => (hasCrashed = true));
     return {
@@ -40,6 +41,7 @@ export function supervisedParts(
         const inOrder = draining.aborted && !hasCrashed;
         if (inOrder) await ledger.drained();
         replaceable.detach();
+        await server.readerThread.detach();
         await (inOrder ? opened.close() : opened.abort());
       },
     };

@@ -67,6 +67,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
   let ended: Promise<void> | undefined;
   return {
     crashed: access.crashed,
+    sharedFile: () => access.sharedFile,
     head: (contextId) =>
       access.read((reader) => {
         // After a crash the heads are certain only once the file has been opened again.

@@ -103,6 +103,10 @@ export class StoreAccess {
     }
   }
 
+  get sharedFile(): string | undefined {
+    return this.#writer && this.#paths.ledger;
+  }
+
   get nodesMerged(): number {
     return this.#writer?.nodesMerged ?? 0;
   }

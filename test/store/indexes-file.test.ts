@@ -7,7 +7,6 @@ import { restoreBackup } from "../../src/backup/restore-backup.ts";
 import { copyLedger } from "../../src/copy/copy-ledger.ts";
 import { verifyData } from "../../src/damage/verify-data.ts";
 import type { IndexStore, SegmentRow } from "../../src/derived/index-store.ts";
-import { indexStoreOf } from "../../src/server/index-store.ts";
 import { dataPaths } from "../../src/store/data-directory.ts";
 import { IndexWriter } from "../../src/store/indexes/index-writer.ts";
 import { SqliteIndexes } from "../../src/store/indexes/sqlite-indexes.ts";
@@ -128,7 +127,7 @@ test("commits are synced again after a write of an index, also after one that fa
 test("the index store of a server outlives a restart of its storage", async () => {
   using directory = temporaryDirectory();
   const storage = new ReplaceableStore();
-  const indexes = indexStoreOf({ storage });
+  const indexes = new SqliteIndexes(storage.store);
   for (const version of [0, 1]) {
     await using file = await open(directory.path);
     storage.attach(file.store);

@@ -11,10 +11,14 @@ import { Channel, type ChannelMessage } from "./engine-worker-channel.ts";
 /** Set by the bundler, which puts this module into the root folder and leaves entry files where they are. */
 declare const BUILD_VERSION: string | undefined;
 
-const entryFolder = typeof BUILD_VERSION === "string" ? "./search/index" : ".";
-const entryUrl = new URL(`${entryFolder}/engine-worker-entry.ts`, import.meta.url);
+/** Takes the path of a Worker's entry file within `src`. */
+export function entryUrl(path: string): URL {
+  return new URL(`${typeof BUILD_VERSION === "string" ? "." : "../.."}/${path}`, import.meta.url);
+}
 
-export interface EngineWorker extends IndexEngine {
+export type EngineWorker = IndexEngine & Thread;
+
+export interface Thread {
   /** Ends the thread. Open and later calls reject with StoreError `closed`. */
   close(): Promise<void>;
 }
@@ -24,8 +28,13 @@ export class EngineCrashError extends Error {
   override readonly name = "EngineCrashError";
 }
 
-/** The thread starts with the first call, and keeps the process alive only while a call is open. */
-export function startEngineWorker(readRows: ReadRows, url: URL = entryUrl): EngineWorker {
+export function startEngineWorker(readRows: ReadRows, url?: URL): EngineWorker {
+  return startThread("the search index", url ?? entryUrl("search/index/engine-worker-entry.ts"), readRows);
+}
+
+/** The thread starts with the first call but `release`, and keeps the process alive only while a call is open. */
+export function startThread<Methods>(owner: string, url: URL, readRows?: ReadRows): Methods & Thread {
+  const closedError = (): StoreError => new StoreError("closed", `${owner} is closed`);
   let thread: EngineThread | undefined;
   let isClosed = false;
   const close = async (): Promise<void> => {
@@ -36,10 +45,10 @@ export function startEngineWorker(readRows: ReadRows, url: URL = entryUrl): Engi
     if (thread?.hasEnded === true) thread = undefined;
     if (thread === undefined && method === "release") return undefined;
     if (isClosed) throw closedError();
-    thread ??= new EngineThread(url, readRows);
+    thread ??= new EngineThread(owner, url, readRows);
     return await thread.call(method, args);
   };
-  return new Proxy({} as EngineWorker, {
+  return new Proxy({} as Methods & Thread, {
     get(_, name) {
       // With a `then`, whoever awaits the engine itself would wait for ever.
       if (typeof name !== "string" || name === "then") return undefined;
@@ -48,29 +57,23 @@ export function startEngineWorker(readRows: ReadRows, url: URL = entryUrl): Engi
   });
 }
 
-function closedError(): StoreError {
-  return new StoreError("closed", "the search index is closed");
-}
-
 class EngineThread {
   hasEnded = false;
   readonly #worker: Worker;
   readonly #channel: Channel;
   readonly #gone: Promise<void>;
 
-  constructor(url: URL, readRows: ReadRows) {
+  constructor(owner: string, url: URL, readRows: ReadRows | undefined) {
     const worker = new Worker(url);
     this.#worker = worker;
     this.#channel = new Channel({
       post: (message, transfer) => worker.postMessage(message, transfer),
-      serve: (_, args) => readRows(...(args as Parameters<ReadRows>)),
+      serve: async (_, args) => await readRows?.(...(args as Parameters<ReadRows>)),
       copiesResults: false,
     });
     this.#gone = new Promise((resolve) => worker.addEventListener("close", () => resolve()));
     const crashed = (reason: string): void => {
-      this.end(new EngineCrashError(`the thread of the search index has ended: ${reason}`)).catch(
-        reportError,
-      );
+      this.end(new EngineCrashError(`the thread of ${owner} has ended: ${reason}`)).catch(reportError);
     };
     worker.addEventListener("message", ({ data }: MessageEvent<ChannelMessage>) =>
       this.#channel.receive(data),

@@ -1,0 +1,71 @@
+/**
+ * Entry file of the Worker that reads the ledger file for the scrub and the indexes, on a connection of its own.
+ *
+ * @module
+ */
+
+import { getEnvironmentData } from "node:worker_threads";
+import type { Hasher } from "../core/hasher.ts";
+import { auditedStore, orderFault } from "../damage/order-audit.ts";
+import { workOf } from "../damage/scrub-pace.ts";
+import { inTurns } from "../damage/scrubber.ts";
+import { bareVerification } from "../damage/verification.ts";
+import { readBatch } from "../derived/batch.ts";
+import { loadHasher } from "../hash/load-hasher.ts";
+import type { Store } from "../ledger/store-port.ts";
+import { serveEngine } from "../search/index/engine-worker-server.ts";
+import { SqliteReader } from "../store/sqlite-reader.ts";
+import { readsOf } from "../store/sqlite-store.ts";
+import { inheritMemoryLimit } from "../system/keep-within-memory.ts";
+import { createSystemClock } from "../system/system-clock.ts";
+import { fileKey, type ThreadReads } from "./reader-thread.ts";
+
+let file = getEnvironmentData(fileKey) as string | undefined;
+let connection: SqliteReader | undefined;
+
+async function read<T>(work: (reader: SqliteReader) => T): Promise<T> {
+  if (file === undefined) throw new Error("the ledger file is closed");
+  try {
+    return work((connection ??= new SqliteReader(file)));
+  } catch (cause) {
+    // No StoreError, so that no damage is passed over here: the main thread reports and repairs it.
+    throw new Error("a background read has failed", { cause });
+  }
+}
+
+function threadReads(hasher: Hasher): ThreadReads {
+  const head: Store["head"] = (contextId) => read((reader) => reader.head(contextId));
+  const store = { ...readsOf(read), head } as Partial<Store> as Store;
+  const verification = bareVerification(store, hasher);
+  const source = { store, hasher, clock: createSystemClock(), others: undefined };
+  const isIntact: ThreadReads["isIntact"] = async (contextId, pace) => {
+    for await (const step of verification.steps(contextId, undefined))
+      if (step.kind === "progress" ? !(await pace(...workOf([step.cost]))) : step.kind === "damage")
+        return false;
+    return true;
+  };
+  return {
+    isIntact,
+    async intactPage(startAfter, limit, pace) {
+      const page = await store.list({ prefix: "", startAfter, limit });
+      for (const turn of inTurns(page)) {
+        const costs = await verification.screen(turn);
+        if (!(await pace(...workOf(costs)))) return undefined;
+        for (const { contextId } of turn.filter((_, index) => costs[index] === undefined))
+          if (!(await isIntact(contextId, pace))) return undefined;
+      }
+      return page.at(-1)?.contextId;
+    },
+    batch: (manifest, limits, hasRemovals) => readBatch({ ...source, hasRemovals }, manifest, limits),
+    isOrderIntact: async (pace) => (await orderFault(auditedStore(store), pace)) === undefined,
+    async release(isFinal) {
+      connection?.close();
+      connection = undefined;
+      if (isFinal) file = undefined;
+      else Bun.gc(true);
+    },
+  };
+}
+
+inheritMemoryLimit();
+serveEngine(() => loadHasher().then(threadReads));
