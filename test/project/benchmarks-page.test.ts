@@ -18,5 +18,6 @@ test("the README has the headline figures of that run", async () => {
 });
 
 test("docs/benchmarks.md has fewer than 2,000 words", () => {
-  expect(renderPage(report).split(/\s+/).length).toBeLessThan(2000);
+  // The rules of tables and the marks of lists are not words.
+  expect(renderPage(report).match(/\S*\w\S*/g)?.length).toBeLessThan(2000);
 });

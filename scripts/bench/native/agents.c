@@ -1,5 +1,6 @@
 /* Calls from templates, over any `transport`, until `measure_ms` have passed or `total` calls are sent. Every call is
-   awaited and counted. With a `rate` the loop is open: a latency begins when the call is due, even if it is sent later. */
+   awaited and counted. With a `rate` the loop is open: a latency begins when the call is due, even if it is sent later.
+   With `warm_ms` the same connections work for so long first; those answers count only in `entries` and `payload_bytes`. */
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,18 +14,20 @@
 
 static const uint64_t SECOND_NS = 1000000000u, SILENCE_SECONDS_MAX = 60;
 
-static uint64_t rate, total, started_ns, deadline_ns, last_answer_ns;
-static uint64_t sent, done, failed, entries, payload_bytes;
+static uint64_t rate, total, started_ns, warm_until_ns, deadline_ns, last_answer_ns;
+static uint64_t sent, answered, done, failed, entries, payload_bytes;
 
 static void ended(const pending_call *call, bool ok) {
   last_answer_ns = now_ns();
+  answered++;
   if (!ok) {
     failed++;
     return;
   }
-  done++;
   entries += call->size.entries;
   payload_bytes += call->size.payload_bytes;
+  if (last_answer_ns < warm_until_ns) return;
+  done++;
   times_add(last_answer_ns - call->due_ns);
 }
 
@@ -75,11 +78,12 @@ int agents_main(void) {
   rate = (uint64_t)option_number("rate", 0);
   total = (uint64_t)option_number("total", 0);
   last_answer_ns = started_ns = now_ns();
-  deadline_ns = started_ns + (uint64_t)option_number("measure_ms", 0) * 1000000u;
+  warm_until_ns = started_ns + (uint64_t)option_number("warm_ms", 0) * 1000000u;
+  deadline_ns = warm_until_ns + (uint64_t)option_number("measure_ms", 0) * 1000000u;
 
   struct epoll_event ready[256];
-  for (send_due(t, connections, count); done + failed < sent || has_more(now_ns()); send_due(t, connections, count)) {
-    int events = wait_for_events(epoll, ready, 256, sent - done - failed == count * (size_t)calls_max);
+  for (send_due(t, connections, count); answered < sent || has_more(now_ns()); send_due(t, connections, count)) {
+    int events = wait_for_events(epoll, ready, 256, sent - answered == count * (size_t)calls_max);
     for (int i = 0; i < events; i++) t->receive(ready[i].data.ptr);
     if (now_ns() - last_answer_ns > SILENCE_SECONDS_MAX * SECOND_NS) {
       fprintf(stderr, "The server answered no call for %lu s\n", SILENCE_SECONDS_MAX);
@@ -87,7 +91,7 @@ int agents_main(void) {
     }
   }
   printf("{\"done\":%lu,\"failed\":%lu,\"entries\":%lu,\"payload_bytes\":%lu,", done, failed, entries, payload_bytes);
-  printf("\"seconds\":%.6f,", (double)(last_answer_ns - started_ns) / 1e9);
+  printf("\"seconds\":%.6f,", (double)(last_answer_ns - warm_until_ns) / 1e9);
   times_print();
   printf("}\n");
   return 0;

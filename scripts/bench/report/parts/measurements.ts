@@ -110,7 +110,7 @@ async function readTurn(
 ): Promise<TurnResult> {
   if (reads === undefined) throw new Error("This system has no request for the newest entries");
   const measure = async (load: Load, manySeconds: number): Promise<readonly [rate: number, p50: number]> => {
-    const many = await agentLoad(bench, { ...load, seconds: manySeconds });
+    const many = await agentLoad(bench, { ...load, seconds: manySeconds, warmSeconds: manySeconds / 4 });
     const one = await agentLoad(bench, { ...load, seconds: manySeconds / 3, concurrency: oneCaller });
     return [rateOf(many), one.p50_us / 1000];
   };

@@ -51,8 +51,6 @@ export async function measureMisses(bench: Bench, recorder: Recorder, directory:
     }),
     start("postgres", () => startPostgresStore(bench, (url) => fillTable(url, contextIds, texts))),
   ]);
-  // The system would write the fills back during the first turns.
-  await runChild(["sync", "--file-system", bench.scratch]);
 
   const readers: Reader[] = [];
   for (const entrant of started.filter((result) => result !== undefined)) {
@@ -66,11 +64,13 @@ export async function measureMisses(bench: Bench, recorder: Recorder, directory:
     });
     readers.push({ ...entrant, reads });
   }
+  // The system would write the fills back during the first turns.
+  await runChild(["sync", "--file-system", bench.scratch]);
   await measureInRounds(bench, recorder, readers, {
     name: "reads that miss",
-    share: 0.25,
+    share: 0.2,
     turn: async ({ reads, store, system }, seconds) => {
-      const missRate = rateOf(await agentLoad(bench, { ...reads, seconds }));
+      const missRate = rateOf(await agentLoad(bench, { ...reads, seconds, warmSeconds: seconds }));
       if (system !== "ledger") return { appended: 0, figures: { missRate } };
       return { appended: 0, figures: { missRate, missMemory: (await proportionalBytes(store.pid)) / 1e6 } };
     },

@@ -17,6 +17,8 @@ export interface AgentLoad {
   readonly contexts: number;
   /** How long calls go to contexts drawn at random, or "each-context" for `callsEach` calls to each. */
   readonly seconds: number | "each-context";
+  /** Load before `seconds` that is not timed. New connections to PostgreSQL are slow until they have mapped its buffers. */
+  readonly warmSeconds?: number;
   /** 1 by default. */
   readonly callsEach?: number;
   /** {@link manyCallers} by default. */
@@ -42,6 +44,7 @@ export async function agentLoad(bench: Bench, load: AgentLoad): Promise<AgentLoa
     ...(seconds === "each-context"
       ? ["in_order=1", `total=${contexts * callsEach}`]
       : [`measure_ms=${Math.round(seconds * 1000)}`]),
+    `warm_ms=${Math.round((load.warmSeconds ?? 0) * 1000)}`,
     `templates=${templates.file}`,
     `contexts=${contexts}`,
     `rate=${rate}`,
