@@ -85,7 +85,8 @@ export class SearchedText {
   }
 }
 
-function unescaped(text: string): string {
+/** Removes one level of JSON escapes. */
+export function unescaped(text: string): string {
   return text.replaceAll(escapes, (run) => JSON.parse(`"${run}"`) as string);
 }
 

@@ -18,8 +18,6 @@ import { Health } from "../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
 import { ServerReflection as ReflectionV1Alpha } from "../gen/grpc/reflection/v1alpha/reflection_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import type { Walker } from "../causes/walker.ts";
-import type { Searcher } from "../search/searcher.ts";
 import {
   acceptingOnlyIfCompressed,
   type CompressAnswers,
@@ -27,7 +25,7 @@ import {
   compressions,
 } from "./compression.ts";
 import { createContextService } from "./context-service.ts";
-import { createConversationService } from "./query-services.ts";
+import { createConversationService, type QueryParts } from "./query-services.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
@@ -41,7 +39,6 @@ import type { ByteBudget } from "./byte-budget.ts";
 import type { Shutdown } from "./shutdown.ts";
 import { abortError, callCode, toConnectError, unlessAborted } from "./connect-error.ts";
 import type { Pass } from "../access/pass.ts";
-import type { ScanPool } from "../search/scan/scan-pool.ts";
 import type { Right } from "../access/rights.ts";
 import { guardCalls, rightOf, withPass } from "./guard.ts";
 
@@ -82,18 +79,14 @@ export function operationNames(services: readonly DescService[]): ReadonlyMap<De
   return names;
 }
 
-export interface RouterParts {
+export interface RouterParts extends QueryParts {
   readonly ledger: LedgerApi;
-  readonly searcher: Searcher;
-  readonly walker: Walker;
   /** What is answered beside the services of the ledger itself. */
   readonly services: readonly Served[];
   readonly metrics: Metrics;
   readonly readiness: Readiness;
   readonly shutdown: Shutdown;
   readonly budget: ByteBudget;
-  readonly answers: ByteBudget;
-  readonly scans: ScanPool;
   readonly compressAnswers: CompressAnswers;
   readonly log: Pick<Log, "warn">;
 }

@@ -82,8 +82,6 @@ export interface CheckedPair {
   readonly second: Checkpoint;
   /** Of both. At least one of each. */
   readonly signatures: readonly SignatureToVerify[];
-  /** Signatures by keys that were not given, as `<name>+<key id>`. */
-  readonly unknown: readonly string[];
   /** A sentence without a full stop. */
   readonly message: string;
 }
@@ -114,12 +112,10 @@ export function checkCheckpointPair(pair: CheckpointPair): CheckedPair | PairMis
     return { kind: "mismatch", part: "origin", message };
   }
   const signatures: SignatureToVerify[] = [];
-  const unknown: string[] = [];
   for (const { note, checkpoint } of opened) {
     const matched = matchKeys(note, checkpoint.origin, keys);
     if (typeof matched === "string") return { kind: "mismatch", part: "key", message: matched };
     signatures.push(...matched.signatures);
-    unknown.push(...matched.unknown);
   }
   const compared = compare(first.checkpoint, second.checkpoint, hashes, hasher);
   if (generations !== undefined && compared.kind !== "same" && compared.kind !== "grown") {
@@ -128,7 +124,7 @@ export function checkCheckpointPair(pair: CheckpointPair): CheckedPair | PairMis
     return { kind: "mismatch", part: compared.kind === "fork" ? "origin" : "proof", message };
   }
   if (compared.kind === "mismatch") return compared;
-  return { ...compared, first: first.checkpoint, second: second.checkpoint, signatures, unknown };
+  return { ...compared, first: first.checkpoint, second: second.checkpoint, signatures };
 }
 
 function compare(

@@ -1,7 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { gauge } from "../../core/memory-gauge.ts";
 import { refused } from "../../core/reasons.ts";
-import type { Holder } from "../../core/shared-pool.ts";
 import { checkText } from "../../core/validate.ts";
 import {
   type ErasedEntriesSchema,
@@ -11,23 +10,16 @@ import {
   type FollowEventSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { entryDamaged } from "../../ledger/data-loss.ts";
-import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import type { EntryRange, FollowEvent, FollowNews, FollowRequest } from "../../ledger/order/follow-port.ts";
 import { entryMessage, statusMessage } from "../messages.ts";
 import { throwReason } from "../shutdown.ts";
-import type { ContextsWatched } from "./contexts-watched.ts";
+import type { FollowParts } from "./contexts-follower.ts";
 import { EarlierPositions } from "./earlier-positions.ts";
 import { readPositions } from "./watch-contexts.ts";
 
-export interface FollowContextsParts {
-  readonly ledger: LedgerApi;
-  readonly watched: ContextsWatched;
-  readonly holder?: Holder;
-}
-
 /** Serves one FollowContexts call. Throws LedgerError, and the reason of `signal` if the client is to be told. */
 export async function* followContexts(
-  parts: FollowContextsParts,
+  parts: FollowParts,
   message: FollowContextsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<FollowContextsResponse> {
@@ -57,7 +49,7 @@ export function requireRoomFor(events: readonly FollowEvent[]): void {
 }
 
 async function* followFromPositions(
-  { ledger, watched, holder }: FollowContextsParts,
+  { ledger, watched, holder }: FollowParts,
   message: FollowContextsRequest,
   request: FollowRequest,
   callSignal: AbortSignal,

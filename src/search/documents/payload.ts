@@ -10,6 +10,7 @@ import { scanJson } from "../../core/json-scan.ts";
 import { lastResult } from "../../core/last-result.ts";
 import { quoteNonFinite } from "../../core/python-json.ts";
 import { isJsonType, readPayload, typeOf, utf8Of } from "../../core/readable-payload.ts";
+import { unescaped } from "../../core/text-search.ts";
 import { documentLimits } from "./document-limits.ts";
 import { isPart } from "./split-values.ts";
 
@@ -23,7 +24,6 @@ export interface DecodedPayload {
 
 /** JSON of this length is parsed without measuring it first. */
 const shortJsonLength = 2 * documentLimits.parsedDepthMax;
-const escapes = /(?:\\(?:u[\da-fA-F]{4}|["\\/bfnrt])){1,1000}/g;
 const embeddedStart = /^\s*[[{][\s[{]*"/;
 
 /** The result for the last entry is kept, because filters, sums and excerpts ask one after the other. */
@@ -36,7 +36,7 @@ export const decodedPayload: (entry: Entry) => DecodedPayload = lastResult((entr
   }
   const text = utf8Of(entry.payload);
   if (text === undefined) return {};
-  if (isPart(entry)) return hasControls(text) ? {} : { text: isCutJson(text) ? unescaped(text) : text };
+  if (isPart(entry)) return hasControls(text) ? {} : { text: isCutJson(text) ? unescapedJson(text) : text };
   const isContainer = /^\s*[[{]/.test(text);
   const json = isContainer || type !== undefined ? parsed(text) : undefined;
   if (json !== undefined) return { json };
@@ -68,7 +68,7 @@ export function embeddedJson(text: string, parse: (text: string) => unknown = pa
 
 /** Removes the escapes of a text that begins like JSON, for JSON that was cut off or is past a limit. */
 export function readableText(text: string): string {
-  return text.includes("\\") && embeddedStart.test(text) ? unescaped(text) : text;
+  return text.includes("\\") && embeddedStart.test(text) ? unescapedJson(text) : text;
 }
 
 /** Returns the string that a text in quotation marks is the JSON of; any other value as it is. */
@@ -123,8 +123,6 @@ function isCutJson(text: string): boolean {
 }
 
 /** Twice, for JSON inside strings. */
-function unescaped(text: string): string {
-  const once = (escaped: string): string =>
-    escaped.replaceAll(escapes, (run) => JSON.parse(`"${run}"`) as string);
-  return text.includes('\\":') ? once(once(text)) : once(text);
+function unescapedJson(text: string): string {
+  return text.includes('\\":') ? unescaped(unescaped(text)) : unescaped(text);
 }

@@ -5,7 +5,6 @@
  * @module
  */
 
-import type { Walker } from "../../../causes/walker.ts";
 import type { Consumers } from "../../../consumers/consumers.ts";
 import type { ConversationCall } from "../../../conversations/scan-reader.ts";
 import { refused } from "../../../core/reasons.ts";
@@ -16,10 +15,9 @@ import type { CallCode, Metrics, Operation } from "../../../core/metrics.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { Receiver } from "../../../otel/receive.ts";
-import type { Searcher } from "../../../search/searcher.ts";
-import type { ScanPool } from "../../../search/scan/scan-pool.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
+import type { QueryParts } from "../../query-services.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
 import { methodWrong, plainText, withAllow } from "../refusals.ts";
@@ -52,15 +50,11 @@ import {
 import type { Pass } from "../../../access/pass.ts";
 import { onContext } from "../../../access/scopes.ts";
 
-export interface RestParts {
+export interface RestParts extends QueryParts {
   readonly metrics: Metrics;
   readonly consumers: Consumers;
-  readonly searcher: Searcher;
-  readonly walker: Walker;
-  readonly scans: ScanPool;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
-  readonly answers: ByteBudget;
   /** Origins whose pages may write; `*` for all. */
   readonly corsOrigins: readonly string[];
   /** The largest OpenTelemetry request. */
@@ -71,10 +65,7 @@ export interface RestParts {
 }
 
 /** One request, with what its path and query say. */
-export interface Asked extends Pick<
-  RestParts,
-  "budget" | "answers" | "corsOrigins" | "consumers" | "scans" | "searcher" | "walker"
-> {
+export interface Asked extends QueryParts, Pick<RestParts, "budget" | "corsOrigins" | "consumers"> {
   readonly ledger: LedgerApi;
   readonly pass: Pass;
   readonly holder: Holder;
