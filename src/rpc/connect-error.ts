@@ -55,6 +55,7 @@ export function toConnectError(error: unknown): ConnectError {
   const metadata: Record<string, string> = field === undefined ? {} : { field };
   for (const [name, value] of Object.entries(rest)) metadata[name] = String(value).toWellFormed();
   const message = error.message.toWellFormed();
+  // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- both are the numbers of google.rpc.Code
   const connectError = new ConnectError(message, codeNumbers[error.code], undefined, undefined, error.cause);
   connectError.details.push({ desc: ErrorInfoSchema, value: { reason, domain, metadata } });
   if (field !== undefined && (error.code === "INVALID_ARGUMENT" || error.code === "OUT_OF_RANGE")) {

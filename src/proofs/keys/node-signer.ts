@@ -204,8 +204,10 @@ export function watchedKeys({ keys, store, clock, notices }: WatchedKeysParts): 
   }
 
   function lookLater(): void {
-    // It rejects if the storage was closed. When that is opened again, the keys are, too.
-    clock.after(lookMs, () => void store.nodeId().then(look, () => {}));
+    clock.after(lookMs, () => {
+      // It rejects if the storage was closed. When that is opened again, the keys are, too.
+      store.nodeId().then(look, () => {});
+    });
   }
 
   function look(): void {
