@@ -26,7 +26,7 @@ const leavesPerCommit = 256;
 const leavesPerQueued = 3;
 
 /** The pages of an update that is spread out, and the rest after each. */
-const spreadPage = { leaves: 48, restMs: 8 } as const;
+const spreadPage = { leaves: 24, restMs: 4 } as const;
 
 /** For so long, or until the signal fires, an update rests between small pages, so that appends do not wait behind it. After that time its pages grow with the queue. */
 export interface Spread {
