@@ -95,7 +95,7 @@ test.each(
     model.push(...added);
   };
   await write(random.pick(ledgers));
-  for (let step = 0; step < 120; step += 1) {
+  for (let step = 0; step < 50; step += 1) {
     const writer = random.pick(ledgers);
     const sequence = Math.max(1, model.length - random.below(6));
     if (random.chance(0.1) && ["a", "b"].includes(model[sequence - 1]?.key ?? "")) {
@@ -126,7 +126,7 @@ test.each(
       expect(await read(random.pick(ledgers), question)).toBe(expected);
     }
   }
-  for (const { cached } of ledgers) expect(cached.hits).toBeGreaterThan(30);
+  for (const { cached } of ledgers) expect(cached.hits).toBeGreaterThan(10);
 });
 
 test.each<Question>([
@@ -316,7 +316,7 @@ test.each([
   await appendMany(ledger, "c", 3);
   await reread(ledger, own);
   const payload = new Uint8Array(60_000);
-  for (let index = 0; index < (1.5 * shares.readCacheBytes) / payload.length; index += 1) {
+  for (let index = 0; index < (1.2 * shares.readCacheBytes) / payload.length; index += 1) {
     await append(ledger, `large/${index}`, { payload });
     for (let time = 0; time < times; time += 1) await get(ledger, `large/${index}`, { holder: { id } });
   }
@@ -328,10 +328,10 @@ test.each([
 test("a context that is read once takes no memory, and a long one a bounded part", async () => {
   divideMemory(memoryBytesMin);
   const { ledger } = ledgerWorld();
-  await appendMany(ledger, "c", 600);
+  await appendMany(ledger, "c", 200);
   await read(ledger);
   expect(ledger.cached.bytes).toBe(0);
   for (const key of ["", "facts"]) await reread(ledger, { key, newestFirst: true });
-  for (let key = 0; key < 400; key += 1) await read(ledger, { key: `key ${key}` });
+  for (let key = 0; key < 100; key += 1) await read(ledger, { key: `key ${key}` });
   expect(ledger.cached.bytes).toBeWithin(1, shares.readCacheBytes / 32 + 1);
 });

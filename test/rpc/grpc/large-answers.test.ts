@@ -39,6 +39,22 @@ test.each(Object.entries(paths))(
   },
 );
 
+test("an answer from the read cache has the bytes of one from the store", async () => {
+  await using server = await startListeners();
+  for (const length of [1, 200, 20_000])
+    await append(server.ledger, "context", { payload: "x".repeat(length) });
+  using connection = new GrpcConnection(server.grpcPort);
+  const request = toBinary(
+    GetRequestSchema,
+    create(GetRequestSchema, { contextId: "context", newestFirst: true }),
+  );
+  const replies = [];
+  for (let reads = 0; reads < 3; reads += 1)
+    replies.push(await connection.call(`${service}/Get`, request).reply);
+  expect([replies[0]?.status, server.ledger.cached.hits]).toEqual(["0", 1]);
+  expect(replies[2]?.messages).toEqual(replies[0]?.messages ?? []);
+});
+
 test("MessageMeter tells the length of every message, whole or in pieces, compressed or not", () => {
   const told: number[] = [];
   const meter = new MessageMeter("gzip", (bytes) => told.push(bytes));
