@@ -38,7 +38,8 @@ export function createReaderThread(clock: Pick<Clock, "monotonicMs">, log: Log) 
       return;
     if (thread === undefined && ((await store.order()).end < entriesMin || attached !== store)) return;
     setEnvironmentData(fileKey, file);
-    thread ??= startThread("the background reader", entryUrl("server/reader-thread-entry.ts"));
+    const url = entryUrl("server/reader-thread-entry.ts");
+    thread ??= startThread("the background reader", url) as ThreadReads & Thread;
     return await Reflect.apply(thread[name], thread, args);
   };
   const rest = (error: unknown): void => {
@@ -52,13 +53,16 @@ export function createReaderThread(clock: Pick<Clock, "monotonicMs">, log: Log) 
   return {
     /** Each resolves with undefined if the thread is not in use or has failed. */
     reads: new Proxy({} as Screener & BatchReader, { get: (_, name: keyof ThreadReads) => methodOf(name) }),
-    attach: (store: OpenStore): void => void (attached = store),
+    attach(store: OpenStore): void {
+      attached = store;
+    },
     /** Call it before the store is closed: the last connection to close must be the writer's. */
     async detach(): Promise<void> {
       const ending = thread;
       attached = thread = undefined;
       // A thread that is ended in a transaction would keep its lock.
-      await ending?.release(true).catch(rest).then(ending.close);
+      await ending?.release(true).catch(rest);
+      await ending?.close();
     },
     /** Takes erased entries out of the thread's memory. */
     forget: async (): Promise<void> => await thread?.release(false).catch(rest),

@@ -120,5 +120,5 @@ test("an update that outlasts its spread goes on without rests, in small pages",
   await clock.advance(30);
   await updating;
   const pages = store.commits.flatMap((commit) => commit.logged?.length ?? []);
-  expect(pages).toEqual([...Array.from({ length: 10 }, () => 48), 20]);
+  expect(pages).toEqual([...Array.from({ length: 20 }, () => 24), 20]);
 });

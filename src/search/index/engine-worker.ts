@@ -29,11 +29,12 @@ export class EngineCrashError extends Error {
 }
 
 export function startEngineWorker(readRows: ReadRows, url?: URL): EngineWorker {
-  return startThread("the search index", url ?? entryUrl("search/index/engine-worker-entry.ts"), readRows);
+  const entry = url ?? entryUrl("search/index/engine-worker-entry.ts");
+  return startThread("the search index", entry, readRows) as EngineWorker;
 }
 
 /** The thread starts with the first call but `release`, and keeps the process alive only while a call is open. */
-export function startThread<Methods>(owner: string, url: URL, readRows?: ReadRows): Methods & Thread {
+export function startThread(owner: string, url: URL, readRows?: ReadRows): Thread {
   const closedError = (): StoreError => new StoreError("closed", `${owner} is closed`);
   let thread: EngineThread | undefined;
   let isClosed = false;
@@ -48,7 +49,7 @@ export function startThread<Methods>(owner: string, url: URL, readRows?: ReadRow
     thread ??= new EngineThread(owner, url, readRows);
     return await thread.call(method, args);
   };
-  return new Proxy({} as Methods & Thread, {
+  return new Proxy({} as Thread, {
     get(_, name) {
       // With a `then`, whoever awaits the engine itself would wait for ever.
       if (typeof name !== "string" || name === "then") return undefined;
