@@ -6,9 +6,10 @@ Under `run_blocking` every wait of this package blocks the thread, so a coroutin
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import inspect
+import queue
 import sys
-import threading
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator
 from contextvars import ContextVar
@@ -85,26 +86,31 @@ def current_driver() -> asyncio.AbstractEventLoop | None:
 
 
 class Event:
-    """Is set once. The code that makes, sets and awaits an event must have the same `current_driver`."""
+    """Is awaited once. The code that makes, sets and awaits an event must have the same `current_driver`."""
 
     def __init__(self) -> None:
-        self._event = threading.Event() if is_blocking() else asyncio.Event()
+        loop = current_driver()
+        self._future: asyncio.Future[None] | None = None if loop is None else loop.create_future()
+        self._signals: queue.SimpleQueue[None] = queue.SimpleQueue()
 
     def set(self) -> None:
-        self._event.set()
+        if self._future is None:
+            self._signals.put(None)
+        elif not self._future.done():
+            self._future.set_result(None)
 
-    async def wait(self, timeout: float | None = None) -> bool:
-        """Returns False if the time has passed first."""
-        event = self._event
-        if isinstance(event, threading.Event):
-            return event.wait(timeout)
-        if not event.is_set():
-            waiting = asyncio.ensure_future(event.wait())
-            try:
-                await asyncio.wait([waiting], timeout=timeout)
-            finally:
-                waiting.cancel()
-        return event.is_set()
+    async def wait(self, timeout: float | None = None) -> None:
+        """Returns when the event is set, or the time has passed."""
+        if self._future is None:
+            with contextlib.suppress(queue.Empty):
+                self._signals.get(timeout=timeout)
+            return
+        timer = None if timeout is None else self._future.get_loop().call_later(timeout, self.set)
+        try:
+            await self._future
+        finally:
+            if timer is not None:
+                timer.cancel()
 
 
 async def resolved(result: T | Awaitable[T]) -> T:

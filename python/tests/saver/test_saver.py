@@ -184,6 +184,19 @@ async def test_a_cancelled_call_holds_up_no_other_and_doubles_nothing(url: str, 
 
 
 @pytest.mark.filterwarnings("ignore:.*fork.*:DeprecationWarning")
+async def test_writes_go_with_the_next_checkpoint_and_return_with_it(
+    url: str, prefix: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("converge_ledger.langgraph._outbox._WAIT_SECONDS_MAX", 3600)
+    saver = LedgerSaver(url, prefix=prefix)
+    config = await saver.aput({"configurable": {"thread_id": "t"}}, empty_checkpoint(), {}, {})
+    writes = [saver.aput_writes(config, [("channel", task)], task) for task in "ab"]
+    await asyncio.wait_for(asyncio.gather(*writes, saver.aput(config, empty_checkpoint(), {}, {})), 60)
+    found = await saver.aget_tuple(config)
+    assert found is not None
+    assert found.pending_writes == [("a", "channel", "a"), ("b", "channel", "b")]
+
+
 def test_a_forked_process_continues_a_thread(new_saver: NewSaver) -> None:
     saver = new_saver()
     config = saver.put(on("t"), checkpoint_with(a=[LONG]), {}, {})

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from .._errors import LedgerError
+from .._random import random_bytes
 from .._wire.protobuf import Message
 from .._wire.schemas import CAUSES_NAME
 from .arguments import checked_number, checked_text, optional_text, utf8
@@ -115,7 +115,7 @@ def json_bytes(value: object) -> bytes:
 
 def random_key() -> str:
     """Returns the idempotency key for the retries of one call."""
-    return _RANDOM_KEY_PREFIX + os.urandom(12).hex()
+    return _RANDOM_KEY_PREFIX + random_bytes(12).hex()
 
 
 def too_large(reason: str, field: str, size: int, limit: int, remedy: str) -> LedgerError:

@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import functools
 import os
+import select
 import socket
 import ssl
 import time
@@ -35,6 +36,8 @@ class Socket:
         self._is_late = False
         self.watchdog: Watchdog | None = None
         raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        # A socket with a timeout makes further system calls, and each lets another thread take the interpreter's lock.
+        raw.setblocking(False)
 
     @classmethod
     async def connect(cls, host: str, port: int, timeout: float) -> Socket:
@@ -53,14 +56,21 @@ class Socket:
         if self._prepare():
             rest, end = memoryview(data), time.monotonic() + timeout
             while rest:
-                rest = rest[await self._blocking(functools.partial(self._raw.send, rest), end) :]
+                with contextlib.suppress(BlockingIOError):
+                    rest = rest[self._raw.send(rest) :]
+                if rest:
+                    await self._block(end, writes=True)
         else:
             await self._within(asyncio.get_running_loop().sock_sendall(self._raw, data), timeout)
 
     async def receive(self, timeout: float) -> bytes:
         """Returns no bytes at the end of the stream."""
         if self._prepare():
-            return await self._blocking(lambda: self._raw.recv(_READ_BYTES), time.monotonic() + timeout)
+            end = time.monotonic() + timeout
+            while True:
+                await self._block(end, writes=False)
+                with contextlib.suppress(BlockingIOError):
+                    return self._raw.recv(_READ_BYTES)
         return await self._within(asyncio.get_running_loop().sock_recv(self._raw, _READ_BYTES), timeout)
 
     def interrupt(self) -> None:
@@ -75,21 +85,17 @@ class Socket:
     __del__ = close
 
     def _prepare(self) -> bool:
-        """Returns True if the call blocks, and else makes the socket non-blocking."""
+        """Returns True if the call blocks."""
         if self._pid != os.getpid():
             raise ConnectionAbortedError("the connection belongs to the parent process")
-        blocks = is_blocking()
-        if not blocks and self._raw.gettimeout() != 0:
-            self._raw.setblocking(False)
-        return blocks
+        return is_blocking()
 
-    async def _blocking(self, step: Callable[[], T], end: float) -> T:
-        """`end` is a time of `time.monotonic`."""
+    async def _block(self, end: float, *, writes: bool) -> None:
+        """Waits until the socket is ready. `end` is a time of `time.monotonic`."""
         watchdog = self.watchdog
         while (left := end - time.monotonic()) > 0:
-            self._raw.settimeout(left if watchdog is None else min(left, watchdog.interval))
-            with contextlib.suppress(TimeoutError):
-                return step()
+            if _is_ready(self._raw, left if watchdog is None else min(left, watchdog.interval), writes=writes):
+                return
             if watchdog is None or left <= watchdog.interval or not await watchdog.is_alive():
                 break
         raise TimeoutError("timed out")
@@ -163,6 +169,15 @@ class TlsStream:
     async def _flush(self, timeout: float) -> None:
         if self._outgoing.pending:
             await self._plain.send(self._outgoing.read(), timeout)
+
+
+def _is_ready(raw: socket.socket, timeout: float, *, writes: bool) -> bool:
+    # Windows has no poll. Elsewhere select fails for descriptors from 1024 on.
+    if not hasattr(select, "poll"):
+        return any(select.select([] if writes else [raw], [raw] if writes else [], [raw], timeout))
+    poll = select.poll()
+    poll.register(raw, select.POLLOUT if writes else select.POLLIN)
+    return bool(poll.poll(min(timeout * 1000, 2**31 - 1)))
 
 
 async def _connected(raw: socket.socket, address: tuple[object, ...], timeout: float) -> socket.socket:

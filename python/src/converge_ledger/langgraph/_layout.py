@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal, TypedDict, TypeGuard
@@ -12,6 +11,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 
 from converge_ledger import AsyncLedger, Entry, NewEntry
 from converge_ledger._adapters.names import name_of
+from converge_ledger._random import random_bytes
 
 from ._pieces import PIECES_MAX
 from ._plain import is_dict, is_plain, is_text
@@ -147,7 +147,7 @@ def _are_keys_of_pieces(lists: Collection[Any]) -> bool:
 
 def random_name() -> str:
     """Has 13 digits and lowercase letters, by which search knows the key of a value."""
-    return "".join(_DIGITS[byte % 32] for byte in secrets.token_bytes(13))
+    return "".join(_DIGITS[byte % 32] for byte in random_bytes(13))
 
 
 _DIGITS = "0123456789abcdefghijklmnopqrstuv"

@@ -12,13 +12,13 @@ from dataclasses import dataclass, field
 
 from converge_ledger import AsyncLedger, NewEntry
 from converge_ledger._client.new_entry import random_key
-from converge_ledger._runtime import Event, current_driver, sleep
+from converge_ledger._runtime import Event, current_driver
 
 from ._own_entries import OwnEntries, OwnRange, Subject
 from ._recent import Recent
 
-_LINGER_SECONDS = 0.001
-"""How long writes wait for a checkpoint while no call is under way."""
+_WAIT_SECONDS_MAX = 0.001
+"""Writes go by themselves if no call is under way, and no checkpoint has come in this time."""
 
 
 @dataclass(eq=False)
@@ -26,13 +26,16 @@ class _Parcel:
     entries: Sequence[NewEntry]
     subject: Subject
     outcome: OwnRange | Exception | None = None
+    called: Event | None = None
+    """Set when the parcel has an outcome, or its caller has become the sender."""
 
 
 @dataclass
 class _Box:
     waiting: list[_Parcel] = field(default_factory=list)
-    call_ended: Event | None = None
-    """Set while a call is under way."""
+    sender: _Parcel | None = None
+    """Its caller makes the next call. A checkpoint takes this place from writes until their call has begun."""
+    is_calling: bool = False
 
 
 class Outbox:
@@ -62,9 +65,12 @@ class Outbox:
                 box.waiting.remove(parcel)
                 if not box.waiting:
                     del boxes[place]
+                if box.sender is parcel:
+                    _hand_over(box)
 
     async def _deliver(self, context: str, lock: threading.Lock, box: _Box, parcel: _Parcel) -> OwnRange:
-        has_lingered = False
+        is_checkpoint = parcel.subject.checkpoint_key is not None
+        has_waited = False
         while True:
             taken = []
             with lock:
@@ -72,21 +78,19 @@ class Outbox:
                     raise parcel.outcome
                 if parcel.outcome is not None:
                     return parcel.outcome
-                call_ended = box.call_ended
-                if call_ended is None and (has_lingered or parcel.subject.checkpoint_key is not None):
-                    call_ended = box.call_ended = Event()
+                if box.sender is None or (is_checkpoint and not box.is_calling):
+                    box.sender = parcel
+                is_sender = box.sender is parcel
+                if is_sender and (is_checkpoint or has_waited):
+                    box.is_calling = True
                     taken = [each for each in box.waiting if each.outcome is None]
-            has_lingered = call_ended is None
-            if call_ended is None:
-                await sleep(_LINGER_SECONDS)
-            elif not taken:
-                await call_ended.wait()
+                else:
+                    called = parcel.called = Event()
+            if taken:
+                await self._call(context, taken)
             else:
-                try:
-                    await self._call(context, taken)
-                finally:
-                    box.call_ended = None
-                    call_ended.set()
+                await called.wait(_WAIT_SECONDS_MAX if is_sender else None)
+                has_waited = is_sender
 
     async def _call(self, context: str, parcels: Sequence[_Parcel]) -> None:
         outcome: OwnRange | Exception
@@ -116,3 +120,13 @@ class Outbox:
                 checkpoint = parcel.entries[-1]
                 checkpoint.metadata = {**(checkpoint.metadata or {}), "newest": newest_id}
         return newest_ids
+
+
+def _hand_over(box: _Box) -> None:
+    """Wakes the callers whose entries have been sent, and the next sender."""
+    unsent = [each for each in box.waiting if each.outcome is None]
+    checkpoints = [each for each in unsent if each.subject.checkpoint_key is not None]
+    box.sender, box.is_calling = next(iter(checkpoints or unsent), None), False
+    for each in box.waiting:
+        if each.called is not None and (each.outcome is not None or each is box.sender):
+            each.called.set()

@@ -7,11 +7,12 @@ shorter, and which every saver in both languages can continue.
 from __future__ import annotations
 
 import re
-import secrets
 from collections.abc import Callable, Iterator
 from typing import Any
 
 from langgraph.checkpoint.base import Checkpoint
+
+from converge_ledger._random import random_bytes
 
 from ._layout import Stored
 
@@ -41,7 +42,7 @@ def next_version(current: Version | None) -> Version:
     if isinstance(current, int):
         return current + 1
     # PostgreSQL's checkpointers store one value for each channel and version. The fraction keeps branches apart.
-    fraction = f"{1 + secrets.randbelow(10**_FRACTION_DIGITS - 1):0{_FRACTION_DIGITS}}"
+    fraction = f"{1 + int.from_bytes(random_bytes(8), 'big') % (10**_FRACTION_DIGITS - 1):0{_FRACTION_DIGITS}}"
     if isinstance(current, float):
         return float(f"{int(current) + 1}.{fraction}")
     count = current.partition(".")[0]
