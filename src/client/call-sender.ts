@@ -1,8 +1,8 @@
-import { type DescMethod, fromBinary } from "@bufbuild/protobuf";
+import { type DescMethod, fromBinary, type Message } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { asError } from "../core/errors.ts";
 import { type AddressRotation, isAway } from "./addresses.ts";
-import type { Post, ResponseHead } from "./node-http.ts";
+import type { Post, Receiver, ResponseHead } from "./node-http.ts";
 import { responseError } from "./response-error.ts";
 import { joinBytes } from "./split-value.ts";
 import type { UnaryCall } from "./unary-call.ts";
@@ -13,12 +13,12 @@ export const streamType = "application/connect+proto";
 const answerBytesMax = 256 * 2 ** 20;
 
 /** A request of the Connect protocol. */
-interface Outgoing extends Pick<UnaryCall, "body" | "token" | "timeoutMs"> {
+export interface Outgoing extends Pick<UnaryCall, "body" | "token" | "timeoutMs"> {
   readonly method: DescMethod;
 }
 
 interface AnswerReceiver {
-  chunk(bytes: Uint8Array, head: ResponseHead): void;
+  chunk(bytes: Uint8Array, head: ResponseHead): ReturnType<Receiver["chunk"]>;
   end(head: ResponseHead): void;
   fail(error: unknown): void;
 }
@@ -87,9 +87,17 @@ export class CallSender {
 function settle(call: UnaryCall, head: ResponseHead, body: Uint8Array): void {
   try {
     const error = responseError(head, body);
-    if (error === undefined) call.answer(fromBinary(call.method.output, body), head);
+    if (error === undefined) call.answer(parseAnswer(call.method, body), head);
     else call.fail(error);
   } catch (error) {
-    call.fail(new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal));
+    call.fail(error);
+  }
+}
+
+export function parseAnswer({ output }: DescMethod, bytes: Uint8Array): Message {
+  try {
+    return fromBinary(output, bytes);
+  } catch (error) {
+    throw new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal);
   }
 }

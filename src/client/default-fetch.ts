@@ -1,5 +1,5 @@
 /**
- * Tells whether the global fetch is Node's own, as Node has set it up. Only then does a request with `node:http` take the same way.
+ * Tells whether the global fetch is that of Node or Bun, as the runtime has set it up. Only then does a request over a socket take the same way.
  * Proxies, certificates, mocks and tracing replace the function, replace its dispatcher, or listen to its channels.
  * Anything that is not recognised counts as changed.
  *
@@ -12,10 +12,17 @@ import type { LoadModule } from "./node-modules.ts";
 /** Where undici keeps the dispatcher of fetch: from its version 8 on, and before. */
 const dispatcherKey = Symbol.for("undici.globalDispatcher.2");
 const olderDispatcherKey = Symbol.for("undici.globalDispatcher.1");
+/** These change the fetch of Bun, also when a running program sets them. */
+const bunVariables = ["http_proxy", "https_proxy", "all_proxy"].flatMap((name) => [name, name.toUpperCase()]);
 
 /** Returns a check that is cheap enough for every call. */
 export function defaultFetchCheck(load: LoadModule): () => boolean {
   const globals = globalThis as Readonly<Record<symbol | "fetch", unknown>>;
+  if ("Bun" in globalThis) {
+    const isBunFetch = lastResult(isFetchOfBun);
+    const { env } = load("node:process");
+    return () => isBunFetch(globals.fetch) && !bunVariables.some((name) => env[name]);
+  }
   const isNodeFetch = lastResult(isFetchOfNode);
   const isDefault = lastResult(isDefaultDispatcher);
   const isOlderDefault = lastResult((older) => isDefaultDispatcher(older) || isCompatibilityWrapper(older));
@@ -28,6 +35,12 @@ export function defaultFetchCheck(load: LoadModule): () => boolean {
     const older = globals[olderDispatcherKey];
     return !requests.hasSubscribers && isDefault(globals[dispatcherKey] ?? older) && isOlderDefault(older);
   };
+}
+
+/** Mocks and bound functions have the same text, but no `preconnect`. */
+function isFetchOfBun(fetch: unknown): boolean {
+  if (typeof fetch !== "function" || !Object.hasOwn(fetch, "preconnect") || "mock" in fetch) return false;
+  return Function.prototype.toString.call(fetch) === "function fetch() { [native code] }";
 }
 
 function isFetchOfNode(fetch: unknown): boolean {

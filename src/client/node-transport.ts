@@ -7,7 +7,7 @@ import { nodePost } from "./node-http.ts";
 import { moduleLoader } from "./node-modules.ts";
 import { withShortPath } from "./short-path.ts";
 
-/** Returns `general` with the short path of Node, or undefined if the runtime or the options need fetch for every call. */
+/** Returns `general` with the short path of Node and Bun, or undefined if the runtime or the options need fetch for every call. */
 export function nodeTransport(
   general: Transport,
   { token, fetch, interceptors = [] }: Pick<LedgerClientOptions, "token" | "fetch" | "interceptors">,

@@ -1,5 +1,5 @@
 /**
- * Unary calls without fetch and without the transport of Connect, which under Node cost several times as much as the request.
+ * Unary calls and watches without fetch and without the transport of Connect, which cost several times as much as the request.
  *
  * @module
  */
@@ -15,10 +15,13 @@ import { Code, ConnectError, type Transport } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.ts";
 import { asError } from "../core/errors.ts";
 import { ContextService } from "../gen/converge/context/v1/context_pb.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
 import { AppendQueue } from "./append-queue.ts";
 import type { CallSender } from "./call-sender.ts";
+import { envelope } from "./envelope-reader.ts";
 import { askForToken, type Token } from "./token.ts";
 import { UnaryCall } from "./unary-call.ts";
+import { watchCall } from "./watch-call.ts";
 
 export interface ShortPathParts {
   readonly sender: CallSender;
@@ -29,7 +32,7 @@ export interface ShortPathParts {
   readonly schedule: (task: () => void) => void;
 }
 
-/** Returns a transport that leaves streams, and calls with headers of their own, to `general`. */
+/** Returns a transport that leaves other streams, and calls with headers of their own, to `general`. */
 export function withShortPath(
   general: Transport,
   { sender, token, isUsable, schedule }: ShortPathParts,
@@ -45,7 +48,14 @@ export function withShortPath(
     sender.send(call);
   };
   return {
-    stream: (...given) => general.stream(...given),
+    async stream(method, signal, timeoutMs, header, input, values) {
+      const isPlainWatch = isWatch(method) && timeoutMs === undefined && header === undefined;
+      if (!isPlainWatch || signal?.aborted !== false || !isUsable())
+        return await general.stream(method, signal, timeoutMs, header, input, values);
+      const body = envelope(serialize(method.input, (await input[Symbol.asyncIterator]().next()).value));
+      const text = typeof token === "function" ? await orAborted(askForToken(token), signal) : fixedToken;
+      return (await watchCall(sender, { method, body, token: text, timeoutMs }, signal)) as never;
+    },
     async unary(method, signal, timeoutMs, header, input, values) {
       if (header !== undefined || !isUsable())
         return await general.unary(method, signal, timeoutMs, header, input, values);
@@ -76,6 +86,10 @@ function isRepeatableAppend(method: DescMethod, input: object): boolean {
   return (
     method === ContextService.method.append && "idempotencyKey" in input && Boolean(input.idempotencyKey)
   );
+}
+
+function isWatch(method: DescMethod): boolean {
+  return method === ContextService.method.watch;
 }
 
 function isRead(method: DescMethod): boolean {

@@ -1,4 +1,4 @@
-/** Runs under Node: what the short path must do. Each scenario gets the address of a ledger, and throws if the client does otherwise. */
+/** Runs under Node and Bun: what the short path must do. Each scenario gets the address of a ledger, and throws if the client does otherwise. */
 
 import assert from "node:assert/strict";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { createLedgerClient, type Failure, type LedgerClient, readFailure } from "../../src/client/index.ts";
-import { GetResponseSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { GetResponseSchema, WatchEventSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { AppendManyResponseSchema } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -23,7 +23,7 @@ interface Front {
 
 const opened: (() => void)[] = [];
 const methodOf = ({ url = "" }: IncomingMessage): string => url.slice(url.lastIndexOf("/") + 1);
-const isFromFetch = ({ headers }: IncomingMessage): boolean => "sec-fetch-mode" in headers;
+const isFromFetch = ({ headers }: IncomingMessage): boolean => headers["accept-encoding"] !== "gzip";
 const quick = { backoff: { firstMs: 1, maxMs: 1 }, onRetry: (): void => {} };
 const viaFetch = { fetch: (input: string | URL | Request, init?: RequestInit) => fetch(input, init) };
 
@@ -51,9 +51,10 @@ function proxyTo(ledger: string, appendMany?: Handler): Promise<Front> {
     const options = { method: "POST", headers: incoming.headers };
     const path = (incoming.url ?? "").replace("/below", "");
     incoming.pipe(
-      request(ledger + path, options, (answer) =>
-        answer.pipe(response.writeHead(answer.statusCode ?? 0, answer.headers)),
-      ),
+      request(ledger + path, options, (answer) => {
+        response.on("close", () => answer.destroy());
+        answer.pipe(response.writeHead(answer.statusCode ?? 0, answer.headers));
+      }),
     );
   });
 }
@@ -66,6 +67,12 @@ function answerWith(
   return (_, response) => response.writeHead(status, headers).end(body);
 }
 
+function envelopeOf(message: Uint8Array, flags = 0): Uint8Array {
+  const header = Buffer.of(flags, 0, 0, 0, 0);
+  header.writeUInt32BE(message.length, 1);
+  return Buffer.concat([header, message]);
+}
+
 /** Begins an answer to AppendMany in which only the append at `index` has ended. */
 function answerOne(response: ServerResponse, index: number, done?: () => void): void {
   const result = { case: "appended", value: { entry: { sequence: 77n } } } as const;
@@ -74,7 +81,7 @@ function answerOne(response: ServerResponse, index: number, done?: () => void): 
     create(AppendManyResponseSchema, { results: [{ index, result }] }),
   );
   response.writeHead(200, { "content-type": "application/connect+proto" });
-  response.write(Buffer.concat([Buffer.from([0, 0, 0, 0, message.length]), message]), done);
+  response.write(envelopeOf(message), done);
 }
 
 function failureOf(call: Promise<unknown>): Promise<Failure> {
@@ -91,6 +98,7 @@ async function appendTogether(client: LedgerClient, count: number, payload = "x"
 
 const json = { "content-type": "application/json" };
 const proto = { "content-type": "application/proto" };
+const stream = { "content-type": "application/connect+proto" };
 const page = toBinary(
   GetResponseSchema,
   create(GetResponseSchema, { entries: [{ sequence: 1n, payload: Uint8Array.of(7) }], newestFirst: true }),
@@ -109,9 +117,20 @@ const answers: Readonly<Record<string, Handler>> = {
     { ...json, "content-encoding": "gzip" },
     gzipSync('{"code":"not_found","message":"none"}'),
   ),
+  "a stream that ends with an error": answerWith(
+    200,
+    stream,
+    envelopeOf(Buffer.from('{"error":{"code":"not_found"}}'), 2),
+  ),
+  "a stream without its end": answerWith(200, stream),
+  "a stream of bytes that are no message": answerWith(200, stream, envelopeOf(Uint8Array.of(0xff))),
   "bytes that are no message": answerWith(200, proto, Uint8Array.of(0xff)),
   "a message in gzip": answerWith(200, { ...proto, "Content-Encoding": "gzip" }, gzipSync(page)),
   "a message in Brotli": answerWith(200, { ...proto, "content-encoding": "br" }, brotliCompressSync(page)),
+  "a message that ends with its connection": ({ socket }) =>
+    socket.end(
+      Buffer.concat([Buffer.from("HTTP/1.0 200 OK\r\ncontent-type: application/proto\r\n\r\n"), page]),
+    ),
   "a message of a type in capitals": answerWith(200, { "Content-Type": "Application/Proto" }, page),
 };
 
@@ -119,6 +138,10 @@ const breaks: Readonly<Record<string, Handler>> = {
   "a connection that closes": ({ socket }) => socket.destroy(),
   "a body that is cut": ({ socket }, response) =>
     response.writeHead(200, proto).write("\n", () => socket.destroy()),
+  "a body that is shorter than its length": ({ socket }) =>
+    socket.end("HTTP/1.1 200 OK\r\ncontent-type: application/proto\r\ncontent-length: 9\r\n\r\n\n"),
+  "a stream that is cut": ({ socket }, response) =>
+    response.writeHead(200, stream).write("\0", () => socket.destroy()),
   "damaged gzip": answerWith(200, { ...proto, "content-encoding": "gzip" }, "not gzip"),
   "another protocol": ({ socket }) => socket.end("-ERR unknown command\r\n"),
 };
@@ -133,12 +156,13 @@ function comparedWithFetch(
     `${name} gives what it gives with fetch`,
     async () => {
       const { url, requests } = await serve(handler);
-      const outcomeOf = (options: object): Promise<unknown> =>
-        createLedgerClient({ url, attemptsMax: 1, ...options })
-          .last("c")
-          .catch((error: unknown) => shown(readFailure(error)));
-      assert.deepEqual(await outcomeOf({}), await outcomeOf(viaFetch));
-      assert.deepEqual(requests.map(isFromFetch), [false, true]);
+      const outcomesOf = async (options: object): Promise<unknown> => {
+        const client = createLedgerClient({ url, attemptsMax: 1, ...options });
+        const show = (error: unknown): unknown => shown(readFailure(error));
+        return [await client.last("c").catch(show), await client.watch("c").next().catch(show)];
+      };
+      assert.deepEqual(await outcomesOf({}), await outcomesOf(viaFetch));
+      assert.deepEqual(requests.map(isFromFetch), [false, false, true, true]);
     },
   ]);
 }
@@ -163,6 +187,14 @@ const changes: Readonly<Record<string, () => () => void>> = {
     globalThis.fetch = new Proxy(standard, {});
     return () => void (globalThis.fetch = standard);
   },
+  "a bound fetch"() {
+    const standard = globalThis.fetch;
+    globalThis.fetch = standard.bind(undefined);
+    return () => void (globalThis.fetch = standard);
+  },
+};
+
+const changesOfNode: typeof changes = {
   "a dispatcher of another class": () =>
     replaceDispatcher((standard) => ({ dispatch: (...given) => standard.dispatch(...given) })),
   "a dispatcher with options for TLS": () =>
@@ -185,10 +217,15 @@ const changes: Readonly<Record<string, () => () => void>> = {
 export const scenarios: Readonly<Record<string, Scenario>> = {
   ...Object.fromEntries(comparedWithFetch(answers, (failure) => failure)),
   ...Object.fromEntries(
-    comparedWithFetch(breaks, ({ code, reason, transient }) => [code, reason, transient]),
+    // Fetch has either code for a body that breaks off, depending on the runtime and the kind of call.
+    comparedWithFetch(breaks, ({ code, reason, transient }) => [
+      code.replace("INTERNAL", "UNKNOWN"),
+      reason,
+      transient,
+    ]),
   ),
   ...Object.fromEntries(
-    Object.entries(changes).map(([name, change]): [string, Scenario] => [
+    Object.entries({ ...changes, ...changesOfNode }).map(([name, change]): [string, Scenario] => [
       `${name} gets the calls of a client that exists already`,
       async (ledger) => {
         const { url, requests } = await proxyTo(ledger);
@@ -376,6 +413,54 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     assert.deepEqual([...statuses], [undefined, 503]);
   },
 
+  async "a watch continues on another connection, with a new token, and ends with its signal"(ledger) {
+    const front = await proxyTo(ledger);
+    const direct = createLedgerClient({ url: ledger });
+    const [context, abort] = [crypto.randomUUID(), new AbortController()];
+    let asked = 0;
+    const client = createLedgerClient({ url: front.url, ...quick, token: () => `token${asked++}` });
+    const entries = client.entries(context, { signal: abort.signal });
+    for (const payload of ["a", "b".repeat(200_000)]) {
+      front.closeConnections();
+      await direct.append(context, "k", payload);
+      assert.deepEqual((await entries.next()).value.payload, new TextEncoder().encode(payload));
+    }
+    const watches = front.requests.filter((each) => methodOf(each) === "Watch");
+    assert.equal(new Set(watches.map(({ headers }) => headers.authorization)).size, 2);
+    const closed = new Promise((resolve) => watches[1]?.socket.on("close", resolve));
+    const waiting = entries.next();
+    abort.abort(new Error("enough"));
+    await assert.rejects(waiting, /enough/);
+    await closed;
+  },
+
+  async "a watch that is not read holds back its server"(ledger) {
+    const count = 40;
+    let sent = 0;
+    const { url } = await serve((_, response) => {
+      const send = (): void => {
+        const entry = {
+          sequence: BigInt((sent += 1)),
+          contentHash: new Uint8Array(32),
+          payload: new Uint8Array(2 ** 20),
+        };
+        const event = envelopeOf(toBinary(WatchEventSchema, create(WatchEventSchema, { entry })));
+        response.write(event, sent < count ? () => setImmediate(send) : undefined);
+      };
+      response.writeHead(200, stream);
+      send();
+    });
+    const entries = createLedgerClient({ url }).entries("c");
+    await entries.next();
+    const other = createLedgerClient({ url: ledger });
+    for (let before = 0; before < sent;) {
+      before = sent;
+      for (let call = 0; call < 3; call++) await other.last("none");
+    }
+    assert(sent < count);
+    for await (const { sequence } of entries) if (sequence === BigInt(count)) break;
+  },
+
   async "a connection that the server has closed is replaced"(ledger) {
     const front = await proxyTo(ledger);
     const client = createLedgerClient({ url: front.url, ...quick });
@@ -385,11 +470,15 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
 };
 
+export function runsUnder(runtime: string, name: string): boolean {
+  return runtime === "node" || !Object.keys(changesOfNode).some((change) => name.startsWith(change));
+}
+
 /** Returns "ok" or the error of each scenario. */
-export async function runScenarios(ledger: string): Promise<Record<string, string>> {
+export async function runScenarios(ledger: string, runtime: string): Promise<Record<string, string>> {
   const outcomes: Record<string, string> = {};
   for (const [name, scenario] of Object.entries(scenarios)) {
-    outcomes[name] = await scenario(ledger).then(() => "ok", String);
+    if (runsUnder(runtime, name)) outcomes[name] = await scenario(ledger).then(() => "ok", String);
     for (const close of opened.splice(0)) close();
   }
   return outcomes;

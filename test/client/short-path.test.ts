@@ -6,23 +6,28 @@ import { mayBeKnown } from "../../src/core/entry-id.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { frame, type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
-import { scenarios } from "./node-scenarios.ts";
+import { runsUnder, scenarios } from "./node-scenarios.ts";
 
 /** Returns what a module prints as JSON. It must end by itself. */
-async function runInNode(code: string, env: Record<string, string> = {}): Promise<unknown> {
-  const node = Bun.spawn(["node", "--input-type=module", "--eval", code], {
+async function runIn(runtime: string, code: string, env: Record<string, string>): Promise<unknown> {
+  const command = runtime === "node" ? ["node", "--input-type=module"] : [process.execPath];
+  const child = Bun.spawn([...command, "--eval", code], {
     env: { PATH: process.env["PATH"], ...env },
     stderr: "pipe",
   });
-  const [printed, problems] = await Promise.all([node.stdout.text(), node.stderr.text()]);
-  if ((await node.exited) !== 0) throw new Error(`Node failed: ${problems}`);
+  const [printed, problems] = await Promise.all([child.stdout.text(), child.stderr.text()]);
+  if ((await child.exited) !== 0) throw new Error(`${runtime} failed: ${problems}`);
   return JSON.parse(printed);
 }
 
 const nodeFlags =
   Bun.which("node") === null ? undefined : Bun.spawnSync(["node", "--help"]).stdout.toString();
 
-describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => {
+describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => testRuntime("node"));
+describe("under Bun", () => testRuntime("bun"));
+
+function testRuntime(runtime: "node" | "bun"): void {
+  const run = (code: string, env: Record<string, string> = {}): Promise<unknown> => runIn(runtime, code, env);
   const directory = temporaryDirectory();
   const imports = `import { createLedgerClient, readFailure, runScenarios } from "${directory.path}/all.mjs";`;
   let server: Listening;
@@ -37,15 +42,16 @@ describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => {
     await Bun.write(entry, modules.map((path) => `export * from "${import.meta.dir}/${path}";`).join("\n"));
     const { outputs } = await Bun.build({ entrypoints: [entry], target: "node" });
     await Bun.write(`${directory.path}/all.mjs`, outputs[0] ?? "");
-    const code = `${imports} console.log(JSON.stringify(await runScenarios("${url}")));`;
-    outcomes = (await runInNode(code)) as typeof outcomes;
+    const code = `${imports} console.log(JSON.stringify(await runScenarios("${url}", "${runtime}")));`;
+    outcomes = (await run(code)) as typeof outcomes;
   }, 60_000);
   afterAll(async () => {
     directory[Symbol.dispose]();
     await server[Symbol.asyncDispose]();
   });
 
-  test.each(Object.keys(scenarios))("%s", (name) => expect(outcomes[name]).toBe("ok"));
+  const names = Object.keys(scenarios).filter((name) => runsUnder(runtime, name));
+  test.each(names)("%s", (name) => expect(outcomes[name]).toBe("ok"));
 
   /** Prints the outcomes of two appends of one turn. */
   const appendTwice = (address: string): string => `${imports}
@@ -57,7 +63,7 @@ describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => {
     const active = `const client = createLedgerClient({ url: "${url}", timeoutMs: 600_000 });
       await Promise.all([client.append("c", "k", "x"), client.append("c", "k", "y"), client.last("c")]);
       setImmediate(() => console.log(JSON.stringify(process.getActiveResourcesInfo())));`;
-    const resources = (await runInNode(imports + active)) as string[];
+    const resources = (await run(imports + active)) as string[];
     expect(resources.filter((name) => /TCP|Timeout/.test(name))).toEqual([]);
   });
 
@@ -66,13 +72,15 @@ describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => {
     const tls = { cert: await Bun.file(files.cert).text(), key: await Bun.file(files.key).text() };
     await using secure = await startListeners({ tls });
     const code = appendTwice(`https://localhost:${secure.httpPort}`);
-    expect(await runInNode(code, { NODE_EXTRA_CA_CERTS: files.cert })).toEqual(["ok", "ok"]);
+    expect(await run(code, { NODE_EXTRA_CA_CERTS: files.cert })).toEqual(["ok", "ok"]);
     expect(secure.calls.map(([operation]) => operation)).toContain("AppendMany");
-    expect(String(await runInNode(code))).toContain("is not trusted");
+    expect(String(await run(code))).toContain("is not trusted");
   });
 
-  test.skipIf(nodeFlags?.includes("--use-env-proxy") !== true)(
-    "NODE_USE_ENV_PROXY sends calls to the proxy (needs Node 22.21)",
+  test.skipIf(runtime === "node" && nodeFlags?.includes("--use-env-proxy") !== true)(
+    runtime === "node"
+      ? "NODE_USE_ENV_PROXY sends calls to the proxy (needs Node 22.21)"
+      : "HTTP_PROXY sends calls to the proxy",
     async () => {
       const firstLines: string[] = [];
       using proxy = Bun.listen({
@@ -86,11 +94,11 @@ describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => {
         },
       });
       const env = { NODE_USE_ENV_PROXY: "1", HTTP_PROXY: `http://127.0.0.1:${proxy.port}` };
-      expect(await runInNode(appendTwice(url), env)).not.toContain("ok");
+      expect(await run(appendTwice(url), env)).not.toContain("ok");
       expect(firstLines[0]).toContain(`127.0.0.1:${server.httpPort}`);
     },
   );
-});
+}
 
 test("envelopes are found wherever their bytes are cut", () => {
   const envelopes = fc.array(

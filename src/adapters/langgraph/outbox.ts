@@ -17,7 +17,11 @@ interface Waiting {
 interface Box {
   readonly waiting: Waiting[];
   calls: number;
-  timer?: ReturnType<typeof setTimeout>;
+}
+
+/** Runs a task after this turn of the event loop. Browsers and edge workers may have only timers. */
+function afterTurn(task: () => void): void {
+  ((globalThis as { readonly setImmediate?: typeof afterTurn }).setImmediate ?? setTimeout)(task);
 }
 
 export class Outbox {
@@ -31,7 +35,7 @@ export class Outbox {
     this.#ledger = ledger;
   }
 
-  /** Stores entries; the range ends with their call. Writes wait for the calls under way, and a millisecond more, for a checkpoint. */
+  /** Stores entries; the range ends with their call. Writes wait for the calls under way, and one turn of the event loop more, for a checkpoint. */
   async send(contextId: string, entries: readonly NewValue[], subject: Subject): Promise<OwnRange> {
     const box = this.#boxes.get(contextId) ?? { waiting: [], calls: 0 };
     this.#boxes.set(contextId, box);
@@ -42,7 +46,6 @@ export class Outbox {
   }
 
   #call(contextId: string, box: Box): void {
-    clearTimeout(box.timer);
     const taken = box.waiting.splice(0);
     const entries = taken.flatMap((each) => each.entries);
     const subjects = taken.map((each) => each.subject);
@@ -60,6 +63,9 @@ export class Outbox {
   #whenIdle(contextId: string, box: Box): void {
     if (box.calls > 0) return;
     if (box.waiting.length === 0) this.#boxes.delete(contextId);
-    else box.timer = setTimeout(() => this.#call(contextId, box), 1);
+    else
+      afterTurn(() => {
+        if (box.calls === 0 && box.waiting.length > 0) this.#call(contextId, box);
+      });
   }
 }
