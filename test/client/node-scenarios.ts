@@ -420,7 +420,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     let asked = 0;
     const client = createLedgerClient({ url: front.url, ...quick, token: () => `token${asked++}` });
     const entries = client.entries(context, { signal: abort.signal });
-    for (const payload of ["a", "b".repeat(200_000)]) {
+    for (const payload of ["a", "b".repeat(300_000)]) {
       front.closeConnections();
       await direct.append(context, "k", payload);
       assert.deepEqual((await entries.next()).value.payload, new TextEncoder().encode(payload));

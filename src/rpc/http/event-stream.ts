@@ -27,6 +27,7 @@ export class EventStream {
   readonly body: ReadableStream<Uint8Array>;
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
   #closed = false;
+  #isBetweenPieces = false;
   readonly #self = new WeakRef(this);
   readonly #ended: Callback;
   readonly #onGone: () => void;
@@ -40,7 +41,9 @@ export class EventStream {
         },
         pull: () => {
           waiting.delete(this.#self);
-          callbacks.onRoom();
+          // The runtime may pull inside `enqueue`, and no other message may come between two pieces.
+          if (this.#isBetweenPieces) queueMicrotask(callbacks.onRoom);
+          else callbacks.onRoom();
         },
         cancel: () => {
           this.#closed = true;
@@ -69,8 +72,10 @@ export class EventStream {
   write(bytes: Uint8Array): boolean {
     if (this.#closed || this.#controller === undefined) return false;
     let rest = bytes;
+    this.#isBetweenPieces = true;
     for (; rest.length > pieceBytes; rest = rest.subarray(pieceBytes))
       this.#controller.enqueue(rest.subarray(0, pieceBytes));
+    this.#isBetweenPieces = false;
     this.#controller.enqueue(rest);
     if (!this.isFull) return true;
     if (!waiting.has(this.#self)) waiting.set(this.#self, { room: this.room, sinceMs: performance.now() });
