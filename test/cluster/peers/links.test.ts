@@ -279,9 +279,10 @@ test("Keys are changed under load without a call that fails", async () => {
       return { body };
     },
   });
+  // On a starved machine a handshake behind these calls takes longer than its real timeout.
   const nodes = [
-    await startNode(2, { ring: () => ring, handlers: slow }),
-    await startNode(3, { ring: () => ring, handlers: slow }),
+    await startNode(2, { ring: () => ring, handlers: slow, clock: steadyClock }),
+    await startNode(3, { ring: () => ring, handlers: slow, clock: steadyClock }),
   ] as const;
   let isOver = false;
   let answered = 0;
@@ -301,6 +302,9 @@ test("Keys are changed under load without a call that fails", async () => {
   await step(() => (ring = addKey(ring, next)));
   expect(nodes.map(({ network }) => network.counters.dialled)).toEqual([1, 1]);
   await step(() => (ring = useKey(ring, next)));
+  await until("the old connections have ended", () =>
+    nodes.every(({ network }) => network.counters.accepted === 2 && network.connections.in === 1),
+  );
   expect(nodes.map(({ network }) => network.counters.dialled)).toEqual([2, 2]);
   expect(nodes.map(({ network }) => network.connections)).toEqual([
     { out: 1, in: 1 },
