@@ -1,6 +1,6 @@
 import type { ClusterNode } from "../cluster-node.ts";
 import type { Cluster } from "../membership/cluster.ts";
-import { type Member, memberOf, type MemberState } from "../membership/member.ts";
+import { type Member, memberOf } from "../membership/member.ts";
 import { ofContext } from "../rules/failures.ts";
 import {
   type ContextStatus,
@@ -20,6 +20,7 @@ import { patternHint } from "../../core/context-pattern.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
+import { memberStateNumber } from "../../groups/discovery-service.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ListRange } from "../../ledger/store-port.ts";
 
@@ -57,7 +58,7 @@ export class ClusterReplication implements ReplicationView {
     return {
       contextId,
       holders,
-      homeNodeId: ableHolder(nodeIds, view),
+      homeNodeId: ableHolder(nodeIds, view) ?? "",
       copiesRequired: copiesRequired(rules.writeCopies, nodeIds.length),
       isForked: await this.#isForked(contextId, nodeIds, answers),
       forks: forks.length,
@@ -133,15 +134,14 @@ export class ClusterReplication implements ReplicationView {
     const isSelf = nodeId === view.selfId;
     const member = memberOf(nodeId, this.#cluster.members());
     const known = this.#ledger.roster.members().find((one) => one.nodeId === nodeId);
-    const state: MemberState | undefined = isSelf ? "alive" : member?.state;
     const archives = isSelf ? await this.#ledger.replicas.archives(contextId) : [];
     return {
       nodeId,
       isSelf,
-      state,
-      canWrite: view.canWrite(nodeId),
-      name: member?.name ?? known?.name,
-      rpcAddress: member?.tags.rpcAddress ?? known?.rpcAddress,
+      state: memberStateNumber(isSelf ? "alive" : member?.state),
+      readOnly: !view.canWrite(nodeId),
+      name: member?.name ?? known?.name ?? "",
+      rpcAddress: member?.tags.rpcAddress ?? known?.rpcAddress ?? "",
       copy: "error" in answer ? answer : { ...answer, pendingArchives: archives.length },
     };
   }
@@ -181,17 +181,17 @@ export function aloneReplication(
         undefined,
         "rfc6962",
       );
-      const { name, tags: { rpcAddress, canWrite = true } = {} } = self() ?? {};
+      const { name = "", tags: { rpcAddress = "", canWrite = true } = {} } = self() ?? {};
       const holder: HolderStatus = {
         nodeId: selfId(),
         name,
         rpcAddress,
-        canWrite,
-        state: "alive",
+        readOnly: !canWrite,
+        state: memberStateNumber("alive"),
         isSelf: true,
         copy: { latest, committed: latest, root, leaving: false, pendingArchives: 0 },
       };
-      const homeNodeId = canWrite ? selfId() : undefined;
+      const homeNodeId = canWrite ? selfId() : "";
       return { contextId, holders: [holder], homeNodeId, copiesRequired: 1, isForked: false, forks: 0 };
     },
 

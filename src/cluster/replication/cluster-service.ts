@@ -1,6 +1,5 @@
 import { hashBytes } from "../../core/hasher.ts";
 import type { Cluster } from "../membership/cluster.ts";
-import type { MemberState } from "../membership/member.ts";
 import { createMembershipService } from "../membership/membership-service.ts";
 import { compareEpochs, type Epoch } from "../rules/epoch.ts";
 import type { Position } from "../rules/peer-messages.ts";
@@ -17,10 +16,9 @@ import {
   CopiesAgreement,
   type EpochSchema,
   type ForkSchema,
-  type HolderSchema,
+  type Holder,
 } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import { MembershipService } from "../../gen/converge/ledger/v1/membership_pb.ts";
-import { memberStateNumber } from "../../groups/discovery-service.ts";
 import { checkListLimit, checkListRange } from "../../ledger/request-checks.ts";
 import type { ListRange } from "../../ledger/store-port.ts";
 import { type Served, served } from "../../rpc/router.ts";
@@ -101,15 +99,8 @@ export interface CopyStatus
   readonly pendingArchives: number;
 }
 
-/** One node that keeps a context. */
-export interface HolderStatus {
-  readonly nodeId: string;
-  /** What the roster has of it; undefined if it is not there. */
-  readonly name: string | undefined;
-  readonly rpcAddress: string | undefined;
-  readonly state: MemberState | undefined;
-  readonly isSelf: boolean;
-  readonly canWrite: boolean;
+/** One node that keeps a context. Its name and address are empty if the roster does not have it. */
+export interface HolderStatus extends Omit<Holder, `$${string}` | "isHome" | "outcome"> {
   /** What it has, or why it did not say. */
   readonly copy: CopyStatus | { readonly error: string };
 }
@@ -118,8 +109,8 @@ export interface ContextStatus {
   readonly contextId: string;
   /** Best first. */
   readonly holders: readonly HolderStatus[];
-  /** Undefined if no holder can take appends now. */
-  readonly homeNodeId: string | undefined;
+  /** Empty if no holder can take appends now. */
+  readonly homeNodeId: string;
   readonly copiesRequired: number;
   /** True if copies of different lengths are known to differ where both have entries. */
   readonly isForked: boolean;
@@ -150,13 +141,17 @@ export interface ReplicationView {
 }
 
 function contextStatusMessage(status: ContextStatus): MessageInitShape<typeof ContextStatusSchema> {
-  const { contextId, holders, homeNodeId = "", copiesRequired, forks } = status;
+  const { contextId, holders, homeNodeId, copiesRequired, forks } = status;
   const copies = holders.flatMap(({ copy }) => ("error" in copy ? [] : [copy]));
   const latest = Math.max(0, ...copies.map((copy) => copy.latest));
   const epochs = copies.flatMap(({ accepted }) => accepted ?? []);
   return {
     contextId,
-    holders: holders.map((holder) => holderMessage(holder, homeNodeId, latest)),
+    holders: holders.map(({ copy, ...holder }) => ({
+      ...holder,
+      isHome: holder.nodeId === homeNodeId,
+      outcome: outcomeOf(copy, latest),
+    })),
     homeNodeId,
     epoch: epochMessage(epochs.sort(compareEpochs).at(-1)),
     latestSequence: BigInt(latest),
@@ -184,30 +179,10 @@ function forkMessage(fork: ForkStatus, withHashes: boolean): MessageInitShape<ty
 
 const nothing = new Uint8Array();
 
-function holderMessage(
-  holder: HolderStatus,
-  homeNodeId: string,
-  latest: number,
-): MessageInitShape<typeof HolderSchema> {
-  const { nodeId, name = "", rpcAddress = "", state, isSelf, canWrite, copy } = holder;
-  return {
-    nodeId,
-    name,
-    rpcAddress,
-    isSelf,
-    state: memberStateNumber(state),
-    isHome: nodeId === homeNodeId,
-    readOnly: !canWrite,
-    outcome:
-      "error" in copy
-        ? { case: "error", value: copy.error }
-        : { case: "copy", value: copyMessage(copy, latest) },
-  };
-}
-
-function copyMessage(copy: CopyStatus, latest: number) {
+function outcomeOf(copy: HolderStatus["copy"], latest: number) {
+  if ("error" in copy) return { case: "error", value: copy.error } as const;
   const { promised, accepted, root, leaving, pendingArchives } = copy;
-  return {
+  const value = {
     latestSequence: BigInt(copy.latest),
     committedSequence: BigInt(copy.committed),
     lag: BigInt(latest - copy.latest),
@@ -217,6 +192,7 @@ function copyMessage(copy: CopyStatus, latest: number) {
     leaving,
     pendingArchives,
   };
+  return { case: "copy", value } as const;
 }
 
 function agreementOf({ holders, isForked }: ContextStatus, copies: readonly CopyStatus[]): CopiesAgreement {

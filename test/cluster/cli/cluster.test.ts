@@ -11,6 +11,7 @@ import type {
   ForkStatus,
   ReplicationView,
 } from "../../../src/cluster/replication/cluster-service.ts";
+import { memberStateNumber } from "../../../src/groups/discovery-service.ts";
 import { fakeCluster, member } from "../support/fake-cluster.ts";
 import { type Listening } from "../../support/ledger-listeners.ts";
 import { type MemoryIo, memoryIo, type MemoryIoOptions } from "../../support/memory-io.ts";
@@ -58,9 +59,9 @@ function copy(latest: number, root = latest): CopyStatus {
 
 function statusOf(...copies: ContextStatus["holders"][number]["copy"][]): ContextStatus {
   const holders = copies.map((each, index) => ({
-    ...{ nodeId: ["aa", "bb", "cc"][index] ?? "", name: ["a", "b\t", undefined][index] },
-    ...{ rpcAddress: undefined, state: index === 2 ? undefined : ("alive" as const) },
-    ...{ isSelf: index === 0, canWrite: true, copy: each },
+    ...{ nodeId: ["aa", "bb", "cc"][index] ?? "", name: ["a", "b\t"][index] ?? "" },
+    ...{ rpcAddress: "", state: memberStateNumber(index === 2 ? undefined : "alive") },
+    ...{ isSelf: index === 0, readOnly: false, copy: each },
   }));
   return { contextId: "ctx", holders, homeNodeId: "aa", copiesRequired: 2, isForked: false, forks: 1 };
 }

@@ -10,6 +10,7 @@ import {
   GetContextStatusResponseSchema,
   ListForksResponseSchema,
 } from "../../../src/gen/converge/ledger/v1/cluster_pb.ts";
+import { memberStateNumber } from "../../../src/groups/discovery-service.ts";
 import {
   createClusterService,
   type ContextStatus,
@@ -41,8 +42,8 @@ function copy(latest: number, rest: Partial<CopyStatus> = {}): CopyStatus {
 }
 
 function holder(nodeId: string, has: HolderStatus["copy"], rest: Partial<HolderStatus> = {}): HolderStatus {
-  const known = { name: `n-${nodeId}`, rpcAddress: `${nodeId}:1`, state: "alive" as const };
-  return { nodeId, ...known, isSelf: nodeId === "a", canWrite: true, copy: has, ...rest };
+  const known = { name: `n-${nodeId}`, rpcAddress: `${nodeId}:1`, state: memberStateNumber("alive") };
+  return { nodeId, ...known, isSelf: nodeId === "a", readOnly: false, copy: has, ...rest };
 }
 
 function status(holders: readonly HolderStatus[], rest: Partial<ContextStatus> = {}): ContextStatus {
@@ -87,8 +88,8 @@ describe("GetContextStatus", () => {
   test("answers all that holders say, and who did not", async () => {
     const holders = [
       holder("a", copy(5, { committed: 4, promised: epoch(3, "b") })),
-      holder("b", copy(3, { accepted: epoch(1), leaving: true, pendingArchives: 2 }), { canWrite: false }),
-      holder("c", { error: "no answer" }, { name: undefined, rpcAddress: undefined, state: undefined }),
+      holder("b", copy(3, { accepted: epoch(1), leaving: true, pendingArchives: 2 }), { readOnly: true }),
+      holder("c", { error: "no answer" }, { name: "", rpcAddress: "", state: memberStateNumber(undefined) }),
     ];
     const client = clientOf({ contextStatus: async () => status(holders, { forks: 7 }) });
     const answer = await client.getContextStatus({ contextId: "ctx" });
@@ -167,9 +168,9 @@ describe("GetContextStatus", () => {
     const alone = holder(
       "a",
       { latest: 1, committed: 1, root: root(1), leaving: false, pendingArchives: 0 },
-      { canWrite: false },
+      { readOnly: true },
     );
-    const given = status([alone], { homeNodeId: undefined });
+    const given = status([alone], { homeNodeId: "" });
     const answer = await clientOf({ contextStatus: async () => given }).getContextStatus({
       contextId: "ctx",
     });
