@@ -3,7 +3,7 @@ import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
 import { nameList, sayWhyNone, scanArgument, scanOptions, scanSelection } from "../scan-options.ts";
-import { type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 type Cells = readonly (string | null)[];

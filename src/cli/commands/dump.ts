@@ -19,7 +19,7 @@ import {
   scanOptions,
   scanSelection,
 } from "../scan-options.ts";
-import { type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 /** Each of `dump` and `latest` has one of the options that are added here. */

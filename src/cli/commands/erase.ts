@@ -4,7 +4,7 @@ import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { Erasures, rangeText } from "../erase/erasures.ts";
 import { UsageError } from "../errors.ts";
 import { sequence } from "../options.ts";
-import { type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
 const ofContext = ["from", "to", "whole"];

@@ -11,7 +11,7 @@ import { type Grammar, serverCommand } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { keyLines, readText } from "../input.ts";
 import { printAnswer } from "../print.ts";
-import { type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { countText, escapeText, row } from "../text.ts";
 
 const actions = ["list", "add", "use", "remove"] as const;

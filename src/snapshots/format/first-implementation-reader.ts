@@ -170,15 +170,7 @@ function* readOuterMap(term: ErlangTerm): Batches<OuterMap> {
   const entriesAt = term.at;
   if (sequence !== BigInt(count)) throw term.damaged(`has sequence ${sequence} and ${count} entries`);
   const contextId = term.text("context_id", id);
-  return {
-    version,
-    contextId,
-    contextIdBytes: id.length,
-
-    count,
-    entriesAt,
-    root,
-  };
+  return { version, contextId, contextIdBytes: id.length, count, entriesAt, root };
 }
 
 const fieldsOf: Readonly<Record<1 | 2, readonly string[]>> = {
