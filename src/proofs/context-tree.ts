@@ -3,7 +3,6 @@ import type { ContextState } from "../ledger/context-state.ts";
 import { historyReplaced } from "../ledger/store-failure.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
 import type { Inclusion } from "./integrity.ts";
-import { frontierRoot } from "./merkle/frontier.ts";
 import { rfc6962 } from "./merkle/tree-profile.ts";
 import type { Trees } from "./trees.ts";
 
@@ -51,13 +50,8 @@ export class ContextTree {
     const hashes = this.#subtrees.toReversed();
     this.#fold();
     if (this.#next === this.#pending.length) this.#forgetFolded();
-    return { index: sequence - 1, size: sequence, leaf, hashes, root: this.root() };
-  }
-
-  /** Returns the root over the leaves that are folded in, of which there is at least one. */
-  root(): Hash {
-    if (this.#subtrees.length === 0) return new Uint8Array(0);
-    return this.#subtrees.reduceRight((right, left) => rfc6962.node(left, right, this.#hasher));
+    const root = this.#subtrees.reduceRight((right, left) => rfc6962.node(left, right, this.#hasher));
+    return { index: sequence - 1, size: sequence, leaf, hashes, root };
   }
 
   #fold(): void {
@@ -130,23 +124,14 @@ export class EntryProofs {
     for (;;) {
       const log = state.head?.log ?? 0;
       const { cuts } = state;
-      const tree = { log, size: sequence };
       try {
-        const { leaf, hashes } = await this.#trees.inclusion(tree, sequence - 1);
-        const frontier = await this.#trees.frontier(tree);
-        if (state.cuts !== cuts) throw historyReplaced(state.head?.latest ?? 0);
-        return {
-          index: sequence - 1,
-          size: sequence,
-          leaf,
-          hashes,
-          root: frontierRoot(frontier, "rfc6962", this.#hasher),
-        };
+        const proof = await this.#trees.proof({ log, size: sequence }, sequence - 1);
+        if (state.cuts === cuts) return proof;
       } catch (error) {
-        // A load has put another log in its place, with the same entries and more.
-        if (state.cuts !== cuts) throw historyReplaced(state.head?.latest ?? 0);
-        if (state.head?.log === log) throw error;
+        // A load may have put another log in its place, with the same entries and more.
+        if (state.cuts === cuts && state.head?.log === log) throw error;
       }
+      if (state.cuts !== cuts) throw historyReplaced(state.head?.latest ?? 0);
     }
   }
 

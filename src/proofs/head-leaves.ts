@@ -59,94 +59,98 @@ interface ReadyCandidate extends Candidate {
 
 const noLeaves = new Uint8Array(0);
 
-export class HeadLeaves {
-  readonly #parts: HeadLeavesParts;
-
-  constructor(parts: HeadLeavesParts) {
-    this.#parts = parts;
+/**
+ * Returns leaves in the order of the contexts, and leaves out a context that cannot be read. Call it in the turn in which the
+ * contexts were read: entries that clients cannot see yet may be replaced later.
+ */
+export async function headLeaves(
+  parts: HeadLeavesParts,
+  grown: readonly UnloggedContext[],
+): Promise<HeadLeaf[]> {
+  if (grown.length === 0) return [];
+  const candidates = await candidatesOf(parts, grown);
+  // A context is at least in the generation of the log of logs.
+  const least = await generationOf(parts, nodeLogId);
+  const incomplete = candidates.filter((candidate) => candidate.isPartial || !isReady(candidate));
+  for (let at = 0; at < incomplete.length; at += readsPerTurn) {
+    if (at > 0) await parts.clock.yield();
+    await Promise.all(incomplete.slice(at, at + readsPerTurn).map((one) => complete(parts, one, least)));
   }
+  const { hasher } = parts;
+  const ready = candidates.filter(isReady);
+  const trees = ready.map(({ tree }) => tree);
+  const roots = frontierRoots(await frontiersOf(parts, trees), hasher);
+  return ready.map(({ contextId, log, generation, size }, i) => {
+    const root = roots.subarray(hashBytes * i, hashBytes * (i + 1));
+    const record = headRecord({ contextId, generation: Math.max(least, generation), size, root });
+    return { contextId, log, size, record, contentHash: leafHash(record, hasher) };
+  });
+}
 
-  /**
-   * Returns leaves in the order of the contexts, and leaves out a context that cannot be read. Call it in the turn in which the
-   * contexts were read: entries that clients cannot see yet may be replaced later.
-   */
-  async of(grown: readonly UnloggedContext[]): Promise<HeadLeaf[]> {
-    if (grown.length === 0) return [];
-    const candidates = await this.#candidates(grown);
-    // A context is at least in the generation of the log of logs.
-    const least = await this.#generationOf(nodeLogId);
-    const incomplete = candidates.filter((candidate) => candidate.isPartial || !isReady(candidate));
-    for (let at = 0; at < incomplete.length; at += readsPerTurn) {
-      if (at > 0) await this.#parts.clock.yield();
-      await Promise.all(incomplete.slice(at, at + readsPerTurn).map((one) => this.#complete(one, least)));
+async function candidatesOf(
+  { contexts }: HeadLeavesParts,
+  grown: readonly UnloggedContext[],
+): Promise<Candidate[]> {
+  const visible = await contexts.sharing?.visible(grown);
+  const heads = visible && new Map(visible.map(({ contextId, head }) => [contextId, head]));
+  const candidates: Candidate[] = [];
+  for (const { contextId, head: local, generation, tree } of grown) {
+    const head = heads === undefined ? local : heads.get(contextId);
+    if (head === undefined) continue;
+    const { log, latest: size } = head;
+    const isPartial = size < local.latest;
+    candidates.push({ contextId, log, size, isPartial, generation, tree: tree && treeAt(tree, size) });
+  }
+  return candidates;
+}
+
+/** Reads what the store has not given. A candidate that is to have no leaf ends without a tree. */
+async function complete(
+  parts: HeadLeavesParts,
+  candidate: Candidate,
+  leastGeneration: number,
+): Promise<void> {
+  const { trees, logged } = parts;
+  const { contextId, size, isPartial, tree } = candidate;
+  candidate.tree = undefined;
+  try {
+    candidate.generation ??= await generationOf(parts, contextId);
+    // Entries that are not committed keep a context unlogged, and must not bring the same leaf again and again.
+    if (isPartial && (await logged(contextId, Math.max(leastGeneration, candidate.generation))) >= size)
+      return;
+    candidate.tree = tree ?? { frontier: await trees.passingFrontier(candidate), leaves: noLeaves };
+  } catch (error) {
+    if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
+  }
+}
+
+/** Extends the trees together, in turns of bounded length. */
+async function frontiersOf(
+  { hasher, clock }: HeadLeavesParts,
+  trees: readonly TreeGrowth[],
+): Promise<Frontier[]> {
+  const frontiers: Frontier[] = [];
+  let batch: TreeGrowth[] = [];
+  let room = leafBytesPerTurn;
+  for (let tree of trees) {
+    while (tree.leaves.length > room) {
+      batch.push({ frontier: tree.frontier, leaves: tree.leaves.subarray(0, room) });
+      frontiers.push(...growTrees(batch, hasher));
+      tree = { frontier: frontiers.pop() as Frontier, leaves: tree.leaves.subarray(room) };
+      batch = [];
+      room = leafBytesPerTurn;
+      await clock.yield();
     }
-    const { hasher } = this.#parts;
-    const ready = candidates.filter(isReady);
-    const roots = frontierRoots(await this.#frontiers(ready.map(({ tree }) => tree)), hasher);
-    return ready.map(({ contextId, log, generation, size }, i) => {
-      const root = roots.subarray(hashBytes * i, hashBytes * (i + 1));
-      const record = headRecord({ contextId, generation: Math.max(least, generation), size, root });
-      return { contextId, log, size, record, contentHash: leafHash(record, hasher) };
-    });
+    batch.push(tree);
+    room -= tree.leaves.length;
   }
+  return frontiers.concat(growTrees(batch, hasher));
+}
 
-  async #candidates(grown: readonly UnloggedContext[]): Promise<Candidate[]> {
-    const visible = await this.#parts.contexts.sharing?.visible(grown);
-    const heads = visible && new Map(visible.map(({ contextId, head }) => [contextId, head]));
-    const candidates: Candidate[] = [];
-    for (const { contextId, head: local, generation, tree } of grown) {
-      const head = heads === undefined ? local : heads.get(contextId);
-      if (head === undefined) continue;
-      const { log, latest: size } = head;
-      const isPartial = size < local.latest;
-      candidates.push({ contextId, log, size, isPartial, generation, tree: tree && treeAt(tree, size) });
-    }
-    return candidates;
-  }
-
-  /** Reads what the store has not given. A candidate that is to have no leaf ends without a tree. */
-  async #complete(candidate: Candidate, leastGeneration: number): Promise<void> {
-    const { trees, logged } = this.#parts;
-    const { contextId, size, isPartial, tree } = candidate;
-    candidate.tree = undefined;
-    try {
-      candidate.generation ??= await this.#generationOf(contextId);
-      // Entries that are not committed keep a context unlogged, and must not bring the same leaf again and again.
-      if (isPartial && (await logged(contextId, Math.max(leastGeneration, candidate.generation))) >= size)
-        return;
-      candidate.tree = tree ?? { frontier: await trees.passingFrontier(candidate), leaves: noLeaves };
-    } catch (error) {
-      if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
-    }
-  }
-
-  /** Extends the trees together, in turns of bounded length. */
-  async #frontiers(trees: readonly TreeGrowth[]): Promise<Frontier[]> {
-    const { hasher, clock } = this.#parts;
-    const frontiers: Frontier[] = [];
-    let batch: TreeGrowth[] = [];
-    let room = leafBytesPerTurn;
-    for (let tree of trees) {
-      while (tree.leaves.length > room) {
-        batch.push({ frontier: tree.frontier, leaves: tree.leaves.subarray(0, room) });
-        frontiers.push(...growTrees(batch, hasher));
-        tree = { frontier: frontiers.pop() as Frontier, leaves: tree.leaves.subarray(room) };
-        batch = [];
-        room = leafBytesPerTurn;
-        await clock.yield();
-      }
-      batch.push(tree);
-      room -= tree.leaves.length;
-    }
-    return frontiers.concat(growTrees(batch, hasher));
-  }
-
-  /** Returns the generation that was signed last. Does not put the context in memory. */
-  async #generationOf(contextId: string): Promise<number> {
-    const { contexts, store } = this.#parts;
-    const signed = contexts.peek(contextId)?.signed ?? (await store.signedHead(contextId));
-    return signed?.generation ?? firstGeneration;
-  }
+/** Returns the generation that was signed last. Does not put the context in memory. */
+async function generationOf({ contexts, store }: HeadLeavesParts, contextId: string): Promise<number> {
+  const signed = contexts.peek(contextId)?.signed ?? (await store.signedHead(contextId));
+  return signed?.generation ?? firstGeneration;
 }
 
 function isReady(candidate: Candidate): candidate is ReadyCandidate {

@@ -7,6 +7,8 @@
 import type { LedgerError } from "../core/errors.ts";
 import type { Hash, ProfileName } from "../core/hasher.ts";
 import type { Holder } from "../core/shared-pool.ts";
+import type { ConsistencyProof } from "./merkle/consistency-proof.ts";
+import type { InclusionProof } from "./merkle/inclusion-proof.ts";
 
 /** A context's log, or the node's log of logs. */
 export type LogName = { readonly kind: "context"; readonly contextId: string } | { readonly kind: "node" };
@@ -16,19 +18,9 @@ export interface TreeHead {
   readonly root: Hash;
 }
 
-export interface Inclusion extends TreeHead {
-  /** Of the leaf: the entry's sequence - 1. */
-  readonly index: number;
-  readonly leaf: Hash;
-  /** From the leaf's sibling upwards. */
-  readonly hashes: readonly Hash[];
-}
-
-export interface Consistency {
-  readonly first: TreeHead;
-  readonly second: TreeHead;
-  readonly hashes: readonly Hash[];
-}
+/** The index of the leaf is the entry's sequence - 1. */
+export type Inclusion = InclusionProof;
+export type Consistency = ConsistencyProof;
 
 export interface SignedCheckpoint extends TreeHead {
   readonly origin: string;

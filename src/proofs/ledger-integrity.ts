@@ -29,11 +29,10 @@ import type {
 import type { SeedTrees } from "./seed-trees.ts";
 import { formatEvidence } from "./tlog/evidence.ts";
 import type { TreeAt } from "./trees.ts";
-import { noWitnessPolicy, type TwoStepParts, type TwoStepProofs } from "./two-step-proofs.ts";
+import { noWitnessPolicy, proveInTwoSteps, type TwoStepParts } from "./two-step-proofs.ts";
 
 export interface IntegrityParts extends TwoStepParts {
   readonly seedTrees: SeedTrees;
-  readonly twoSteps: TwoStepProofs;
 }
 
 /** {@link Integrity} over the parts of a ledger. */
@@ -66,7 +65,7 @@ export class LedgerIntegrity implements Integrity {
       const tree = treeAt(state, size, "tree_size");
       const index = indexOf(sequence, tree);
       if (profile === "seed") return await this.#parts.seedTrees.inclusion(state, index, tree.size, holder);
-      return await this.#inclusion(tree, index);
+      return await this.#parts.trees.proof(tree, index);
     });
   }
 
@@ -75,7 +74,7 @@ export class LedgerIntegrity implements Integrity {
       indexOf(sequence, treeAt(state, undefined, "tree_size"));
       const checkpoint = await this.#parts.checkpoints.sign(state);
       const tree = { log: state.head?.log ?? 0, size: checkpoint.size };
-      const inclusion = await this.#inclusion(tree, Number(sequence) - 1);
+      const inclusion = await this.#parts.trees.proof(tree, Number(sequence) - 1);
       return { inclusion, record: await this.#record(state, inclusion.index), checkpoint };
     });
   }
@@ -89,19 +88,15 @@ export class LedgerIntegrity implements Integrity {
     return this.#with({ kind: "context", contextId }, async (state) => {
       const index = indexOf(sequence, treeAt(state, undefined, "tree_size"));
       const record = await this.#record(state, index);
-      const { twoSteps, outsiders, trees } = this.#parts;
-      if (cosigned !== "context") return await twoSteps.prove(state, { index, record }, cosigned === "none");
+      const { outsiders, trees } = this.#parts;
+      if (cosigned !== "context")
+        return await proveInTwoSteps(this.#parts, state, { index, record }, cosigned === "none");
       if (outsiders === undefined) throw noWitnessPolicy();
-      const {
-        size,
-        root,
-        note: checkpoint,
-        policy,
-      } = await outsiders.cosignContext(contextId, index + 1, holder);
+      const { size, root, note, policy } = await outsiders.cosignContext(contextId, index + 1, holder);
       const { log = 0, latest = 0 } = state.head ?? {};
       if (size > latest || !sameBytes(await trees.root({ log, size }), root)) throw historyReplaced(latest);
       const { hashes } = await trees.inclusion({ log, size }, index);
-      return { evidence: formatEvidence({ record, index, hashes, checkpoint }), policy };
+      return { evidence: formatEvidence({ record, index, hashes, checkpoint: note }), policy };
     });
   }
 
@@ -224,12 +219,6 @@ export class LedgerIntegrity implements Integrity {
     return await this.#parts.contexts
       .load(log.kind === "node" ? nodeLogId : log.contextId)
       .catch(rethrowForClient);
-  }
-
-  async #inclusion(tree: TreeAt, index: number): Promise<Inclusion> {
-    const { trees } = this.#parts;
-    const proof = await trees.inclusion(tree, index);
-    return { index, size: tree.size, root: await trees.root(tree), ...proof };
   }
 }
 

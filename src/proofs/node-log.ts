@@ -12,7 +12,7 @@ import {
   type UnloggedContext,
 } from "../ledger/store-port.ts";
 import { type Checkpoints, contextNotFound } from "./checkpoints.ts";
-import { type HeadLeaf, HeadLeaves } from "./head-leaves.ts";
+import { type HeadLeaf, headLeaves } from "./head-leaves.ts";
 import type { ContextEvidence } from "./integrity.ts";
 import type { ProofsParts } from "./proofs.ts";
 import { type HeadRecord, parseHeadRecord } from "./tlog/records.ts";
@@ -45,7 +45,6 @@ export interface NodeLogParts extends ProofsParts {
  */
 export class NodeLog {
   readonly #parts: NodeLogParts;
-  readonly #headLeaves: HeadLeaves;
   #updating: Promise<void> | undefined;
   #spread: Spread | undefined;
   #updatedMs = Number.NEGATIVE_INFINITY;
@@ -54,10 +53,6 @@ export class NodeLog {
 
   constructor(parts: NodeLogParts) {
     this.#parts = parts;
-    this.#headLeaves = new HeadLeaves({
-      ...parts,
-      logged: (contextId, generation) => this.logged(contextId, generation),
-    });
   }
 
   /** Adds a leaf for each context that has grown. A `spread` ends when another caller waits. Rejects with LedgerError or StoreError. */
@@ -239,7 +234,8 @@ export class NodeLog {
   /** A context of which something is being taken out is left for the next time. */
   async #leaves(grown: readonly UnloggedContext[]): Promise<HeadLeaf[]> {
     const isTaken = ({ contextId }: { readonly contextId: string }): boolean => !this.#leftOut.has(contextId);
-    return (await this.#headLeaves.of(grown.filter(isTaken))).filter(isTaken);
+    const parts = { ...this.#parts, logged: this.logged.bind(this) };
+    return (await headLeaves(parts, grown.filter(isTaken))).filter(isTaken);
   }
 }
 

@@ -4,10 +4,9 @@
  * @module
  */
 
-import type { Committer } from "../ledger/committer.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { Reader } from "../ledger/reader.ts";
-import type { NewSubtree, OtherWriters } from "../ledger/store-port.ts";
+import type { OtherWriters } from "../ledger/store-port.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { EntryProofs } from "./context-tree.ts";
 import type { CheckpointSigner, Integrity } from "./integrity.ts";
@@ -15,7 +14,7 @@ import { LedgerIntegrity } from "./ledger-integrity.ts";
 import { NodeLog } from "./node-log.ts";
 import { SeedTrees } from "./seed-trees.ts";
 import { Trees } from "./trees.ts";
-import { type Outsiders, TwoStepProofs } from "./two-step-proofs.ts";
+import type { Outsiders } from "./two-step-proofs.ts";
 
 export interface ProofsParts extends Pick<
   LedgerInside,
@@ -41,24 +40,16 @@ export function createProofs(parts: ProofsParts): Proofs {
     store,
     hasher,
     turn: () => clock.yield(),
-    found: (subtrees) => keep(committer, subtrees),
+    found(subtrees) {
+      // If the write of computed roots fails, they are computed again.
+      committer.write({ extras: { subtrees } }).catch(() => {});
+    },
     forgotten: (log) => committer.recentLeaves.forget(log),
   });
   const checkpoints = new Checkpoints({ ...parts, trees });
   const nodeLog = new NodeLog({ ...parts, trees, checkpoints });
-  const integrity = new LedgerIntegrity({
-    ...parts,
-    trees,
-    checkpoints,
-    nodeLog,
-    twoSteps: new TwoStepProofs({ ...parts, trees, checkpoints, nodeLog }),
-    seedTrees: new SeedTrees({ reader, hasher, clock }),
-  });
+  const seedTrees = new SeedTrees({ reader, hasher, clock });
+  const integrity = new LedgerIntegrity({ ...parts, trees, checkpoints, nodeLog, seedTrees });
   const entryProofs = new EntryProofs(trees, hasher);
   return { trees, entryProofs, checkpoints, nodeLog, integrity };
-}
-
-/** Writes roots that had to be computed; if that fails they are computed again. */
-function keep(committer: Committer, subtrees: readonly NewSubtree[]): void {
-  committer.write({ extras: { subtrees } }).catch(() => {});
 }

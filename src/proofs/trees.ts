@@ -12,7 +12,7 @@ import type { NewSubtree, Store } from "../ledger/store-port.ts";
 import { subtreeWidth } from "./completed-subtrees.ts";
 import { consistencyPath } from "./merkle/consistency-proof.ts";
 import { emptyFrontier, frontierRoot } from "./merkle/frontier.ts";
-import { inclusionPath } from "./merkle/inclusion-proof.ts";
+import { inclusionPath, type InclusionProof } from "./merkle/inclusion-proof.ts";
 import { completeParts, nodeHash, type NodeRef, rootRef } from "./merkle/node-ref.ts";
 import type { NodeRun } from "./merkle/range-diff.ts";
 import { pyramidOffset, tileNode } from "./merkle/tile-shape.ts";
@@ -101,6 +101,12 @@ export class Trees {
       ...inclusionPath(index, tree.size, "rfc6962"),
     ]);
     return { leaf: leaf ?? new Uint8Array(0), hashes };
+  }
+
+  /** As `inclusion`, with the root that the hashes lead to. */
+  async proof(tree: TreeAt, index: number): Promise<InclusionProof> {
+    const { leaf, hashes } = await this.inclusion(tree, index);
+    return { index, size: tree.size, root: await this.root(tree), leaf, hashes };
   }
 
   /** Returns the hashes that prove that the first `first` leaves were there before the others. */

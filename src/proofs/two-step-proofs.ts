@@ -50,76 +50,67 @@ interface ProvenEntry {
   readonly record: Uint8Array;
 }
 
-export class TwoStepProofs {
-  readonly #parts: TwoStepParts;
+/** Rejects with LedgerError or StoreError. */
+export async function proveInTwoSteps(
+  parts: TwoStepParts,
+  context: ContextState,
+  { index, record }: ProvenEntry,
+  unwitnessed: boolean,
+): Promise<CosignedEvidence> {
+  const { outsiders, checkpoints, contexts, nodeLog, trees, signer, hasher } = parts;
+  if (outsiders === undefined && !unwitnessed)
+    throw refused("WITNESSES_OFF", "this node has no witnesses and no authority for time");
+  const { policy = noWitnesses, newest, failure } = (unwitnessed ? undefined : outsiders?.cosigning) ?? {};
+  const generation = await checkpoints.generation(context);
+  // The next round needs a leaf, which a context that has not grown since a restore does not have.
+  const isLogged = (await nodeLog.logged(context.id, generation)) > index;
+  const node = await (isLogged ? contexts.load(nodeLogId) : nodeLog.including(context.id));
+  const log = node.head?.log ?? 0;
+  const leafIn = async (note: string): Promise<StoredEntry | undefined> => {
+    const { size, root } = checkpointIn(note);
+    if (size > (node.head?.latest ?? 0) || !sameBytes(await trees.root({ log, size }), root))
+      return undefined;
+    const leaf = await newestLeafOf(parts.store, { log, key: context.id, through: size });
+    const head = leaf && parseHeadRecord(leaf.wire);
+    return head?.generation === generation && head.size > index ? leaf : undefined;
+  };
 
-  constructor(parts: TwoStepParts) {
-    this.#parts = parts;
+  const checkpoint =
+    policy.quorum === "none" && policy.witnesses.length === 0 ? (await checkpoints.sign(node)).note : newest;
+  const newestLeaf = checkpoint === undefined ? undefined : await leafIn(checkpoint);
+  if (checkpoint === undefined || newestLeaf === undefined) {
+    const what = `no cosigned checkpoint covers entry ${index + 1}`;
+    if (failure === undefined) throw refused("NOT_COSIGNED_YET", `${what} yet`);
+    const remedy = "see /readyz of the server; while it still signs, --unwitnessed does without witnesses";
+    throw refused("QUORUM_NOT_MET", `${what}: ${failure}`, { remedy });
   }
-
-  /** Rejects with LedgerError or StoreError. */
-  async prove(
-    context: ContextState,
-    { index, record }: ProvenEntry,
-    unwitnessed: boolean,
-  ): Promise<CosignedEvidence> {
-    const { outsiders, checkpoints, contexts, nodeLog, trees, signer, hasher } = this.#parts;
-    if (outsiders === undefined && !unwitnessed)
-      throw refused("WITNESSES_OFF", "this node has no witnesses and no authority for time");
-    const { policy = noWitnesses, newest, failure } = (unwitnessed ? undefined : outsiders?.cosigning) ?? {};
-    const generation = await checkpoints.generation(context);
-    // The next round needs a leaf, which a context that has not grown since a restore does not have.
-    const isLogged = (await nodeLog.logged(context.id, generation)) > index;
-    const node = await (isLogged ? contexts.load(nodeLogId) : nodeLog.including(context.id));
-    const log = node.head?.log ?? 0;
-    const leafIn = async (note: string): Promise<StoredEntry | undefined> => {
-      const { size, root } = checkpointIn(note);
-      if (size > (node.head?.latest ?? 0) || !sameBytes(await trees.root({ log, size }), root))
-        return undefined;
-      const leaf = await newestLeafOf(this.#parts.store, { log, key: context.id, through: size });
-      const head = leaf && parseHeadRecord(leaf.wire);
-      return head?.generation === generation && head.size > index ? leaf : undefined;
-    };
-
-    const checkpoint =
-      policy.quorum === "none" && policy.witnesses.length === 0
-        ? (await checkpoints.sign(node)).note
-        : newest;
-    const newestLeaf = checkpoint === undefined ? undefined : await leafIn(checkpoint);
-    if (checkpoint === undefined || newestLeaf === undefined) {
-      const what = `no cosigned checkpoint covers entry ${index + 1}`;
-      if (failure === undefined) throw refused("NOT_COSIGNED_YET", `${what} yet`);
-      const remedy = "see /readyz of the server; while it still signs, --unwitnessed does without witnesses";
-      throw refused("QUORUM_NOT_MET", `${what}: ${failure}`, { remedy });
-    }
-    const { origin, size } = checkpointIn(checkpoint);
-    const first = await outsiders?.firstStamp(
-      origin,
-      async (stamp) => (await leafIn(stamp.checkpoint)) !== undefined,
-    );
-    // Another server on the same database may have stamped more than this one has had cosigned.
-    const stamp = first && checkpointIn(first.checkpoint).size <= size ? first : undefined;
-    const leaf = (stamp && (await leafIn(stamp.checkpoint))) ?? newestLeaf;
-    const pathTo = async (note: string): Promise<readonly Uint8Array[]> =>
-      (await trees.inclusion({ log, size: checkpointIn(note).size }, leaf.sequence - 1)).hashes;
-    const tree = { log: context.head?.log ?? 0, size: parseHeadRecord(leaf.wire).size };
-    const extra = formatTwoSteps({
-      headRecord: leaf.wire,
-      entryRecord: record,
-      hashes: (await trees.inclusion(tree, index)).hashes,
-      stamp: stamp && { ...stamp, hashes: await pathTo(stamp.checkpoint) },
-    });
-    const logs = (await signer.verifierKeys(origin)).map((key) => parseVerifierKey(key, hasher));
-    return {
-      evidence: formatEvidence({
-        record: extra,
-        index: leaf.sequence - 1,
-        hashes: await pathTo(checkpoint),
-        checkpoint,
-      }),
-      policy: formatPolicy({ ...policy, logs }, hasher),
-    };
-  }
+  const { origin, size } = checkpointIn(checkpoint);
+  const first = await outsiders?.firstStamp(
+    origin,
+    async (stamp) => (await leafIn(stamp.checkpoint)) !== undefined,
+  );
+  // Another server on the same database may have stamped more than this one has had cosigned.
+  const stamp = first && checkpointIn(first.checkpoint).size <= size ? first : undefined;
+  const leaf = (stamp && (await leafIn(stamp.checkpoint))) ?? newestLeaf;
+  const pathTo = async (note: string): Promise<readonly Uint8Array[]> =>
+    (await trees.inclusion({ log, size: checkpointIn(note).size }, leaf.sequence - 1)).hashes;
+  const tree = { log: context.head?.log ?? 0, size: parseHeadRecord(leaf.wire).size };
+  const extra = formatTwoSteps({
+    headRecord: leaf.wire,
+    entryRecord: record,
+    hashes: (await trees.inclusion(tree, index)).hashes,
+    stamp: stamp && { ...stamp, hashes: await pathTo(stamp.checkpoint) },
+  });
+  const logs = (await signer.verifierKeys(origin)).map((key) => parseVerifierKey(key, hasher));
+  return {
+    evidence: formatEvidence({
+      record: extra,
+      index: leaf.sequence - 1,
+      hashes: await pathTo(checkpoint),
+      checkpoint,
+    }),
+    policy: formatPolicy({ ...policy, logs }, hasher),
+  };
 }
 
 export function noWitnessPolicy(): LedgerError {

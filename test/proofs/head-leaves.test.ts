@@ -4,7 +4,7 @@ import { hex } from "../../src/core/hex.ts";
 import { entryMissing } from "../../src/ledger/data-loss.ts";
 import type { Sharing } from "../../src/ledger/sharing.ts";
 import { nodeLogId, type UnloggedContext } from "../../src/ledger/store-port.ts";
-import { HeadLeaves, type HeadLeavesParts } from "../../src/proofs/head-leaves.ts";
+import { headLeaves, type HeadLeavesParts } from "../../src/proofs/head-leaves.ts";
 import { emptyFrontier, frontierRoot } from "../../src/proofs/merkle/frontier.ts";
 import { leafHash } from "../../src/proofs/tlog/evidence.ts";
 import { parseHeadRecord } from "../../src/proofs/tlog/records.ts";
@@ -39,7 +39,7 @@ async function made(
   { least = 1, ...parts }: Partial<HeadLeavesParts> & { readonly least?: number } = {},
 ): Promise<{ leaves: string[]; calls: string[] }> {
   const calls: string[] = [];
-  const leaves = await new HeadLeaves({
+  const all: HeadLeavesParts = {
     hasher,
     clock: { yield: async () => void calls.push("turn") },
     contexts: { peek: () => undefined, sharing: undefined },
@@ -58,7 +58,8 @@ async function made(
     },
     logged: async () => 0,
     ...parts,
-  }).of(grown);
+  };
+  const leaves = await headLeaves(all, grown);
   const texts = leaves.map(({ record, contentHash }) => {
     expect(contentHash).toEqual(leafHash(record, hasher));
     const { contextId, generation, size, root } = parseHeadRecord(record);

@@ -146,19 +146,18 @@ function sha256(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }
 
+export type KeySigner = Omit<CheckpointSigner, "contradicted">;
+
 export interface CheckpointSignerOptions {
   readonly logName: string;
   readonly keys: Pick<NodeKeys, "current">;
   readonly hasher: SingleHasher;
-  /** Learns that the ledger has not what was signed. */
-  readonly onContradiction?: () => void;
 }
 
 /** Returns a signer with the keys of this node. Throws INVALID_ARGUMENT if `logName` cannot be a log name. */
-export function createCheckpointSigner(options: CheckpointSignerOptions): CheckpointSigner {
-  const { logName, keys, hasher, onContradiction: contradicted = () => {} } = options;
+export function createCheckpointSigner({ logName, keys, hasher }: CheckpointSignerOptions): KeySigner {
   checkLogName(logName);
-  return { logName, sign, verifierKeys, hasSigned, contradicted };
+  return { logName, sign, verifierKeys, hasSigned };
 
   async function sign(origin: string, body: string): Promise<string> {
     const message = encodeUtf8(body);

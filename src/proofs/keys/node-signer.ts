@@ -9,7 +9,7 @@ import type { Clock } from "../../core/ports.ts";
 import { nodeLogId, type Store, StoreError } from "../../ledger/store-port.ts";
 import { signedHistoryRemedy } from "../checkpoints.ts";
 import type { CheckpointSigner } from "../integrity.ts";
-import { createCheckpointSigner, type NodeKeySet, publicKeysOf } from "./ed25519.ts";
+import { createCheckpointSigner, type KeySigner, type NodeKeySet, publicKeysOf } from "./ed25519.ts";
 import { askedGeneration, generationBegun } from "./new-generation.ts";
 import { keyPath, type NodeKeys, openNodeKeys } from "./node-keys.ts";
 import { emptyRoot } from "../merkle/tree-profile.ts";
@@ -41,7 +41,7 @@ export class NodeSigner implements CheckpointSigner {
   /** Set while a witness proves that this ledger lacks a state that it has signed. */
   contradiction: LedgerError | undefined;
   readonly #options: NodeSignerOptions;
-  #signer: CheckpointSigner | undefined;
+  #signer: KeySigner | undefined;
   #identity: NodeIdentity | undefined;
   #keys: NodeKeySet = { active: [], retired: [] };
   /** Why nothing may be signed until the next start. */
@@ -82,12 +82,7 @@ export class NodeSigner implements CheckpointSigner {
     else if (asked !== undefined) generationBegun(directory);
     const nodeId = await store.nodeId();
     const nodeName = this.#options.nodeName ?? derivedNodeName(nodeId);
-    this.#signer = createCheckpointSigner({
-      logName: `${logName}/${nodeName}`,
-      keys,
-      hasher,
-      onContradiction: () => notices.raise("signed-history", { ok: true, detail: contradiction }),
-    });
+    this.#signer = createCheckpointSigner({ logName: `${logName}/${nodeName}`, keys, hasher });
     this.#identity = { nodeId: hex(nodeId), nodeName };
   }
 
@@ -136,10 +131,10 @@ export class NodeSigner implements CheckpointSigner {
   }
 
   contradicted(): void {
-    this.#begun.contradicted();
+    this.#options.notices.raise("signed-history", { ok: true, detail: contradiction });
   }
 
-  get #begun(): CheckpointSigner {
+  get #begun(): KeySigner {
     assert(this.#signer !== undefined, "nothing can be signed before the storage was opened");
     return this.#signer;
   }

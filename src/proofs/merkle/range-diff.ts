@@ -42,12 +42,8 @@ export type TreeSide = "own" | "other";
 export type RangeDiff =
   | {
       readonly kind: "compared";
-      /** Every leaf that both trees have and that differs is in one of these; ascending, with gaps between them. */
+      /** Every leaf that both trees have and that differs is in one of these; ascending. If hashesMax did not suffice, so may others. */
       readonly differing: readonly LeafRange[];
-      /** False if hashesMax did not suffice: the ranges may then contain leaves that do not differ. */
-      readonly isExact: boolean;
-      /** The leaves that only one tree has room for, and which tree has not. */
-      readonly missing: (LeafRange & { readonly side: TreeSide }) | undefined;
     }
   /** One tree answered what cannot be: the other node lies, or stored hashes are damaged. */
   | { readonly kind: "contradiction"; readonly side: TreeSide; readonly detail: string };
@@ -80,12 +76,7 @@ export function* rangeDiff(
   }
   for (const { level, index } of pending)
     differing.push({ from: index * 2 ** level, to: (index + 1) * 2 ** level });
-  return {
-    kind: "compared",
-    differing: joined(differing),
-    isExact: pending.length === 0,
-    missing: tail(trees),
-  };
+  return { kind: "compared", differing: differing.sort((a, b) => a.from - b.from) };
 }
 
 /** Levels that one round trip goes down; it ends on a multiple of this, where tiles have their elements. */
@@ -169,22 +160,4 @@ function differingNodes(questions: readonly Question[], answers: DiffAnswers): D
         nodes.push({ level: run.level, index: run.first + i, own: own.slice(), other: other.slice() });
     }
   return nodes;
-}
-
-/** Returns the ranges in ascending order, those that touch joined. */
-function joined(ranges: readonly LeafRange[]): readonly LeafRange[] {
-  const ascending = ranges.toSorted((a, b) => a.from - b.from);
-  const result: LeafRange[] = [];
-  for (const range of ascending) {
-    const before = result.at(-1);
-    if (before?.to === range.from) result[result.length - 1] = { from: before.from, to: range.to };
-    else result.push(range);
-  }
-  return result;
-}
-
-function tail({ ownSize, otherSize }: DiffedTrees): (LeafRange & { side: TreeSide }) | undefined {
-  if (ownSize === otherSize) return undefined;
-  const side = ownSize < otherSize ? "own" : "other";
-  return { side, from: Math.min(ownSize, otherSize), to: Math.max(ownSize, otherSize) };
 }

@@ -6,6 +6,7 @@ import { limits } from "../../../src/core/limits.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import {
   type DiffedTrees,
+  type LeafRange,
   type NodeRun,
   type RangeDiff,
   rangeDiff,
@@ -27,7 +28,7 @@ interface Outcome {
 describe("rangeDiff() of logs of a million leaves", () => {
   test("that are equal costs one round trip", () => {
     const { result, roundTrips, bytes } = diff({ ownSize: million, otherSize: million });
-    expect(result).toEqual({ kind: "compared", differing: [], isExact: true, missing: undefined });
+    expect(result).toEqual({ kind: "compared", differing: [] });
     expect([roundTrips, bytes]).toEqual([1, 7 * hashBytes]);
   });
 
@@ -40,8 +41,6 @@ describe("rangeDiff() of logs of a million leaves", () => {
       expect(result).toEqual({
         kind: "compared",
         differing: [{ from: index, to: index + 1 }],
-        isExact: true,
-        missing: undefined,
       });
       expect(roundTrips).toBeLessThanOrEqual(6);
       expect(bytes).toBeLessThan(3 * 1024);
@@ -49,24 +48,25 @@ describe("rangeDiff() of logs of a million leaves", () => {
   );
 
   test.each([
-    [million - 1, million, { side: "own", from: million - 1, to: million }],
-    [million, million - 1, { side: "other", from: million - 1, to: million }],
-    [1, million, { side: "own", from: 1, to: million }],
-    [0, million, { side: "own", from: 0, to: million }],
-    [0, 0, undefined],
-  ] as const)("of which %d and %d leaves are there finds the missing tail", (ownSize, otherSize, missing) => {
-    const { result, roundTrips } = diff({ ownSize, otherSize });
-    expect(result).toEqual({ kind: "compared", differing: [], isExact: true, missing });
-    expect(roundTrips).toBe(Math.min(ownSize, otherSize) === 0 ? 0 : 1);
-  });
+    [million - 1, million],
+    [million, million - 1],
+    [1, million],
+    [0, million],
+    [0, 0],
+  ] as const)(
+    "of which %d and %d leaves are there compares the leaves that both have",
+    (ownSize, otherSize) => {
+      const { result, roundTrips } = diff({ ownSize, otherSize });
+      expect(result).toEqual({ kind: "compared", differing: [] });
+      expect(roundTrips).toBe(Math.min(ownSize, otherSize) === 0 ? 0 : 1);
+    },
+  );
 
   test("finds a fork of the last leaf beside a missing tail", () => {
     const { result, bytes } = withChanged([654_320], () => diff({ ownSize: 654_321, otherSize: million }));
     expect(result).toEqual({
       kind: "compared",
       differing: [{ from: 654_320, to: 654_321 }],
-      isExact: true,
-      missing: { side: "own", from: 654_321, to: million },
     });
     expect(bytes).toBeLessThan(3 * 1024);
   });
@@ -79,8 +79,6 @@ describe("rangeDiff() of logs of a million leaves", () => {
     expect(result).toEqual({
       kind: "compared",
       differing: changed.map((index) => ({ from: index, to: index + 1 })),
-      isExact: true,
-      missing: undefined,
     });
     expect(largestBatch).toBe(limits.diffBatchHashesMax);
     expect([roundTrips < 40, bytes < 1024 * 1024]).toEqual([true, true]);
@@ -96,8 +94,6 @@ describe("rangeDiff() of logs of a million leaves", () => {
     expect(result).toEqual({
       kind: "compared",
       differing: [{ from: fork, to: million }],
-      isExact: false,
-      missing: undefined,
     });
     expect(bytes).toBeLessThanOrEqual((16 * 1024 + 53) * hashBytes);
   });
@@ -109,8 +105,6 @@ describe("rangeDiff() of logs of a million leaves", () => {
     expect(result).toEqual({
       kind: "compared",
       differing: [{ from: 0, to: 786_432 }],
-      isExact: false,
-      missing: undefined,
     });
   });
 });
@@ -135,9 +129,8 @@ describe("rangeDiff()", () => {
           expect(real.filter((index) => !named.has(index))).toEqual([]);
           expect([...named].filter((index) => index >= common)).toEqual([]);
           expect(bytes).toBeLessThanOrEqual(hashBytes * (hashesMax + 10));
-          // Exact results name nothing else, and a full budget suffices.
-          expect(named.size === real.length || !result.isExact).toBe(true);
-          expect(result.isExact || hashesMax <= 200).toBe(true);
+          // With a full budget it names nothing else.
+          expect(named.size === real.length || hashesMax <= 200).toBe(true);
           const between = result.differing
             .slice(1)
             .map(({ from }, i) => from - (result.differing[i]?.to ?? from));
@@ -209,7 +202,20 @@ function drive(sizes: DiffedTrees, trees: { own: LargeTree; other: LargeTree }, 
     largestBatch = Math.max(largestBatch, answer.other.length / hashBytes);
     step = machine.next(answer);
   }
-  return { result: step.value, roundTrips, bytes, largestBatch };
+  const { value } = step;
+  const result = value.kind === "compared" ? { ...value, differing: joined(value.differing) } : value;
+  return { result, roundTrips, bytes, largestBatch };
+}
+
+/** Joins the ranges that touch. */
+function joined(ranges: readonly LeafRange[]): LeafRange[] {
+  const result: LeafRange[] = [];
+  for (const range of ranges) {
+    const before = result.at(-1);
+    if (before?.to === range.from) result[result.length - 1] = { from: before.from, to: range.to };
+    else result.push(range);
+  }
+  return result;
 }
 
 function answers(runs: readonly NodeRun[], trees: { own: LargeTree; other: LargeTree }) {
