@@ -5,13 +5,14 @@
  */
 
 import type { DerivedData } from "../erasure/derived-data.ts";
-import type { CommitOrder } from "../ledger/store-port.ts";
-import { Forgetter } from "./forgetter.ts";
+import { type CommitOrder, DatabaseError, StoreError } from "../ledger/store-port.ts";
+import { singleFlight } from "../tasks/serial.ts";
 import type { IndexParts } from "./index-parts.ts";
-import { ManifestWriter } from "./manifest-writer.ts";
+import { type IndexEdit, ManifestWriter, VersionConflict } from "./manifest-writer.ts";
 import { isCompatible, type Manifest, newManifest } from "./manifest.ts";
 import { fitsOrder } from "./position-mark.ts";
-import { dropFrom } from "./segment-edits.ts";
+import { RemovalsAhead } from "./removals-ahead.ts";
+import { dropFrom, removeEntries } from "./segment-edits.ts";
 import { editionOf, type SequenceRange } from "./segments.ts";
 
 export interface IndexSnapshot {
@@ -28,13 +29,15 @@ export interface IndexSnapshot {
 export class DerivedIndex implements DerivedData {
   readonly parts: IndexParts;
   readonly writer: ManifestWriter;
-  readonly #forgetter: Forgetter;
+  readonly #removals: RemovalsAhead;
+  readonly #erasures: (() => readonly SequenceRange[])[] = [];
+  readonly #forgetSoon = singleFlight(() => this.#forgetWaiting());
   readonly #listeners = new Set<() => void>();
 
   constructor(parts: IndexParts) {
     this.parts = parts;
     this.writer = new ManifestWriter(parts);
-    this.#forgetter = new Forgetter(parts, this.writer);
+    this.#removals = new RemovalsAhead(parts);
   }
 
   async snapshot(): Promise<IndexSnapshot> {
@@ -52,8 +55,14 @@ export class DerivedIndex implements DerivedData {
     return () => this.#listeners.delete(listener);
   }
 
+  /**
+   * The rows of the entries are tombstones already, so only work that began earlier can have their contents: stored segments are
+   * rewritten, staged rows are swept, and the count of erasures makes the job check a batch that it has in memory. Calls that wait
+   * share their rewrites.
+   */
   forget(erased: () => readonly SequenceRange[]): Promise<void> {
-    return this.#announced(this.#forgetter.forget(erased));
+    this.#erasures.push(erased);
+    return this.#announced(this.#forgetSoon());
   }
 
   /** Takes a segment that could not be read. If the manifest still names it, it is damaged, and its entries are indexed again. */
@@ -75,6 +84,33 @@ export class DerivedIndex implements DerivedData {
     );
   }
 
+  #forgetWaiting(): Promise<void> {
+    const calls = this.#erasures.splice(0);
+    const work = async (edit: IndexEdit): Promise<void> => {
+      const { manifest } = edit;
+      if (manifest !== undefined && manifest.definition.patterns.length > 0) {
+        await edit.publish({ ...manifest, erasures: manifest.erasures + 1 });
+        const ranges = calls.flatMap((erased) => erased());
+        if (manifest.segments.length > 0) await this.#remove(edit, manifest, ranges);
+      }
+      await edit.sweep();
+    };
+    return this.writer.edit(work, { takesTurn: true });
+  }
+
+  async #remove(edit: IndexEdit, manifest: Manifest, ranges: readonly SequenceRange[]): Promise<void> {
+    const { name, definition, random, log } = this.parts;
+    try {
+      if (manifest.definition.format !== definition.format) throw new Error("the index has another format");
+      const removed = await this.#removals.of(manifest, new Set(ranges.map(({ contextId }) => contextId)));
+      await removeEntries(edit, [...ranges.filter(({ from, through }) => from <= through), ...removed]);
+    } catch (error) {
+      if (error instanceof VersionConflict || isOutage(error)) throw error;
+      await edit.publish(newManifest(manifest.definition, manifest.orderId, random));
+      log.warn("an index is built again, because an erasure could not rewrite it", { index: name, error });
+    }
+  }
+
   async #announced(work: Promise<unknown>): Promise<void> {
     try {
       await work;
@@ -82,4 +118,9 @@ export class DerivedIndex implements DerivedData {
       for (const listener of this.#listeners) listener();
     }
   }
+}
+
+/** The erasure itself cannot go on either, and is repeated. */
+function isOutage(error: unknown): boolean {
+  return error instanceof DatabaseError || (error instanceof StoreError && error.failure !== "io");
 }

@@ -40,10 +40,60 @@ export async function readEntries(
   bytesMax: number,
   signal?: AbortSignal,
 ): Promise<ReadEntries> {
-  const reader = new EntryReader(source, bytesMax, signal);
-  if (ranges.length > 0) await reader.loadDamage();
-  await inContextLanes(source, ranges, (range) => reader.read(range));
-  return reader;
+  const { store } = source;
+  const pause = timeSlices(source.clock);
+  const entries: LedgerEntry[] = [];
+  const logs = new Map<string, number>();
+  let [bytes, isWhole] = [0, true];
+  const damage = ranges.length === 0 ? [] : await orDamaged(store.damaged(limits.damagedEntriesMax), []);
+  const damaged = new Map<number, Set<number>>();
+  for (const { log, sequence } of damage) damaged.getOrInsertComputed(log, () => new Set()).add(sequence);
+  await inContextLanes(source, ranges, readRange);
+  return { entries, logs, bytes, isWhole };
+
+  async function readRange({ contextId, from, through: last }: SequenceRange): Promise<void> {
+    if (!isWhole) return;
+    await pause();
+    let head = await orDamaged(store.head(contextId), undefined);
+    let entriesMax = pageEntriesMax;
+    for (let through = last; head !== undefined && Math.min(through, head.latest) >= from; await pause()) {
+      signal?.throwIfAborted();
+      if (bytes >= bytesMax) {
+        isWhole = false;
+        return;
+      }
+      const { log } = head;
+      through = Math.min(through, head.latest);
+      const after = Math.max(from - 1, through - entriesMax);
+      const range = { log, after, through, entriesMax, bytesMax: pageBytesMax, newestFirst: true };
+      const rows = await orDamaged(store.read(range), []);
+      if (rows[0]?.sequence === through) {
+        through -= take(contextId, log, rows);
+        entriesMax = pageEntriesMax;
+        continue;
+      }
+      // A load has replaced the log, a removal has cut it, or a row is damaged. The store does not say which row.
+      head = await orDamaged(store.head(contextId), undefined);
+      if (head?.log !== log) continue;
+      if (entriesMax === 1) through -= 1;
+      entriesMax = 1;
+    }
+  }
+
+  /** Takes rows up to the first gap, and returns their number. */
+  function take(contextId: string, log: number, rows: readonly StoredEntry[]): number {
+    const skipped = damaged.get(log);
+    const newest = rows[0]?.sequence ?? 0;
+    if (!logs.has(contextId)) logs.set(contextId, log);
+    for (const [index, row] of rows.entries()) {
+      const { sequence, wire } = row;
+      if (sequence !== newest - index) return index;
+      if (!(wire instanceof Uint8Array) || isTombstone(row) || skipped?.has(sequence) === true) continue;
+      entries.push({ contextId, sequence, wire });
+      bytes += wire.length;
+    }
+    return rows.length;
+  }
 }
 
 /** Runs `work` for all items, several at once where the store gains from that. */
@@ -53,79 +103,6 @@ export function inContextLanes<Item, Result>(
   work: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   return inLanes(items, others === undefined ? 1 : remoteLanes, work);
-}
-
-class EntryReader implements ReadEntries {
-  readonly entries: LedgerEntry[] = [];
-  readonly logs = new Map<string, number>();
-  bytes = 0;
-  isWhole = true;
-  readonly #store: IndexSource["store"];
-  readonly #bytesMax: number;
-  readonly #signal: AbortSignal | undefined;
-  readonly #pause: ReturnType<typeof timeSlices>;
-  readonly #damaged = new Map<number, Set<number>>();
-
-  constructor({ store, clock }: IndexSource, bytesMax: number, signal: AbortSignal | undefined) {
-    this.#store = store;
-    this.#bytesMax = bytesMax;
-    this.#signal = signal;
-    this.#pause = timeSlices(clock);
-  }
-
-  async loadDamage(): Promise<void> {
-    for (const { log, sequence } of await orDamaged(this.#store.damaged(limits.damagedEntriesMax), []))
-      this.#damaged.getOrInsertComputed(log, () => new Set()).add(sequence);
-  }
-
-  async read({ contextId, from, through: last }: SequenceRange): Promise<void> {
-    if (!this.isWhole) return;
-    await this.#pause();
-    let head = await orDamaged(this.#store.head(contextId), undefined);
-    let entriesMax = pageEntriesMax;
-    for (
-      let through = last;
-      head !== undefined && Math.min(through, head.latest) >= from;
-      await this.#pause()
-    ) {
-      this.#signal?.throwIfAborted();
-      if (this.bytes >= this.#bytesMax) {
-        this.isWhole = false;
-        return;
-      }
-      const { log } = head;
-      through = Math.min(through, head.latest);
-      const after = Math.max(from - 1, through - entriesMax);
-      const range = { log, after, through, entriesMax, bytesMax: pageBytesMax, newestFirst: true };
-      const rows = await orDamaged(this.#store.read(range), []);
-      if (rows[0]?.sequence === through) {
-        through -= this.#take(contextId, log, rows);
-        entriesMax = pageEntriesMax;
-        continue;
-      }
-      // A load has replaced the log, a removal has cut it, or a row is damaged. The store does not say which row.
-      const before = head;
-      head = await orDamaged(this.#store.head(contextId), undefined);
-      if (head?.log !== before.log) continue;
-      if (entriesMax === 1) through -= 1;
-      entriesMax = 1;
-    }
-  }
-
-  /** Takes rows up to the first gap, and returns their number. */
-  #take(contextId: string, log: number, rows: readonly StoredEntry[]): number {
-    const damaged = this.#damaged.get(log);
-    const newest = rows[0]?.sequence ?? 0;
-    if (!this.logs.has(contextId)) this.logs.set(contextId, log);
-    for (const [index, row] of rows.entries()) {
-      const { sequence, wire } = row;
-      if (sequence !== newest - index) return index;
-      if (!(wire instanceof Uint8Array) || isTombstone(row) || damaged?.has(sequence) === true) continue;
-      this.entries.push({ contextId, sequence, wire });
-      this.bytes += wire.length;
-    }
-    return rows.length;
-  }
 }
 
 /** Resolves with `fallback` if a read has met damage in the file. */

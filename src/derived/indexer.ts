@@ -9,7 +9,7 @@ import type { DerivedIndex } from "./derived-index.ts";
 import type { LedgerEntry } from "./entry-reader.ts";
 import type { IndexSource } from "./index-parts.ts";
 import type { IndexEdit } from "./manifest-writer.ts";
-import { type Manifest, segmentSet, type StoredSegment } from "./manifest.ts";
+import type { Manifest, StoredSegment } from "./manifest.ts";
 import { planMerge } from "./merge-plan.ts";
 import { markAt } from "./position-mark.ts";
 import { inTime, removeEntries, rewrite } from "./segment-edits.ts";
@@ -110,11 +110,8 @@ export class Indexer<Entry extends LedgerEntry> {
   /** Builds an outdated segment again. Erasures do not wait: one that meets the segment changes it, and the new one is dropped. */
   async renew({ seed }: Manifest, source: StoredSegment, signal: AbortSignal): Promise<void> {
     const { parts, writer } = this.#index;
-    const built = await this.#builder.renewal?.rebuild(
-      parts,
-      segmentSet(parts.name, { seed, segments: [source] }),
-      signal,
-    );
+    const set = { index: parts.name, seed, segments: [source] };
+    const built = await this.#builder.renewal?.rebuild(parts, set, signal);
     await writer.edit(async (edit) => {
       if (edit.manifest?.segments.some((segment) => editionOf(segment) === editionOf(source)) === true)
         await edit.replace([source], built && (await edit.stage(built, source.after)));

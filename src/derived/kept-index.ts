@@ -7,7 +7,6 @@
 
 import { readBatch } from "./batch.ts";
 import type { DerivedIndex, IndexSnapshot } from "./derived-index.ts";
-import type { Manifest } from "./manifest.ts";
 import { RemovalsAhead } from "./removals-ahead.ts";
 
 const batchLimits = { entriesMax: 512, bytesMax: 512 * 1024 } as const;
@@ -26,27 +25,21 @@ export class KeptIndex {
   /** Takes out the entries that later changes remove or erase. Returns true if changes are left for the next call. */
   async follow({ stored, order: { end } }: IndexSnapshot, signal: AbortSignal): Promise<boolean> {
     if (stored === undefined || stored.segments.length === 0) return false;
-    const { others } = this.#index.parts;
+    const { parts } = this.#index;
     const from = { ...stored, position: Math.max(stored.position, this.#followed) };
     if (from.position >= end) return false;
-    this.#followed = await (others === undefined
-      ? this.#followRemovals(from, end)
-      : this.#followErasures(from, end, signal));
-    return this.#followed < end;
-  }
-
-  async #followRemovals(from: Manifest, end: number): Promise<number> {
-    const removed = await this.#removals.of(from);
-    if (removed.length > 0) {
-      await this.#index.forget(() => removed);
-      await this.#index.parts.store.wipe();
+    if (parts.others === undefined) {
+      const removed = await this.#removals.of(from);
+      if (removed.length > 0) {
+        await this.#index.forget(() => removed);
+        await parts.store.wipe();
+      }
+      this.#followed = end;
+    } else {
+      const { erased, position } = await readBatch(parts, from, { ...batchLimits, end }, signal);
+      if (erased.length > 0) await this.#index.forget(() => erased);
+      this.#followed = position;
     }
-    return end;
-  }
-
-  async #followErasures(from: Manifest, end: number, signal: AbortSignal): Promise<number> {
-    const { erased, position } = await readBatch(this.#index.parts, from, { ...batchLimits, end }, signal);
-    if (erased.length > 0) await this.#index.forget(() => erased);
-    return position;
+    return this.#followed < end;
   }
 }

@@ -9,7 +9,7 @@ import type { Hasher } from "../core/hasher.ts";
 import type { Random } from "../core/ports.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import type { SegmentInfo, SegmentSet } from "./segments.ts";
+import type { SegmentInfo } from "./segments.ts";
 
 /** An index is built again when one of these changes. */
 export interface IndexDefinition {
@@ -91,13 +91,6 @@ export function sameDefinition(a: IndexDefinition, b: IndexDefinition): boolean 
     (a.generation ?? 0) === (b.generation ?? 0) &&
     a.patterns.join("\n") === b.patterns.join("\n")
   );
-}
-
-export function segmentSet(
-  index: string,
-  { seed, segments }: Pick<Manifest, "seed" | "segments">,
-): SegmentSet {
-  return { index, seed, segments };
 }
 
 /** Returns a random safe integer above 0. */

@@ -8,7 +8,7 @@ import { assert } from "../core/assert.ts";
 import type { Clock } from "../core/ports.ts";
 import { within } from "../tasks/within.ts";
 import type { IndexEdit } from "./manifest-writer.ts";
-import { type Manifest, segmentSet, type StoredSegment } from "./manifest.ts";
+import type { Manifest, StoredSegment } from "./manifest.ts";
 import { editionOf, patchedMeanwhile, SegmentError, type SequenceRange } from "./segments.ts";
 
 /** Erasures wait behind these calls of the engine, so one that hangs must end. */
@@ -23,7 +23,7 @@ export async function rewrite(
   const { name, engine, clock } = edit.parts;
   const [source] = sources;
   assert(source !== undefined, "a rewrite has a source");
-  const set = segmentSet(name, { ...manifestOf(edit), segments: sources });
+  const set = { index: name, seed: manifestOf(edit).seed, segments: sources };
   const built = await inTime(clock, engine.merge(set, without));
   const isErasure = sources.length === 1 && without.length > 0;
   await edit.replace(
@@ -40,7 +40,7 @@ async function patch(
 ): Promise<boolean> {
   const { name, engine, indexStore, clock } = edit.parts;
   if (engine.patch === undefined || (await indexStore.needsWholeSegments?.()) === true) return false;
-  const set = segmentSet(name, { ...manifestOf(edit), segments: [source] });
+  const set = { index: name, seed: manifestOf(edit).seed, segments: [source] };
   const changes = await inTime(clock, engine.patch(set, without));
   return changes !== undefined && (await edit.patch(source, changes));
 }
@@ -49,11 +49,11 @@ async function patch(
 export async function removeEntries(edit: IndexEdit, ranges: readonly SequenceRange[]): Promise<boolean> {
   const { name, engine, clock } = edit.parts;
   for (let hasRemoved = false; ; hasRemoved = true) {
-    const manifest = manifestOf(edit);
-    if (ranges.length === 0 || manifest.segments.length === 0) return hasRemoved;
+    const { seed, segments } = manifestOf(edit);
+    if (ranges.length === 0 || segments.length === 0) return hasRemoved;
     try {
-      const holders = new Set(await inTime(clock, engine.holders(segmentSet(name, manifest), ranges)));
-      for (const segment of manifest.segments)
+      const holders = new Set(await inTime(clock, engine.holders({ index: name, seed, segments }, ranges)));
+      for (const segment of segments)
         if (holders.has(segment.id) && !(await patch(edit, segment, ranges)))
           await rewrite(edit, [segment], ranges);
       return hasRemoved || holders.size > 0;

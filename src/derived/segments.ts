@@ -4,19 +4,15 @@
  * @module
  */
 
+import type { SequenceRange } from "../erasure/derived-data.ts";
 import type { SegmentRow } from "./index-store.ts";
+
+export type { SequenceRange };
 
 /** An entry as it is stored. Tombstones and erasure records are left out of segments. */
 export interface SourceEntry {
   readonly contextId: string;
   readonly wire: Uint8Array;
-}
-
-/** Entries `from` to `through` of a context, both inclusive. */
-export interface SequenceRange {
-  readonly contextId: string;
-  readonly from: number;
-  readonly through: number;
 }
 
 /** The manifest's line about a segment. It has nothing of any entry's contents. */

@@ -1,5 +1,5 @@
 /** Entries `from` to `through` of a context, both inclusive. An empty range only names the context. */
-export interface ErasedRange {
+export interface SequenceRange {
   readonly contextId: string;
   readonly from: number;
   readonly through: number;
@@ -12,5 +12,5 @@ export interface DerivedData {
    * entries must be tombstones already, and the caller wipes the store afterwards. `erased` is called while nothing is being added,
    * so it can leave out a range that a fork has given to other entries. Rejects with StoreError.
    */
-  forget(erased: () => readonly ErasedRange[]): Promise<void>;
+  forget(erased: () => readonly SequenceRange[]): Promise<void>;
 }

@@ -14,8 +14,8 @@ import { entryDamaged } from "../ledger/data-loss.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import type { ErasureStep, PendingErasure, StoredEntry } from "../ledger/store-port.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
-import { SerialQueue } from "../tasks/serial.ts";
-import type { DerivedData, ErasedRange } from "./derived-data.ts";
+import { singleFlight } from "../tasks/serial.ts";
+import type { DerivedData, SequenceRange } from "./derived-data.ts";
 import { inTurns } from "./in-turns.ts";
 import { applies, RecordChains } from "./record-checks.ts";
 
@@ -41,7 +41,7 @@ interface CarryOutOptions {
 interface Pass {
   readonly done: ErasureStep;
   /** Undefined if the record erases nothing. */
-  readonly erased?: ErasedRange;
+  readonly erased?: SequenceRange;
   /** False once a repair, a fork or a load may have changed them. */
   holds(): boolean;
 }
@@ -64,8 +64,8 @@ export class Eraser {
   readonly #chains: RecordChains;
   readonly #running = new Map<string, Promise<Pass | undefined>>();
   /** What the next commit writes. */
-  #next: { readonly steps: ErasureStep[]; readonly written: Promise<void> } | undefined;
-  readonly #writing = new SerialQueue();
+  readonly #steps: ErasureStep[] = [];
+  readonly #commit = singleFlight(() => this.#parts.store.erase(this.#steps.splice(0)));
 
   constructor(parts: EraserParts, chains: RecordChains = new RecordChains(parts)) {
     this.#parts = parts;
@@ -244,16 +244,8 @@ export class Eraser {
   }
 
   #write(step: ErasureStep): Promise<void> {
-    if (this.#next === undefined) {
-      const steps: ErasureStep[] = [];
-      const written = this.#writing.run(() => {
-        this.#next = undefined;
-        return this.#parts.store.erase(steps);
-      });
-      this.#next = { steps, written };
-    }
-    this.#next.steps.push(step);
-    return this.#next.written;
+    this.#steps.push(step);
+    return this.#commit();
   }
 }
 

@@ -4,11 +4,10 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { excerptOf } from "../../src/search/documents/excerpt.ts";
 import { fieldValues, Matcher } from "../../src/search/documents/matcher.ts";
-import { documentOf } from "../../src/search/documents/read-document.ts";
 import { Repeats } from "../../src/search/documents/repeats.ts";
 import { spanFieldNames } from "../../src/search/documents/span-fields.ts";
 import { filterGroups } from "../../src/search/documents/terms.ts";
-import { termsOf } from "../search/documents/terms-of.ts";
+import { documentOf, termsOf } from "../search/documents/terms-of.ts";
 import { entryWith, selectionOf } from "../search/documents/entries.ts";
 
 const names = `a a.b b __proto__ toString role content parts type delta id lc kwargs message messages events status attributes name

@@ -6,8 +6,7 @@
 
 import { decodeEntry } from "../../src/core/entry-wire.ts";
 import { compareCodePoints, type Entry } from "../../src/core/entry.ts";
-import { documentOf } from "../../src/search/documents/read-document.ts";
-import { type DocumentTerms, termsOf } from "./documents/terms-of.ts";
+import { documentOf, type DocumentTerms, termsOf } from "./documents/terms-of.ts";
 import type {
   Candidate,
   EntryPlace,

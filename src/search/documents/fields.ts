@@ -9,11 +9,10 @@ import { authorMetadataName, causesMetadataName, type Entry, saltMetadataName } 
 import { digitsOf } from "../../core/exact-json.ts";
 import { limits } from "../../core/limits.ts";
 import type { FieldFilter } from "../selection.ts";
-import type { Field } from "./document.ts";
 import { documentLimits } from "./document-limits.ts";
 import { canonicalNumber, indexedNumber } from "./numbers.ts";
 import { embeddedJson, fieldJsonOf, isJsonObject, parsedForFields, scalarText } from "./payload.ts";
-import { isNumericSpanField, spanFieldsOf } from "./span-fields.ts";
+import { type Field, isNumericSpanField, spanFieldsOf } from "./span-fields.ts";
 import { isNegated, type ValueType, valueTest } from "./value-test.ts";
 
 /** Returns false to end the walk. */
@@ -70,7 +69,10 @@ export function isIndexed(name: string, value: string): boolean {
   return value.length <= documentLimits.indexedValueLengthMax && !unindexedFields.has(name);
 }
 
-/** Returns the fields that the index has. It ends after one more than `indexedFieldsMax`; only `json` fields are ever left out. */
+/**
+ * Returns the fields that the index has. It ends after one more than `indexedFieldsMax`; only `json` fields are ever left out. A path
+ * leaves out positions in lists, so a name may repeat.
+ */
 export function indexedFieldsOf(entry: Entry): Field[] {
   const fields: Field[] = [];
   const add: FieldVisitor = (name, written, type) => {

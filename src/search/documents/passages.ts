@@ -1,5 +1,5 @@
 /**
- * The texts of an entry that have its words.
+ * The texts of an entry that have its words. A phrase does not span two of them.
  *
  * @module
  */

@@ -26,11 +26,9 @@ export class ShownMessages {
 
   add(scope: string, passage: Passage, conversation: string | undefined): void {
     if (this.has(scope, passage, conversation)) return;
-    const key = keyOf(scope, passage);
-    this.#showings.set(key, [
-      ...(this.#showings.get(key) ?? []),
-      { messageId: passage.message.id, conversation },
-    ]);
+    this.#showings
+      .getOrInsert(keyOf(scope, passage), [])
+      .push({ messageId: passage.message.id, conversation });
   }
 }
 

@@ -19,8 +19,7 @@ export class ShownStreams {
 
   /** Returns false if a hit has shown the answer. `texts` are the entry's passages that match. */
   take(contextId: string, sequence: number, stream: number | undefined, texts: readonly string[]): boolean {
-    const showings = this.#showings.get(contextId) ?? [];
-    this.#showings.set(contextId, showings);
+    const showings = this.#showings.getOrInsert(contextId, []);
     if (texts.length === 0 || (stream !== undefined && showings.some((shown) => shown.stream === stream)))
       return false;
     const hit = { sequence, stream, texts: texts.slice(0, comparedTextsMax) };

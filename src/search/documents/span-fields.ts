@@ -8,9 +8,11 @@
 import type { Entry } from "../../core/entry.ts";
 import { lastResult } from "../../core/last-result.ts";
 import { conversationOf } from "../../core/span-conversation.ts";
-import type { Field } from "./document.ts";
 import { type JsonObject, objectAt, scalarText } from "./payload.ts";
 import { attributeText, nanosecondsOf, type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
+
+/** The name is that of `FieldFilter.field`. The value is a string as it is; a number, `true`, `false` and `null` as JSON writes them. */
+export type Field = readonly [name: string, value: string];
 
 const toolNames = ["gen_ai.tool.name", "tool.name", "ai.toolCall.name", "traceloop.entity.name"];
 const modelNames = [

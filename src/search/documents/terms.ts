@@ -6,11 +6,10 @@
 
 import type { FieldFilter } from "../selection.ts";
 import { wordsOf } from "../text/words.ts";
-import type { EntryDocument } from "./document.ts";
 import { documentLimits } from "./document-limits.ts";
 import { isIndexed } from "./fields.ts";
 import { indexedSpellings } from "./numbers.ts";
-import { isNumericSpanField } from "./span-fields.ts";
+import { type Field, isNumericSpanField } from "./span-fields.ts";
 
 /** The term of a document that has more fields than the index takes. */
 const overflowTerm = "\0";
@@ -19,7 +18,7 @@ const nonFiniteWords = wordsOf("nan infinity");
 export const lengthMin: number = 100;
 
 /** Returns the terms for filters. None equals a word. */
-export function fieldTermsOf({ fields }: EntryDocument): string[] {
+export function fieldTermsOf(fields: readonly Field[]): string[] {
   const terms = fields.map(([name, value]) => fieldTerm(name, value));
   if (fields.length > documentLimits.indexedFieldsMax) terms.push(overflowTerm);
   return terms;

@@ -15,15 +15,6 @@ import type {
 import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
 import type { Vector } from "../vectors/vector.ts";
 
-export { SegmentError } from "../../derived/segments.ts";
-export type {
-  BuiltSegment,
-  SegmentInfo,
-  SegmentSet,
-  SegmentSummary,
-  SequenceRange,
-} from "../../derived/segments.ts";
-
 export interface SourceEntry extends StoredEntry {
   /** An operator's embedding. The entry is then indexed with this vector and its field terms, but without words. */
   readonly vector?: Vector | undefined;

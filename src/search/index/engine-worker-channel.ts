@@ -6,8 +6,8 @@
  */
 
 import { asError } from "../../core/errors.ts";
+import { SegmentError } from "../../derived/segments.ts";
 import { DatabaseError, StoreError, type StoreFailure } from "../../ledger/store-port.ts";
-import { SegmentError } from "./engine-port.ts";
 import { pack, type Packed, type RemoteFunction, unpack } from "./engine-worker-packing.ts";
 
 /** The name of a method, or the handle of a function that was an argument. */

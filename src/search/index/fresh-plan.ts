@@ -20,6 +20,8 @@ export interface StoredView {
   readonly set: SegmentSet;
   readonly patterns: readonly string[];
   readonly position: number;
+  /** Undefined if this server has no index that it can search. */
+  readonly erasures: number | undefined;
   /** The end of the commit order. */
   readonly end: number;
 }
@@ -31,8 +33,8 @@ export interface FreshPlan extends ChangedRanges {
   readonly hasUncovered: boolean;
 }
 
-export interface PlanParts extends IndexSource {
-  readonly engine: Pick<IndexEngine, "lastSequence">;
+export interface FreshParts extends IndexSource {
+  readonly engine: IndexEngine;
 }
 
 /** From this lag on, a scope of a few contexts is compared with the index context by context, and the order is not read. */
@@ -43,7 +45,7 @@ const windowPositions = { first: 1024, max: 8192 } as const;
 
 /** Rejects with StoreError, with the errors of the engine, or with the reason of `signal`. */
 export async function planFresh(
-  parts: PlanParts,
+  parts: FreshParts,
   view: StoredView,
   scope: readonly ContextPart[],
   signal: AbortSignal,
@@ -64,7 +66,7 @@ export async function planFresh(
 }
 
 async function unindexed(
-  parts: PlanParts,
+  parts: FreshParts,
   view: StoredView,
   scope: readonly ContextPart[],
   signal: AbortSignal,
@@ -79,7 +81,7 @@ async function unindexed(
 
 /** Returns undefined if erased entries, which no segment has, may be the reason for a cut. */
 async function afterLastIndexed(
-  parts: PlanParts,
+  parts: FreshParts,
   view: StoredView,
   contexts: readonly StoredContext[],
 ): Promise<SequenceRange[] | undefined> {

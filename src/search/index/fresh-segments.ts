@@ -8,14 +8,9 @@
 import { limits } from "../../core/limits.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { readEntries } from "../../derived/entry-reader.ts";
-import type { IndexSource } from "../../derived/index-parts.ts";
 import type { SegmentInfo, SequenceRange } from "../../derived/segments.ts";
 import { KeyedSerialQueue } from "../../tasks/serial.ts";
-import type { IndexEngine } from "./engine-port.ts";
-
-export interface FreshParts extends IndexSource {
-  readonly engine: Pick<IndexEngine, "buildUnstored" | "release">;
-}
+import type { FreshParts } from "./fresh-plan.ts";
 
 export interface FreshRequest {
   /** Names the scope. */

@@ -26,7 +26,7 @@ import type {
 } from "../index-port.ts";
 import { outOfTime } from "../segments/pace.ts";
 import type { IndexEngine } from "./engine-port.ts";
-import { type FreshPlan, planFresh, type PlanParts, type StoredView } from "./fresh-plan.ts";
+import { type FreshParts, type FreshPlan, planFresh, type StoredView } from "./fresh-plan.ts";
 import { FreshSegments } from "./fresh-segments.ts";
 
 /** Each merge or erasure that drops a segment during a search costs one attempt. */
@@ -47,8 +47,7 @@ const histogramGapTexts = {
 
 export class StoreIndex implements EntryIndex {
   readonly #index: DerivedIndex;
-  readonly #engine: IndexEngine;
-  readonly #planParts: PlanParts;
+  readonly #parts: FreshParts;
   readonly #fresh: FreshSegments;
   readonly #queue = new FairQueue({
     runningMax: limits.searchesRunningMax,
@@ -60,9 +59,8 @@ export class StoreIndex implements EntryIndex {
 
   constructor(index: DerivedIndex, engine: IndexEngine) {
     this.#index = index;
-    this.#engine = engine;
-    this.#planParts = { ...index.parts, engine };
-    this.#fresh = new FreshSegments({ ...index.parts, engine });
+    this.#parts = { ...index.parts, engine };
+    this.#fresh = new FreshSegments(this.#parts);
     this.#ownSeed = randomId(index.parts.random) % 2 ** 32;
   }
 
@@ -73,7 +71,7 @@ export class StoreIndex implements EntryIndex {
   ): Promise<WordStatistics> {
     const { contexts, share } = scope;
     const ask = (set: SegmentSet): Promise<WordStatistics> =>
-      this.#engine.statistics(set, { contexts, share }, words);
+      this.#parts.engine.statistics(set, { contexts, share }, words);
     return (await this.search(scope, signal, ask)).result;
   }
 
@@ -81,7 +79,7 @@ export class StoreIndex implements EntryIndex {
     const { ranking } = query;
     const hasBeginning = ranking.kind === "words" && ranking.words.some((word) => word.endsWith("*"));
     const { result, gaps } = await this.search(query, signal, async (set) => ({
-      candidates: await this.#engine.find(set, { ...query, holder: undefined }),
+      candidates: await this.#parts.engine.find(set, { ...query, holder: undefined }),
       lacksIds: hasBeginning && set.segments.some(({ revision = 0 }) => revision === 0),
     }));
     return { candidates: result.candidates, gaps: result.lacksIds ? [...gaps, gapTexts.ids] : gaps };
@@ -89,7 +87,7 @@ export class StoreIndex implements EntryIndex {
 
   async histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram> {
     const ask = (set: SegmentSet): ReturnType<IndexEngine["histogram"]> =>
-      this.#engine.histogram(set, { ...query, holder: undefined }, limits.histogramPagesMax);
+      this.#parts.engine.histogram(set, { ...query, holder: undefined }, limits.histogramPagesMax);
     const { result, gaps } = await this.search(query, signal, ask);
     return {
       counts: result.counts,
@@ -105,15 +103,10 @@ export class StoreIndex implements EntryIndex {
     query: IndexQuery,
     signal: AbortSignal,
   ): Promise<{ readonly candidates: readonly Candidate[]; readonly lags: boolean }> {
-    return this.#untilAnswered(query, signal, async () => {
-      const view = this.#viewOf(await this.#index.snapshot());
-      const plan = await planFresh(this.#planParts, view, query.contexts, signal);
-      if (await this.#appliesRemovals(view, plan)) return undefined;
-      return {
-        candidates: await this.#engine.find(view.set, { ...query, holder: undefined }),
-        lags: plan.added.some(({ contextId }) => coversContext(view.patterns, contextId)),
-      };
-    });
+    return this.#untilAnswered(query, signal, async (view, plan) => ({
+      candidates: await this.#parts.engine.find(view.set, { ...query, holder: undefined }),
+      lags: plan.added.some(({ contextId }) => coversContext(view.patterns, contextId)),
+    }));
   }
 
   /** Releases the unstored segments. */
@@ -127,14 +120,33 @@ export class StoreIndex implements EntryIndex {
     signal: AbortSignal,
     ask: (set: SegmentSet) => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly gaps: readonly string[] }> {
-    return this.#untilAnswered(scope, signal, () => this.#attempt(scope, signal, ask));
+    return this.#untilAnswered(scope, signal, async (view, plan) => {
+      const { seed } = view.set;
+      const countsErasures =
+        view.erasures !== undefined && view.patterns.length > 0 && plan.removed.length === 0;
+      const generation = countsErasures ? `${seed} ${view.erasures}` : undefined;
+      const request = { scope: JSON.stringify(scope.contexts), generation, seed, ranges: plan.added };
+      using fresh = await this.#fresh.lease(request, signal);
+      const result = await ask({ ...view.set, segments: [...view.set.segments, ...fresh.segments] });
+      const gaps = [
+        ...(plan.hasUncovered ? [gapTexts.uncovered] : []),
+        ...(plan.isCut || fresh.isCut ? [gapTexts.cut] : []),
+      ];
+      return { result, gaps };
+    });
   }
 
   #untilAnswered<Answer>(
     scope: IndexScope,
     signal: AbortSignal,
-    tryOnce: () => Promise<Answer | undefined>,
+    answerFrom: (view: StoredView, plan: FreshPlan) => Promise<Answer>,
   ): Promise<Answer> {
+    /** Returns undefined if the stored segments had to change first. */
+    const tryOnce = async (): Promise<Answer | undefined> => {
+      const view = this.#viewOf(await this.#index.snapshot());
+      const plan = await planFresh(this.#parts, view, scope.contexts, signal);
+      return (await this.#appliesRemovals(view, plan)) ? undefined : await answerFrom(view, plan);
+    };
     return this.#queue.run(scope.holder, signal, async () => {
       try {
         for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
@@ -154,36 +166,13 @@ export class StoreIndex implements EntryIndex {
     });
   }
 
-  /** Returns undefined if the stored segments had to change first. */
-  async #attempt<Result>(
-    scope: IndexScope,
-    signal: AbortSignal,
-    ask: (set: SegmentSet) => Promise<Result>,
-  ): Promise<{ readonly result: Result; readonly gaps: readonly string[] } | undefined> {
-    const snapshot = await this.#index.snapshot();
-    const { usable } = snapshot;
-    const view = this.#viewOf(snapshot);
-    const { seed } = view.set;
-    const plan = await planFresh(this.#planParts, view, scope.contexts, signal);
-    if (await this.#appliesRemovals(view, plan)) return undefined;
-    const countsErasures = usable !== undefined && view.patterns.length > 0 && plan.removed.length === 0;
-    const generation = countsErasures ? `${seed} ${usable.erasures}` : undefined;
-    const request = { scope: JSON.stringify(scope.contexts), generation, seed, ranges: plan.added };
-    using fresh = await this.#fresh.lease(request, signal);
-    const result = await ask({ ...view.set, segments: [...view.set.segments, ...fresh.segments] });
-    const gaps = [
-      ...(plan.hasUncovered ? [gapTexts.uncovered] : []),
-      ...(plan.isCut || fresh.isCut ? [gapTexts.cut] : []),
-    ];
-    return { result, gaps };
-  }
-
   #viewOf({ usable, order }: IndexSnapshot): StoredView {
     const { name, definition } = this.#index.parts;
     return {
       set: { index: name, seed: usable?.seed ?? this.#ownSeed, segments: usable?.segments ?? [] },
       patterns: (usable?.definition ?? definition).patterns,
       position: usable?.position ?? 0,
+      erasures: usable?.erasures,
       end: order.end,
     };
   }
@@ -191,7 +180,7 @@ export class StoreIndex implements EntryIndex {
   /** Stored segments must lose superseded entries before unstored ones can have the entries that took their sequences. */
   async #appliesRemovals({ set }: StoredView, { removed }: FreshPlan): Promise<boolean> {
     if (removed.length === 0 || set.segments.length === 0) return false;
-    if ((await this.#engine.holders(set, removed)).length === 0) return false;
+    if ((await this.#parts.engine.holders(set, removed)).length === 0) return false;
     await this.#index.forget(() => removed.map(({ contextId }) => ({ contextId, from: 1, through: 0 })));
     return true;
   }

@@ -8,9 +8,10 @@ import { type LedgerEntry, readEntries } from "../../derived/entry-reader.ts";
 import type { IndexSource } from "../../derived/index-parts.ts";
 import type { BatchBuilder } from "../../derived/indexer.ts";
 import type { IndexDefinition } from "../../derived/manifest.ts";
+import type { BuiltSegment, SegmentInfo, SegmentSet } from "../../derived/segments.ts";
 import { segmentFormatVersion } from "../segments/format.ts";
 import { tokenizerVersion, wordsRevision } from "../text/words.ts";
-import type { BuiltSegment, IndexEngine, SegmentInfo, SegmentSet } from "./engine-port.ts";
+import type { IndexEngine } from "./engine-port.ts";
 
 export const searchIndexName = "search";
 const pieceBytes = 2 * 1024 * 1024;

@@ -8,7 +8,7 @@
 import { backoffMs } from "../../core/backoff.ts";
 import { type Vector, vectorBase64, vectorFromBytes } from "../../core/vector.ts";
 import type { DerivedIndex } from "../../derived/derived-index.ts";
-import { type Manifest, segmentSet } from "../../derived/manifest.ts";
+import type { Manifest } from "../../derived/manifest.ts";
 import { SegmentError } from "../../derived/segments.ts";
 import type { IndexEngine } from "../index/engine-port.ts";
 import { isSameModel } from "./probed-endpoint.ts";
@@ -67,17 +67,15 @@ export class ModelCheck {
     if (oldest === undefined) return true;
     const vector = { model, values: new Int8Array(values.length).fill(1) };
     try {
-      const found = await this.#engine.find(
-        segmentSet(this.#index.parts.name, { seed, segments: [oldest] }),
-        {
-          contexts: [{ id: "", isPrefix: true }],
-          required: [],
-          fromMs: undefined,
-          throughMs: oldest.firstMs,
-          ranking: { kind: "vector", vector },
-          limit: 1,
-        },
-      );
+      const set = { index: this.#index.parts.name, seed, segments: [oldest] };
+      const found = await this.#engine.find(set, {
+        contexts: [{ id: "", isPrefix: true }],
+        required: [],
+        fromMs: undefined,
+        throughMs: oldest.firstMs,
+        ranking: { kind: "vector", vector },
+        limit: 1,
+      });
       return found.length > 0;
     } catch (error) {
       if (!(error instanceof SegmentError)) throw error;

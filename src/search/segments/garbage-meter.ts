@@ -5,17 +5,12 @@ import { shares } from "../../core/memory-shares.ts";
  * left the cache. A full collection of the Worker's heap takes about 20 ms.
  */
 export class GarbageMeter {
-  readonly #collect: () => void;
   #bytes = 0;
-
-  constructor(collect: () => void = () => Bun.gc(true)) {
-    this.#collect = collect;
-  }
 
   add(bytes: number): void {
     this.#bytes += bytes;
     if (this.#bytes < shares.indexGarbageBytes) return;
     this.#bytes = 0;
-    this.#collect();
+    Bun.gc(true);
   }
 }

@@ -3,9 +3,8 @@ import type { Entry } from "../../../src/core/entry.ts";
 import { erasureKey } from "../../../src/core/erasure.ts";
 import { excerptOf } from "../../../src/search/documents/excerpt.ts";
 import { checkSelection, fieldValues, Matcher } from "../../../src/search/documents/matcher.ts";
-import { documentOf } from "../../../src/search/documents/read-document.ts";
 import { filterGroups } from "../../../src/search/documents/terms.ts";
-import { termsOf } from "./terms-of.ts";
+import { documentOf, termsOf } from "./terms-of.ts";
 import { parseQueryText } from "../../../src/search/text/query-text.ts";
 import { entryWith, hitsOf, selectionOf } from "./entries.ts";
 

@@ -5,9 +5,8 @@ import { quoteNonFinite } from "../../../src/core/python-json.ts";
 import { totalsOf } from "../../../src/core/tally.ts";
 import { fieldValues, Matcher } from "../../../src/search/documents/matcher.ts";
 import { scalarText } from "../../../src/search/documents/payload.ts";
-import { documentOf } from "../../../src/search/documents/read-document.ts";
 import { filterGroups } from "../../../src/search/documents/terms.ts";
-import { termsOf } from "./terms-of.ts";
+import { documentOf, termsOf } from "./terms-of.ts";
 import { entryWith, selectionOf } from "./entries.ts";
 
 const field = "json.n";

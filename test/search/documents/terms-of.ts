@@ -1,7 +1,22 @@
-import type { EntryDocument } from "../../../src/search/documents/document.ts";
+import type { Entry } from "../../../src/core/entry.ts";
+import { indexedFieldsOf } from "../../../src/search/documents/fields.ts";
+import { entryTextOf, labelledText } from "../../../src/search/documents/passages.ts";
+import { isSearchable } from "../../../src/search/documents/read-document.ts";
+import type { Field } from "../../../src/search/documents/span-fields.ts";
 import { fieldTermsOf, lengthMin } from "../../../src/search/documents/terms.ts";
 import { aliasTerm } from "../../../src/search/text/word-forms.ts";
 import { visitWords } from "../../../src/search/text/words.ts";
+
+export interface EntryDocument {
+  readonly passages: readonly string[];
+  readonly fields: readonly Field[];
+}
+
+/** Returns undefined for tombstones and erasure records. */
+export function documentOf(entry: Entry): EntryDocument | undefined {
+  if (!isSearchable(entry)) return undefined;
+  return { passages: entryTextOf(entry).passages.map(labelledText), fields: indexedFieldsOf(entry) };
+}
 
 export interface DocumentTerms {
   /** Scored terms, each as often as it occurs. */
@@ -20,5 +35,5 @@ export function termsOf(document: EntryDocument): DocumentTerms {
       words.push(...terms, ...terms.flatMap((term) => aliasTerm(term) ?? []));
       length += parts.length;
     });
-  return { words, length: Math.max(length, lengthMin), fieldTerms: fieldTermsOf(document) };
+  return { words, length: Math.max(length, lengthMin), fieldTerms: fieldTermsOf(document.fields) };
 }

@@ -1,6 +1,7 @@
 /** Entry file of a Worker whose engine only shows what has reached it. */
 
-import { type IndexEngine, type ReadRows, SegmentError } from "../../../src/search/index/engine-port.ts";
+import { SegmentError } from "../../../src/derived/segments.ts";
+import type { IndexEngine, ReadRows } from "../../../src/search/index/engine-port.ts";
 import { serveEngine } from "../../../src/search/index/engine-worker-server.ts";
 
 serveEngine((readRows: ReadRows): IndexEngine => {

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import fc from "fast-check";
+import { SegmentError, type SegmentSet } from "../../../src/derived/segments.ts";
 import { DatabaseError } from "../../../src/ledger/store-port.ts";
-import { SegmentError, type SegmentSet } from "../../../src/search/index/engine-port.ts";
 import { pack, unpack } from "../../../src/search/index/engine-worker-packing.ts";
 import { EngineCrashError, startEngineWorker } from "../../../src/search/index/engine-worker.ts";
 

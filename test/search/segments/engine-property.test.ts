@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { SegmentInfo, SequenceRange } from "../../../src/search/index/engine-port.ts";
+import type { SegmentInfo, SequenceRange } from "../../../src/derived/segments.ts";
 import { createEngine, type EngineSizes } from "../../../src/search/segments/engine.ts";
 import { headerRow, rowNumber, sections } from "../../../src/search/segments/format.ts";
 import { Header } from "../../../src/search/segments/format/header.ts";

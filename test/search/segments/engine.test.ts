@@ -1,7 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { encodeEntry, encodeErased } from "../../../src/core/entry-wire.ts";
 import { erasureKey } from "../../../src/core/erasure.ts";
-import { SegmentError, type SegmentInfo, type SourceEntry } from "../../../src/search/index/engine-port.ts";
+import { SegmentError, type SegmentInfo } from "../../../src/derived/segments.ts";
+import type { SourceEntry } from "../../../src/search/index/engine-port.ts";
 import { createEngine } from "../../../src/search/segments/engine.ts";
 import { rowNumber, sections } from "../../../src/search/segments/format.ts";
 import { PlainScan } from "../plain-scan.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
+import type { SegmentInfo } from "../../../src/derived/segments.ts";
 import type { HistogramQuery } from "../../../src/search/index-port.ts";
-import type { SegmentInfo } from "../../../src/search/index/engine-port.ts";
 import { createEngine } from "../../../src/search/segments/engine.ts";
 import { seed, setOf, sourceEntry, StoredSegments } from "./stored-segments.ts";
 

@@ -1,7 +1,8 @@
 import { compareCodePoints } from "../../../src/core/entry.ts";
+import type { SequenceRange } from "../../../src/derived/segments.ts";
 import { filterGroups } from "../../../src/search/documents/terms.ts";
 import type { ContextShare, IndexQuery, Ranking } from "../../../src/search/index-port.ts";
-import type { SequenceRange, SourceEntry } from "../../../src/search/index/engine-port.ts";
+import type { SourceEntry } from "../../../src/search/index/engine-port.ts";
 import type { ContextPart } from "../../../src/search/selection.ts";
 import type { Vector } from "../../../src/search/vectors/vector.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
+import { SegmentError } from "../../../src/derived/segments.ts";
 import { startEngineWorker } from "../../../src/search/index/engine-worker.ts";
-import { SegmentError, type SourceEntry } from "../../../src/search/index/engine-port.ts";
+import type { SourceEntry } from "../../../src/search/index/engine-port.ts";
 import type { Candidate, IndexQuery } from "../../../src/search/index-port.ts";
 import { createEngine } from "../../../src/search/segments/engine.ts";
 import { rowNumber, sections } from "../../../src/search/segments/format.ts";

@@ -21,13 +21,10 @@ export class VarintWriter {
     this.length = at;
   }
 
-  /** Writes `width` bytes, the lowest first. */
+  /** Writes `width` bytes, at most four, the lowest first. */
   fixed(value: number, width: number): void {
     this.#reserve(width);
-    const low = value | 0;
-    const high = width > 4 ? Math.floor(value / 2 ** 32) | 0 : 0;
-    for (let i = 0; i < width; i += 1)
-      this.#bytes[this.length++] = i < 4 ? low >> (8 * i) : high >> (8 * i - 32);
+    for (let i = 0; i < width; i += 1) this.#bytes[this.length++] = value >> (8 * i);
   }
 
   raw(source: Uint8Array, from: number = 0, to: number = source.length): void {

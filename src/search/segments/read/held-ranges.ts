@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "../../../core/utf8.ts";
-import type { SequenceRange } from "../../index/engine-port.ts";
+import type { SequenceRange } from "../../../derived/segments.ts";
 import type { Pace } from "../pace.ts";
 import { inBatches } from "./batches.ts";
 import { contextRange, ordinalInContext, type OrdinalRange } from "./ordinals.ts";

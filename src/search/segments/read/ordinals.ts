@@ -5,7 +5,7 @@
  */
 
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
-import type { SequenceRange } from "../../index/engine-port.ts";
+import type { SequenceRange } from "../../../derived/segments.ts";
 import { ContextCursor } from "../format/context-pages.ts";
 import { entryPageShift } from "../format/entry-pages.ts";
 import type { Pace } from "../pace.ts";

@@ -1,9 +1,13 @@
 import { decodeEntry } from "../../../core/entry-wire.ts";
 import { compareCodePoints, type Entry } from "../../../core/entry.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
-import { documentOf } from "../../documents/read-document.ts";
+import type { BuiltSegment } from "../../../derived/segments.ts";
+import { indexedFieldsOf } from "../../documents/fields.ts";
+import { entryTextOf, labelledText } from "../../documents/passages.ts";
+import { isSearchable } from "../../documents/read-document.ts";
 import { fieldTermsOf, lengthMin } from "../../documents/terms.ts";
-import type { BuiltSegment, SourceEntry } from "../../index/engine-port.ts";
+import type { SourceEntry } from "../../index/engine-port.ts";
 import { wordsRevision } from "../../text/words.ts";
 import { isComparable, type Vector, vectorOf } from "../../vectors/vector.ts";
 import { termHash } from "../format/hashes.ts";
@@ -32,8 +36,7 @@ export async function buildSegment(
     let lastSequence: number | undefined;
     const entries = contexts.get(contextId)?.sort((a, b) => a.entry.sequence - b.entry.sequence) ?? [];
     for (const { entry, embeddings } of entries) {
-      const document = entry.sequence === lastSequence ? undefined : documentOf(entry);
-      if (document === undefined) continue;
+      if (entry.sequence === lastSequence || !isSearchable(entry)) continue;
       if (lastSequence === undefined) {
         const id = encodeUtf8(contextId);
         writer.beginContext(id, id.length);
@@ -41,12 +44,13 @@ export async function buildSegment(
       lastSequence = entry.sequence;
       let length = 0;
       if (embeddings === undefined)
-        for (const passage of document.passages) length += addWords(occurrences, seed, passage);
+        for (const passage of entryTextOf(entry).passages)
+          length += addWords(occurrences, seed, labelledText(passage));
       for (const vector of embeddings ?? [vectorOf(entry)])
         if (vector !== undefined && isComparable(vector))
           vectors.push({ space: spaceOf(seed, vector), ordinal: writer.entries, values: vector.values });
       writer.addEntry(entry.sequence, Number(entry.appendedAtNs / 1_000_000n), Math.max(length, lengthMin));
-      for (const term of fieldTermsOf(document)) occurrences.add(termHash(seed, term));
+      for (const term of fieldTermsOf(indexedFieldsOf(entry))) occurrences.add(termHash(seed, term));
       occurrences.endEntry();
       if (pace.isDue) await pace.pause();
     }
@@ -72,10 +76,6 @@ async function decodedByContext(
 }
 
 function decoded(wire: Uint8Array): Entry | undefined {
-  try {
-    const entry = decodeEntry(wire);
-    return entry.sequence >= 1 && Number.isSafeInteger(entry.sequence) ? entry : undefined;
-  } catch {
-    return undefined;
-  }
+  const entry = unlessThrown(() => decodeEntry(wire));
+  return entry && entry.sequence >= 1 && Number.isSafeInteger(entry.sequence) ? entry : undefined;
 }

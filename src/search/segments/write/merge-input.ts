@@ -1,4 +1,4 @@
-import type { SequenceRange } from "../../index/engine-port.ts";
+import type { SequenceRange } from "../../../derived/segments.ts";
 import { type SectionKind, sections } from "../format.ts";
 import type { Header } from "../format/header.ts";
 import type { Pace } from "../pace.ts";

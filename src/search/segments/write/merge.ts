@@ -1,4 +1,4 @@
-import type { BuiltSegment, SequenceRange } from "../../index/engine-port.ts";
+import type { BuiltSegment, SequenceRange } from "../../../derived/segments.ts";
 import { sections } from "../format.ts";
 import { recordsOfPage } from "../format/vector-pages.ts";
 import { valuesOffset } from "../format/vector-records.ts";

@@ -1,4 +1,4 @@
-import type { BuiltSegment } from "../../index/engine-port.ts";
+import type { BuiltSegment } from "../../../derived/segments.ts";
 import { type Section, sections } from "../format.ts";
 import { ContextPagesWriter } from "../format/context-pages.ts";
 import { EntryPagesWriter } from "../format/entry-pages.ts";
