@@ -14,6 +14,8 @@ const lateMsMax = 20;
 const bytesPerEntry = 16 * 1024;
 /** Each distinct key of a page takes a read of its own. */
 const entriesPerKey = 2.5;
+/** A page begins with lookups that are scattered over the file. They are most of the work on a short context. */
+const entriesPerPage = 10;
 
 /** The work of one turn of the event loop, in entries. Less is not worth a timer. */
 export const turnEntries = limits.readPageEntries;
@@ -21,7 +23,7 @@ const burstEntriesMax = 8 * turnEntries;
 
 /** Returns how many entries a page counts as. */
 export function weightOf({ entries, bytes, keys }: PageCost): number {
-  return Math.max(entries, bytes / bytesPerEntry) + entriesPerKey * keys;
+  return Math.max(entries, bytes / bytesPerEntry) + entriesPerKey * keys + entriesPerPage;
 }
 
 /** Returns the entries and the weight of pages. */

@@ -99,15 +99,15 @@ describe("Scrubber", () => {
     await scrubber.stop();
   });
 
-  test("takes one timer a second for short contexts, and counts each with its entry and key as 3.5 entries", async () => {
+  test("takes one timer a second for short contexts, and counts each with its page, entry and key as 13.5 entries", async () => {
     const world = damageWorld();
-    await Promise.all(Array.from({ length: 900 }, (_, index) => fill(world, `c${index}`, 1)));
+    await Promise.all(Array.from({ length: 250 }, (_, index) => fill(world, `c${index}`, 1)));
     const [timers, turns] = [spyOn(world.clock, "after"), spyOn(world.clock, "yield")];
     const alone = spyOn(world.verification, "steps");
     const scrubber = scrubberOf(world);
     scrubber.start();
     await pass(world, 1900);
-    expect(scrubber.reading.entries).toBeWithin(571, 571 + 2 * 37);
+    expect(scrubber.reading.entries).toBeWithin(148, 148 + 2 * 10);
     expect(timers.mock.calls.length).toBe(2);
     expect(turns.mock.calls.length).toBeWithin(12, 20);
     expect(alone.mock.calls.filter(([contextId]) => contextId !== nodeLogId)).toEqual([]);
