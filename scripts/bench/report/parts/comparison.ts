@@ -5,12 +5,13 @@
  */
 
 import { proportionalBytes } from "../../measure/proportional-bytes.ts";
+import { agentLoad } from "../../rows/agents/load.ts";
 import type { Bench } from "../../run/bench.ts";
 import { Suspension } from "../../run/suspension.ts";
 import { loads, type System, systemNames } from "../data.ts";
 import type { Recorder } from "../recorder.ts";
 import type { Store } from "../stores/store.ts";
-import { fastestLoad, fillTarget } from "./appends.ts";
+import { fastestLoad, fillTarget, oneCaller } from "./appends.ts";
 import { type Comparison, comparisons, type FilledStore, measurementOf } from "./measurements.ts";
 import { fillForReads, readLoad } from "./reads.ts";
 import { measureInRounds } from "./rounds.ts";
@@ -50,7 +51,7 @@ export async function compareStores(
 
   for (const comparison of chosen) {
     await using copies = new AsyncDisposableStack();
-    const restarted = comparison === "writer" ? await restartedCopies(recorder, copies, stores) : [];
+    const restarted = comparison === "writer" ? await restartedCopies(bench, recorder, copies, stores) : [];
     const { takesPart, ...measurement } = measurementOf(bench, comparison);
     await measureInRounds(bench, recorder, [...stores.filter(takesPart), ...restarted], measurement);
   }
@@ -108,6 +109,7 @@ async function withFastestLoads(
 
 /** A copy takes its turns in the same rounds as the peers, and the original keeps running without a restart. */
 async function restartedCopies(
+  bench: Bench,
   recorder: Recorder,
   scope: AsyncDisposableStack,
   stores: readonly FilledStore[],
@@ -120,6 +122,10 @@ async function restartedCopies(
       const store = scope.use(await restartedCopy());
       await store.settle?.();
       const appends = { ...original.appends, port: store.port };
+      // The JIT compiles the code of a new process. The other contexts stay untouched.
+      const warmUp = { contexts: Math.ceil(appends.contexts / 100), seconds: bench.agentSeconds };
+      await agentLoad(bench, { ...appends, ...warmUp, concurrency: oneCaller });
+      await store.settle?.();
       copies.push({ ...original, store, appends, isRestarted: true, whileRunning: suspend(scope, store) });
     });
   }
