@@ -157,7 +157,13 @@ function sharedPages(query: Query, erasures: () => number): Store["read"] {
   const reading = new Map<string, Promise<StoredEntry[]>>();
   return async (range) => {
     const name = JSON.stringify([range, erasures()]);
-    const read = (): Promise<StoredEntry[]> => readPage(query, range).finally(() => reading.delete(name));
+    const read = async (): Promise<StoredEntry[]> => {
+      if (range.mayWait !== true) return await readPage(query, range).finally(() => reading.delete(name));
+      // A Get joins no query that was sent already: another server may have erased its rows since.
+      await new Promise((resolve) => setImmediate(resolve));
+      reading.delete(name);
+      return await readPage(query, range);
+    };
     return [...(await reading.getOrInsertComputed(name, read))];
   };
 }
