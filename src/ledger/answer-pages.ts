@@ -12,11 +12,17 @@ import type { ReadRange, StoredEntry } from "./store-port.ts";
 
 type Range = Omit<ReadRange, "log">;
 
+export interface Page {
+  readonly entries: StoredEntry[];
+  /** True if it is known that nothing follows in the range. */
+  readonly isLast: boolean;
+}
+
 export interface AnswerPages {
   /** Resolves when the next page may be read. */
   readonly turn: () => Promise<void>;
   /** Reads a page; it is empty only if nothing follows. */
-  readonly page: (range: Range) => Promise<readonly StoredEntry[]>;
+  readonly page: (range: Range) => Promise<Page>;
   /** Likewise, but what is in `wire` does not matter, only its length. */
   readonly lengths: (range: Range) => Promise<readonly StoredEntry[]>;
   readonly tooLarge: () => LedgerError;
@@ -58,9 +64,9 @@ export async function readAnswer(
   while (after < through && entries.length < entriesMax) {
     const isFirst = entries.length === 0;
     if (needsTurn) await pages.turn();
-    let page: readonly StoredEntry[];
+    let read: Page;
     try {
-      page = await pages.page({
+      read = await pages.page({
         after,
         through,
         key,
@@ -73,6 +79,7 @@ export async function readAnswer(
       if (!isWhole && !isFirst && isDataLoss(error)) return { entries, more: true };
       throw error;
     }
+    const page = read.entries;
     if (page.length === 0) break;
     const taken = fitting(page, bytesMax - bytes, isFirst && !isWhole);
     bytes += totalAnswerBytes(taken);
@@ -86,6 +93,7 @@ export async function readAnswer(
     ({ after, through } = behind(entries.at(-1), { after, through, newestFirst }));
     if (taken.length < page.length && isWhole) throw pages.tooLarge();
     if (taken.length < page.length) return { entries, more: true };
+    if (read.isLast) break;
     needsTurn = isFull(page);
     if (isWhole && isFirst && needsTurn) {
       const left = { ...terms, after, through, entriesMax: entriesMax - entries.length };

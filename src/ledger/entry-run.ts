@@ -8,7 +8,7 @@ import { firstIndexWhere } from "../core/bisect.ts";
 import { contentHashFieldBytes } from "../core/entry-wire.ts";
 import { hashBytes } from "../core/hasher.ts";
 import { answerBytes, writeEntryField } from "./answer-pages.ts";
-import type { ReadRange, StoredEntry } from "./store-port.ts";
+import { isLastOfKey, type ReadRange, type StoredEntry } from "./store-port.ts";
 
 /** The objects of an entry, or of a run, beside their bytes. */
 const overheadBytes = 400;
@@ -43,11 +43,9 @@ export class EntryRun {
   }
 
   /** Takes the older entries of a page from the store, if it reaches this run, as far as they fit. */
-  prepend(
-    { after, through, entriesMax, newestFirst = false }: ReadRange,
-    page: readonly StoredEntry[],
-  ): void {
-    const last = page.at(-1)?.sequence;
+  prepend(range: ReadRange, page: readonly StoredEntry[]): void {
+    const { after, through, entriesMax, newestFirst = false } = range;
+    const last = isLastOfKey(page, range) ? undefined : page.at(-1)?.sequence;
     if ((newestFirst ? through : (last ?? through)) < this.after) return;
     this.#entriesMax = Math.max(this.#entriesMax, this.#entries.length + entriesMax);
     let start = newestFirst && last !== undefined ? last - 1 : after;

@@ -12,13 +12,13 @@ import type { Holder } from "../core/shared-pool.ts";
 import type { KnownDamage } from "../damage/damage-list.ts";
 import { isWellFormed } from "../damage/verification-rows.ts";
 import { Turns } from "../tasks/turns.ts";
-import { readAnswer } from "./answer-pages.ts";
+import { type Page, readAnswer } from "./answer-pages.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import { entryDamaged, entryMissing } from "./data-loss.ts";
 import type { LedgerInside } from "./ledger.ts";
 import type { ReadCache } from "./read-cache.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
-import { oneEntry, type ReadRange, type Store, type StoredEntry } from "./store-port.ts";
+import { isLastOfKey, oneEntry, type ReadRange, type Store, type StoredEntry } from "./store-port.ts";
 
 export interface GetInput {
   readonly contextId: string;
@@ -112,24 +112,29 @@ export class Reader {
    * damaged entry.
    * Throws ABORTED HISTORY_REPLACED if part of the range was taken out of the context.
    */
-  async page(state: ContextState, range: Omit<ReadRange, "log">, cache?: ReadCache): Promise<StoredEntry[]> {
+  async page(state: ContextState, range: Omit<ReadRange, "log">): Promise<StoredEntry[]> {
+    return (await this.#page(state, range)).entries;
+  }
+
+  async #page(state: ContextState, range: Omit<ReadRange, "log">, cache?: ReadCache): Promise<Page> {
     if (!this.#damage.isLoaded) await this.#damage.load();
     for (;;) {
       const log = state.head?.log;
       const { cuts } = state;
       // Whoever asks for more than there is began before something was taken out.
       if (range.through > (state.head?.latest ?? 0)) throw historyReplaced(state.head?.latest ?? 0);
-      if (log === undefined) return [];
+      if (log === undefined) return { entries: [], isLast: true };
       const damaged = this.#firstDamaged(log, range);
-      const intact = damaged === undefined ? range : { ...range, ...upTo(damaged, range.newestFirst) };
+      const intact = { log, ...range, ...(damaged !== undefined && upTo(damaged, range.newestFirst)) };
       if (damaged !== undefined && intact.after >= intact.through) throw entryDamaged(damaged);
-      const entries = await (cache?.read(state, { log, ...intact }) ?? this.#store.read({ log, ...intact }));
+      const entries = await (cache?.read(state, intact) ?? this.#store.read(intact));
       if (state.cuts !== cuts) await this.#contexts.refresh(state);
       // The rows of a replaced log are deleted only after the head has moved.
       if (state.head?.log !== log || state.cuts !== cuts) continue;
       const page = range.key === undefined ? consecutive(entries, intact) : wellFormed(entries);
       if (page.length === 0 && damaged !== undefined) throw entryDamaged(damaged);
-      return page;
+      const isCut = damaged !== undefined || page.length < entries.length;
+      return { entries: page, isLast: !isCut && isLastOfKey(page, intact) };
     }
   }
 
@@ -242,7 +247,7 @@ export class Reader {
     }
     const pages = {
       turn: () => this.turns.next(holder),
-      page: (range: Omit<ReadRange, "log">) => this.page(state, range, this.#cache),
+      page: (range: Omit<ReadRange, "log">) => this.#page(state, range, this.#cache),
       lengths: async (range: Omit<ReadRange, "log">) =>
         state.head === undefined ? [] : await this.#store.read({ log: state.head.log, ...range }),
       tooLarge: () => answerTooLarge(state.id),

@@ -203,10 +203,16 @@ export interface ReadRange {
   readonly lengthsOnly?: boolean;
   /** True to get zeros, and no error, for wires that damage has made unreadable in a sound block. */
   readonly forErasure?: boolean;
-  /** True if the store may take turns of the event loop to share the work with another thread. */
+  /** True if the store may take turns of the event loop to share the work. The rows are then never from before the call. */
   readonly mayWait?: boolean;
   /** True for the last rows of the range, the last one first. */
   readonly newestFirst?: boolean;
+}
+
+/** Tells if a page by key has all rows of its range. Without a key, a short page may be one with missing rows. */
+export function isLastOfKey(page: readonly StoredEntry[], { key, entriesMax, bytesMax }: ReadRange): boolean {
+  if (key === undefined || page.length >= entriesMax) return false;
+  return page.reduce((bytes, { wire }) => bytes + wire.length, 0) < bytesMax;
 }
 
 /** Returns the range of one entry. */

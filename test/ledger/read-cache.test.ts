@@ -48,6 +48,16 @@ async function reread(...asked: Parameters<typeof read>): Promise<string> {
   return answer;
 }
 
+/** Runs `event` after the rows of the next page were read, and before the reader gets them. */
+function delayNextPage(store: LedgerWorld["store"], event: () => Promise<unknown>): void {
+  const readStore = store.read.bind(store);
+  spyOn(store, "read").mockImplementationOnce(async (range) => {
+    const page = await readStore(range);
+    await event();
+    return page;
+  });
+}
+
 /** Two ledgers on one store, as on PostgreSQL. Neither has news of the other unless the test tells it. */
 function twoServers(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
   const shared = createMemoryStore();
@@ -140,13 +150,32 @@ test.each<Question>([
   const { ledger, store } = ledgerWorld();
   await appendMany(ledger, "c", 3, "old");
   await appendMany(ledger, "c", 30);
-  await reread(ledger, question);
-  await reread(ledger, question);
+  await read(ledger, question);
+  await read(ledger, question);
   await append(ledger, "c", { payload: "new" });
   const expected = await get(ledgerWorld({ store }).ledger, "c", question);
   store.reads.length = 0;
   expect(await get(ledger, "c", question)).toMatchObject(expected);
   expect(store.reads).toEqual([]);
+});
+
+test.each([false, true])("a short answer by key takes one page, newest first: %p", async (newestFirst) => {
+  const { ledger, store } = ledgerWorld();
+  for (const key of ["facts", "rare", "facts", "rare"]) await append(ledger, "c", { key, payload: key });
+  store.reads.length = 0;
+  expect(await read(ledger, { key: newestFirst ? "rare" : "facts", newestFirst })).toMatch(/^(\w+) \1$/);
+  expect(store.reads).toHaveLength(1);
+});
+
+test("a page by key that ends before damage does not end the answer", async () => {
+  const { ledger, store } = ledgerWorld();
+  await appendMany(ledger, "c", 3);
+  const failure = (): Promise<unknown> => factsOf(read(ledger, { key: "facts" }));
+  store.editPage = (page) =>
+    page.map((row) => (row.sequence === 2 ? { ...row, contentHash: new Uint8Array(1) } : row));
+  expect(await failure()).toMatchObject({ reason: "ENTRY_DAMAGED" });
+  expect(await damageOf(ledger, "c")).not.toEqual([]);
+  expect(await failure()).toMatchObject({ reason: "ENTRY_DAMAGED" });
 });
 
 test("only the entries that another server has added are fetched", async () => {
@@ -185,15 +214,31 @@ test("a page that was under way during an erasure is not kept", async () => {
   const { ledger, store } = ledgerWorld();
   await appendMany(ledger, "c", 2);
   await read(ledger);
-  const readStore = store.read.bind(store);
-  spyOn(store, "read").mockImplementationOnce(async (range) => {
-    const page = await readStore(range);
-    await erase(ledger, "c", 1);
-    return page;
-  });
+  delayNextPage(store, () => erase(ledger, "c", 1));
   await read(ledger);
   expect(ledger.cached.bytes).toBe(0);
   expect(await reread(ledger)).toBe("- p2 R");
+});
+
+test("a page that was under way while its damage was found is not kept", async () => {
+  const { ledger, store } = ledgerWorld();
+  await appendMany(ledger, "c", 2);
+  await read(ledger);
+  changePayload(store, "p2", "q2");
+  delayNextPage(store, () => damageOf(ledger, "c"));
+  await read(ledger);
+  store.editPage = (page) => page;
+  expect(await damageOf(ledger, "c")).toEqual([]);
+  expect(await reread(ledger)).toBe("p1 p2");
+});
+
+test("a page that was under way during a truncation is neither served nor kept", async () => {
+  const copy = await SharedCopy.of(sharedWorld());
+  const { ledger, store } = copy.world;
+  await copy.append(["1", "2", "3"]);
+  await read(ledger);
+  delayNextPage(store, () => copy.truncate(1).then(() => copy.append(["4", "5"])));
+  expect(await reread(ledger)).toBe("1 4 5");
 });
 
 test("a load that replaces the log replaces what was kept of it", async () => {
