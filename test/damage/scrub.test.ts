@@ -1,4 +1,4 @@
-import { describe, expect, spyOn, test } from "bun:test";
+import { describe, expect, mock, spyOn, test } from "bun:test";
 import { tombstone } from "../../src/core/erasure.ts";
 import type { Clock, Random } from "../../src/core/ports.ts";
 import { Scrubber, type ScrubberParts } from "../../src/damage/scrubber.ts";
@@ -263,6 +263,27 @@ describe("Scrubber", () => {
       "b 2 (1): its bytes do not have the hash stored beside it",
     ]);
     expect(scrubber.reading).toMatchObject({ passes: 3, damaged: 2 });
+    await scrubber.stop();
+  });
+
+  test("leaves intact pages to the screener, repeats the others, and works alone once damage is known", async () => {
+    const world = damageWorld();
+    for (const contextId of ["a", "b"]) await fill(world, contextId, 3);
+    spoilRow(world, 2, (row) => flipped(row));
+    const visited = visits(world);
+    const screener = {
+      isOrderIntact: mock(async () => true),
+      isIntact: async () => true,
+      intactPage: async (startAfter: string) => (startAfter === "" ? "a" : undefined),
+    };
+    const scrubber = scrubberOf(world, { screener });
+    scrubber.start();
+    await pass(world, 1000);
+    expect([new Set(visited), scrubber.reading.damaged]).toEqual([new Set(["b"]), 1]);
+    await world.clock.advance(60_000);
+    await pass(world, 1000);
+    expect(scrubber.reading).toMatchObject({ passes: 2, damaged: 2 });
+    expect(screener.isOrderIntact).toHaveBeenCalledTimes(1);
     await scrubber.stop();
   });
 

@@ -1,13 +1,17 @@
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { cpSync, existsSync } from "node:fs";
-import { fillContexts } from "../../scripts/bench/run/fill-contexts.ts";
+import { fileURLToPath } from "node:url";
+import { fillContexts, filledContextId, openStore } from "../../scripts/bench/run/fill-contexts.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { createReaderThread } from "../../src/server/reader-thread.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { createSystemClock } from "../../src/system/system-clock.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { filesWith } from "../support/file-contents.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
 import { scrape } from "../support/scrape.ts";
+import { silentLog } from "../support/silent-log.ts";
 import { patienceMs, until } from "../support/until.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -38,31 +42,56 @@ test("the scrub and the index read on another thread, which outlasts no erasure 
   using reads = spyOn(SqliteReader.prototype, "read");
   using messages = spyOn(Worker.prototype, "postMessage");
   {
-    await using server = await start(directory.path, { index: "chat*" });
+    // The scrub soon rests, with its call to the thread open.
+    await using server = await start(directory.path, { index: "chat*", scrubRate: "1" });
     const client = createLedgerClient({ url: server.url });
-    await reaches(server, "scrub_passes_total", 1);
+    const calls = (): unknown[] => messages.mock.calls.map(([message]) => message.callee);
+    await until(
+      "the scrub has begun",
+      () => calls().includes("intactPage") || calls().includes("isOrderIntact"),
+    );
     await client.append("chat", "said", "zanzibar");
     await reaches(server, "search_index_entries", 1);
     expect(reads.mock.calls.length).toBeLessThan(contexts / 2);
     expect(filesWith(directory.path, "zanzibar")).not.toEqual([]);
 
     await client.erase("chat", "all");
-    const calls = messages.mock.calls.map(([message]) => message.callee);
-    expect(calls).toEqual(
-      expect.arrayContaining(["isOrderIntact", "isIntact", "intactPage", "batch", "release"]),
-    );
+    expect(calls()).toEqual(expect.arrayContaining(["batch", "release"]));
     expect(filesWith(directory.path, "zanzibar")).toEqual([]);
 
-    await client.append("chat-2", "said", "once");
-    await until("the index has read again", async () => (await client.search("once")).hits.length > 0);
-    (messages.mock.contexts[calls.indexOf("batch")] as Worker).terminate();
-    await client.appendBatch(
-      "chat-3",
-      Array.from({ length: 5 }, () => ({ key: "said", payload: "again" })),
-    );
-    await reaches(server, "search_index_entries", 6);
+    const said = { key: "said", payload: "again" };
+    await client.appendBatch("chat-2", [said, said]);
+    await reaches(server, "search_index_entries", 2);
+    (messages.mock.contexts[calls().indexOf("batch")] as Worker).terminate();
+    await client.append("chat-3", said);
+    await reaches(server, "search_index_entries", 3);
   }
   expect(existsSync(`${directory.path}/ledger.db-wal`)).toBe(false);
+});
+
+test("the thread checks all that a pass of the scrub does, also across the release after an erasure", async () => {
+  using directory = copyOfLedger();
+  const store = await openStore(directory.path);
+  const thread = createReaderThread(createSystemClock(), silentLog);
+  await using _ = { [Symbol.asyncDispose]: () => thread.detach().then(() => store.close()) };
+  thread.attach(store);
+  let verified = 0;
+  const pace = async (entries: number): Promise<boolean> => {
+    if (verified === 0) await thread.forget();
+    verified += entries;
+    return true;
+  };
+  expect(await thread.reads.intactPage("", 256, pace)).toBe(filledContextId(contexts - 1));
+  expect(await thread.reads.isIntact(filledContextId(0), pace)).toBe(true);
+  expect(verified).toBe((contexts + 1) * entriesEach);
+  expect(await thread.reads.isOrderIntact(pace)).toBe(true);
+});
+
+test("entry files of Workers are found when the launcher gives the sources a version", async () => {
+  const module = fileURLToPath(new URL("../../src/search/index/engine-worker.ts", import.meta.url));
+  const program = `console.log(require(${JSON.stringify(module)}).entryUrl("server/store-writer.ts").href)`;
+  const printed = await Bun.$`${process.execPath} ${'--define=BUILD_VERSION:"1"'} --eval ${program}`.text();
+  expect(printed.trim()).toBe(workerUrl.href);
 });
 
 test("damage that the thread meets is marked, also by a node of a cluster", async () => {

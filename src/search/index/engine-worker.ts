@@ -8,12 +8,12 @@ import { StoreError } from "../../ledger/store-port.ts";
 import type { IndexEngine, ReadRows } from "./engine-port.ts";
 import { Channel, type ChannelMessage } from "./engine-worker-channel.ts";
 
-/** Set by the bundler, which puts this module into the root folder and leaves entry files where they are. */
-declare const BUILD_VERSION: string | undefined;
+/** Set only by the bundler, which puts this module into the root folder and leaves entry files where they are. */
+declare const BUILD_COMMIT: string | undefined;
 
 /** Takes the path of a Worker's entry file within `src`. */
 export function entryUrl(path: string): URL {
-  return new URL(`${typeof BUILD_VERSION === "string" ? "." : "../.."}/${path}`, import.meta.url);
+  return new URL(`${typeof BUILD_COMMIT === "string" ? "." : "../.."}/${path}`, import.meta.url);
 }
 
 export type EngineWorker = IndexEngine & Thread;
