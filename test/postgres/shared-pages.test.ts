@@ -26,5 +26,6 @@ test.each([
   stored = "erased";
   const late = read();
   answered.resolve();
-  expect([await Promise.all([...early, late]), queries]).toEqual([expected, new Set(expected).size]);
+  expect<string[]>(await Promise.all([...early, late])).toEqual(expected);
+  expect(queries).toBe(new Set(expected).size);
 });
