@@ -65,7 +65,8 @@ const contextsPerSave = 50_000;
 const loadAttemptsMax = 3;
 const savedBucketsMax = 4096;
 const headLanes = 16;
-const pageContexts = limits.listContextsMax;
+/** A page takes about 2 ms of the main thread. */
+const pageContexts = 128;
 
 interface Round {
   readonly examine: Examine;

@@ -77,7 +77,7 @@ test("a long round without work pauses, twice as long beside another, and a stop
   }, stop.signal);
   await until("it pauses", () => clock.pending === 1);
   await clock.advance(1499);
-  expect(pages).toBe(11);
+  expect(pages).toBe(79);
   stop.abort();
   expect([await outcomeOf(round), clock.pending, pausing.rounds]).toEqual([undefined, 0, 1]);
 });
