@@ -8,7 +8,7 @@ import type { Entry } from "../core/entry.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
 import { getDefaults } from "../ledger/ledger-api.ts";
 import { fieldTest } from "../search/documents/fields.ts";
-import { isSearchable } from "../search/documents/read-document.ts";
+import { isSearchable } from "../search/documents/searchable.ts";
 import { isPart } from "../search/documents/split-values.ts";
 import {
   pageBytesMax,

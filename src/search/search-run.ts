@@ -15,7 +15,7 @@ import { excerptOf } from "./documents/excerpt.ts";
 import { fieldTest } from "./documents/fields.ts";
 import { beginningOf } from "./documents/gist.ts";
 import { Matcher } from "./documents/matcher.ts";
-import { isSearchable } from "./documents/read-document.ts";
+import { isSearchable } from "./documents/searchable.ts";
 import { Repeats } from "./documents/repeats.ts";
 import { partsKeyOf } from "./documents/split-values.ts";
 import { isAboutSteps } from "./documents/step-fields.ts";

@@ -7,7 +7,7 @@
 import type { Entry } from "../../core/entry.ts";
 import type { Passage } from "./passage-writer.ts";
 import { type EntryText, entryTextOf, labelledText } from "./passages.ts";
-import { isSearchable } from "./read-document.ts";
+import { isSearchable } from "./searchable.ts";
 
 /** Raise it when `gistOf` changes: all entries are then embedded again. */
 export const gistVersion: number = 1;

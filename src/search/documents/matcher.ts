@@ -10,7 +10,7 @@ import { parseQueryText, type QueryText } from "../text/query-text.ts";
 import { fieldTimeNs } from "./field-time.ts";
 import { fieldTest, fieldValues } from "./fields.ts";
 import { findingsOf } from "./findings.ts";
-import { isSearchable } from "./read-document.ts";
+import { isSearchable } from "./searchable.ts";
 
 export { checkFieldName, checkSelection } from "./check-selection.ts";
 export { fieldValues } from "./fields.ts";

@@ -10,7 +10,7 @@ import { excerptOfPassages } from "../documents/excerpt.ts";
 import { fieldValues } from "../documents/fields.ts";
 import { beginningOf, gistPassages } from "../documents/gist.ts";
 import { entryTextOf } from "../documents/passages.ts";
-import { isSearchable } from "../documents/read-document.ts";
+import { isSearchable } from "../documents/searchable.ts";
 import { isPart } from "../documents/split-values.ts";
 import type { HitReader } from "../hit-reader.ts";
 

@@ -5,7 +5,7 @@ import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { BuiltSegment } from "../../../derived/segments.ts";
 import { indexedFieldsOf } from "../../documents/fields.ts";
 import { entryTextOf, labelledText } from "../../documents/passages.ts";
-import { isSearchable } from "../../documents/read-document.ts";
+import { isSearchable } from "../../documents/searchable.ts";
 import { fieldTermsOf, lengthMin } from "../../documents/terms.ts";
 import type { SourceEntry } from "../../index/engine-port.ts";
 import { wordsRevision } from "../../text/words.ts";
