@@ -6,7 +6,6 @@ Under `run_blocking` every wait of this package blocks the thread, so a coroutin
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import inspect
 import queue
 import sys
@@ -99,18 +98,11 @@ class Event:
         elif not self._future.done():
             self._future.set_result(None)
 
-    async def wait(self, timeout: float | None = None) -> None:
-        """Returns when the event is set, or the time has passed."""
+    async def wait(self) -> None:
         if self._future is None:
-            with contextlib.suppress(queue.Empty):
-                self._signals.get(timeout=timeout)
-            return
-        timer = None if timeout is None else self._future.get_loop().call_later(timeout, self.set)
-        try:
+            self._signals.get()
+        else:
             await self._future
-        finally:
-            if timer is not None:
-                timer.cancel()
 
 
 async def resolved(result: T | Awaitable[T]) -> T:

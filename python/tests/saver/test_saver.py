@@ -183,20 +183,30 @@ async def test_a_cancelled_call_holds_up_no_other_and_doubles_nothing(url: str, 
     ]
 
 
-@pytest.mark.filterwarnings("ignore:.*fork.*:DeprecationWarning")
-async def test_writes_go_with_the_next_checkpoint_and_return_with_it(
-    url: str, prefix: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("converge_ledger.langgraph._outbox._WAIT_SECONDS_MAX", 3600)
-    saver = LedgerSaver(url, prefix=prefix)
+async def test_writes_without_a_checkpoint_wait_for_no_timer(url: str, prefix: str) -> None:
+    counting = CountingLedger(url)
+    saver = LedgerSaver(counting, prefix=prefix)
+    config = await saver.aput(on("t"), checkpoint_with(), {}, {})
+    writes = asyncio.create_task(saver.aput_writes(config, [("a", 1)], "task"))
+    for _ in range(2):
+        await asyncio.sleep(0)
+    assert counting.counts["appends"] == 2
+    await writes
+
+
+async def test_writes_go_with_the_next_checkpoint_and_return_with_it(url: str, prefix: str) -> None:
+    counting = CountingLedger(url)
+    saver = LedgerSaver(counting, prefix=prefix)
     config = await saver.aput({"configurable": {"thread_id": "t"}}, empty_checkpoint(), {}, {})
     writes = [saver.aput_writes(config, [("channel", task)], task) for task in "ab"]
     await asyncio.wait_for(asyncio.gather(*writes, saver.aput(config, empty_checkpoint(), {}, {})), 60)
     found = await saver.aget_tuple(config)
     assert found is not None
     assert found.pending_writes == [("a", "channel", "a"), ("b", "channel", "b")]
+    assert counting.counts["appends"] == 2
 
 
+@pytest.mark.filterwarnings("ignore:.*fork.*:DeprecationWarning")
 def test_a_forked_process_continues_a_thread(new_saver: NewSaver) -> None:
     saver = new_saver()
     config = saver.put(on("t"), checkpoint_with(a=[LONG]), {}, {})

@@ -12,13 +12,10 @@ from dataclasses import dataclass, field
 
 from converge_ledger import AsyncLedger, NewEntry
 from converge_ledger._client.new_entry import random_key
-from converge_ledger._runtime import Event, current_driver
+from converge_ledger._runtime import Event, current_driver, sleep
 
 from ._own_entries import OwnEntries, OwnRange, Subject
 from ._recent import Recent
-
-_WAIT_SECONDS_MAX = 0.001
-"""Writes go by themselves if no call is under way, and no checkpoint has come in this time."""
 
 
 @dataclass(eq=False)
@@ -84,12 +81,12 @@ class Outbox:
                 if is_sender and (is_checkpoint or has_waited):
                     box.is_calling = True
                     taken = [each for each in box.waiting if each.outcome is None]
-                else:
-                    called = parcel.called = Event()
+                called = parcel.called = None if is_sender else Event()
             if taken:
                 await self._call(context, taken)
             else:
-                await called.wait(_WAIT_SECONDS_MAX if is_sender else None)
+                # Tasks and threads that are ready may still bring a checkpoint. Nobody waits for a later one.
+                await (sleep(0) if called is None else called.wait())
                 has_waited = is_sender
 
     async def _call(self, context: str, parcels: Sequence[_Parcel]) -> None:
