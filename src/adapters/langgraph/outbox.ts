@@ -19,9 +19,10 @@ interface Box {
   calls: number;
 }
 
-/** Runs a task after this turn of the event loop. Browsers and edge workers may have only timers. */
+/** Runs a task after this turn of the event loop. Browsers have no `setImmediate`, and that of Next.js's edge runtime throws. */
 function afterTurn(task: () => void): void {
-  ((globalThis as { readonly setImmediate?: typeof afterTurn }).setImmediate ?? setTimeout)(task);
+  const { setImmediate = setTimeout } = globalThis as { readonly setImmediate?: typeof afterTurn };
+  ("EdgeRuntime" in globalThis ? setTimeout : setImmediate)(task);
 }
 
 export class Outbox {

@@ -222,6 +222,23 @@ test("writes of parallel tasks share a call, and a refused call does not stop la
   await saver.putWrites(config, [["said", "e"]], "e");
 });
 
+test("writes are stored in the edge runtime of Next.js, whose setImmediate throws", async () => {
+  const saver = newSaver();
+  const config = await saver.put(onThread("edge"), emptyCheckpoint(), loop, {});
+  const usual = setImmediate;
+  const refuse = (): never => {
+    throw new Error("not supported in the Edge Runtime");
+  };
+  Object.assign(globalThis, { EdgeRuntime: "edge-runtime", setImmediate: refuse });
+  try {
+    await saver.putWrites(config, [["said", "a"]], "a");
+  } finally {
+    Object.assign(globalThis, { setImmediate: usual });
+    Reflect.deleteProperty(globalThis, "EdgeRuntime");
+  }
+  expect((await saver.getTuple(config))?.pendingWrites).toEqual([["a", "said", "a"]]);
+});
+
 test("writes of a task count only if all of them are stored", async () => {
   const cut: LedgerClient = {
     ...ledger,
