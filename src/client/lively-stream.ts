@@ -75,7 +75,7 @@ export async function* reconnecting<Message, Item>(
         attempts = 1;
         yield* await read(message);
       }
-      failure = readFailure(new ConnectError("the server ended the watch", Code.Unavailable));
+      throw new ConnectError("the server ended the watch", Code.Unavailable);
     } catch (error) {
       signal?.throwIfAborted();
       // The transport reports every failure as a ConnectError. Any other error is that of a verifier or of this client.

@@ -133,6 +133,21 @@ describe("watch()", () => {
     expect(attempts).toBe(3);
   });
 
+  test("gives up when every connection ends before its first event", async () => {
+    let attempts = 0;
+    const fetch = fakeFetch((router) =>
+      router.service(ContextService, {
+        async *watch() {
+          if ((attempts += 1) > 3)
+            yield create(WatchEventSchema, { control: { case: "caughtUp", value: {} } });
+        },
+      }),
+    );
+    const client = createLedgerClient({ url, fetch, backoff, attemptsMax: 3 });
+    await expect(take(client, {}, 1, () => {})).rejects.toThrow("the server ended the watch");
+    expect(attempts).toBe(3);
+  });
+
   test("ends with the signal's reason", async () => {
     const context = new FakeContext();
     const stop = new AbortController();
