@@ -27,7 +27,7 @@ export class EventStream {
   readonly body: ReadableStream<Uint8Array>;
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
   #closed = false;
-  #isBetweenPieces = false;
+  #isWriting = false;
   readonly #self = new WeakRef(this);
   readonly #ended: Callback;
   readonly #onGone: () => void;
@@ -41,8 +41,8 @@ export class EventStream {
         },
         pull: () => {
           waiting.delete(this.#self);
-          // The runtime may pull inside `enqueue`, and no other message may come between two pieces.
-          if (this.#isBetweenPieces) queueMicrotask(callbacks.onRoom);
+          // The runtime may pull inside `enqueue`, and nothing may come between a writer's pieces, or its messages.
+          if (this.#isWriting) queueMicrotask(callbacks.onRoom);
           else callbacks.onRoom();
         },
         cancel: () => {
@@ -72,11 +72,11 @@ export class EventStream {
   write(bytes: Uint8Array): boolean {
     if (this.#closed || this.#controller === undefined) return false;
     let rest = bytes;
-    this.#isBetweenPieces = true;
+    this.#isWriting = true;
     for (; rest.length > pieceBytes; rest = rest.subarray(pieceBytes))
       this.#controller.enqueue(rest.subarray(0, pieceBytes));
-    this.#isBetweenPieces = false;
     this.#controller.enqueue(rest);
+    this.#isWriting = false;
     if (!this.isFull) return true;
     if (!waiting.has(this.#self)) waiting.set(this.#self, { room: this.room, sinceMs: performance.now() });
     return false;
