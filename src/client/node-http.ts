@@ -39,46 +39,96 @@ const idleMs = 4000;
 const idleMax = 256;
 const connectMs = 10_000;
 const silenceMs = 300_000;
+const loopback = [
+  { address: "127.0.0.1", family: 4 },
+  { address: "::1", family: 6 },
+];
+/** The fetch of Bun tries both addresses for `localhost` and its subdomains, whatever the system's resolver says. */
+const toLoopback = {
+  autoSelectFamily: true,
+  lookup: (_host: string, _options: object, done: (error: null, found: object[]) => void) =>
+    queueMicrotask(() => done(null, loopback)),
+};
+
+/** The connections to one origin. */
+interface Pool {
+  readonly idle: Connection[];
+  /** The number of requests that were sent, and have no byte of their answer yet. */
+  unanswered: number;
+  /** Each sends a request that had to wait, unless it was cancelled. */
+  readonly waiting: (() => void)[];
+  session?: unknown;
+}
 
 interface Connection {
   readonly socket: NodeSocket;
-  /** The idle connections of its origin. */
-  readonly idle: Connection[];
+  readonly pool: Pool;
+  /** The end of its idle time. The socket's timer is late in a program that was busy or suspended. */
+  keptUntilMs: number;
   /** Undefined while the connection is idle. `close` gets no error if the peer has ended the connection. */
   reader?: { read(bytes: NodeBytes): void; close(error?: unknown): void } | undefined;
 }
 
 /** By origin. All clients share their connections, as they do with fetch. */
-const pools = new Map<string, { readonly idle: Connection[]; session?: unknown }>();
+const pools = new Map<string, Pool>();
 const encoder = new TextEncoder();
 
 export function nodePost(load: LoadModule): Post {
   const targets = new Map<string, URL>();
+  // The fetch of Bun has this limit, and that of Node has none.
+  const unansweredMax =
+    "Bun" in globalThis ? Number(load("node:process").env["BUN_CONFIG_MAX_HTTP_REQUESTS"]) || 256 : Infinity;
   return ({ url, headers, body }, receiver) => {
-    let target = targets.get(url);
-    if (target === undefined) targets.set(url, (target = new URL(url)));
+    const target = targets.get(url) ?? new URL(url);
+    targets.set(url, target);
+    const pool = pools.get(target.origin) ?? { idle: [], unanswered: 0, waiting: [] };
+    pools.set(target.origin, pool);
     let head = `POST ${target.pathname}${target.search} HTTP/1.1\r\nhost: ${target.host}\r\n`;
     for (let at = 0; at < headers.length; at += 2) head += `${headers[at]}: ${headers[at + 1]}\r\n`;
     head += `user-agent: node\r\naccept: */*\r\naccept-encoding: gzip\r\ncontent-length: ${body.length}\r\n\r\n`;
-    const reused = pools.get(target.origin)?.idle.pop();
-    const connection = reused ?? connect(load, target);
-    connection.socket.write(joinBytes([encoder.encode(head), body]));
-    reused?.socket.ref().setTimeout(silenceMs);
-    return receive(load, connection, receiver);
+    let isCancelled = false;
+    let cancel = (): void => void (isCancelled = true);
+    const send = (): void => {
+      if (isCancelled) return;
+      const reused = takeIdle(pool);
+      const connection = reused ?? connect(load, pool, target);
+      connection.socket.write(joinBytes([encoder.encode(head), body]));
+      reused?.socket.ref().setTimeout(silenceMs);
+      cancel = receive(load, connection, receiver);
+    };
+    if (pool.unanswered < unansweredMax) send();
+    else pool.waiting.push(send);
+    return () => cancel();
   };
 }
 
-function connect(load: LoadModule, { protocol, origin, hostname, port }: URL): Connection {
-  const pool = pools.get(origin) ?? { idle: [] };
-  pools.set(origin, pool);
+function takeIdle({ idle }: Pool): Connection | undefined {
+  while ((idle.at(-1)?.keptUntilMs ?? Infinity) < Date.now()) idle.pop()?.socket.destroy();
+  return idle.pop();
+}
+
+/** Counts a request as unanswered. The returned function gives its place to a waiting one, and may be called again. */
+function takePlace(pool: Pool): () => void {
+  let isHeld = true;
+  pool.unanswered += 1;
+  return () => {
+    if (!isHeld) return;
+    isHeld = false;
+    const others = (pool.unanswered -= 1);
+    while (pool.unanswered === others && pool.waiting.length > 0) pool.waiting.shift()?.();
+  };
+}
+
+function connect(load: LoadModule, pool: Pool, { protocol, hostname, port }: URL): Connection {
   const host = hostname.replaceAll(/^\[|\]$/g, "");
   const isSecure = protocol === "https:";
-  const address = { host, port: port === "" ? (isSecure ? 443 : 80) : Number(port) };
+  const lookup = "Bun" in globalThis && /(?:^|\.)localhost\.?$/.test(host) ? toLoopback : {};
+  const address = { host, port: port === "" ? (isSecure ? 443 : 80) : Number(port), ...lookup };
   const servername = load("node:net").isIP(host) === 0 ? host : undefined;
   const socket = isSecure
     ? load("node:tls").connect({ ...address, servername, session: pool.session })
     : load("node:net").connect(address);
-  const connection: Connection = { socket, idle: pool.idle };
+  const connection: Connection = { socket, pool, keptUntilMs: 0 };
   const close = (error?: unknown): void => {
     socket.destroy();
     if (pool.idle.includes(connection)) pool.idle.splice(pool.idle.indexOf(connection), 1);
@@ -94,13 +144,16 @@ function connect(load: LoadModule, { protocol, origin, hostname, port }: URL): C
 }
 
 function receive(load: LoadModule, connection: Connection, receiver: Receiver): () => void {
-  const { socket, idle } = connection;
+  const { socket, pool } = connection;
+  const leavePlace = takePlace(pool);
   let isOver = false;
   let isReceived = false;
   let keepMs = idleMs;
   const cancel = (): void => {
     if (!isReceived) socket.destroy();
     isOver = true;
+    // The waiting requests may be cancelled by the same signal.
+    queueMicrotask(leavePlace);
   };
   const fail = (error: unknown): void => {
     if (isOver) return;
@@ -141,15 +194,18 @@ function receive(load: LoadModule, connection: Connection, receiver: Receiver): 
       } catch (error) {
         return fail(error);
       }
-      if (parser.part !== "end" || isOver) return;
+      if (isOver) return;
+      if (parser.part !== "end") return leavePlace();
       isReceived = true;
       connection.reader = undefined;
       // A server may answer before it has read the whole request.
       const mayKeep = parser.keepsAlive && socket.writableLength === 0;
-      if (mayKeep && keepMs > 0 && idle.length < idleMax) {
+      if (mayKeep && keepMs > 0 && pool.idle.length < idleMax) {
         socket.resume().unref().setTimeout(keepMs);
-        idle.push(connection);
+        connection.keptUntilMs = Date.now() + keepMs;
+        pool.idle.push(connection);
       } else socket.destroy();
+      leavePlace();
       body.end();
     },
     close(error) {

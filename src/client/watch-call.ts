@@ -65,7 +65,9 @@ export async function watchCall(sender: CallSender, request: Outgoing, signal: A
       if (envelopes.last !== undefined) break;
     }
     const { error } = endStreamFromJson(envelopes.last);
-    if (error !== undefined) throw error;
+    if (error === undefined) return;
+    header?.forEach((value, name) => error.metadata.append(name, value));
+    throw error;
   }
   checkSignal();
   signal.addEventListener("abort", close);

@@ -7,6 +7,7 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import type { AddressInfo } from "node:net";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { create, toBinary } from "@bufbuild/protobuf";
+import { ConnectError } from "@connectrpc/connect";
 import { createLedgerClient, type Failure, type LedgerClient, readFailure } from "../../src/client/index.ts";
 import { GetResponseSchema, WatchEventSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { AppendManyResponseSchema } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
@@ -459,6 +460,26 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     }
     assert(sent < count);
     for await (const { sequence } of entries) if (sequence === BigInt(count)) break;
+  },
+
+  async "the error that ends a watch has the headers of its answer"() {
+    const end = envelopeOf(Buffer.from('{"error":{"code":"not_found"}}'), 2);
+    const { url } = await serve(answerWith(200, { ...stream, "x-request-id": "7" }, end));
+    const error: unknown = await createLedgerClient({ url })
+      .watch("c")
+      .next()
+      .catch((thrown: unknown) => thrown);
+    assert.equal(ConnectError.from(error).metadata.get("x-request-id"), "7");
+  },
+
+  async "a connection is not used after its idle time, also if its timer is late"() {
+    const { url, requests } = await serve(answerWith(200, proto, page));
+    const client = createLedgerClient({ url });
+    await client.last("c");
+    const { now } = Date;
+    Date.now = () => now() + 5000;
+    await client.last("c").finally(() => (Date.now = now));
+    assert.notEqual(requests[0]?.socket, requests[1]?.socket);
   },
 
   async "a connection that the server has closed is replaced"(ledger) {

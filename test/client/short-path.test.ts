@@ -1,11 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { networkInterfaces } from "node:os";
 import fc from "fast-check";
 import { EnvelopeReader } from "../../src/client/envelope-reader.ts";
+import { createLedgerClient } from "../../src/client/index.ts";
 import { randomId, randomKey } from "../../src/client/random-id.ts";
 import { mayBeKnown } from "../../src/core/entry-id.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { frame, type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
+import { until } from "../support/until.ts";
 import { runsUnder, scenarios } from "./node-scenarios.ts";
 
 /** Returns what a module prints as JSON. It must end by itself. */
@@ -99,6 +102,39 @@ function testRuntime(runtime: "node" | "bun"): void {
     },
   );
 }
+
+const emptyAnswer = (): Response => new Response("", { headers: { "content-type": "application/proto" } });
+const hasIpv6 = Object.values(networkInterfaces()).some((all) =>
+  all?.some(({ address }) => address === "::1"),
+);
+
+test.skipIf(!hasIpv6)("under Bun, localhost is either address, as for fetch (needs IPv6)", async () => {
+  for (const hostname of ["::1", "127.0.0.1"]) {
+    await using server = Bun.serve({ hostname, port: 0, fetch: emptyAnswer });
+    const client = createLedgerClient({ url: `http://localhost:${server.port}`, attemptsMax: 1 });
+    expect(await client.last("c")).toEqual([]);
+  }
+});
+
+test("under Bun, calls beyond 256 wait for a connection, and may be cancelled meanwhile", async () => {
+  const ports: (number | undefined)[] = [];
+  const gate = Promise.withResolvers<void>();
+  await using server = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: (request, self) => (ports.push(self.requestIP(request)?.port), gate.promise.then(emptyAnswer)),
+  });
+  const client = createLedgerClient({ url: server.url.origin, attemptsMax: 1 });
+  const abort = new AbortController();
+  const signals = Array.from({ length: 300 }, (_, at) => (at % 50 === 10 ? { signal: abort.signal } : {}));
+  const calls = Promise.allSettled(signals.map((options) => client.last("c", options)));
+  await until("the first calls", () => ports.length >= 256);
+  abort.abort();
+  await until("the calls in place of the cancelled", () => ports.length >= 261);
+  gate.resolve();
+  expect((await calls).filter(({ status }) => status === "fulfilled")).toHaveLength(294);
+  expect([ports.length, new Set(ports).size]).toEqual([299, 261]);
+});
 
 test("envelopes are found wherever their bytes are cut", () => {
   const envelopes = fc.array(
