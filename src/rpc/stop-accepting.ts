@@ -6,7 +6,8 @@
  * @module
  */
 
-import { closeUnderRuntime, inodeOf, libc, type LocalAddress, socketsAt } from "./linux-sockets.ts";
+import { libc } from "../system/libc.ts";
+import { closeUnderRuntime, inodeOf, type LocalAddress, socketsAt } from "./linux-sockets.ts";
 
 /** The accept queue gets this many turns of the event loop to become empty. */
 const turnsMax = 50;

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { libc } from "../system/libc.ts";
+
 /** Pages of it that no commit has used take no memory. */
 const packedBytes = 4 * 1024 * 1024;
 const signalBytes = 32;
@@ -81,6 +83,8 @@ export class Signal {
     if (this.#isWaiting) return;
     this.#isWaiting = true;
     const isAwake = this.#awakeUntilMs > 0 && performance.now() < this.#awakeUntilMs;
+    // Linux often wakes the other thread on this core, where it would wait until the spin ends.
+    if (isAwake) libc()?.sched_yield();
     const waiting = isAwake ? undefined : Atomics.waitAsync(this.#views.isSent, 0, 0);
     if (waiting?.async === true) waiting.value.then(this.#look).catch(reportError);
     else setImmediate(this.#look);

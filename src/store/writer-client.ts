@@ -10,6 +10,7 @@ import {
   type CommitOutcome,
   type Compacted,
   type ErasureStep,
+  nodeLogId,
   NoRoomError,
   StoreError,
 } from "../ledger/store-port.ts";
@@ -104,7 +105,8 @@ export class WriterClient {
     const own = packed instanceof ArrayBuffer ? packed : undefined;
     const call = ++this.#lastCall;
     const nowMs = performance.now();
-    const awakeMs = this.#lone.awakeAfter(rows.length, nowMs, nowMs - this.#committedMs);
+    const contexts = heads.filter(({ contextId }) => contextId !== nodeLogId).length;
+    const awakeMs = this.#lone.awakeAfter(rows.length, contexts, nowMs, nowMs - this.#committedMs);
     if (own === undefined) {
       this.#sharing = call;
       this.#reply.expect(awakeMs);

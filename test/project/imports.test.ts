@@ -31,7 +31,7 @@ const rules: Readonly<Record<string, Rule>> = {
   supervisor: { mayUse: ["core", "tasks/or-aborted.ts", "tasks/within.ts"], packages: none },
   hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
   "json-lines": { mayUse: ["core"], packages: none },
-  system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "bun:jsc", "node:"] },
+  system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "bun:ffi", "bun:jsc", "node:"] },
   ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure", "tasks/turns.ts"], packages: none },
   erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
@@ -47,6 +47,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "hash/tree-hasher.ts",
       "proofs/merkle/frontier.ts",
       "proofs/merkle/grow-trees.ts",
+      "system/libc.ts",
       ...files,
     ],
     packages: ["bun", "bun:sqlite", "node:"],
@@ -188,6 +189,7 @@ const rules: Readonly<Record<string, Rule>> = {
   rpc: {
     mayUse: [
       "otel/receive.ts",
+      "system/libc.ts",
       "tasks/within.ts",
       "mcp/http.ts",
       "client/conversations.ts",
@@ -208,7 +210,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "json-lines",
       "access",
     ],
-    packages: [...connect, "@connectrpc/connect-node", "hono", "hono/", "node:", "bun:ffi"],
+    packages: [...connect, "@connectrpc/connect-node", "hono", "hono/", "node:"],
   },
   // Nobody but server/ uses it.
   cluster: {

@@ -47,13 +47,29 @@ test("commits are written in the order of their calls, whether by signal or by m
 test.each([
   ["stay awake for a lone client", 2, 1, 0.5, 0.1, true],
   ["stay awake for a lone client on a slower disk", 2, 1, 1, 0.2, true],
-  ["sleep under a steady load of 1,000 appends a second", 2, 1, 1, 0.6, false],
+  ["stay awake for a lone client that is slow itself", 2, 1, 1.5, 0.8, true],
+  ["sleep under a steady load of 500 appends a second", 2, 1, 2, 1.5, false],
   ["sleep between rare appends", 2, 1, 5, 0.1, false],
   ["sleep if commits have several entries", 2, 3, 0.5, 0.1, false],
   ["sleep if there is one core", 1, 1, 0.5, 0.1, false],
 ])("threads %s", (_, cores, entries, periodMs, pauseMs, isAwake) => {
   const lone = new LoneClient(cores);
-  const times = Array.from({ length: 50 }, (_, index) => lone.awakeAfter(entries, index * periodMs, pauseMs));
+  const times = Array.from({ length: 50 }, (_, index) =>
+    lone.awakeAfter(entries, 1, index * periodMs, pauseMs),
+  );
   expect([times[0], times.at(-1) !== 0]).toEqual([0, isAwake]);
-  expect([1000, 2000, 3000].map((nowMs) => lone.awakeAfter(1, nowMs, 0.1)).at(-1)).toBe(0);
+  expect([1000, 2000, 3000].map((nowMs) => lone.awakeAfter(1, 1, nowMs, 0.1)).at(-1)).toBe(0);
+});
+
+test.each([
+  ["sleep under a steady load, whose appends share a commit now and then", 3, 0],
+  ["stay awake for a lone client, whose appends share a commit only with the log of logs", 1, 1000],
+])("threads %s", (_, contexts, awakeCommits) => {
+  const lone = new LoneClient(2);
+  const times = Array.from({ length: 2000 }, (_, ms) =>
+    ms % 200 === 0 ? lone.awakeAfter(3, contexts, ms, 0) : lone.awakeAfter(1, 1, ms, 0.4),
+  );
+  expect(times.slice(1000).filter((awakeMs) => awakeMs > 0)).toHaveLength(awakeCommits);
+  const later = Array.from({ length: 20 }, (_, ms) => lone.awakeAfter(1, 1, 3000 + ms, 0.4));
+  expect(later.at(-1)).toBeGreaterThan(0);
 });

@@ -8,7 +8,8 @@
  */
 
 import { readFile } from "node:fs/promises";
-import { addressText, libc, sockets } from "../linux-sockets.ts";
+import { libc } from "../../system/libc.ts";
+import { addressText, sockets } from "../linux-sockets.ts";
 
 /** TCP asks after a silent peer at first after `idleS`, then each `intervalS`, `probes` times in vain: it is given up after 25 s. */
 const keepAlive = { idleS: 10, intervalS: 5, probes: 3 };
