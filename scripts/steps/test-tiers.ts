@@ -163,6 +163,7 @@ const longFiles = [
   "search/scan/scan",
   "search/scan/servers",
   "search/segments/engine-property",
+  "server/reader-thread",
   "server/uncaught-errors",
   "snapshots/first-implementation",
   "snapshots/format/first-implementation-reader",
