@@ -1,14 +1,14 @@
-import { type DescMethod } from "@bufbuild/protobuf";
+import { type DescMethod, type Message } from "@bufbuild/protobuf";
 import { type AddressRotation } from "./addresses.js";
-import type { Post, ResponseHead } from "./node-http.js";
+import type { Post, Receiver, ResponseHead } from "./node-http.js";
 import type { UnaryCall } from "./unary-call.js";
 export declare const streamType = "application/connect+proto";
 /** A request of the Connect protocol. */
-interface Outgoing extends Pick<UnaryCall, "body" | "token" | "timeoutMs"> {
+export interface Outgoing extends Pick<UnaryCall, "body" | "token" | "timeoutMs"> {
     readonly method: DescMethod;
 }
 interface AnswerReceiver {
-    chunk(bytes: Uint8Array, head: ResponseHead): void;
+    chunk(bytes: Uint8Array, head: ResponseHead): ReturnType<Receiver["chunk"]>;
     end(head: ResponseHead): void;
     fail(error: unknown): void;
 }
@@ -21,4 +21,5 @@ export declare class CallSender {
     /** Returns a function that cancels the request. Never throws. */
     request({ method, body, token, timeoutMs }: Outgoing, receiver: AnswerReceiver): () => void;
 }
+export declare function parseAnswer({ output }: DescMethod, bytes: Uint8Array): Message;
 export {};

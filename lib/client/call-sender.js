@@ -68,11 +68,19 @@ function settle(call, head, body) {
     try {
         const error = responseError(head, body);
         if (error === undefined)
-            call.answer(fromBinary(call.method.output, body), head);
+            call.answer(parseAnswer(call.method, body), head);
         else
             call.fail(error);
     }
     catch (error) {
-        call.fail(new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal));
+        call.fail(error);
+    }
+}
+export function parseAnswer({ output }, bytes) {
+    try {
+        return fromBinary(output, bytes);
+    }
+    catch (error) {
+        throw new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal);
     }
 }

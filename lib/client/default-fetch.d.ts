@@ -1,5 +1,5 @@
 /**
- * Tells whether the global fetch is Node's own, as Node has set it up. Only then does a request with `node:http` take the same way.
+ * Tells whether the global fetch is that of Node or Bun, as the runtime has set it up. Only then does a request over a socket take the same way.
  * Proxies, certificates, mocks and tracing replace the function, replace its dispatcher, or listen to its channels.
  * Anything that is not recognised counts as changed.
  *

@@ -1,8 +1,14 @@
 import { lastResult } from "../core/last-result.js";
 const dispatcherKey = Symbol.for("undici.globalDispatcher.2");
 const olderDispatcherKey = Symbol.for("undici.globalDispatcher.1");
+const bunVariables = ["http_proxy", "https_proxy", "all_proxy"].flatMap((name) => [name, name.toUpperCase()]);
 export function defaultFetchCheck(load) {
     const globals = globalThis;
+    if ("Bun" in globalThis) {
+        const isBunFetch = lastResult(isFetchOfBun);
+        const { env } = load("node:process");
+        return () => isBunFetch(globals.fetch) && !bunVariables.some((name) => env[name]);
+    }
     const isNodeFetch = lastResult(isFetchOfNode);
     const isDefault = lastResult(isDefaultDispatcher);
     const isOlderDefault = lastResult((older) => isDefaultDispatcher(older) || isCompatibilityWrapper(older));
@@ -17,6 +23,11 @@ export function defaultFetchCheck(load) {
         const older = globals[olderDispatcherKey];
         return !requests.hasSubscribers && isDefault(globals[dispatcherKey] ?? older) && isOlderDefault(older);
     };
+}
+function isFetchOfBun(fetch) {
+    if (typeof fetch !== "function" || !Object.hasOwn(fetch, "preconnect") || "mock" in fetch)
+        return false;
+    return Function.prototype.toString.call(fetch) === "function fetch() { [native code] }";
 }
 function isFetchOfNode(fetch) {
     return (typeof fetch === "function" &&

@@ -1,10 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { limits } from "../core/limits.js";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
+import { explainUnimplemented } from "./failure.js";
 import { gapTeller } from "./scan.js";
 import { selectionMessage } from "./selection.js";
+const explain = explainUnimplemented("latest needs a server newer than 0.3.0; update it, or check the address");
 export async function latest(options, send) {
     if (typeof options !== "object")
         throw new TypeError('latest takes options, such as { context: "users/7" }');
@@ -30,9 +31,4 @@ export async function latest(options, send) {
             return { entries: [...entries.values()], nextPageToken };
         start = { offset: 0, pageToken: nextPageToken };
     }
-}
-function explain(error) {
-    if (!(error instanceof ConnectError) || error.code !== Code.Unimplemented)
-        throw error;
-    throw new ConnectError("latest needs a server newer than 0.3.0; update it, or check the address", error.code);
 }

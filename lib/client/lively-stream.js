@@ -47,7 +47,7 @@ export async function* reconnecting({ open, read, recover, mayPass, heartbeatMs 
                 attempts = 1;
                 yield* await read(message);
             }
-            failure = readFailure(new ConnectError("the server ended the watch", Code.Unavailable));
+            throw new ConnectError("the server ended the watch", Code.Unavailable);
         }
         catch (error) {
             signal?.throwIfAborted();

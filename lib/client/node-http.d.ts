@@ -1,5 +1,5 @@
 /**
- * POST with `node:http` and `node:https`, with the time limits of Node's fetch. Idle connections do not keep the program running.
+ * POST over the sockets of `node:net` and `node:tls`, with the time limits of fetch. Idle connections do not keep the program running.
  *
  * @module
  */
@@ -19,7 +19,8 @@ export interface ResponseHead {
 /** Gets the head, the decompressed chunks and the end of a response, or at any point one failure. */
 export interface Receiver {
     head(head: ResponseHead): void;
-    chunk(bytes: Uint8Array): void;
+    /** If it returns a promise, the connection is not read until then. */
+    chunk(bytes: Uint8Array): void | Promise<void>;
     end(): void;
     fail(error: unknown): void;
 }

@@ -1,52 +1,103 @@
+import { headerOf, ResponseParser } from "./response-parser.js";
+import { joinBytes } from "./split-value.js";
 const idleMs = 4000;
+const idleMax = 256;
 const connectMs = 10_000;
 const silenceMs = 300_000;
-const agents = new Map();
+const loopback = [
+    { address: "127.0.0.1", family: 4 },
+    { address: "::1", family: 6 },
+];
+const toLoopback = {
+    autoSelectFamily: true,
+    lookup: (_host, _options, done) => queueMicrotask(() => done(null, loopback)),
+};
+const pools = new Map();
+const encoder = new TextEncoder();
 export function nodePost(load) {
     const targets = new Map();
+    // The fetch of Bun has this limit, and that of Node has none.
+    const unansweredMax = "Bun" in globalThis ? Number(load("node:process").env["BUN_CONFIG_MAX_HTTP_REQUESTS"]) || 256 : Infinity;
     return ({ url, headers, body }, receiver) => {
-        let target = targets.get(url);
-        if (target === undefined)
-            targets.set(url, (target = targetOf(load, new URL(url))));
-        const { protocol, host, port, path, agent } = target;
-        const allHeaders = [...target.headers, ...headers, "content-length", String(body.length)];
-        // Packages that patch `request`, to force a proxy for example, have no effect on fetch either.
-        const { ClientRequest } = load("node:http");
-        const request = new ClientRequest({
-            protocol,
-            host,
-            port,
-            path,
-            agent,
-            method: "POST",
-            headers: allHeaders,
-        });
-        const cancel = receive(load, request, receiver);
-        request.end(body);
-        return cancel;
+        const target = targets.get(url) ?? new URL(url);
+        targets.set(url, target);
+        const pool = pools.get(target.origin) ?? { idle: [], unanswered: 0, waiting: [] };
+        pools.set(target.origin, pool);
+        let head = `POST ${target.pathname}${target.search} HTTP/1.1\r\nhost: ${target.host}\r\n`;
+        for (let at = 0; at < headers.length; at += 2)
+            head += `${headers[at]}: ${headers[at + 1]}\r\n`;
+        head += `user-agent: node\r\naccept: */*\r\naccept-encoding: gzip\r\ncontent-length: ${body.length}\r\n\r\n`;
+        let isCancelled = false;
+        let cancel = () => void (isCancelled = true);
+        const send = () => {
+            if (isCancelled)
+                return;
+            const reused = takeIdle(pool);
+            const connection = reused ?? connect(load, pool, target);
+            connection.socket.write(joinBytes([encoder.encode(head), body]));
+            reused?.socket.ref().setTimeout(silenceMs);
+            cancel = receive(load, connection, receiver);
+        };
+        if (pool.unanswered < unansweredMax)
+            send();
+        else
+            pool.waiting.push(send);
+        return () => cancel();
     };
 }
-function targetOf(load, { protocol, host, hostname, port, pathname, search }) {
+function takeIdle({ idle }) {
+    while ((idle.at(-1)?.keptUntilMs ?? Infinity) < Date.now())
+        idle.pop()?.socket.destroy();
+    return idle.pop();
+}
+function takePlace(pool) {
+    let isHeld = true;
+    pool.unanswered += 1;
+    return () => {
+        if (!isHeld)
+            return;
+        isHeld = false;
+        const others = (pool.unanswered -= 1);
+        while (pool.unanswered === others && pool.waiting.length > 0)
+            pool.waiting.shift()?.();
+    };
+}
+function connect(load, pool, { protocol, hostname, port }) {
+    const host = hostname.replaceAll(/^\[|\]$/g, "");
     const isSecure = protocol === "https:";
-    const { Agent } = load(isSecure ? "node:https" : "node:http");
-    const agent = agents.get(protocol) ?? new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: idleMs });
-    agents.set(protocol, agent);
-    return {
-        protocol,
-        host: hostname.replaceAll(/^\[|\]$/g, ""),
-        port: port === "" ? (isSecure ? 443 : 80) : Number(port),
-        path: pathname + search,
-        agent,
-        headers: ["host", host, "user-agent", "node", "accept", "*/*", "accept-encoding", "gzip"],
+    const lookup = "Bun" in globalThis && /(?:^|\.)localhost\.?$/.test(host) ? toLoopback : {};
+    const address = { host, port: port === "" ? (isSecure ? 443 : 80) : Number(port), ...lookup };
+    const servername = load("node:net").isIP(host) === 0 ? host : undefined;
+    const socket = isSecure
+        ? load("node:tls").connect({ ...address, servername, session: pool.session })
+        : load("node:net").connect(address);
+    const connection = { socket, pool, keptUntilMs: 0 };
+    const close = (error) => {
+        socket.destroy();
+        if (pool.idle.includes(connection))
+            pool.idle.splice(pool.idle.indexOf(connection), 1);
+        connection.reader?.close(error);
     };
+    socket.setNoDelay(true).setKeepAlive(true, 60_000).setTimeout(connectMs);
+    socket.on(isSecure ? "secureConnect" : "connect", () => socket.setTimeout(silenceMs));
+    socket.on("session", (session) => (pool.session = session));
+    socket.on("timeout", () => close(new Error("the connection timed out")));
+    socket.on("end", close).on("error", close);
+    socket.on("data", (bytes) => (connection.reader === undefined ? close() : connection.reader.read(bytes)));
+    return connection;
 }
-function receive(load, request, receiver) {
+function receive(load, connection, receiver) {
+    const { socket, pool } = connection;
+    const leavePlace = takePlace(pool);
     let isOver = false;
-    let hasHead = false;
+    let isReceived = false;
+    let keepMs = idleMs;
     const cancel = () => {
-        if (!isOver)
-            request.destroy();
+        if (!isReceived)
+            socket.destroy();
         isOver = true;
+        // The waiting requests may be cancelled by the same signal.
+        queueMicrotask(leavePlace);
     };
     const fail = (error) => {
         if (isOver)
@@ -54,51 +105,72 @@ function receive(load, request, receiver) {
         cancel();
         receiver.fail(error);
     };
-    request.on("error", fail);
-    request.on("timeout", () => watchSilence(request));
-    request.on("close", () => {
-        if (!hasHead && !isOver)
-            fail(new Error("the connection was closed without an answer"));
-    });
-    request.on("response", (response) => {
-        hasHead = true;
-        const { statusCode: status, rawHeaders } = response;
-        let body = response.on("error", fail);
-        for (const encoding of headerOf(rawHeaders, "content-encoding")?.split(",").toReversed() ?? []) {
-            const decoder = decoderOf(load, encoding.trim().toLowerCase());
-            if (decoder !== undefined)
-                body = body.pipe(decoder).on("error", fail);
-        }
-        receiver.head({ status, contentType: headerOf(rawHeaders, "content-type"), rawHeaders });
-        body.on("data", ({ buffer, byteOffset, length }) => {
-            // The bytes of messages are views of this array, and a Buffer has other methods than a Uint8Array.
-            if (!isOver)
-                receiver.chunk(new Uint8Array(buffer, byteOffset, length));
-        });
-        body.on("end", () => {
+    let body = {
+        write(bytes) {
+            const room = isOver ? undefined : receiver.chunk(bytes);
+            if (room === undefined || isReceived || parser.part === "end")
+                return;
+            socket.pause().setTimeout(0);
+            void room.then(() => isReceived || socket.resume().setTimeout(silenceMs));
+        },
+        end() {
             if (isOver)
                 return;
             isOver = true;
             receiver.end();
-        });
+        },
+    };
+    const parser = new ResponseParser({
+        head(head) {
+            for (const encoding of headerOf(head.rawHeaders, "content-encoding")?.split(",") ?? []) {
+                const next = body;
+                const decoder = decoderOf(load, encoding.trim().toLowerCase())?.on("error", fail);
+                decoder?.on("data", (bytes) => (isOver ? decoder.destroy() : next.write(new Uint8Array(bytes))));
+                body = decoder?.on("end", () => next.end()) ?? body;
+            }
+            const keptSeconds = /timeout=(\d+)/.exec(headerOf(head.rawHeaders, "keep-alive") ?? "")?.[1];
+            if (keptSeconds !== undefined)
+                keepMs = Math.min(idleMs, (Number(keptSeconds) - 1) * 1000);
+            if (!isOver)
+                receiver.head(head);
+        },
+        chunk: (bytes) => body.write(bytes),
     });
+    connection.reader = {
+        read(bytes) {
+            try {
+                parser.read(bytes);
+            }
+            catch (error) {
+                return fail(error);
+            }
+            if (isOver)
+                return;
+            if (parser.part !== "end")
+                return leavePlace();
+            isReceived = true;
+            connection.reader = undefined;
+            // A server may answer before it has read the whole request.
+            const mayKeep = parser.keepsAlive && socket.writableLength === 0;
+            if (mayKeep && keepMs > 0 && pool.idle.length < idleMax) {
+                socket.resume().unref().setTimeout(keepMs);
+                connection.keptUntilMs = Date.now() + keepMs;
+                pool.idle.push(connection);
+            }
+            else
+                socket.destroy();
+            leavePlace();
+            body.end();
+        },
+        close(error) {
+            connection.reader = undefined;
+            if (error === undefined && parser.part === "unbounded")
+                body.end();
+            else
+                fail(error ?? new Error("the connection was closed without an answer"));
+        },
+    };
     return cancel;
-}
-function watchSilence(request) {
-    const { socket } = request;
-    const stepMs = connectMs - idleMs;
-    let { bytesRead } = socket;
-    let silentMs = idleMs;
-    const timer = setInterval(() => {
-        const isActive = socket.bytesRead !== bytesRead || socket.writableLength > 0;
-        silentMs = isActive ? 0 : silentMs + stepMs;
-        ({ bytesRead } = socket);
-        if (socket.connecting || socket.secureConnecting === true)
-            request.destroy(new Error("the connection timed out"));
-        else if (silentMs >= silenceMs)
-            request.destroy(new Error(`no answer for ${silenceMs / 1000} s`));
-    }, stepMs);
-    request.on("close", () => clearInterval(timer));
 }
 function decoderOf(load, encoding) {
     const zlib = load("node:zlib");
@@ -108,12 +180,4 @@ function decoderOf(load, encoding) {
         return undefined;
     // Proxies name an encoding for empty bodies too.
     return zlib.createUnzip({ finishFlush: zlib.constants.Z_SYNC_FLUSH });
-}
-function headerOf(rawHeaders, name) {
-    for (let at = 0; at < rawHeaders.length; at += 2) {
-        const found = rawHeaders[at];
-        if (found?.length === name.length && found.toLowerCase() === name)
-            return rawHeaders[at + 1];
-    }
-    return undefined;
 }

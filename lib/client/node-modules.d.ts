@@ -4,46 +4,54 @@
  *
  * @module
  */
-export interface NodeSocket {
-    readonly connecting: boolean;
-    /** True during the handshake of TLS. */
-    readonly secureConnecting?: boolean;
-    readonly bytesRead: number;
-    readonly writableLength: number;
+export interface NodeBytes extends Uint8Array {
+    toString(encoding?: "latin1", start?: number, end?: number): string;
 }
 export interface NodeReadable {
-    on(event: "data", listener: (chunk: Uint8Array) => void): this;
-    on(event: "end", listener: () => void): this;
-    on(event: "error", listener: (error: Error) => void): this;
-    pipe(destination: NodeReadable): NodeReadable;
+    on(event: "data", listener: (chunk: NodeBytes) => void): this;
+    on(event: string, listener: (value?: unknown) => void): this;
 }
+export interface NodeDuplex extends NodeReadable {
+    write(bytes: Uint8Array): void;
+    end(): void;
+    destroy(): void;
+}
+export interface NodeSocket extends NodeDuplex {
+    readonly writableLength: number;
+    setNoDelay(isOn: boolean): this;
+    setKeepAlive(isOn: boolean, delayMs: number): this;
+    setTimeout(silenceMs: number): this;
+    pause(): this;
+    resume(): this;
+    ref(): this;
+    unref(): this;
+}
+/** @deprecated The client does not use `node:http`. */
 export interface NodeResponse extends NodeReadable {
     readonly statusCode: number;
-    /** Names and values in turn. */
     readonly rawHeaders: readonly string[];
 }
-export interface NodeRequest {
+/** @deprecated The client does not use `node:http`. */
+export interface NodeRequest extends NodeDuplex {
     readonly socket: NodeSocket;
-    on(event: "response", listener: (response: NodeResponse) => void): this;
-    on(event: "error", listener: (error: Error) => void): this;
-    on(event: "timeout" | "close", listener: () => void): this;
-    end(body: Uint8Array): void;
-    destroy(error?: Error): void;
 }
 interface NodeModules {
-    "node:http": {
-        readonly Agent: new (options: object) => object;
-        readonly ClientRequest: new (options: object) => NodeRequest;
+    "node:net": {
+        connect(options: object): NodeSocket;
+        isIP(host: string): number;
     };
-    "node:https": {
-        readonly Agent: new (options: object) => object;
+    "node:process": {
+        readonly env: Readonly<Record<string, string | undefined>>;
+    };
+    "node:tls": {
+        connect(options: object): NodeSocket;
     };
     "node:zlib": {
         readonly constants: {
             readonly Z_SYNC_FLUSH: number;
         };
-        createUnzip(options: object): NodeReadable;
-        createBrotliDecompress(): NodeReadable;
+        createUnzip(options: object): NodeDuplex;
+        createBrotliDecompress(): NodeDuplex;
     };
     "node:timers/promises": {
         readonly scheduler: {

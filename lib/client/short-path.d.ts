@@ -1,5 +1,5 @@
 /**
- * Unary calls without fetch and without the transport of Connect, which under Node cost several times as much as the request.
+ * Unary calls and watches without fetch and without the transport of Connect, which cost several times as much as the request.
  *
  * @module
  */
@@ -14,5 +14,5 @@ export interface ShortPathParts {
     /** Runs a task at the end of the turn of the event loop. */
     readonly schedule: (task: () => void) => void;
 }
-/** Returns a transport that leaves streams, and calls with headers of their own, to `general`. */
+/** Returns a transport that leaves other streams, and calls with headers of their own, to `general`. */
 export declare function withShortPath(general: Transport, { sender, token, isUsable, schedule }: ShortPathParts): Transport;

@@ -3,9 +3,12 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.js";
 import { asError } from "../core/errors.js";
 import { ContextService } from "../gen/converge/context/v1/context_pb.js";
+import { orAborted } from "../tasks/or-aborted.js";
 import { AppendQueue } from "./append-queue.js";
+import { envelope } from "./envelope-reader.js";
 import { askForToken } from "./token.js";
 import { UnaryCall } from "./unary-call.js";
+import { watchCall } from "./watch-call.js";
 export function withShortPath(general, { sender, token, isUsable, schedule }) {
     const appends = new AppendQueue(sender, schedule);
     const fixedToken = typeof token === "function" ? "" : bearerText(token);
@@ -21,7 +24,14 @@ export function withShortPath(general, { sender, token, isUsable, schedule }) {
         sender.send(call);
     };
     return {
-        stream: (...given) => general.stream(...given),
+        async stream(method, signal, timeoutMs, header, input, values) {
+            const isPlainWatch = isWatch(method) && timeoutMs === undefined && header === undefined;
+            if (!isPlainWatch || signal?.aborted !== false || !isUsable())
+                return await general.stream(method, signal, timeoutMs, header, input, values);
+            const body = envelope(serialize(method.input, (await input[Symbol.asyncIterator]().next()).value));
+            const text = typeof token === "function" ? await orAborted(askForToken(token), signal) : fixedToken;
+            return (await watchCall(sender, { method, body, token: text, timeoutMs }, signal));
+        },
         async unary(method, signal, timeoutMs, header, input, values) {
             if (header !== undefined || !isUsable())
                 return await general.unary(method, signal, timeoutMs, header, input, values);
@@ -47,6 +57,9 @@ function serialize(schema, input) {
 }
 function isRepeatableAppend(method, input) {
     return (method === ContextService.method.append && "idempotencyKey" in input && Boolean(input.idempotencyKey));
+}
+function isWatch(method) {
+    return method === ContextService.method.watch;
 }
 function isRead(method) {
     return method === ContextService.method.get;

@@ -4,8 +4,25 @@
  *
  * @module
  */
-/** Names of the gRPC status codes this ledger uses. */
-export type ErrorCode = "CANCELLED" | "INVALID_ARGUMENT" | "DEADLINE_EXCEEDED" | "NOT_FOUND" | "ALREADY_EXISTS" | "RESOURCE_EXHAUSTED" | "FAILED_PRECONDITION" | "ABORTED" | "OUT_OF_RANGE" | "UNIMPLEMENTED" | "INTERNAL" | "UNAVAILABLE" | "DATA_LOSS" | "UNAUTHENTICATED" | "PERMISSION_DENIED";
+/** The gRPC status codes this ledger uses, as google.rpc.Code numbers them. */
+export declare const codeNumbers: {
+    readonly CANCELLED: 1;
+    readonly INVALID_ARGUMENT: 3;
+    readonly DEADLINE_EXCEEDED: 4;
+    readonly NOT_FOUND: 5;
+    readonly ALREADY_EXISTS: 6;
+    readonly PERMISSION_DENIED: 7;
+    readonly RESOURCE_EXHAUSTED: 8;
+    readonly FAILED_PRECONDITION: 9;
+    readonly ABORTED: 10;
+    readonly OUT_OF_RANGE: 11;
+    readonly UNIMPLEMENTED: 12;
+    readonly INTERNAL: 13;
+    readonly UNAVAILABLE: 14;
+    readonly DATA_LOSS: 15;
+    readonly UNAUTHENTICATED: 16;
+};
+export type ErrorCode = keyof typeof codeNumbers;
 /** What a program can know about a failure beside its code. */
 export interface ErrorFacts {
     /** UPPER_SNAKE_CASE, stable, unique per cause: what programs switch on. */

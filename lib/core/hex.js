@@ -1,3 +1,4 @@
+import { encodeUtf8, textIfUtf8 } from "./utf8.js";
 const digits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 export function hex(bytes) {
     // Not every runtime has it yet. https://tc39.es/proposal-arraybuffer-base64/
@@ -19,4 +20,11 @@ export function unhex(text) {
     for (let i = 0; i < bytes.length; i += 1)
         bytes[i] = Number.parseInt(text.slice(2 * i, 2 * i + 2), 16);
     return bytes;
+}
+export function hexOfText(text) {
+    return hex(encodeUtf8(text));
+}
+export function textOfHex(text, bytesMax = Infinity) {
+    const bytes = text === undefined || text.length > 2 * bytesMax ? undefined : unhex(text);
+    return bytes && textIfUtf8(bytes);
 }

@@ -1,3 +1,4 @@
+import { checkReceived } from "./lamport.js";
 import { refused } from "./reasons.js";
 import { causesText } from "./causes.js";
 import { causesBytes, checkCauses } from "./check-causes.js";
@@ -22,9 +23,7 @@ export function checkAppend(input) {
     const keyBytes = checkName("key", key, limits.keyBytesMax);
     if (payload.length > limits.payloadBytesMax)
         throw payloadTooLarge(payload.length);
-    if (receivedLamport < 0n || receivedLamport > limits.lamportMax) {
-        throw refused("RECEIVED_LAMPORT_OUT_OF_RANGE", `received_lamport ${receivedLamport} is not between 0 and 2^62`, { field: "received_lamport", value: receivedLamport, limit: limits.lamportMax });
-    }
+    checkReceived(receivedLamport);
     checkIdempotencyKey(idempotencyKey);
     const { metadata, bytes: metadataBytes } = checkMetadata(input.metadata);
     const bytes = payload.length + keyBytes + metadataBytes;
@@ -66,15 +65,6 @@ const authorMetadata = lastResult((author) => ({
     bytes: authorMetadataName.length + utf8Length(author),
 }));
 export function checkInputs(inputs) {
-    if (inputs.length > limits.batchEntriesMax)
-        throw batchTooLong(inputs.length);
-    const checked = [];
-    for (const input of inputs)
-        checked.push(checkAppend(input));
-    checkBatch(checked);
-    return checked;
-}
-export function checkBatch(inputs) {
     if (inputs.length === 0) {
         throw refused("BATCH_EMPTY", "entries is empty", {
             field: "entries",
@@ -84,11 +74,13 @@ export function checkBatch(inputs) {
     }
     if (inputs.length > limits.batchEntriesMax)
         throw batchTooLong(inputs.length);
+    const checked = inputs.map((input) => checkAppend(input));
     let bytes = 0;
-    for (const input of inputs)
+    for (const input of checked)
         bytes += input.bytes;
     if (bytes > limits.batchBytesMax)
         throw batchTooLarge(`holds ${bytes} bytes of payloads, keys and metadata`, bytes, limits.batchBytesMax);
+    return checked;
 }
 export function checkIdempotencyKey(key) {
     if (key !== "")

@@ -1,3 +1,7 @@
+function afterTurn(task) {
+    const { setImmediate = setTimeout } = globalThis;
+    ("EdgeRuntime" in globalThis ? setTimeout : setImmediate)(task);
+}
 export class Outbox {
     #ledger;
     #boxes = new Map();
@@ -17,7 +21,6 @@ export class Outbox {
         return await stored;
     }
     #call(contextId, box) {
-        clearTimeout(box.timer);
         const taken = box.waiting.splice(0);
         const entries = taken.flatMap((each) => each.entries);
         const subjects = taken.map((each) => each.subject);
@@ -38,6 +41,9 @@ export class Outbox {
         if (box.waiting.length === 0)
             this.#boxes.delete(contextId);
         else
-            box.timer = setTimeout(() => this.#call(contextId, box), 1);
+            afterTurn(() => {
+                if (box.calls === 0 && box.waiting.length > 0)
+                    this.#call(contextId, box);
+            });
     }
 }

@@ -40,8 +40,6 @@ export interface CheckedPair {
     readonly second: Checkpoint;
     /** Of both. At least one of each. */
     readonly signatures: readonly SignatureToVerify[];
-    /** Signatures by keys that were not given, as `<name>+<key id>`. */
-    readonly unknown: readonly string[];
     /** A sentence without a full stop. */
     readonly message: string;
 }

@@ -57,13 +57,11 @@ export function checkCheckpointPair(pair) {
         return { kind: "mismatch", part: "origin", message };
     }
     const signatures = [];
-    const unknown = [];
     for (const { note, checkpoint } of opened) {
         const matched = matchKeys(note, checkpoint.origin, keys);
         if (typeof matched === "string")
             return { kind: "mismatch", part: "key", message: matched };
         signatures.push(...matched.signatures);
-        unknown.push(...matched.unknown);
     }
     const compared = compare(first.checkpoint, second.checkpoint, hashes, hasher);
     if (generations !== undefined && compared.kind !== "same" && compared.kind !== "grown") {
@@ -73,7 +71,7 @@ export function checkCheckpointPair(pair) {
     }
     if (compared.kind === "mismatch")
         return compared;
-    return { ...compared, first: first.checkpoint, second: second.checkpoint, signatures, unknown };
+    return { ...compared, first: first.checkpoint, second: second.checkpoint, signatures };
 }
 function compare(first, second, hashes, hasher) {
     const { origin, size } = first;
