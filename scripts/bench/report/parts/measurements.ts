@@ -34,6 +34,9 @@ interface StoreMeasurement extends Measurement<FilledStore> {
   readonly takesPart: (filled: FilledStore) => boolean;
 }
 
+/** One caller makes few calls, and a JIT compiles their code only after several thousand. */
+const loneWarmUpTurns = 4;
+
 export function measurementOf(bench: Bench, comparison: Comparison): StoreMeasurement {
   const measurements: Record<Comparison, StoreMeasurement> = {
     reads: {
@@ -45,6 +48,7 @@ export function measurementOf(bench: Bench, comparison: Comparison): StoreMeasur
     delivery: {
       name: "live delivery",
       share: 0.15,
+      warmUpTurns: loneWarmUpTurns,
       takesPart: ({ store }) => store.follow !== undefined,
       turn: async ({ store }, seconds) => {
         const result = await deliveryTurn(store, seconds);
@@ -55,6 +59,7 @@ export function measurementOf(bench: Bench, comparison: Comparison): StoreMeasur
     writer: {
       name: "one writer",
       share: 0.15,
+      warmUpTurns: loneWarmUpTurns,
       takesPart: () => true,
       turn: async ({ appends, store, isRestarted }, seconds) => {
         const result = await agentLoad(bench, { ...appends, seconds, concurrency: oneCaller });

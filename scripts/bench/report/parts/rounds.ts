@@ -20,6 +20,8 @@ export interface Measurement<Kind extends Entrant> {
   readonly name: string;
   /** The length of a turn, as a share of `--agent-seconds`. */
   readonly share: number;
+  /** The length of the warm-up, in turns; 0.3 unless given. */
+  readonly warmUpTurns?: number;
   turn(entrant: Kind, seconds: number): Promise<TurnResult>;
 }
 
@@ -29,9 +31,6 @@ interface Tally<Kind extends Entrant> {
   expected: number;
   readonly rounds: Figures[];
 }
-
-/** The part of a turn that warms a system up. */
-const warmUpShare = 0.3;
 
 /**
  * Warms each system up, then gives each one turn a round. A system whose turn throws, or that does not store exactly
@@ -60,7 +59,7 @@ export async function measureInRounds<Kind extends Entrant>(
 
   await forEach(async (tally) => {
     tally.expected = await tally.entrant.store.storedEntries();
-    tally.expected += (await measurement.turn(tally.entrant, seconds * warmUpShare)).appended;
+    tally.expected += (await measurement.turn(tally.entrant, seconds * (measurement.warmUpTurns ?? 0.3))).appended;
   });
   for (let round = 0; round < bench.rounds; round++)
     await forEach(async (tally) => {
