@@ -59,7 +59,9 @@ export async function measureInRounds<Kind extends Entrant>(
 
   await forEach(async (tally) => {
     tally.expected = await tally.entrant.store.storedEntries();
-    tally.expected += (await measurement.turn(tally.entrant, seconds * (measurement.warmUpTurns ?? 0.3))).appended;
+    tally.expected += (
+      await measurement.turn(tally.entrant, seconds * (measurement.warmUpTurns ?? 0.3))
+    ).appended;
   });
   for (let round = 0; round < bench.rounds; round++)
     await forEach(async (tally) => {
