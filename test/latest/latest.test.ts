@@ -376,6 +376,8 @@ test("damage and a silent node fail the call, unless gaps are allowed", async ()
   const kept = callOf(world);
   await latest(kept);
   damage(world, "unreadable");
+  // The read cache still has the intact entry.
+  world.ledger.inside.cache.forget("a");
   expect(places(await latest(kept, { allowGaps: true }))).toEqual(["b@1"]);
   expect((await failureOf(latest(callOf(world)))).code).toBe("DATA_LOSS");
   const page = await latest(callOf(world, { ledger: withSilentNode(world.ledger) }), { allowGaps: true });

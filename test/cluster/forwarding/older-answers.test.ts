@@ -9,6 +9,12 @@ import { sized } from "../../support/sized.ts";
 const unset = { afterSequence: 0n, limit: 0, maxBytes: 0, minSequence: 0n, resumeToken: new Uint8Array() };
 const keys = Array.from({ length: 60 }, (_, i) => (i % 9 === 0 ? "rare" : "often"));
 
+/** An entry from the read cache has its encoding with it, and one from the store does not. */
+function withoutCachedFields(result: GetResult): GetResult {
+  const entries = result.entries.map(({ sequence, contentHash, wire }) => ({ sequence, contentHash, wire }));
+  return { ...result, entries };
+}
+
 describe("an answer of a node that ignores newest_first and before_sequence", () => {
   test("becomes what was asked for, whatever that was", async () => {
     const { ledger } = ledgerWorld();
@@ -32,7 +38,7 @@ describe("an answer of a node that ignores newest_first and before_sequence", ()
       fc.asyncProperty(asked, async (parts) => {
         const request: GetRequest = { contextId: "c", ...unset, ...parts };
         const answer = await completed(request, await fromOlder(request), fromOlder);
-        expect(answer).toEqual(await ledger.get(request));
+        expect(withoutCachedFields(answer)).toEqual(withoutCachedFields(await ledger.get(request)));
       }),
       { numRuns: sized(60, 150), seed: 1 },
     );
@@ -49,6 +55,7 @@ describe("an answer of a node that ignores newest_first and before_sequence", ()
     const first = await fromOlder({ ...asked, limit: 1 });
     await expect(completed(asked, first, fromOlder)).rejects.toThrow("over 67108864 bytes");
     const cut = { ...asked, maxBytes: 9 * 1024 * 1024 };
-    expect(await completed(cut, first, fromOlder)).toEqual(await ledger.get(cut));
+    const answer = await completed(cut, first, fromOlder);
+    expect(withoutCachedFields(answer)).toEqual(withoutCachedFields(await ledger.get(cut)));
   });
 });
