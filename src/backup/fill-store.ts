@@ -10,7 +10,7 @@ import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "../damage/read-head-record.ts";
-import { pagesOf } from "../damage/stored-rows.ts";
+import { logPages, pagesOf } from "../damage/stored-rows.ts";
 import { verifyStore } from "../damage/verify-data.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import { type File, PieceSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
@@ -37,7 +37,9 @@ const hashesPerRead = 4096;
 export async function fillStore(filling: Filling): Promise<number> {
   const { backup, store, hasher } = filling;
   const { checkpoint } = backup.manifest;
-  const heads = await headsIn(store);
+  const heads = new Map<string, Head>();
+  for await (const page of logPages(store, contextsPerPage))
+    for (const { contextId, head } of page) heads.set(contextId, head);
   const isResumed = heads.size > 0;
   const generations = await copyPieces(filling, heads);
   for (const { contextId, generation } of backup.logs.values())
@@ -66,21 +68,10 @@ export async function fillStore(filling: Filling): Promise<number> {
   return signed.reduce((most, { generation }) => Math.max(most, generation), 0);
 }
 
-async function headsIn(store: Store): Promise<Map<string, Head | undefined>> {
-  const heads = new Map<string, Head | undefined>();
-  for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
-    const page = await store.list({ prefix: "", startAfter, limit: contextsPerPage });
-    for (const { contextId, head } of page) heads.set(contextId, head);
-    startAfter = page.at(-1)?.contextId;
-  }
-  const nodeHead = await store.head(nodeLogId);
-  return nodeHead === undefined ? heads : heads.set(nodeLogId, nodeHead);
-}
-
 /** Returns generations for the contexts that the manifest calls lost. Any other that is missing is damage. */
 async function copyPieces(
   { backup, store, hasher, progress }: Filling,
-  heads: Map<string, Head | undefined>,
+  heads: Map<string, Head>,
 ): Promise<Map<string, number>> {
   const { place, manifest, logs } = backup;
   const { entries: total } = summaryOf(backup);
@@ -119,7 +110,6 @@ async function verify(
   const { entries: total } = summaryOf(backup);
   const whole: WholeStore = {
     ...store,
-    contexts: (startAfter, limit) => store.list({ prefix: "", startAfter, limit }),
     // Both were derived from the entries a moment ago.
     misplacedIds: () => [],
     signedHeads: () => [],

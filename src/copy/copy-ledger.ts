@@ -11,7 +11,7 @@ import type { Hash, Hasher } from "../core/hasher.ts";
 import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { orderFault } from "../damage/order-audit.ts";
-import { contextPages } from "../damage/stored-rows.ts";
+import { contextPages, logPages } from "../damage/stored-rows.ts";
 import { bareVerification } from "../damage/verification.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import {
@@ -165,9 +165,7 @@ class Copy {
     const [ours, theirs] = await Promise.all([source.nodeId(), target.nodeId()]);
     // A file of the first format has none.
     const ledgerId = ours.length === 0 ? theirs : ours;
-    const contexts: WholeStore["contexts"] = (startAfter, limit) =>
-      target.list({ prefix: "", startAfter, limit });
-    for await (const page of logsOf({ contexts, head: (id) => target.head(id) })) {
+    for await (const page of logPages(target, contextsPerPage)) {
       if (!sameBytes(ledgerId, theirs)) throw new Error("the target holds another ledger; name an empty one");
       await inLanes(page, lanes, async ({ contextId, head: { log, latest } }) => {
         const head = await source.head(contextId);
@@ -242,7 +240,7 @@ class Copy {
   async verify(total: number): Promise<void> {
     const verification = bareVerification(this.target, this.hasher);
     let done = 0;
-    for await (const page of logsOf(this.source)) {
+    for await (const page of logPages(this.source, contextsPerPage)) {
       await inLanes(page, lanes, async ({ contextId, head }) => {
         const wrong = (what: string): Error =>
           new Error(
@@ -280,13 +278,4 @@ class Copy {
 function* pagesOf<Item>(items: readonly Item[]): Generator<readonly Item[], void> {
   for (let first = 0; first < items.length; first += contextsPerPage)
     yield items.slice(first, first + contextsPerPage);
-}
-
-/** Yields all contexts in pages, then the log of logs. */
-async function* logsOf(
-  store: Pick<WholeStore, "contexts" | "head">,
-): AsyncGenerator<readonly StoredContext[], void> {
-  yield* contextPages(store, contextsPerPage);
-  const head = await store.head(nodeLogId);
-  if (head !== undefined) yield [{ contextId: nodeLogId, head }];
 }

@@ -7,25 +7,17 @@
  * @module
  */
 
+import { compareCodePoints } from "../core/entry.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import { encodeUtf8 } from "../core/utf8.ts";
-import type { OrderedChange, Store, WholeStore } from "../ledger/store-port.ts";
+import type { OrderedChange, Store } from "../ledger/store-port.ts";
 import { orderRemedy, startOf } from "../store/order-damage.ts";
 
-export type AuditedStore = Pick<Store, "order" | "changes"> & Pick<WholeStore, "contexts">;
+export type AuditedStore = Pick<Store, "order" | "changes" | "list">;
 
 /** Is told how many rows were read. Resolves with false to end the audit without a finding. */
 export type AuditPace = (rows: number) => Promise<boolean>;
 
 const pageRows = 1000;
-
-export function auditedStore(store: Pick<Store, "order" | "changes" | "list">): AuditedStore {
-  return {
-    order: () => store.order(),
-    changes: (range) => store.changes(range),
-    contexts: (startAfter, limit) => store.list({ prefix: "", startAfter, limit }),
-  };
-}
 
 /** Returns what is wrong with the order, if anything. The store may be written meanwhile. Rejects with StoreError. */
 export async function orderFault(
@@ -83,7 +75,7 @@ class OrderAudit {
 
   /** Takes one page of heads out of the sum. Returns its last id, or undefined if no page follows. */
   async subtractHeads(after: string): Promise<string | undefined> {
-    const contexts = await this.#store.contexts(after, pageRows);
+    const contexts = await this.#store.list({ prefix: "", startAfter: after, limit: pageRows });
     const last = contexts[pageRows - 1]?.contextId;
     const sizes = new Map(contexts.map(({ contextId, head }) => [contextId, head.latest]));
     // Commits since the last page. The contexts of earlier pages are settled, and those of this page get the size that the order has.
@@ -104,7 +96,7 @@ class OrderAudit {
 }
 
 function isAfter(id: string, other: string): boolean {
-  return Buffer.compare(encodeUtf8(id), encodeUtf8(other)) > 0;
+  return compareCodePoints(id, other) > 0;
 }
 
 /** Returns 32 bits, and 0 for the size 0. */

@@ -8,7 +8,7 @@
 import { limits } from "../core/limits.ts";
 import type { Random } from "../core/ports.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
-import { auditedStore, type AuditPace, orderFault } from "./order-audit.ts";
+import { type AuditPace, orderFault } from "./order-audit.ts";
 import { ScrubPace, turnEntries, weightOf, workOf } from "./scrub-pace.ts";
 import { randomStart } from "./scrub-start.ts";
 import { isDamage } from "./verification-page.ts";
@@ -224,7 +224,7 @@ export class Scrubber {
     };
     try {
       const isIntact = await this.#screener?.isOrderIntact(pace);
-      const fault = isIntact ? undefined : await orderFault(auditedStore(store), pace);
+      const fault = isIntact ? undefined : await orderFault(store, pace);
       if (!this.#isStopped) damage.orderAudited(fault);
     } catch (error) {
       // An older file that cannot be written has no order yet.

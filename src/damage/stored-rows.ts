@@ -1,5 +1,11 @@
 import { limits } from "../core/limits.ts";
-import type { ReadRange, Store, StoredContext, StoredEntry, WholeStore } from "../ledger/store-port.ts";
+import {
+  nodeLogId,
+  type ReadRange,
+  type Store,
+  type StoredContext,
+  type StoredEntry,
+} from "../ledger/store-port.ts";
 
 /** Yields a range of a log in pages. Throws StoreError. */
 export async function* pagesOf(
@@ -16,12 +22,22 @@ export async function* pagesOf(
 
 /** Yields all contexts in pages of `limit`. Throws StoreError. */
 export async function* contextPages(
-  store: Pick<WholeStore, "contexts">,
+  store: Pick<Store, "list">,
   limit: number,
 ): AsyncGenerator<readonly StoredContext[], void> {
   for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
-    const page: readonly StoredContext[] = await store.contexts(startAfter, limit);
+    const page: readonly StoredContext[] = await store.list({ prefix: "", startAfter, limit });
     if (page.length > 0) yield page;
     startAfter = page.at(-1)?.contextId;
   }
+}
+
+/** Yields all contexts, and then the log of logs. */
+export async function* logPages(
+  store: Pick<Store, "list" | "head">,
+  limit: number,
+): AsyncGenerator<readonly StoredContext[], void> {
+  yield* contextPages(store, limit);
+  const head = await store.head(nodeLogId);
+  if (head !== undefined) yield [{ contextId: nodeLogId, head }];
 }

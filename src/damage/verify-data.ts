@@ -6,9 +6,9 @@
  */
 
 import type { ConsumerRow } from "../core/consumer.ts";
+import { compareCodePoints } from "../core/entry.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
-import { encodeUtf8 } from "../core/utf8.ts";
 import { OrderCursors } from "../ledger/order/order-cursor.ts";
 import { orderFault } from "./order-audit.ts";
 import { readHeadRecord } from "./read-head-record.ts";
@@ -128,14 +128,14 @@ class DataVerification {
     for (let after = ""; ;) {
       let page: readonly StoredContext[];
       try {
-        page = await this.#store.contexts(after, contextsPerPage);
+        page = await this.#store.list({ prefix: "", startAfter: after, limit: contextsPerPage });
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
         return `the contexts after ${JSON.stringify(after)}: ${error.message}`;
       }
       for (const { contextId, head } of page) {
         // Else a damaged file could lead round and round.
-        if (Buffer.compare(encodeUtf8(contextId), encodeUtf8(after)) <= 0)
+        if (compareCodePoints(contextId, after) <= 0)
           return `the contexts after ${JSON.stringify(after)} are not in order`;
         this.sums.contexts += 1;
         this.sums.entries += head.latest;

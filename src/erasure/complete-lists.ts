@@ -1,4 +1,4 @@
-import { auditedStore, orderFault } from "../damage/order-audit.ts";
+import { orderFault } from "../damage/order-audit.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import { isBadPage } from "../ledger/order/order-pages.ts";
 
@@ -13,7 +13,7 @@ export function createListCheck(parts: Pick<LedgerInside, "store" | "clock" | "d
   let audit: Promise<boolean> | undefined;
   return async (signal) => {
     const goesOn = (): Promise<boolean> => parts.clock.yield().then(() => !signal.aborted);
-    audit ??= orderFault(auditedStore(parts.store), goesOn).then(
+    audit ??= orderFault(parts.store, goesOn).then(
       (fault) => {
         if (signal.aborted) audit = undefined;
         return fault === undefined && !signal.aborted;

@@ -469,10 +469,8 @@ export interface StoreNews {
 /** Reads of all that a store has, for those who verify or copy it. They reject with StoreError. */
 export interface WholeStore extends Pick<
   Store,
-  "head" | "read" | "totals" | "contentHashes" | "subtreeRoots" | "signedHead" | "nodeId"
+  "head" | "read" | "list" | "totals" | "contentHashes" | "subtreeRoots" | "signedHead" | "nodeId"
 > {
-  /** Returns contexts after an id in the byte order of their ids; the log of logs is not among them. */
-  contexts(startAfter: string, limit: number): Awaitable<readonly StoredContext[]>;
   /** Returns at most 100 sequences of entries that are found under an id that is not their own. */
   misplacedIds(log: number): Awaitable<readonly number[]>;
   /** Returns signed heads in the byte order of their contexts; the empty id is the log of logs. */

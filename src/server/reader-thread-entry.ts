@@ -6,7 +6,7 @@
 
 import { getEnvironmentData } from "node:worker_threads";
 import type { Hasher } from "../core/hasher.ts";
-import { auditedStore, orderFault } from "../damage/order-audit.ts";
+import { orderFault } from "../damage/order-audit.ts";
 import { workOf } from "../damage/scrub-pace.ts";
 import { inTurns } from "../damage/scrubber.ts";
 import { bareVerification } from "../damage/verification.ts";
@@ -57,7 +57,7 @@ function threadReads(hasher: Hasher): ThreadReads {
       return page.at(-1)?.contextId;
     },
     batch: (manifest, limits, hasRemovals) => readBatch({ ...source, hasRemovals }, manifest, limits),
-    isOrderIntact: async (pace) => (await orderFault(auditedStore(store), pace)) === undefined,
+    isOrderIntact: async (pace) => (await orderFault(store, pace)) === undefined,
     async release(isFinal) {
       connection?.close();
       connection = undefined;

@@ -8,7 +8,7 @@ import type { Database } from "bun:sqlite";
 import type { ConsumerRow } from "../core/consumer.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import type { SignedHead, Store, StoredContext, WholeStore } from "../ledger/store-port.ts";
+import type { SignedHead, Store, WholeStore } from "../ledger/store-port.ts";
 import { OrderReader } from "./commit-order.ts";
 import { consumerColumns, consumerOfValues } from "./consumer-columns.ts";
 import { dataPaths } from "./data-directory.ts";
@@ -31,7 +31,6 @@ export interface OfflineStore
   faults(): readonly string[];
   /** Tells whether it is one node of a cluster of several. */
   isOfCluster(): boolean;
-  contexts(startAfter: string, limit: number): readonly StoredContext[];
   signedHeads(startAfter: string | undefined, limit: number): readonly SignedHead[];
 }
 
@@ -72,8 +71,7 @@ function offlineStore({ db, schema, loss, [Symbol.dispose]: close }: UnchangedLe
     head: async (contextId) => withTail("read a context's head", () => heads.head(contextId)),
     read: async (range) =>
       withTail(`read entries after ${range.after} of log ${range.log}`, () => reader.read(range)),
-    contexts: (startAfter, limit) =>
-      withTail("list contexts", () => heads.list({ prefix: "", startAfter, limit })),
+    list: async (range) => withTail("list contexts", () => heads.list(range)),
     totals: async () => withTail("read the totals", () => file.totals()),
     contentHashes: async (log, first, count) =>
       withTail(`read hashes of log ${log}`, () => reader.contentHashes(log, first, count)),

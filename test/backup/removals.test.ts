@@ -28,8 +28,7 @@ function ofStore(
   { store }: MemoryServer,
   read: Store["read"] = (range) => store.read(range),
 ): Promise<Source> {
-  const contexts = (startAfter: string, limit: number) => store.list({ prefix: "", startAfter, limit });
-  return storeSource({ contexts, read, nodeId: () => store.nodeId() }, hasher);
+  return storeSource({ list: (range) => store.list(range), read, nodeId: () => store.nodeId() }, hasher);
 }
 
 async function ofBackup(server: MemoryServer): Promise<Source> {

@@ -1,7 +1,7 @@
 import type { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { ConsumerPositions } from "../../src/copy/consumer-positions.ts";
-import { auditedStore, type AuditedStore, orderFault } from "../../src/damage/order-audit.ts";
+import { type AuditedStore, orderFault } from "../../src/damage/order-audit.ts";
 import { Scrubber } from "../../src/damage/scrubber.ts";
 import { changedIds } from "../../src/ledger/changed-contexts.ts";
 import { OrderCursors } from "../../src/ledger/order/order-cursor.ts";
@@ -62,7 +62,7 @@ test("any flipped bit in the rows of the order is harmless, or is noticed by a r
     if (Bun.deepEquals(got, all)) continue;
     // Without a failure, the row names the next entry of another context, which the follower is then told is missing.
     if (!got.hasFailed) expect(got.entries.at(-1), name).toMatch(/^orders\/[12] 3-4$/);
-    expect(await orderFault(auditedStore(store)).catch(String), name).toContain("commit order");
+    expect(await orderFault(store).catch(String), name).toContain("commit order");
     failures += Number(got.hasFailed);
   }
   expect(failures).toBeGreaterThan(100);
@@ -102,7 +102,7 @@ describe("a row that names another context, which has such entries too,", () => 
   test("is found by the audit, also where each page has one row", async () => {
     const store = storeOn(damaged());
     const changes: Store["changes"] = (range) => store.changes({ ...range, limit: 1 });
-    expect(await orderFault({ ...auditedStore(store), changes })).toContain("does not fit the heads");
+    expect(await orderFault({ ...store, changes })).toContain("does not fit the heads");
   });
 
   test("is reported by verify --data and by the scrub", async () => {
@@ -174,11 +174,10 @@ test("the audit finds nothing while contexts are created, grow and are removed b
       else await store.commit(sampleAppend(contextId, from, from?.log ?? store.newLog(), 2));
     }
   };
-  const { order, changes, contexts } = auditedStore(store);
   const busy: AuditedStore = {
-    order,
-    changes: (range) => write().then(() => changes(range)),
-    contexts: (...range) => write().then(() => contexts(...range)),
+    order: () => store.order(),
+    changes: (range) => write().then(() => store.changes(range)),
+    list: (range) => write().then(() => store.list(range)),
   };
   expect(await orderFault(busy)).toBeUndefined();
 });

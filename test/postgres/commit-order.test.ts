@@ -1,6 +1,6 @@
 import { SQL } from "bun";
 import { expect, test } from "bun:test";
-import { auditedStore, orderFault } from "../../src/damage/order-audit.ts";
+import { orderFault } from "../../src/damage/order-audit.ts";
 import type { Commit, Store } from "../../src/ledger/store-port.ts";
 import { headsPerPass } from "../../src/store/postgres/commit-order.ts";
 import { commitArguments, commitSql } from "../../src/store/postgres/commit-statement.ts";
@@ -45,12 +45,12 @@ describePostgres("the order over all contexts in PostgreSQL", (server) => {
       await server().sql(manyHeads("fast", count), url);
       const early = await entriesInOrder(a.store);
       expect([early.length, new Set(early).size]).toEqual([count, count]);
-      expect(await orderFault(auditedStore(b.store))).toBeUndefined();
+      expect(await orderFault(b.store)).toBeUndefined();
       await failing.end("ROLLBACK");
       await slow.end("COMMIT");
       await append(b.store, "slow", 1);
       await server().sql(manyHeads("later", count), url);
-      expect(await orderFault(auditedStore(a.store))).toBeUndefined();
+      expect(await orderFault(a.store)).toBeUndefined();
       const all = await entriesInOrder(b.store);
       expect(all.slice(0, count + 3)).toEqual([...early, "slow@1", "slow@2", "slow@3"]);
       expect([all.length, new Set(all).size]).toEqual([2 * count + 3, 2 * count + 3]);
@@ -73,7 +73,7 @@ describePostgres("the order over all contexts in PostgreSQL", (server) => {
     const follow = async (store: Store): Promise<string[]> => {
       const seen: string[] = [];
       await until("all entries have come", async () => {
-        expect(await orderFault(auditedStore(store))).toBeUndefined();
+        expect(await orderFault(store)).toBeUndefined();
         return seen.push(...(await entriesInOrder(store, { after: seen.length }))) >= total;
       });
       return seen;

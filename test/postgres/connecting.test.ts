@@ -63,7 +63,9 @@ describePostgres("connecting", (server) => {
       const { store, postgres } = opened;
       const [rows, to] = [sampleRows(1, 1, 3), sampleHead(1, 3)];
       await store.commit({ rows, heads: [{ contextId: "ä\\", from: undefined, to }] });
-      expect(await store.contexts("", 9)).toEqual([{ contextId: "ä\\", head: to }]);
+      expect(await store.list({ prefix: "", startAfter: "", limit: 9 })).toEqual([
+        { contextId: "ä\\", head: to },
+      ]);
       const read = await store.read({ log: 1, after: 0, through: 3, entriesMax: 9, bytesMax: 1e6 });
       expect(read.map(({ wire }) => wire)).toEqual(rows.map(({ wire }) => wire));
       expect(await postgres.execute("SHOW idle_session_timeout")).toEqual([["0"]]);

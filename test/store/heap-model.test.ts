@@ -1,7 +1,7 @@
 /** Random changes, merges and crashes of a file, against arrays. */
 
 import { expect, test } from "bun:test";
-import { auditedStore, orderFault } from "../../src/damage/order-audit.ts";
+import { orderFault } from "../../src/damage/order-audit.ts";
 import { readsOf } from "../../src/store/sqlite-store.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { headOf, HeapModel, type ModelContext } from "./heap-model.ts";
@@ -171,7 +171,7 @@ test.each(seeds)("a file has what the model has through merges and crashes, seed
   for (const context of model.contexts.values()) model.expectContext(context);
   model.expectLists();
   model.expectOrder();
-  expect(await orderFault(auditedStore(readsOf(async (work) => work(model.reader))))).toBeUndefined();
+  expect(await orderFault(readsOf(async (work) => work(model.reader)))).toBeUndefined();
   model.expectSound();
   const entries = model.reader.totals().entries;
   expect(model.number("SELECT (SELECT total(count) FROM heap) + (SELECT total(count) FROM block)")).toBe(

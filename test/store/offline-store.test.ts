@@ -37,7 +37,8 @@ describe("openOfflineStore()", () => {
     {
       using first = openOfflineStore(directory.path);
       using second = openOfflineStore(directory.path);
-      expect([first.contexts("", 1), second.contexts("", 1)]).toEqual([[], []]);
+      const range = { prefix: "", startAfter: "", limit: 1 };
+      expect([await first.list(range), await second.list(range)]).toEqual([[], []]);
       const opening = openSqliteStore({ directory: directory.path, workerUrl });
       await expect(opening).rejects.toMatchObject({ kind: "locked" });
     }
@@ -51,9 +52,8 @@ describe("openOfflineStore()", () => {
     expect(before).toContain("ledger.db-wal");
     {
       using store = openOfflineStore(crashed.path);
-      expect(store.contexts("", 10).map(({ contextId, head }) => [contextId, head.latest])).toEqual([
-        ["c", 1],
-      ]);
+      const contexts = await store.list({ prefix: "", startAfter: "", limit: 10 });
+      expect(contexts.map(({ contextId, head }) => [contextId, head.latest])).toEqual([["c", 1]]);
     }
     expect(readdirSync(crashed.path).sort()).toEqual(before);
   });

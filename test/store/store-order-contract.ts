@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { auditedStore, orderFault } from "../../src/damage/order-audit.ts";
+import { orderFault } from "../../src/damage/order-audit.ts";
 import {
   type Commit,
   type LastChangedRange,
@@ -104,7 +104,7 @@ export function testStoreOrder(withStore: WithStore): void {
         const ids = Array.from({ length: 300 }, (_, index) => `c${index}`);
         await createAll(store, ids, () => 1n);
         await append(store, "c7", 2);
-        expect(await orderFault(auditedStore(store))).toBeUndefined();
+        expect(await orderFault(store)).toBeUndefined();
         const all = await entriesInOrder(store);
         expect(all.toSorted()).toEqual([...ids.map((id) => `${id}@1`), "c7@2", "c7@3"].toSorted());
         for (const limit of [50, 128, 301]) expect(await entriesInOrder(store, { limit })).toEqual(all);

@@ -9,7 +9,7 @@ import type { StoredContext, WholeStore } from "../../ledger/store-port.ts";
 import { type ReadRows, RemovalFinder, revokedKey } from "./removal-finder.ts";
 import type { Removal, RemovalSource } from "./removal.ts";
 
-type ReadStore = Pick<WholeStore, "contexts" | "read" | "nodeId">;
+type ReadStore = Pick<WholeStore, "list" | "read" | "nodeId">;
 
 const contextsPerPage = 1000;
 

@@ -69,7 +69,6 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
     read: sharedPages(query, erasures),
     // One after the other: at once they would take the connections from the calls of clients.
     readTogether: (reads) => Array.fromAsync(reads, (read) => read()),
-    contexts: (startAfter, limit) => list({ prefix: "", startAfter, limit }),
     contentHashes: (log, first, count) => subtreeRoots(log, 0, first, count),
     async head(contextId) {
       const row = await head(contextId);
