@@ -8,6 +8,7 @@
 import type { ConsumerRow } from "../core/consumer.ts";
 import { LedgerError } from "../core/errors.ts";
 import { sameBytes } from "../core/same-bytes.ts";
+import { unlessThrown } from "../core/unless-thrown.ts";
 import {
   hashPrefixBytes,
   noHashPrefix,
@@ -151,12 +152,8 @@ async function positionOf(source: SourceStore, { prefix, cursor }: ConsumerRow):
 
 /** Returns the marks of a cursor that are past the beginning. */
 function marksOf(prefix: string, cursor: string): readonly OrderMark[] {
-  try {
-    return new OrderCursors(prefix).parse(cursor, "cursor").filter(({ position }) => position > 0);
-  } catch (error) {
-    if (error instanceof LedgerError) return [];
-    throw error;
-  }
+  const marks = unlessThrown(() => new OrderCursors(prefix).parse(cursor, "cursor"), LedgerError) ?? [];
+  return marks.filter(({ position }) => position > 0);
 }
 
 /** A source that was rolled back has another entry at the position. */

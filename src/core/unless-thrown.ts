@@ -1,11 +1,15 @@
 import { decodeUtf8 } from "./utf8.ts";
 
-/** Returns undefined if `read` throws, for input that may be missing or malformed. */
-export function unlessThrown<Value>(read: () => Value): Value | undefined {
+/** Returns undefined if `read` throws, for input that may be missing or malformed. With `kind`, other errors are thrown again. */
+export function unlessThrown<Value>(
+  read: () => Value,
+  kind?: new (...args: never[]) => Error,
+): Value | undefined {
   try {
     return read();
-  } catch {
-    return undefined;
+  } catch (error) {
+    if (kind === undefined || error instanceof kind) return undefined;
+    throw error;
   }
 }
 

@@ -6,6 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { progressContextId } from "../core/own-contexts.ts";
+import { unlessThrown } from "../core/unless-thrown.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
 import type { SavedSchedules, ScheduleState } from "../erasure/context-schedule.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
@@ -25,7 +26,7 @@ export function savedSchedules(
   return {
     async load(name) {
       const [entry] = (await reader.newest(await keyOf(name))).entries;
-      return entry && stateOf(entry.payload);
+      return entry && unlessThrown(() => stateOf(entry.payload));
     },
     async save(name, { mark, buckets }) {
       const value = { mark, buckets: buckets.map((pair) => pair.map(String)) };
@@ -36,14 +37,7 @@ export function savedSchedules(
 
 /** Returns undefined for a payload that is no saved state. */
 function stateOf(payload: Uint8Array): ScheduleState | undefined {
-  try {
-    const { mark, buckets } = JSON.parse(decodeUtf8(payload)) as {
-      mark: unknown;
-      buckets: [string, string][];
-    };
-    if (typeof mark !== "string") return undefined;
-    return { mark, buckets: buckets.map(([bucket, dueNs]) => [BigInt(bucket), BigInt(dueNs)]) };
-  } catch {
-    return undefined;
-  }
+  const { mark, buckets } = JSON.parse(decodeUtf8(payload)) as { mark: unknown; buckets: [string, string][] };
+  if (typeof mark !== "string") return undefined;
+  return { mark, buckets: buckets.map(([bucket, dueNs]) => [BigInt(bucket), BigInt(dueNs)]) };
 }

@@ -6,6 +6,7 @@
 
 import type { Database } from "bun:sqlite";
 import { type Frontier, hashBytes } from "../../core/hasher.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 import { loadTreeHasher, type TreeHasher } from "../../hash/tree-hasher.ts";
 import { emptyFrontier, oneBits } from "../../proofs/merkle/frontier.ts";
 import { growTrees } from "../../proofs/merkle/grow-trees.ts";
@@ -183,24 +184,15 @@ export class LogMerger {
       const nodes = Math.floor(size / subtreeLeaves(level));
       const count = nodes % subtreeLeaves(1);
       if (count === 0) continue;
+      // Damage that SQLite itself finds ends the transaction, so it is not caught.
       const hashes =
         level === 0
-          ? this.#contentHashes(log, nodes - count + 1, count)
+          ? unlessThrown(() => this.#entries.contentHashes(log, nodes - count + 1, count), DamageError)
           : this.#facts.subtreeRoots(log, level, nodes - count, count);
       if (hashes?.length !== hashBytes * count) return undefined;
       parts.push((core ??= loadTreeHasher()).extend(emptyFrontier, hashes, "rfc6962").subtrees);
     }
     return { size, subtrees: Bun.concatArrayBuffers(parts, Infinity, true) };
-  }
-
-  /** Damage that SQLite itself finds ends the transaction, so it is not caught. */
-  #contentHashes(log: number, first: number, count: number): Uint8Array | undefined {
-    try {
-      return this.#entries.contentHashes(log, first, count);
-    } catch (error) {
-      if (error instanceof DamageError) return undefined;
-      throw error;
-    }
   }
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { Database } from "bun:sqlite";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 import { stretchEntries } from "../entries/frame.ts";
 import { prepareAll, type Statements } from "../statements.ts";
 import type { LogPointers } from "./log-pointers.ts";
@@ -101,7 +102,8 @@ export class StretchWriter {
     const end = pointerBytes * (last % stretchEntries);
     if (end === 0) return undefined;
     const number = stretchNumber(last);
-    const pointers = this.#unlessMalformed(log, number);
+    // Damage that SQLite itself finds ends the transaction, so it is not caught.
+    const pointers = unlessThrown(() => this.#pointers.stretch(log, number), PointerDamage);
     if (pointers === undefined || pointers.subarray(end).some((byte) => byte !== 0)) return undefined;
     let start = 0;
     while (start < end && positionAt(pointers, start) === 0) start += pointerBytes;
@@ -114,16 +116,6 @@ export class StretchWriter {
     const through = this.#sql.nthHash.values(log, from, count)[0]?.[0] as number | undefined;
     this.#sql.promote.run(log, from, through ?? 2 ** 31);
     return through === undefined ? undefined : through + 1;
-  }
-
-  /** Damage that SQLite itself finds ends the transaction, so it is not caught. */
-  #unlessMalformed(log: number, number: number): Uint8Array | undefined {
-    try {
-      return this.#pointers.stretch(log, number);
-    } catch (error) {
-      if (error instanceof PointerDamage) return undefined;
-      throw error;
-    }
   }
 }
 
