@@ -1,6 +1,6 @@
-import { closeSync, constants, existsSync, mkdirSync, openSync } from "node:fs";
+import { constants, existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { fitDirectory } from "../system/replace-file.ts";
+import { fitDirectory, withFile } from "../system/replace-file.ts";
 import { type DataPaths, prepareDirectory } from "../store/data-directory.ts";
 
 /**
@@ -10,7 +10,7 @@ import { type DataPaths, prepareDirectory } from "../store/data-directory.ts";
 export function prepareForService(paths: DataPaths): void {
   try {
     makeDirectory(paths.directory);
-    if (!existsSync(paths.lock)) fit(paths.lock, openSync(paths.lock, "wx", 0o600));
+    if (!existsSync(paths.lock)) fit(paths.lock, "wx");
   } catch {
     // What keeps it from being made is told in words below.
   }
@@ -22,13 +22,9 @@ function makeDirectory(path: string): void {
   makeDirectory(dirname(path));
   mkdirSync(path, { mode: 0o700 });
   if (process.platform === "win32") return;
-  fit(path, openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW));
+  fit(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
 }
 
-function fit(path: string, descriptor: number): void {
-  try {
-    fitDirectory(descriptor, path);
-  } finally {
-    closeSync(descriptor);
-  }
+function fit(path: string, flags: string | number): void {
+  withFile(path, flags, (descriptor) => fitDirectory(descriptor, path));
 }

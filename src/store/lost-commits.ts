@@ -5,8 +5,9 @@
  * @module
  */
 
-import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { readSync, statSync } from "node:fs";
 import { uptime } from "node:os";
+import { withFile } from "../system/replace-file.ts";
 import { type DataPaths, fileBytes } from "./data-directory.ts";
 
 const header = { bytes: 32, pageBytes: 8, salt: 16, checksum: 24 };
@@ -32,8 +33,8 @@ export function lostCommits({ ledger, wal }: DataPaths): string | undefined {
   if ((fileBytes(ledger) ?? 0) === 0) return undefined;
   // The index is never synced, so after a power failure it may still count the frames of a WAL that a checkpoint has emptied.
   if (fileBytes(wal) === 0 && isFromBeforeBoot(indexPath)) return undefined;
-  const known = withFile(indexPath, readIndex);
-  const scan = withFile(wal, scanWal);
+  const known = readUnlessEmpty(indexPath, readIndex);
+  const scan = readUnlessEmpty(wal, scanWal);
   const isShort =
     known !== undefined &&
     (scan === undefined
@@ -51,14 +52,8 @@ function isFromBeforeBoot(path: string): boolean {
   return (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - 1000 * uptime();
 }
 
-function withFile<T>(path: string, read: (descriptor: number) => T): T | undefined {
-  if ((fileBytes(path) ?? 0) === 0) return undefined;
-  const descriptor = openSync(path, "r");
-  try {
-    return read(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
+function readUnlessEmpty<T>(path: string, read: (descriptor: number) => T): T | undefined {
+  return (fileBytes(path) ?? 0) === 0 ? undefined : withFile(path, "r", read);
 }
 
 /** The index is written after each commit, so it knows how many frames there were. */

@@ -6,7 +6,7 @@
 
 import { accessSync, constants, existsSync, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { systemErrorText } from "../core/errors.ts";
+import { errorCode, systemErrorText } from "../core/errors.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
 
 /** Why a file cannot be read, for a message that names it. */
@@ -72,7 +72,7 @@ function isDenied(path: string, wanted: number): boolean {
 }
 
 function isRefused(error: unknown): boolean {
-  return error instanceof Error && "code" in error && (error.code === "EACCES" || error.code === "EPERM");
+  return ["EACCES", "EPERM"].includes(errorCode(error));
 }
 
 /** Returns whose a file is and who asks for it. */
@@ -114,4 +114,10 @@ function shellWord(path: string): string {
 export function fileStamp(path: string): string {
   const stats = unlessThrown(() => statSync(path));
   return stats?.isFile() ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs};` : "";
+}
+
+/** For the `catch` of a read: returns undefined if there is no such file, and throws every other error again. */
+export function unlessMissing(error: unknown): undefined {
+  if (errorCode(error) === "ENOENT") return undefined;
+  throw error;
 }

@@ -17,6 +17,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { open } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { fileText } from "../core/text-file.ts";
 
@@ -47,14 +48,11 @@ export function linkTarget(path: string): string {
 export function replaceFile(path: string, text: string, mayReplace: () => void = () => {}): void {
   const written = `${path}.${randomBytes(8).toString("hex")}${newSuffix}`;
   try {
-    const descriptor = openSync(written, "wx", 0o600);
-    try {
+    withFile(written, "wx", (descriptor) => {
       inheritRights(descriptor, path);
       writeFileSync(descriptor, text, "latin1");
       fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    });
     mayReplace();
     renameSync(written, path);
   } catch (error) {
@@ -74,13 +72,28 @@ export function removeLeftovers(path: string): void {
 
 /** Makes the names in a directory durable, where the platform can. */
 export function syncDirectory(directory: string): void {
-  if (process.platform === "win32") return;
-  const descriptor = openSync(directory, constants.O_RDONLY);
+  if (process.platform !== "win32") withFile(directory, constants.O_RDONLY, fsyncSync);
+}
+
+/** Opens a file for the time of `work`. Only its owner can read a new one. */
+export function withFile<T>(path: string, flags: string | number, work: (descriptor: number) => T): T {
+  const descriptor = openSync(path, flags, 0o600);
   try {
-    fsyncSync(descriptor);
+    return work(descriptor);
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** Resolves when the contents are on disk. Only its owner can read a new file. */
+export async function writeDurably(
+  path: string,
+  flags: string,
+  contents: Uint8Array | string,
+): Promise<void> {
+  await using file = await open(path, flags, 0o600);
+  await file.writeFile(contents);
+  await file.sync();
 }
 
 /**

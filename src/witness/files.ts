@@ -6,6 +6,8 @@
 
 import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { unlessMissing } from "../system/file-access.ts";
+import { writeDurably } from "../system/replace-file.ts";
 
 /** The key of this node as a witness. It is good only together with the newest state of every log. */
 export const keyFile = "witness.key";
@@ -23,12 +25,7 @@ export class WitnessFiles {
 
   /** Returns undefined if there is no such file. */
   async read(name: string): Promise<string | undefined> {
-    try {
-      return await readFile(this.pathOf(name), "utf8");
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-      throw error;
-    }
+    return await readFile(this.pathOf(name), "utf8").catch(unlessMissing);
   }
 
   /** Resolves when the text is on disk. After a crash the file has its old content or all of the new. One call at a time for a name. */
@@ -36,11 +33,7 @@ export class WitnessFiles {
     const made = await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     if (made !== undefined) await syncFolder(dirname(this.#folder));
     const written = this.pathOf(`${name}.new`);
-    {
-      await using file = await open(written, "w", 0o600);
-      await file.writeFile(text);
-      await file.sync();
-    }
+    await writeDurably(written, "w", text);
     await rename(written, this.pathOf(name));
     await syncFolder(this.#folder);
   }

@@ -1,8 +1,9 @@
 import { statSync } from "node:fs";
-import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { errorCode, systemErrorText } from "../../core/errors.ts";
-import { syncDirectory } from "../../system/replace-file.ts";
+import { systemErrorText } from "../../core/errors.ts";
+import { unlessMissing } from "../../system/file-access.ts";
+import { syncDirectory, writeDurably } from "../../system/replace-file.ts";
 import type { Place } from "./place.ts";
 
 export function directoryPlace(directory: string): Place {
@@ -30,7 +31,7 @@ export function directoryPlace(directory: string): Place {
         if (made !== undefined) syncDirectory(dirname(made));
         const partial = `${path}.partial`;
         try {
-          await writeDurably(partial, bytes);
+          await writeDurably(partial, "wx", bytes);
           await rename(partial, path);
         } catch (error) {
           await rm(partial, { force: true });
@@ -44,15 +45,4 @@ export function directoryPlace(directory: string): Place {
     },
     isPrivate: (name) => at("read", name, async (path) => (statSync(path).mode & 0o077) === 0),
   };
-}
-
-async function writeDurably(path: string, bytes: Uint8Array): Promise<void> {
-  await using file = await open(path, "wx", 0o600);
-  await file.writeFile(bytes);
-  await file.sync();
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (errorCode(error) === "ENOENT") return undefined;
-  throw error;
 }
