@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Database } from "bun:sqlite";
+import type { Database, Statement } from "bun:sqlite";
 import { assert } from "../core/assert.ts";
 import { hashBytes } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
@@ -34,11 +34,7 @@ export class FactsReader implements Record<FactRead, unknown> {
   }
 
   subtreeRoots(log: number, level: number, first: number, count: number): Uint8Array {
-    const span = [log, level, first, first + count] as const;
-    return (
-      packed(this.#sql.joinedRoots.values(...span), first) ??
-      packedUntilGap(this.#sql.roots.values(...span), first)
-    );
+    return packedHashes(this.#sql.joinedRoots, this.#sql.roots, first, [log, level, first, first + count]);
   }
 
   signedHead(contextId: string): SignedHead | undefined {
@@ -67,16 +63,24 @@ export function joined(column: string): string {
   return `CAST(group_concat(${column}, '') AS BLOB)`;
 }
 
-/** Returns the joined hashes of a row `count, last position, hashes`; undefined if one is missing or has another length. */
-export function packed([row]: unknown[][], first: number): Uint8Array | undefined {
-  const [count, last, joined] = row as [bigint, bigint | null, Uint8Array | null];
+/**
+ * Returns the hashes from position `first` up to the first that is missing or has another length. Both statements take `span`.
+ * `whole` gives a row `count, last position, joined hashes`; `each` gives rows `position, hash`, and runs only if one is faulty.
+ */
+export function packedHashes(
+  whole: Statement,
+  each: Statement,
+  first: number,
+  span: readonly number[],
+): Uint8Array {
+  const [count, last, joined] = whole.values(...span)[0] as [bigint, bigint | null, Uint8Array | null];
   if (joined === null) return new Uint8Array(0);
   const isWhole = Number(last) === first + Number(count) - 1 && joined.length === Number(count) * hashBytes;
-  return isWhole ? joined : undefined;
+  return isWhole ? joined : packedUntilGap(each.values(...span), first);
 }
 
 /** Packs the hashes of rows `position, hash` up to the first that is missing or has another length. */
-export function packedUntilGap(rows: unknown[][], first: number): Uint8Array {
+function packedUntilGap(rows: unknown[][], first: number): Uint8Array {
   const hashes = new Uint8Array(rows.length * hashBytes);
   let count = 0;
   for (const [position, hash] of rows as [bigint, Uint8Array][]) {

@@ -8,7 +8,7 @@ import type { Database, Statement } from "bun:sqlite";
 import { hashBytes } from "../../core/hasher.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, StoredEntry } from "../../ledger/store-port.ts";
-import { blank, toLengths } from "../page-reader.ts";
+import { blank, toLengths } from "../blank-entries.ts";
 import { blockEntriesMax, FrameCursor, stretchEntries } from "./frame.ts";
 import { type BlockRow, blocksOfRange, lastThrough, toBlock } from "./stored-block.ts";
 

@@ -5,11 +5,18 @@
  */
 
 import type { Database } from "bun:sqlite";
+import { encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, StoredEntry } from "../../ledger/store-port.ts";
-import { joined, packed, packedUntilGap } from "../facts.ts";
-import { entryColumns, type EntryRow, PageReader, toEntry } from "../page-reader.ts";
+import { toLengths } from "../blank-entries.ts";
+import { joined, packedHashes } from "../facts.ts";
 import { queryOnce, unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
+
+interface EntryRow {
+  readonly sequence: bigint;
+  readonly content_hash: Uint8Array;
+  readonly wire: Uint8Array;
+}
 
 /** Tells if the table may have rows. After step 7 an empty one stays empty. */
 export function hasRows(db: Database): boolean {
@@ -18,24 +25,39 @@ export function hasRows(db: Database): boolean {
 
 /** The methods are those of BlockReader and BlockIds. They throw what SQLite throws. */
 export class RowReader {
-  readonly #pages: PageReader;
+  readonly #rows: Statements<ReturnType<typeof pageTexts>>;
+  readonly #lengths: Statements<ReturnType<typeof pageTexts>>;
   readonly #sql: Statements<typeof texts>;
 
   constructor(db: Database) {
-    this.#pages = new PageReader(db);
+    this.#rows = prepareAll(db, pageTexts(entryColumns));
+    // Does not touch the pages of large payloads.
+    this.#lengths = prepareAll(db, pageTexts("sequence, length(wire)"));
     this.#sql = prepareAll(db, texts);
   }
 
   read(range: ReadRange): StoredEntry[] {
-    return this.#pages.read(range);
+    const { log, after, through, key, entriesMax, bytesMax, lengthsOnly, newestFirst = false } = range;
+    const of = lengthsOnly === true ? this.#lengths : this.#rows;
+    const ofAll = newestFirst ? of.newest : of.oldest;
+    const ofKey = newestFirst ? of.newestOfKey : of.oldestOfKey;
+    const [statement, ...values] =
+      key === undefined
+        ? ([ofAll, log, after, through, entriesMax] as const)
+        : ([ofKey, log, encodeUtf8(key), after, through, entriesMax] as const);
+    if (lengthsOnly === true) return statement.values(...values).map(toLengths);
+    const page: StoredEntry[] = [];
+    let bytes = 0;
+    for (const row of statement.iterate(...values) as Iterable<EntryRow>) {
+      page.push(toEntry(row));
+      bytes += row.wire.length;
+      if (bytes >= bytesMax) break;
+    }
+    return page;
   }
 
   contentHashes(log: number, first: number, count: number): Uint8Array {
-    const span = [log, first, first + count] as const;
-    return (
-      packed(this.#sql.joinedHashes.values(...span), first) ??
-      packedUntilGap(this.#sql.hashes.values(...span), first)
-    );
+    return packedHashes(this.#sql.joinedHashes, this.#sql.hashes, first, [log, first, first + count]);
   }
 
   find(log: number, id: Uint8Array, latest: number, isErased: boolean): StoredEntry | undefined {
@@ -52,6 +74,24 @@ export class RowReader {
   }
 }
 
+function toEntry(row: EntryRow): StoredEntry {
+  return { sequence: Number(row.sequence), contentHash: row.content_hash, wire: row.wire };
+}
+
+function pageTexts(columns: string) {
+  const range = "sequence > ? AND sequence <= ? ORDER BY sequence";
+  // By itself SQLite takes the index of sequences for a key too, and reads every entry in between.
+  const ofKey = `SELECT ${columns} FROM entry INDEXED BY entry_by_key WHERE log = +? AND key = +? AND ${range}`;
+  const ofAll = `SELECT ${columns} FROM entry WHERE log = +? AND ${range}`;
+  return {
+    oldest: `${ofAll} LIMIT CAST(? AS INTEGER)`,
+    oldestOfKey: `${ofKey} LIMIT CAST(? AS INTEGER)`,
+    newest: `${ofAll} DESC LIMIT CAST(? AS INTEGER)`,
+    newestOfKey: `${ofKey} DESC LIMIT CAST(? AS INTEGER)`,
+  };
+}
+
+const entryColumns = "sequence, content_hash, wire";
 const some = "FROM entry INDEXED BY entry_by_sequence WHERE log = ? AND sequence >= ? AND sequence < ?";
 
 const texts = {

@@ -6,8 +6,8 @@
 
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import type { ReadRange, SignedHead, Store, StoredEntry, WholeStore } from "../../ledger/store-port.ts";
+import { toLengths } from "../blank-entries.ts";
 import { idsLookedAtMax, repeatedAmong } from "../facts.ts";
-import { toLengths } from "../page-reader.ts";
 import { endOfPrefix } from "../end-of-prefix.ts";
 import { headColumns, toContext, toHead } from "../heads/head-columns.ts";
 import { toErased, toPending } from "../sqlite-reader.ts";
