@@ -163,8 +163,8 @@ async function readStored<T>(
   const reader = new SqliteReader(paths.ledger);
   try {
     return await read({
-      nodeId: async () => reader.fact("nodeId"),
-      signedHead: async (contextId) => reader.fact("signedHead", contextId),
+      nodeId: async () => reader.nodeId(),
+      signedHead: async (contextId) => reader.signedHead(contextId),
     });
   } finally {
     reader.close();

@@ -10,22 +10,12 @@ import { assert } from "../core/assert.ts";
 import { hashBytes } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
-import type { CommitExtras, RepeatedId, SignedHead, Store } from "../ledger/store-port.ts";
-import { ConsumersWriter } from "./sqlite-consumers.ts";
+import type { CommitExtras, RepeatedId, SignedHead } from "../ledger/store-port.ts";
+import { consumerColumns, consumerValues } from "./consumer-columns.ts";
 import { prepareAll, type Statements } from "./statements.ts";
 
-/** What each read of a fact is called when it fails. */
-export const factReads = {
-  subtreeRoots: "read subtrees",
-  signedHead: "read a signed head",
-  damaged: "read which entries are damaged",
-  nodeId: "read the ledger's id",
-} as const satisfies Partial<Record<keyof Store, string>>;
-
-export type FactRead = keyof typeof factReads;
-
 /** Throws what SQLite throws. */
-export class FactsReader implements Record<FactRead, unknown> {
+export class FactsReader {
   readonly #sql: Statements<typeof readTexts>;
   #nodeId: Uint8Array | undefined;
 
@@ -117,11 +107,9 @@ export function repeatedAmong(ids: readonly Uint8Array[]): RepeatedId {
 
 export class FactsWriter {
   readonly #sql: Statements<typeof writeTexts>;
-  readonly #consumers: ConsumersWriter;
 
   constructor(db: Database) {
     this.#sql = prepareAll(db, writeTexts);
-    this.#consumers = new ConsumersWriter(db);
   }
 
   /**
@@ -143,7 +131,10 @@ export class FactsWriter {
       if (!damaged) this.#sql.clearDamaged.run(log, sequence);
       else if (sequence <= lastOf(log)) this.#sql.setDamaged.run(log, sequence);
     }
-    this.#consumers.write(consumers);
+    for (const { kind, row } of consumers) {
+      if (kind === "put") this.#sql.putConsumer.run(...consumerValues(row));
+      else this.#sql.dropConsumer.run(encodeUtf8(row.name), row.savedAtNs);
+    }
   }
 
   /** A context is gone: what was signed of it is not of the next one with its id. */
@@ -171,6 +162,11 @@ const writeTexts = {
   clearDamaged: "DELETE FROM damaged WHERE log = ? AND sequence = ?",
   deleteSubtrees: "DELETE FROM subtree WHERE log = ? AND level = ? AND position >= ?",
   deleteDamaged: "DELETE FROM damaged WHERE log = ? AND sequence > ?",
+  putConsumer: `INSERT INTO consumer (${consumerColumns}) VALUES (?, ?, ?, ?, ?, ?)
+       ON CONFLICT (name) DO UPDATE SET prefix = excluded.prefix, key = excluded.key, cursor = excluded.cursor,
+         saved_at_ns = excluded.saved_at_ns, is_deleted = excluded.is_deleted
+       WHERE excluded.saved_at_ns > saved_at_ns`,
+  dropConsumer: "DELETE FROM consumer WHERE name = ? AND saved_at_ns <= ?",
 };
 
 /** The highest level on which a log of 2^53 - 1 entries can have a full subtree. */

@@ -11,20 +11,21 @@ import {
   type ChangeRange,
   type CommitOrder,
   type Erased,
-  type LastChangedRange,
-  type StoredContext,
   type Head,
+  type LastChangedRange,
   type ListRange,
   type PendingErasure,
   type ReadRange,
   type RepeatedId,
+  type SignedHead,
+  type StoredContext,
   type StoredEntry,
   StoreError,
   type Totals,
   type UnloggedContext,
 } from "../ledger/store-port.ts";
 import { OrderReader } from "./commit-order.ts";
-import { type FactRead, factReads, FactsReader } from "./facts.ts";
+import { FactsReader } from "./facts.ts";
 import { FileReaders } from "./file-readers.ts";
 import { LastChanged } from "./heads/last-changed.ts";
 import { UnloggedHeads } from "./heads/unlogged-heads.ts";
@@ -167,15 +168,20 @@ export class SqliteReader {
     );
   }
 
-  /** Reads what is kept beside the entries. */
-  fact<Name extends FactRead>(
-    name: Name,
-    ...args: Parameters<FactsReader[Name]>
-  ): ReturnType<FactsReader[Name]> {
-    return this.#reading(
-      factReads[name],
-      () => Reflect.apply(this.#facts[name], this.#facts, args) as ReturnType<FactsReader[Name]>,
-    );
+  subtreeRoots(log: number, level: number, first: number, count: number): Uint8Array {
+    return this.#reading("read subtrees", () => this.#facts.subtreeRoots(log, level, first, count));
+  }
+
+  signedHead(contextId: string): SignedHead | undefined {
+    return this.#reading("read a signed head", () => this.#facts.signedHead(contextId));
+  }
+
+  damaged(limit: number): ReturnType<FactsReader["damaged"]> {
+    return this.#reading("read which entries are damaged", () => this.#facts.damaged(limit));
+  }
+
+  nodeId(): Uint8Array {
+    return this.#reading("read the ledger's id", () => this.#facts.nodeId());
   }
 
   /** Reads tables of other parts of the server. Each text is prepared when it is needed first: there are few. */

@@ -10,7 +10,6 @@ import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
 import { singleFlight } from "../tasks/serial.ts";
 import { requireServable } from "./copy-marks.ts";
 import { dataPaths, fileBytes } from "./data-directory.ts";
-import { type FactRead, factReads, type FactsReader } from "./facts.ts";
 import { unpacking } from "./heap/packed-entries.ts";
 import { IdFilters } from "./id-filters.ts";
 import type { IndexWrite } from "./indexes/index-writer.ts";
@@ -114,10 +113,6 @@ type Reads = Omit<Store, "head" | "newLog" | "commit" | "discard" | "erase" | "w
 
 /** Returns the reads of a store; `read` does each with the reader of its file. */
 export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<T>): Reads {
-  const facts = Object.keys(factReads).map((name) => [
-    name,
-    (...args: Parameters<FactsReader[FactRead]>) => read((reader) => reader.fact(name as FactRead, ...args)),
-  ]);
   return {
     read: (range) => read((reader) => reader.read(range)),
     readTogether: async (reads) =>
@@ -135,7 +130,10 @@ export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<
     erased: (logs) => read((reader) => reader.erased(logs)),
     inheritedAccess: () => read((reader) => reader.inheritedAccess()),
     query: (...query) => read((reader) => reader.query(...query)),
-    ...(Object.fromEntries(facts) as Pick<Store, FactRead>),
+    subtreeRoots: (...span) => read((reader) => reader.subtreeRoots(...span)),
+    signedHead: (contextId) => read((reader) => reader.signedHead(contextId)),
+    damaged: (limit) => read((reader) => reader.damaged(limit)),
+    nodeId: () => read((reader) => reader.nodeId()),
   };
 }
 

@@ -66,7 +66,7 @@ test.each([
   model.mergeAll();
   expectWhole(model);
   model.expectSound();
-  expect(model.reader.fact("subtreeRoots", model.context("a").log, 1, 0, 9)).toHaveLength(32);
+  expect(model.reader.subtreeRoots(model.context("a").log, 1, 0, 9)).toHaveLength(32);
 });
 
 test.each([
@@ -186,7 +186,7 @@ test("a frontier that was computed from a wrong root is given up when the root i
   using model = new HeapModel(Infinity);
   model.append(["a"], 300);
   model.mergeAll();
-  const right = model.reader.fact("subtreeRoots", 1, 1, 0, 1);
+  const right = model.reader.subtreeRoots(1, 1, 0, 1);
   model.db.run("UPDATE head SET frontier = NULL");
   for (const root of [new Uint8Array(32), right]) {
     model.commit({ subtrees: [{ log: 1, level: 1, index: 0, root }] });

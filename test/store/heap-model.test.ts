@@ -195,7 +195,7 @@ test("a crash after each step of a pass loses nothing, of a busy context or of m
       model.expectContext(model.context(contextId), 97);
     model.mergeAll();
     const { log } = model.context(`busy ${steps}`);
-    expect(model.reader.fact("subtreeRoots", log, 1, 0, 99)).toHaveLength(32 * 17);
+    expect(model.reader.subtreeRoots(log, 1, 0, 99)).toHaveLength(32 * 17);
   }
   model.expectSound();
 });

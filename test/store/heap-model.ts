@@ -186,7 +186,7 @@ export class HeapModel implements Disposable {
   /** Stored roots are right, and verification finds nothing. */
   expectSound(): void {
     for (const { log, rows } of this.contexts.values()) {
-      const roots = this.reader.fact("subtreeRoots", log, 1, 0, 1000);
+      const roots = this.reader.subtreeRoots(log, 1, 0, 1000);
       const tiles = Array.from({ length: roots.length / 32 }, (_, tile) =>
         rows.slice(256 * tile, 256 * (tile + 1)),
       );

@@ -59,7 +59,7 @@ describe("a ledger file", () => {
       using directory = temporaryDirectory();
       using open = openWriter(directory.path);
       const reader = new SqliteReader(open.paths.ledger);
-      const id = reader.fact("nodeId").toHex();
+      const id = reader.nodeId().toHex();
       reader.close();
       return id;
     });
@@ -121,7 +121,7 @@ describe("a ledger file", () => {
     db.run("PRAGMA journal_mode = WAL");
     migrate(db, "ledger.db", migrations.slice(0, 2));
     const reader = new SqliteReader(path);
-    expect(reader.fact("nodeId").length).toBe(16);
+    expect(reader.nodeId().length).toBe(16);
     await expect(kept(reader).roster()).rejects.toThrow(StoreError);
     reader.close();
   });

@@ -73,7 +73,7 @@ export function problemsThroughMerge(open: OpenWriter, acknowledged: number): st
     ...before,
     ...problemsOf(reader, acknowledged).map((problem) => `after the merge: ${problem}`),
     ...heapFaults(open.db, open.writer.heap.view, 9),
-    ...(reader.fact("subtreeRoots", busyLog, 1, 0, 999).toHex() === roots ? [] : ["subtrees"]),
+    ...(reader.subtreeRoots(busyLog, 1, 0, 999).toHex() === roots ? [] : ["subtrees"]),
     ...(open.number("SELECT count(*) FROM digest") === 0 ? [] : ["digests are left"]),
   ];
 }

@@ -38,7 +38,7 @@ test.each(migrations.slice(0, -1).map(({ version }) => version))(
         expect(reader.unlogged(9)).toHaveLength(2);
         expect(reader.totals()).toEqual({ contexts: 2, entries: 272, bytes: 16 * 272 });
       }
-      expect(reader.fact("subtreeRoots", 1, 1, 0, 9)).toEqual(sampleSubtree(1, 0).root);
+      expect(reader.subtreeRoots(1, 1, 0, 9)).toEqual(sampleSubtree(1, 0).root);
       const inOrder = stored.map(({ sequence }) => `c1@${sequence}`).toSpliced(250, 0, "c2@1", "c2@2");
       expect(await entriesInOrder({ changes: async (range) => reader.changes(range) })).toEqual(inOrder);
 
