@@ -55,10 +55,8 @@ export type SqliteStore = OpenStore & IndexFile;
  * file system is read-only, is opened to be read; commits then fail until it can be written. Throws StoreOpenError.
  */
 export async function openSqliteStore(options: SqliteStoreOptions): Promise<SqliteStore> {
-  const { directory, expectExisting = false, synchronous = "FULL", onProblem = ignore } = options;
-  if (options.isCopy !== true) requireServable(directory);
-  const given = { ...options, expectExisting, synchronous, onProblem };
-  return sqliteStore(await StoreAccess.open(given), dataPaths(directory).wal);
+  if (options.isCopy !== true) requireServable(options.directory);
+  return sqliteStore(await StoreAccess.open(options), dataPaths(options.directory).wal);
 }
 
 function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
@@ -160,8 +158,4 @@ class FileTotals implements Totals {
   get walBytes(): number {
     return fileBytes(this.#wal) ?? 0;
   }
-}
-
-function ignore(): void {
-  // Without a listener, problems that are tried again stay silent.
 }

@@ -20,9 +20,6 @@ import { OpenFiles } from "./wipe/page-file.ts";
 import { openingHindrance } from "./write-hindrance.ts";
 import { WriterClient, type WriterTroubles } from "./writer-client.ts";
 
-type StoreAccessOptions = SqliteStoreOptions &
-  Required<Pick<SqliteStoreOptions, "expectExisting" | "synchronous" | "onProblem">>;
-
 /** How often it looks whether something can be written. */
 const lookMs = 1000;
 /** How long it waits after an attempt that needed more space than there was. */
@@ -39,7 +36,7 @@ const refusals = {
 export class StoreAccess {
   /** Resolves with the reason if nothing can be written any more before the store was opened again. */
   readonly crashed: Promise<Error>;
-  readonly #options: StoreAccessOptions;
+  readonly #options: SqliteStoreOptions;
   readonly #paths: DataPaths;
   readonly #files = new OpenFiles();
   #reportCrash: (error: Error) => void = () => undefined;
@@ -55,18 +52,18 @@ export class StoreAccess {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #reopening: Promise<void> | undefined;
 
-  private constructor(options: StoreAccessOptions) {
+  private constructor(options: SqliteStoreOptions) {
     this.#options = options;
     this.#paths = dataPaths(options.directory);
     this.crashed = new Promise((resolve) => (this.#reportCrash = resolve));
   }
 
   /** Throws StoreOpenError. */
-  static async open(options: StoreAccessOptions): Promise<StoreAccess> {
+  static async open(options: SqliteStoreOptions): Promise<StoreAccess> {
     const access = new StoreAccess(options);
     await access.#open();
     const warning = options.expectExisting ? undefined : networkWarning(options.directory);
-    if (warning !== undefined) options.onProblem(warning);
+    if (warning !== undefined) options.onProblem?.(warning);
     return access;
   }
 
@@ -147,7 +144,7 @@ export class StoreAccess {
   }
 
   async #openToWrite(): Promise<void> {
-    const { workerUrl, synchronous } = this.#options;
+    const { workerUrl, synchronous = "FULL" } = this.#options;
     const { directory } = this.#paths;
     prepareDirectory(this.#paths);
     const lock = (this.#lock ??= DirectoryLock.acquire(this.#paths));
@@ -158,7 +155,7 @@ export class StoreAccess {
     const writer = new WriterClient(workerUrl, (news) => this.#tell(news));
     let reader: SqliteReader | undefined;
     try {
-      const expectExisting = lock.marked || this.#options.expectExisting;
+      const expectExisting = lock.marked || this.#options.expectExisting === true;
       const nextLog = await writer.open(this.#paths, { expectExisting, synchronous });
       reader = openReader(this.#paths.ledger);
       if (!expectExisting) lock.mark();
@@ -181,7 +178,7 @@ export class StoreAccess {
     this.#hasLookedForLoss = true;
     const detail = lostCommits(this.#paths);
     if (detail === undefined) return;
-    if (notices === undefined) onProblem(detail);
+    if (notices === undefined) onProblem?.(detail);
     else notices.raise("lost-commits", { ok: true, detail });
   }
 
@@ -232,7 +229,7 @@ export class StoreAccess {
     const { notices, onProblem } = this.#options;
     const { problem, shortage } = (this.#troubles = { ...this.#troubles, ...news });
     if (notices === undefined) {
-      if (news.problem !== undefined) onProblem(news.problem);
+      if (news.problem !== undefined) onProblem?.(news.problem);
     } else if (shortage !== undefined)
       notices.raise(noticeName, {
         ok: false,

@@ -13,7 +13,7 @@ import { blank } from "../blank-entries.ts";
 import { hasOwnId } from "../entries/block-ids.ts";
 import { entriesOf, withBlanks } from "../entries/block-reader.ts";
 import { FrameCursor, idHash } from "../entries/frame.ts";
-import { type BlockRow, idSeedOf, toBlock } from "../entries/stored-block.ts";
+import { type BlockRow, toBlock } from "../entries/stored-block.ts";
 import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
 import { contentSize, heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
@@ -25,14 +25,11 @@ import { TailIds } from "./tail-ids.ts";
 
 /** Methods take the state of the log, and throw what SQLite throws, and DamageError. */
 export class HeapReader {
-  readonly #db: Database;
   readonly #pointers: LogPointers;
   readonly #tailIds: TailIds;
   readonly #sql: Statements<typeof texts>;
-  #knownSeed: number | undefined;
 
   constructor(db: Database, tail: Tail, pointers: LogPointers) {
-    this.#db = db;
     this.#pointers = pointers;
     this.#tailIds = new TailIds(tail);
     this.#sql = prepareAll(db, texts, "numbers");
@@ -89,7 +86,7 @@ export class HeapReader {
 
   /** Returns the first entry with this id. */
   find(state: LogState, id: Uint8Array): StoredEntry | undefined {
-    const hash = idHash(this.#seed, id);
+    const hash = idHash(this.#pointers.seed, id);
     const { log, stored } = state;
     const spans =
       stored === 0 ? [] : [...this.#pointers.storedSpans(state, { log, after: 0, through: stored }, hash)];
@@ -122,7 +119,7 @@ export class HeapReader {
 
   /** Yields the sequences in a range of the entries with a key, and rarely of others. */
   *sequencesOfKey(state: LogState | undefined, range: SpanRange, key: Uint8Array): Generator<number> {
-    const hash = keyHash(this.#seed, key);
+    const hash = keyHash(this.#pointers.seed, key);
     for (const { bytes, at, first, count } of this.#pointers.spans(state, range, hash))
       for (let index = Math.max(0, range.after + 1 - first); index < count; index += 1)
         if (keyHashAt(bytes, at + pointerBytes * index) === hash) yield first + index;
@@ -134,7 +131,7 @@ export class HeapReader {
     range: SpanRange,
     key?: Uint8Array,
   ): Generator<[position: number, sequence: number]> {
-    const hash = key && keyHash(this.#seed, key);
+    const hash = key && keyHash(this.#pointers.seed, key);
     let before = 0;
     for (const { bytes, at, first, count } of this.#pointers.spans(state, range, hash)) {
       const from = Math.max(0, range.after + 1 - first);
@@ -150,13 +147,8 @@ export class HeapReader {
     }
   }
 
-  /** Read late, so that damage there does not keep a file from being verified. */
-  get #seed(): number {
-    return (this.#knownSeed ??= idSeedOf(this.#db));
-  }
-
   #isListed(state: LogState, sequence: number, id: Uint8Array): boolean {
-    const hash = idHash(this.#seed, id);
+    const hash = idHash(this.#pointers.seed, id);
     for (const { bytes, at, first } of this.#pointers.spans(
       state,
       { log: state.log, after: sequence - 1, through: sequence },
@@ -176,7 +168,7 @@ export class HeapReader {
       while (cursor.next() && cursor.sequence < sequence);
       const found = cursor.id();
       // To pass over the entry could store a retry twice.
-      if (found === undefined || idHash(this.#seed, found) !== hash)
+      if (found === undefined || idHash(this.#pointers.seed, found) !== hash)
         throw new DamageError(`entry ${sequence} does not have the id that it is listed under`);
       if (sameBytes(found, id)) return { sequence, contentHash: cursor.contentHash(), wire: cursor.wire() };
     }

@@ -54,6 +54,11 @@ export class LogPointers {
     this.#sql = prepareAll(db, texts, "numbers");
   }
 
+  /** The seed of the hashes in pointers. Read late, so that damage there does not keep a file from being verified. */
+  get seed(): number {
+    return (this.#seed ??= idSeedOf(this.#db));
+  }
+
   /** Returns undefined if no head names the log. All its pointers are in `stretch` then, and `finder` may lack them. */
   stateOf(log: number): LogState | undefined {
     const [row] = this.#sql.state.values(log) as [number, number, number, Uint8Array | null][];
@@ -102,7 +107,7 @@ export class LogPointers {
         const hash = idHashAt(bytes, at + pointerBytes * index);
         if (hash !== undefined) hashes.push(hash);
       }
-    return { seed: (this.#seed ??= idSeedOf(this.#db)), after, hashes };
+    return { seed: this.seed, after, hashes };
   }
 
   /** Returns the 64 pointers of a row of `stretch`. */

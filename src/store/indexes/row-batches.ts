@@ -16,14 +16,21 @@ export interface RowBatch {
 /** A row costs a transaction about as much as this many further bytes. */
 export const rowOverheadBytes = 256;
 
-/** Yields at least one batch. A row that is larger than `bytesMax` is a batch of its own. */
-export function* rowBatches(rows: readonly SegmentRow[], bytesMax: number): Generator<RowBatch, void> {
+/** The pause between two transactions of one call, in which commits have the writer and the disk. */
+export const restMs = 1;
+
+/** Yields at least one batch, with pauses between them. A row that is larger than `bytesMax` is a batch of its own. */
+export async function* rowBatches(
+  rows: readonly SegmentRow[],
+  bytesMax: number,
+): AsyncGenerator<RowBatch, void> {
   let first = 0;
   let bytes = 0;
   for (const [at, row] of rows.entries()) {
     const rowBytes = row.bytes.length + rowOverheadBytes;
     if (at > first && bytes + rowBytes > bytesMax) {
       yield batchOf(rows.slice(first, at));
+      await Bun.sleep(restMs);
       first = at;
       bytes = 0;
     }

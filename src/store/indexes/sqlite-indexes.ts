@@ -18,10 +18,8 @@ import { sqliteCode } from "../sqlite-failure.ts";
 import type { IndexFile } from "../sqlite-store.ts";
 import { damagedIndexError } from "./index-damage.ts";
 import { type IndexWrite, transactionBytes } from "./index-writer.ts";
-import { rowBatches, rowOverheadBytes } from "./row-batches.ts";
+import { restMs, rowBatches, rowOverheadBytes } from "./row-batches.ts";
 
-/** The pause between two transactions of one call, in which commits have the writer and the disk. */
-const restMs = 1;
 /** Reads let the event loop turn after so many bytes. */
 const turnBytes = 256 * 1024;
 
@@ -50,10 +48,7 @@ export class SqliteIndexes implements IndexStore {
     rows: readonly SegmentRow[],
     purpose: StagePurpose = "new",
   ): Promise<boolean> {
-    let isFirst = true;
-    for (const batch of rowBatches(rows, purpose === "patched" ? Infinity : transactionBytes)) {
-      if (!isFirst) await Bun.sleep(restMs);
-      isFirst = false;
+    for await (const batch of rowBatches(rows, purpose === "patched" ? Infinity : transactionBytes)) {
       if (!(await this.#write({ kind: "stage", index, version, segment, rows: batch, purpose })))
         return false;
     }

@@ -6,15 +6,12 @@
 
 import { randomUUID } from "node:crypto";
 import type { IndexStore } from "../../derived/index-store.ts";
-import { rowBatches } from "../indexes/row-batches.ts";
+import { restMs, rowBatches } from "../indexes/row-batches.ts";
 import { array, type Parameter, type Query } from "./connection.ts";
 import { theRow } from "./presence.ts";
 
 /** Reads of entries share the connections, and the next commit flushes what a statement has written. */
 const perStatement = { stagedBytes: 256 * 1024, droppedRows: 64, readRows: 128 };
-
-/** The pause between two writing statements of one call. */
-const restMs = 1;
 
 const stageSql = "SELECT ledger.stage_index_rows($1, $2, $3, $4, $5, $6)";
 const publishSql = "SELECT ledger.publish_index($1, $2, $3, $4)";
@@ -35,10 +32,7 @@ export function postgresIndexes(query: Query): IndexStore {
     },
     async stage(index, version, segment, rows, purpose) {
       const bytesMax = purpose === "patched" ? Infinity : perStatement.stagedBytes;
-      let isFirst = true;
-      for (const { numbers, ends, bytes } of rowBatches(rows, bytesMax)) {
-        if (!isFirst) await Bun.sleep(restMs);
-        isFirst = false;
+      for await (const { numbers, ends, bytes } of rowBatches(rows, bytesMax)) {
         if (!(await ask(stageSql, index, version, BigInt(segment), array(numbers), array(ends), bytes)))
           return false;
       }
