@@ -12,17 +12,6 @@ import type { Committer } from "../ledger/committer.ts";
 import type { DamageObserver } from "../ledger/observer.ts";
 import { type DamageMark, type Store, StoreError } from "../ledger/store-port.ts";
 
-/** What readers ask before each page; costs nothing while nothing is damaged. */
-export interface KnownDamage {
-  /** False until `load` has read the marks of earlier runs. */
-  readonly isLoaded: boolean;
-  load(): Promise<void>;
-  /** Returns the first damaged sequence of a log, `after` exclusive, `through` inclusive. */
-  first(log: number, after: number, through: number): number | undefined;
-  /** Returns the last one likewise. */
-  last(log: number, after: number, through: number): number | undefined;
-}
-
 export interface FoundEntry {
   readonly sequence: number;
   readonly detail: string;
@@ -40,7 +29,7 @@ export interface DamagedLog {
 /** Marks of one commit, at most. */
 const marksPerCommitMax = 4096;
 
-export class DamageList implements KnownDamage {
+export class DamageList {
   readonly #store: Pick<Store, "damaged">;
   readonly #committer: Committer;
   readonly #observer: DamageObserver;
@@ -66,6 +55,7 @@ export class DamageList implements KnownDamage {
     this.#observer = parts.observer;
   }
 
+  /** False until `load` has read the marks of earlier runs. */
   get isLoaded(): boolean {
     return this.#isLoaded;
   }
@@ -123,6 +113,7 @@ export class DamageList implements KnownDamage {
       else this.#remove(log, sequence);
   }
 
+  /** Returns the first damaged sequence, `after` exclusive, `through` inclusive. Costs nothing while nothing is damaged. */
   first(log: number, after: number, through: number): number | undefined {
     if (this.#entries === 0) return undefined;
     const sequences = this.#byLog.get(log);
@@ -130,6 +121,7 @@ export class DamageList implements KnownDamage {
     return first !== undefined && first <= through ? first : undefined;
   }
 
+  /** Returns the last one likewise. */
   last(log: number, after: number, through: number): number | undefined {
     if (this.#entries === 0) return undefined;
     const sequences = this.#byLog.get(log) ?? [];

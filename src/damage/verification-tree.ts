@@ -25,10 +25,6 @@ export class VerificationTree {
     this.#hasher = hasher;
   }
 
-  get size(): number {
-    return this.#size;
-  }
-
   /** Takes the next leaf and returns the subtrees it completes, smallest first. */
   add(leaf: Hash): readonly FullSubtree[] {
     this.#size += 1;

@@ -87,11 +87,6 @@ export class Appender {
     });
   }
 
-  /** What waits for the store before it can be queued. */
-  get waiting(): { readonly entries: number; readonly bytes: number } {
-    return { entries: this.#waitingEntries, bytes: this.#waitingBytes };
-  }
-
   /** An append waits here no more: it is answered, or about to be queued. */
   #release({ inputs }: Waiting): void {
     this.#waitingEntries -= inputs.length;

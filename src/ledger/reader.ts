@@ -9,7 +9,7 @@ import { type Cursor, encodeResumeToken, parseResumeToken } from "../core/cursor
 import { type LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import type { Holder } from "../core/shared-pool.ts";
-import type { KnownDamage } from "../damage/damage-list.ts";
+import type { DamageList } from "../damage/damage-list.ts";
 import { isWellFormed } from "../damage/verification-rows.ts";
 import { Turns } from "../tasks/turns.ts";
 import { type Page, readAnswer } from "./answer-pages.ts";
@@ -19,6 +19,8 @@ import type { LedgerInside } from "./ledger.ts";
 import type { ReadCache } from "./read-cache.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
 import { isLastOfKey, oneEntry, type ReadRange, type Store, type StoredEntry } from "./store-port.ts";
+
+type KnownDamage = Pick<DamageList, "isLoaded" | "load" | "first" | "last">;
 
 export interface GetInput {
   readonly contextId: string;

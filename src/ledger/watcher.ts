@@ -92,10 +92,6 @@ export class Watcher {
     this.#armHeartbeat();
   }
 
-  get state(): ContextState {
-    return this.#state;
-  }
-
   /** True if it has not sent everything that is committed. */
   get lagging(): boolean {
     return this.#cursor < this.#latest;
