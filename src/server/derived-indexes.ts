@@ -39,15 +39,12 @@ const measureMs = 1000;
 /** For the name `search`, the supervised part is `search-index`, metrics begin with `search_index_`, and the report is `searchIndex`. */
 export function derivedIndexFeature<Entry extends LedgerEntry>(
   server: Foundation,
-  { name, definition, onlyKeeps, indexStore, engine, builder, close }: DerivedIndexSpec<Entry>,
+  { builder, close, ...index }: DerivedIndexSpec<Entry>,
 ): DerivedIndexFeature {
   const { config, storage, postgres, clock, hasher, log, notices, local, draining } = server;
+  const { name } = index;
   const derived = new DerivedIndex({
-    name,
-    definition,
-    onlyKeeps,
-    indexStore,
-    engine,
+    ...index,
     store: storage.store,
     batchReader: server.readerThread.reads,
     others: postgres,

@@ -9,7 +9,7 @@ import { startLogKeeper } from "./log-keeper.ts";
 const restartPolicy: RestartPolicy = {
   maxRestarts: 10,
   withinMs: 60_000,
-  backoff: { minMs: 50, maxMs: 5000 },
+  backoff: { firstMs: 50, maxMs: 5000 },
 };
 const startTimeoutMs = 120_000;
 const storageStopMs = 60_000;

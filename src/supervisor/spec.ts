@@ -1,4 +1,3 @@
-import type { Clock } from "../core/ports.ts";
 /**
  * What a supervision tree is made of. The ideas are those of Erlang/OTP supervisors: a part that
  * fails is torn down and started again from a known state, and one that keeps failing takes its
@@ -8,13 +7,16 @@ import type { Clock } from "../core/ports.ts";
  * @module
  */
 
+import type { Backoff } from "../core/backoff.ts";
+import type { Clock } from "../core/ports.ts";
+
 /** How often and how fast a child is started again after a crash. */
 export interface RestartPolicy {
   /** More restarts than this within `withinMs` make the parent give up and crash. */
   readonly maxRestarts: number;
   readonly withinMs: number;
-  /** The wait before a restart: `minMs` after the first crash of the window, doubled for each further one. */
-  readonly backoff: { readonly minMs: number; readonly maxMs: number };
+  /** The wait before a restart: `firstMs` after the first crash of the window, doubled for each further one. */
+  readonly backoff: Backoff;
 }
 
 /** A child that does work. */
@@ -26,9 +28,9 @@ export interface WorkerSpec extends RestartPolicy {
   readonly stopTimeoutMs: number;
   /**
    * Returns the child once it does its work. Called again for every restart. A start that is no
-   * longer wanted has its signal aborted; if it returns a child all the same, that child is stopped.
+   * longer wanted, or takes too long, has its signal aborted; if it returns a child all the same, that child is stopped.
    */
-  start(context: StartContext): Promise<RunningChild>;
+  start(signal: AbortSignal): Promise<RunningChild>;
 }
 
 /** A child that is a supervisor itself. */
@@ -40,13 +42,6 @@ export type ChildSpec = WorkerSpec | GroupSpec;
 export interface Group {
   readonly name: string;
   readonly children: readonly ChildSpec[];
-}
-
-interface StartContext {
-  /** Names from the root down, joined by "/". */
-  readonly path: string;
-  /** Aborted when the start takes too long, and when the child is to stop. */
-  readonly signal: AbortSignal;
 }
 
 /** What a worker hands to its supervisor. */
@@ -78,7 +73,7 @@ export interface ChildState {
   readonly children: readonly ChildState[];
 }
 
-/** What happens in a tree, for logs and metrics. `path` is as in {@link StartContext}. */
+/** What happens in a tree, for logs and metrics. `path` has the names from the root down, joined by "/". */
 export type SupervisionEvent =
   | { readonly kind: "started" | "restarted"; readonly path: string; readonly tookMs: number }
   | { readonly kind: "crashed"; readonly path: string; readonly error: Error }

@@ -252,9 +252,6 @@ export class RestartBudget {
     this.#crashesMs.push(nowMs);
     const crashes = this.#crashesMs.length;
     if (crashes > maxRestarts) return { kind: "give-up", restarts: crashes - 1 };
-    return {
-      kind: "restart",
-      delayMs: backoffMs({ firstMs: backoff.minMs, maxMs: backoff.maxMs }, crashes),
-    };
+    return { kind: "restart", delayMs: backoffMs(backoff, crashes) };
   }
 }

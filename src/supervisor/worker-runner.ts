@@ -34,8 +34,7 @@ export class WorkerRunner implements Runner {
   async #start(): Promise<void> {
     const { name, startTimeoutMs } = this.#spec;
     // Wrapped, so that a start that throws before its first await rejects as well.
-    const start = async (): Promise<RunningChild> =>
-      this.#spec.start({ path: this.#path, signal: this.#abort.signal });
+    const start = async (): Promise<RunningChild> => this.#spec.start(this.#abort.signal);
     const starting = this.#world.within(this.#path, (error) => this.#failed(error), start);
     try {
       const late = () => Promise.reject(new Error(`${name} did not start within ${startTimeoutMs} ms`));

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { RestartBudget } from "../../src/supervisor/supervised-child.ts";
 
-const policy = { maxRestarts: 3, withinMs: 1000, backoff: { minMs: 10, maxMs: 35 } };
+const policy = { maxRestarts: 3, withinMs: 1000, backoff: { firstMs: 10, maxMs: 35 } };
 
 const tables: [string, number[], (number | "give up")[]][] = [
   ["crashes at one time", [0, 0, 0, 0], [10, 20, 35, "give up"]],

@@ -22,8 +22,8 @@ export class ScriptedWorker {
       stopTimeoutMs: 500,
       maxRestarts: 3,
       withinMs: 10_000,
-      backoff: { minMs: 100, maxMs: 250 },
-      start: async ({ signal }) => {
+      backoff: { firstMs: 100, maxMs: 250 },
+      start: async (signal) => {
         this.signals.push(signal);
         story.push(`start ${name}`);
         const what = this.starts.shift() ?? "ok";

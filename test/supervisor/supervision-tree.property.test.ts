@@ -28,7 +28,7 @@ test("SupervisionTree runs every child exactly once after any story of failures"
         WorkerSpec,
         WorkerSpec,
       ];
-      const policy = { ...generous, withinMs: 1000, backoff: { minMs: 5, maxMs: 50 } };
+      const policy = { ...generous, withinMs: 1000, backoff: { firstMs: 5, maxMs: 50 } };
       const inner = { name: "inner", children: [w1, w2], ...policy };
       const tree = new SupervisionTree({ name: "root", children: [w0, inner, w3] }, { clock });
       const paths = ["root/w0", "root/inner/w1", "root/inner/w2", "root/w3"];

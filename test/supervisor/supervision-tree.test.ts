@@ -402,7 +402,7 @@ describe("too many crashes", () => {
         children: [bSpec, cSpec],
         maxRestarts: 1,
         withinMs: 10_000,
-        backoff: { minMs: 10, maxMs: 10 },
+        backoff: { firstMs: 10, maxMs: 10 },
       },
     ]);
     await tree.start();
@@ -436,7 +436,7 @@ describe("fail()", () => {
   test("tears a nested child down and starts it again", async () => {
     const { story, specs } = abc();
     const [aSpec, bSpec] = specs as [ChildSpec, ChildSpec];
-    const policy = { maxRestarts: 1, withinMs: 1000, backoff: { minMs: 10, maxMs: 10 } };
+    const policy = { maxRestarts: 1, withinMs: 1000, backoff: { firstMs: 10, maxMs: 10 } };
     const { tree, clock } = setUp([{ name: "inner", children: [aSpec, bSpec], ...policy }]);
     await tree.start();
     story.length = 0;
