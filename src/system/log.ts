@@ -1,6 +1,6 @@
-import { configureSync, getLogger, type Logger, type LogRecord } from "@logtape/logtape";
 import { limits } from "../core/limits.ts";
 import type { Log, LogFields, LogLevel } from "../core/log.ts";
+import { unlessThrown } from "../core/unless-thrown.ts";
 
 export interface LogOptions {
   readonly level: LogLevel;
@@ -11,31 +11,20 @@ export interface LogOptions {
   readonly write: (line: string) => void;
 }
 
-const category = "converge-ledger";
-const logtapeLevels = { debug: "debug", info: "info", warn: "warning", error: "error" } as const;
+const levels: readonly LogLevel[] = ["debug", "info", "warn", "error"];
 
-/** Returns the process's log. LogTape keeps one configuration a process: a later call replaces it for all logs. */
-export function createLog({ level, format, colour, write }: LogOptions): Log {
-  const withStack = level === "debug";
-  const sink = (record: LogRecord): void => {
-    const line = {
-      timeMs: record.timestamp,
-      level: record.level === "warning" ? ("warn" as const) : (record.level as LogLevel),
-      message: String(record.rawMessage),
-      fields: record.properties,
+/** Returns a log that never throws. */
+export function createLog({ level: lowest, format, colour, write }: LogOptions): Log {
+  const style = { withStack: lowest === "debug", colour };
+  const lineOf = format === "json" ? jsonLine : textLine;
+  const at =
+    (level: LogLevel): Log[LogLevel] =>
+    (message, fields = {}) => {
+      if (levels.indexOf(level) < levels.indexOf(lowest)) return;
+      // There is nowhere left to write that the log has failed.
+      unlessThrown(() => write(lineOf({ timeMs: Date.now(), level, message, fields }, style)));
     };
-    write(format === "json" ? jsonLine(line, { withStack }) : textLine(line, { withStack, colour }));
-  };
-  configureSync({
-    reset: true,
-    sinks: { sink },
-    loggers: [
-      { category, sinks: ["sink"], lowestLevel: logtapeLevels[level] },
-      // LogTape tells this one of sinks that throw; there is nowhere left to write it.
-      { category: ["logtape", "meta"], sinks: [], lowestLevel: null },
-    ],
-  });
-  return wrap(getLogger(category));
+  return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
 }
 
 /** Returns how lines look where the operator did not say: text for people, JSON for programs. */
@@ -48,15 +37,6 @@ export function logStyle(options: {
   const { isTerminal, noColor = "" } = options;
   const format = options.format === "auto" ? (isTerminal ? "text" : "json") : options.format;
   return { format, colour: format === "text" && isTerminal && noColor === "" };
-}
-
-function wrap(logger: Logger): Log {
-  return {
-    debug: (message, fields) => logger.debug(message, { ...fields }),
-    info: (message, fields) => logger.info(message, { ...fields }),
-    warn: (message, fields) => logger.warn(message, { ...fields }),
-    error: (message, fields) => logger.error(message, { ...fields }),
-  };
 }
 
 export interface LogLine {

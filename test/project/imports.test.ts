@@ -31,7 +31,7 @@ const rules: Readonly<Record<string, Rule>> = {
   supervisor: { mayUse: ["core", "tasks/or-aborted.ts", "tasks/within.ts"], packages: none },
   hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
   "json-lines": { mayUse: ["core"], packages: none },
-  system: { mayUse: ["core", "supervisor"], packages: ["@logtape/logtape", "bun:ffi", "bun:jsc", "node:"] },
+  system: { mayUse: ["core", "supervisor"], packages: ["bun:ffi", "bun:jsc", "node:"] },
   ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure", "tasks/turns.ts"], packages: none },
   erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
@@ -300,7 +300,7 @@ const rules: Readonly<Record<string, Rule>> = {
 /** main.ts puts the parts together; only what is generated is none of its business. */
 const composition: Rule = {
   mayUse: [...Object.keys(rules), "config.ts"],
-  packages: ["@logtape/logtape", "node:"],
+  packages: ["node:"],
 };
 
 /** Files with more freedom than their folder, or less. */
