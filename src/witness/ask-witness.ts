@@ -8,7 +8,7 @@ import { asError, quote } from "../core/errors.ts";
 import type { Hash } from "../core/hasher.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
-import type { SignedCheckpoint } from "../proofs/integrity.ts";
+import type { Integrity, LogName, SignedCheckpoint } from "../proofs/integrity.ts";
 import { verifyEd25519 } from "../proofs/keys/ed25519.ts";
 import { formatAddCheckpoint, sizeType } from "../proofs/tlog/add-checkpoint.ts";
 import { parseDecimal } from "../proofs/tlog/checkpoint.ts";
@@ -34,6 +34,19 @@ export interface Question {
 }
 
 const triesMax = 3;
+
+/** Returns the question for all witnesses of a checkpoint of `log`. Those that have the same size share one proof. */
+export function questionOf(
+  integrity: Pick<Integrity, "consistency">,
+  log: LogName,
+  checkpoint: SignedCheckpoint,
+  signal: AbortSignal,
+): Question {
+  const proofs = new Map<number, Promise<readonly Hash[]>>();
+  const prove = async (size: number): Promise<readonly Hash[]> =>
+    (await integrity.consistency(log, BigInt(size), BigInt(checkpoint.size))).hashes;
+  return { checkpoint, proofFrom: (size) => proofs.getOrInsertComputed(size, prove), signal };
+}
 
 /** `knownSize` is what the witness is believed to have; 0 if that is unknown. Rejects only with what `proofFrom` does. */
 export async function askWitness(witness: Witness, knownSize: number, question: Question): Promise<Outcome> {

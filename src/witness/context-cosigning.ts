@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Hash, Hasher } from "../core/hasher.ts";
+import type { Hasher } from "../core/hasher.ts";
 import type { Clock } from "../core/ports.ts";
 import type { CheckpointSigner, Integrity, SignedCheckpoint } from "../proofs/integrity.ts";
 import { checkpointBody } from "../proofs/tlog/checkpoint.ts";
@@ -15,7 +15,7 @@ import { formatPolicy, meetsQuorum, type Policy, type Witness } from "../proofs/
 import { parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import { type CosignedContext, noWitnessPolicy } from "../proofs/two-step-proofs.ts";
 import { KeyedSerialQueue } from "../tasks/serial.ts";
-import { type Answers, askWitness, type Outcome, withCosignatures } from "./ask-witness.ts";
+import { type Answers, askWitness, type Outcome, questionOf, withCosignatures } from "./ask-witness.ts";
 import { withDeadline } from "./call-outsider.ts";
 import type { Cosigning } from "./cosigning.ts";
 
@@ -146,15 +146,11 @@ export class ContextCosigning {
     signal: AbortSignal,
   ): Promise<Answers> {
     const { integrity, clock } = this.#parts;
-    const proofs = new Map<number, Promise<readonly Hash[]>>();
-    const prove = async (size: number): Promise<readonly Hash[]> =>
-      (await integrity().consistency({ kind: "context", contextId }, BigInt(size), BigInt(checkpoint.size)))
-        .hashes;
-    const proofFrom = (size: number): Promise<readonly Hash[]> => proofs.getOrInsertComputed(size, prove);
+    const question = questionOf(integrity(), { kind: "context", contextId }, checkpoint, signal);
     const knownSize = this.cosignedSize(contextId)?.size ?? 0;
     return await Promise.all(
       witnesses.map(async (witness) => {
-        const outcome = await askWitness(witness, knownSize, { checkpoint, proofFrom, signal });
+        const outcome = await askWitness(witness, knownSize, question);
         if (outcome.kind === "away" || outcome.kind === "busy")
           this.#awayUntilMs.set(witness.name, clock.monotonicMs() + leftOutMs);
         return [witness, outcome] as const;

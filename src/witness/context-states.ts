@@ -5,10 +5,8 @@
  * @module
  */
 
+import { hash } from "node:crypto";
 import { base64, unbase64 } from "../core/base64.ts";
-import type { SingleHasher } from "../core/hasher.ts";
-import { hex } from "../core/hex.ts";
-import { encodeUtf8 } from "../core/utf8.ts";
 import type { TreeHead } from "../proofs/integrity.ts";
 import type { HashedOrigin } from "../proofs/tlog/hashed-origin.ts";
 import { KeyedSerialQueue } from "../tasks/serial.ts";
@@ -25,7 +23,6 @@ const filesPerLedger = 1024;
 
 export class ContextStates {
   readonly #files: Pick<WitnessFiles, "read" | "write">;
-  readonly #hasher: SingleHasher;
   /** By file name. */
   readonly #turns = new KeyedSerialQueue();
   /** Files that this process has written completely. After a crash or a failure a file can be read before it is on disk. */
@@ -33,17 +30,16 @@ export class ContextStates {
   /** By ledger name: the number of origins in each file. Read when the ledger first needs a new origin. */
   readonly #counts = new Map<string, Promise<Uint32Array>>();
 
-  constructor(files: Pick<WitnessFiles, "read" | "write">, hasher: SingleHasher) {
+  constructor(files: Pick<WitnessFiles, "read" | "write">) {
     this.#files = files;
-    this.#hasher = hasher;
   }
 
   /** Rejects if the state is damaged, or cannot be read or written. */
   withState<Result>(origin: HashedOrigin, work: (state: ContextState) => Promise<Result>): Promise<Result> {
-    const { ledgerName, hash, generation } = origin;
-    const index = Number.parseInt(hash.slice(0, 3), 16) % filesPerLedger;
+    const { ledgerName, generation } = origin;
+    const index = Number.parseInt(origin.hash.slice(0, 3), 16) % filesPerLedger;
     const name = this.#fileName(ledgerName, index);
-    const key = `${hash}@${generation} `;
+    const key = `${origin.hash}@${generation} `;
     return this.#turns.run(name, async () => {
       const lines = await this.#read(name);
       const own = lines.find((line) => line.startsWith(key));
@@ -60,7 +56,7 @@ export class ContextStates {
         }
         const body = [...lines.filter((other) => other !== own), line].join("\n");
         this.#synced.delete(name);
-        await this.#files.write(name, `${this.#digest(body)}\n${body}`);
+        await this.#files.write(name, `${hash("sha256", body)}\n${body}`);
         this.#synced.add(name);
         return true;
       };
@@ -71,11 +67,7 @@ export class ContextStates {
   }
 
   #fileName(ledgerName: string, index: number): string {
-    return `contexts-${this.#digest(ledgerName).slice(0, 32)}-${index}`;
-  }
-
-  #digest(text: string): string {
-    return hex(this.#hasher.sha256(encodeUtf8(text)));
+    return `contexts-${hash("sha256", ledgerName).slice(0, 32)}-${index}`;
   }
 
   /** A file begins with the SHA-256 of its other lines: a line that is lost would let an origin begin again. */
@@ -83,7 +75,7 @@ export class ContextStates {
     const text = await this.#files.read(name);
     if (text === undefined) return [];
     const [digest, ...lines] = text.split("\n");
-    if (digest !== this.#digest(lines.join("\n"))) throw new Error(`${name} is damaged`);
+    if (digest !== hash("sha256", lines.join("\n"))) throw new Error(`${name} is damaged`);
     return lines;
   }
 

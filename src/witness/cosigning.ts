@@ -5,7 +5,6 @@
  */
 
 import { LedgerError, systemErrorText } from "../core/errors.ts";
-import type { Hash } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { SignedCheckpoint } from "../proofs/integrity.ts";
 import { meetsQuorum, noWitnesses, type Policy, type Witness } from "../proofs/tlog/policy.ts";
@@ -13,6 +12,7 @@ import {
   type Answers,
   askWitness,
   type Outcome,
+  questionOf,
   verifiedCosignatures,
   withCosignatures,
 } from "./ask-witness.ts";
@@ -138,17 +138,10 @@ export class Cosigning {
   }
 
   async #askAll(checkpoint: SignedCheckpoint, signal: AbortSignal): Promise<Answers> {
-    const proofs = new Map<number, Promise<readonly Hash[]>>();
-    const prove = async (size: number): Promise<readonly Hash[]> =>
-      (await this.#parts.integrity().consistency(node, BigInt(size), BigInt(checkpoint.size))).hashes;
-    const proofFrom = (size: number): Promise<readonly Hash[]> => proofs.getOrInsertComputed(size, prove);
+    const question = questionOf(this.#parts.integrity(), node, checkpoint, signal);
     return await Promise.all(
       this.askedWitnesses.map(async (witness) => {
-        const answer = await askWitness(witness, this.#sizes.get(witness.name) ?? 0, {
-          checkpoint,
-          proofFrom,
-          signal,
-        });
+        const answer = await askWitness(witness, this.#sizes.get(witness.name) ?? 0, question);
         const outcome = await this.#checked(answer, witness, checkpoint.origin, signal);
         if (outcome.kind === "cosigned") this.#sizes.set(witness.name, checkpoint.size);
         else this.#sizes.delete(witness.name);

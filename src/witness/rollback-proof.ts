@@ -5,7 +5,7 @@
  * @module
  */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { CheckpointSigner, Integrity } from "../proofs/integrity.ts";
 import { checkpointIn } from "../proofs/tlog/checkpoint.ts";
@@ -26,7 +26,7 @@ export async function fetchOwnCheckpoint(
   { url = "" }: Witness,
   { origin, signer, signal }: ProofRequest,
 ): Promise<string | undefined> {
-  const originHash = createHash("sha256").update(origin).digest("hex");
+  const originHash = hash("sha256", origin);
   const fetchFrom = async (path: string): Promise<string | undefined> => {
     const { body } = await get(`${url.replace(/\/+$/, "")}${path}/${originHash}/checkpoint`, signal);
     const note = body.toString();

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hash } from "node:crypto";
 import { asError, quote, systemErrorText } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
@@ -72,7 +73,7 @@ export class Witness {
 
   constructor(parts: WitnessParts) {
     this.#parts = parts;
-    this.#contexts = new ContextStates(parts.files, parts.hasher);
+    this.#contexts = new ContextStates(parts.files);
   }
 
   /** Reads the key, or makes it. Rejects with an Error that names the file. */
@@ -158,7 +159,7 @@ export class Witness {
     const { files, clock, notices } = this.#parts;
     const { note, checkpoint } = request;
     const { origin } = checkpoint;
-    const originHash = this.#hashOf(origin);
+    const originHash = hash("sha256", origin);
     const stored = this.#stored.get(origin);
     const kept = stored?.note ?? (await this.cosigned(originHash));
     const first = await this.#headIn(kept, originHash);
@@ -182,7 +183,7 @@ export class Witness {
     const { note, checkpoint } = request;
     return this.#contexts.withState(origin, async ({ kept, replace }) => {
       // A version without `contexts` lines may have cosigned this origin as a log.
-      const originHash = this.#hashOf(checkpoint.origin);
+      const originHash = hash("sha256", checkpoint.origin);
       const first = kept ?? (await this.#headIn(await this.cosigned(originHash), originHash));
       const refusal = this.#refusal(request, first, `${first.size}:${hex(first.root)}`);
       if (refusal !== undefined) return refusal;
@@ -194,10 +195,6 @@ export class Witness {
       this.#parts.notices.clear(notice);
       return cosignedAnswer(this.#cosign(note.text));
     });
-  }
-
-  #hashOf(origin: string): string {
-    return hex(this.#parts.hasher.sha256(encodeUtf8(origin)));
   }
 
   /** Returns the state in the stored note of a log. Rejects if that is damaged. */

@@ -33,10 +33,10 @@ describe("the states of contexts", () => {
     using folder = temporaryDirectory();
     const files = new WitnessFiles(folder.path);
     const ordinals = Array.from({ length: 30 }, (_, at) => at);
-    const states = new ContextStates(files, hasher);
+    const states = new ContextStates(files);
     const before = await Promise.all(ordinals.map((ordinal) => advance(states, ordinal, 3)));
     expect(before.filter((size) => size === 0)).toHaveLength(originsMax);
-    const restarted = new ContextStates(files, hasher);
+    const restarted = new ContextStates(files);
     const after = await Promise.all(ordinals.map((ordinal) => advance(restarted, ordinal, 5)));
     expect(after).toEqual(before.map((size) => (size === 0 ? 3 : "full")));
     expect(await advance(restarted, 0, 1, "another")).toBe(0);
@@ -45,12 +45,12 @@ describe("the states of contexts", () => {
   test("do not begin again when a line is lost", async () => {
     using folder = temporaryDirectory();
     const files = new WitnessFiles(folder.path);
-    const states = new ContextStates(files, hasher);
+    const states = new ContextStates(files);
     for (const ordinal of [0, 4]) await advance(states, ordinal, 3);
     const [name = ""] = await readdir(files.pathOf(""));
     await files.write(name, (await files.read(name))?.replace(/\n.*$/, "") ?? "");
     await expect(advance(states, 4, 1)).rejects.toThrow("is damaged");
-    expect(await advance(new ContextStates(files, hasher), 1, 1)).toBe(0);
+    expect(await advance(new ContextStates(files), 1, 1)).toBe(0);
   });
 
   test("are written once for a repeated request, but again after a write that has failed", async () => {
@@ -60,7 +60,7 @@ describe("the states of contexts", () => {
       stored.set(name, text);
       if (++writes === 2) throw new Error("the folder was not synced");
     };
-    const states = new ContextStates({ read: async (name) => stored.get(name), write }, hasher);
+    const states = new ContextStates({ read: async (name) => stored.get(name), write });
     for (const size of [3, 3, 4, 4, 4]) await advance(states, 0, size).catch(String);
     expect(writes).toBe(3);
   });
