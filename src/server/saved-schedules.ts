@@ -35,7 +35,7 @@ export function savedSchedules(
   };
 }
 
-/** Returns undefined for a payload that is no saved state. */
+/** Throws or returns undefined for a payload that is no saved state. */
 function stateOf(payload: Uint8Array): ScheduleState | undefined {
   const { mark, buckets } = JSON.parse(decodeUtf8(payload)) as { mark: unknown; buckets: [string, string][] };
   if (typeof mark !== "string") return undefined;
