@@ -1,0 +1,17 @@
+import type { ShapeName } from "../../../conversations/formats/import-shape.ts";
+
+/** The parts of the hook that differ between coding agents. */
+export interface CodingAgent {
+  /** Reads its transcripts, which are JSON Lines. The path and the first lines of a transcript must decide its context. */
+  readonly shape: ShapeName;
+  /** The file that its user puts the setting into. */
+  readonly settingsFile: string;
+  /** The variable with the project's folder, if the `cwd` of its events can move. */
+  readonly projectVariable?: string;
+  /** The events that run the hook. */
+  readonly events: readonly string[];
+  /** The time after which it may kill the hook, in the unit of its settings. */
+  readonly timeout: number;
+  /** Returns the transcripts of a conversation's subagents, apart from those that events name. */
+  subagentsOf?(transcript: string): string[];
+}
