@@ -1,0 +1,6 @@
+"""Copies what a framework has stored into the ledger and back. See docs/moving.md."""
+
+from ._job import MoveError
+from ._report import Problem, Report
+
+__all__ = ["MoveError", "Problem", "Report"]
