@@ -376,11 +376,11 @@ test("damage and a silent node fail the call, unless gaps are allowed", async ()
   const kept = callOf(world);
   await latest(kept);
   damage(world, "unreadable");
-  // The read cache still has the intact entry.
-  world.ledger.inside.cache.forget("a");
-  expect(places(await latest(kept, { allowGaps: true }))).toEqual(["b@1"]);
-  expect((await failureOf(latest(callOf(world)))).code).toBe("DATA_LOSS");
-  const page = await latest(callOf(world, { ledger: withSilentNode(world.ledger) }), { allowGaps: true });
+  // The first ledger has the intact entry in its read cache.
+  const { ledger } = ledgerWorld({ store: world.store });
+  expect(places(await latest({ ...kept, ledger }, { allowGaps: true }))).toEqual(["b@1"]);
+  expect((await failureOf(latest(callOf(world, { ledger })))).code).toBe("DATA_LOSS");
+  const page = await latest(callOf(world, { ledger: withSilentNode(ledger) }), { allowGaps: true });
   expect(places(page)).toEqual(["b@1"]);
   expect(page.gaps).toEqual([expect.stringContaining("node n-2"), 'context "a" has a damaged entry']);
 });

@@ -193,9 +193,8 @@ describe("a store that cannot be read", () => {
     for (const call of calls) await call();
     store.readFailure = failure;
     expect(await factsOf(append(ledger, "c", { idempotencyKey: "k" }))).toEqual(facts);
-    // A Get that the read cache can answer needs no store.
-    ledger.inside.cache.forget("c");
-    expect(await factsOf(get(ledger, "c"))).toEqual(facts);
+    // The read cache has nothing of this key.
+    expect(await factsOf(get(ledger, "c", { key: "other" }))).toEqual(facts);
   });
 
   test("ends a watch that reads from it", async () => {
