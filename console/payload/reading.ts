@@ -61,7 +61,7 @@ export const readingOf = cached((payload): Reading => {
   const views = ["JSON", "Text", "Hex"] as const;
   // Most payloads have neither shape, which a search tells much faster than reading them.
   const last =
-    /"(content|parts|refusal|(tool|function)_?call)/i.test(text) &&
+    /"(content|from|parts|refusal|(tool|function)_?call)/i.test(text) &&
     !isAmbiguous(json) &&
     messagesIn(json).at(-1);
   if (last) {

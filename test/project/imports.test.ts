@@ -277,6 +277,7 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: [
       ...connect,
       "@connectrpc/connect-node",
+      "@zip.js/zip.js/lib/zip-core-custom.js",
       "commander",
       "csv-parse",
       "csv-parse/sync",

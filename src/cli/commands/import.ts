@@ -57,7 +57,7 @@ Examples:
   gunzip -c entries.jsonl.gz | converge-ledger import --prefix copy/
 
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
-Chat messages, transcripts of Claude Code and the output of dump get contexts and keys of their own.
+Chat messages, the exports of ChatGPT and Claude (also as zip files), ShareGPT files, transcripts of Claude Code and the output of dump get contexts and keys of their own.
 
 Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`,
 } as const satisfies Grammar;
@@ -71,9 +71,10 @@ export const importCommand = serverCommand(grammar, async (session, files, optio
     throw new UsageError("missing FILE: name the files, or pipe the records to standard input");
   if (files.length > 1 && options.source !== undefined)
     throw new UsageError("--source names one input; import the files one by one");
+  const { unzipped } = await import("../import/read/zip-export.ts");
   const sources: Source[] = [];
   for (const path of files.length === 0 ? ["-"] : files)
-    sources.push(await describeSource(path, options.source));
+    sources.push(...(await unzipped(await describeSource(path, options.source))));
   const { importSource } = await import("../import/import-source.ts");
   const { ContextIndexes } = await import("../import/context-index.ts");
   const indexes = new ContextIndexes(session.client);

@@ -18,13 +18,17 @@ import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
 import { EntryMaker, placeKey, unreadableTimeText } from "./entry-maker.ts";
 import { isStored } from "./is-stored.ts";
+import { peek } from "./read/peek.ts";
 import { readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
 import { RecordWriter } from "./record-writer.ts";
-import { chatsPrefix } from "../../conversations/formats/plain/import.ts";
+import { chatsPrefix, isConversation, isExportedChat } from "../../conversations/formats/plain/import.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type Recognized, recognize } from "./shapes/recognize.ts";
 import type { Source } from "./source.ts";
+
+/** How far an input is read for a first chat that has messages. */
+const emptyChatsLengthMax = 1024 * 1024;
 
 /** Of all sources of one command. */
 export interface Totals {
@@ -70,9 +74,7 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
       `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
     ),
   );
-  const recognized = await recognize(input, source, options.shape, () =>
-    earlierFolders(session, options.prefix ?? chatsPrefix),
-  );
+  const recognized = await recognizeWithChats(run, source, input);
   if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
   const maker = new EntryMaker(recognized.sourceId, options);
   const told = new Set<string>();
@@ -106,6 +108,38 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
   }
 }
 
+/** Version 0.3.0 stored each chat of ChatGPT or ShareGPT as one record. Flags for such records, and an import that it began, stay so. */
+async function recognizeWithChats(
+  run: ImportRun,
+  source: Source,
+  input: AsyncIterable<SourceRecord>,
+): Promise<Recognized | undefined> {
+  const { session, options } = run;
+  const findFolders = (): Promise<Map<string, string>> =>
+    earlierFolders(session, options.prefix ?? chatsPrefix);
+  const usual = await recognize(input, source, options.shape, findFolders);
+  if (usual === undefined || options.shape !== undefined) return usual;
+  let length = 0;
+  const { head, all } = await peek(
+    usual.records,
+    ({ json }) => (length += json.length) > emptyChatsLengthMax || isExportedChat(json) !== undefined,
+  );
+  const [first = "", last = ""] = [head[0]?.json, head.at(-1)?.json];
+  if (isConversation(first) || isExportedChat(last) !== true) return { ...usual, records: all };
+  const { context, contextField, key, keyField, idField, timeField, prefix = "" } = options;
+  const staysWhole =
+    (context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined ||
+    (source.stem !== undefined &&
+      (await isStored(session, prefix + source.stem, placeKey(usual.sourceId, 1))));
+  if (!staysWhole) return await recognize(all, source, "conversations", findFolders);
+  await tell(
+    run,
+    "whole-chats",
+    `${source.label}: each chat is one entry, because of the flags or an earlier import; for an entry per message give --shape conversations`,
+  );
+  return { ...usual, records: all };
+}
+
 /** Tells if version 0.3.0 began this import, and named contexts after cells as they are written. Other names would double it. */
 async function hasSpacedContexts(
   { session, options }: ImportRun,
@@ -124,7 +158,7 @@ async function* countedBytes(
   { session, progress }: ImportRun,
   source: Source,
 ): AsyncGenerator<Uint8Array, void> {
-  for await (const bytes of readInput(session.io, source.path)) {
+  for await (const bytes of source.unzip?.() ?? readInput(session.io, source.path)) {
     await progress.add(bytes.length);
     yield bytes;
   }

@@ -16,6 +16,8 @@ export interface Source {
   readonly stem: string | undefined;
   /** Undefined for a pipe. */
   readonly bytes: number | undefined;
+  /** Gives the bytes of a file within the zip file at `path`. */
+  readonly unzip?: () => AsyncIterable<Uint8Array>;
 }
 
 /** `givenName` takes the place of the real path as the name. Throws {@link InputError}. */

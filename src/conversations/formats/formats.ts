@@ -13,6 +13,7 @@ import type { FrameworkFormat } from "./format.ts";
 import { langGraph } from "./langgraph/reader.ts";
 import { langGraphStoreEntry } from "./langgraph/store-words.ts";
 import { openAiAgents } from "./openai-agents/reader.ts";
+import { chatGptEntry } from "./plain/chatgpt.ts";
 import { pydanticAi } from "./pydantic-ai/reader.ts";
 import type { FrameworkEntry } from "./words.ts";
 
@@ -31,6 +32,7 @@ export type Framework = keyof typeof frameworks;
 const wordReaders = [
   langGraphStoreEntry,
   telemetryEntry,
+  chatGptEntry,
   ...Object.values(frameworks).map(({ wordsOf }) => wordsOf),
 ];
 

@@ -13,6 +13,7 @@ import { asList, asObject, firstText, timeNsOf } from "./values.ts";
 export const roles: ReadonlyMap<string, string> = new Map([
   ["human", "user"],
   ["ai", "assistant"],
+  ["gpt", "assistant"],
   ["model", "assistant"],
   ["developer", "system"],
   ["function", "tool"],

@@ -20,7 +20,7 @@ export interface Content {
 }
 
 export interface FrameworkEntry {
-  readonly framework: Framework | "langgraph-store" | "telemetry";
+  readonly framework: Framework | "langgraph-store" | "telemetry" | "chatgpt";
   readonly contents: readonly Content[];
   /** The texts that have words in place of the key and the metadata, where these are the adapter's. */
   readonly header?: readonly string[];

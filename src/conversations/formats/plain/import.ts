@@ -8,12 +8,16 @@ import { itemsOf } from "../../../core/json-scan.ts";
 import { limits } from "../../../core/limits.ts";
 import { Fields } from "../record-fields.ts";
 import { type Draft, jsonContents, type Shape } from "../import-shape.ts";
+import { chatUpdatedName } from "./chatgpt.ts";
+import { shownMessages } from "./chatgpt-import.ts";
+import { roleOfSpeaker } from "./sharegpt.ts";
 
 export const chatsPrefix = "chats/";
 /** The key of the entry with the fields of a conversation beside its messages. */
 export const conversationKey = "conversation";
 /** The second is that of Claude's data export. */
 export const listNames = ["messages", "chat_messages"];
+const shareGptListNames = ["conversations", "conversation", "items"];
 const conversationIdNames = ["conversationid", "sessionid", "threadid", "chatid"];
 export const contentNames = ["content", "tool_calls", "function_call", "parts", "text"];
 
@@ -34,6 +38,7 @@ export function isMessage(fields: Fields): boolean {
 
 /** Returns the messages of an array, or of an object with a list of them; undefined for any other record. */
 function messagesOf(json: string, fields = new Fields(json)): Iterable<string> | undefined {
+  if (listNameOf(fields) === "mapping") return shownMessages(fields);
   const list = json.startsWith("[") ? json : fields.members.get(listNameOf(fields) ?? "");
   return list?.startsWith("[") ? itemsOf(list, limits.jsonDepthMax) : undefined;
 }
@@ -41,8 +46,24 @@ function messagesOf(json: string, fields = new Fields(json)): Iterable<string> |
 export function isConversation(json: string): boolean {
   const fields = new Fields(json);
   if (listNameOf(fields) === "chat_messages") return true;
-  const [first] = messagesOf(json, fields) ?? [];
+  const [first] =
+    json.startsWith("[") || listNameOf(fields) === "messages" ? (messagesOf(json, fields) ?? []) : [];
   return first !== undefined && isMessage(new Fields(first));
+}
+
+/** Tells if a record is a chat of ChatGPT or ShareGPT; undefined if its list is empty. */
+export function isExportedChat(json: string): boolean | undefined {
+  const fields = new Fields(json);
+  const messages = messagesOf(json, fields);
+  if (messages === undefined || isMessage(fields)) return false;
+  const first = Iterator.from(messages).take(4).toArray();
+  return first.length === 0 ? undefined : first.some((each) => isExportedMessage(new Fields(each)));
+}
+
+function isExportedMessage(fields: Fields): boolean {
+  if (fields.text("content.content_type") !== undefined) return fields.members.has("author");
+  const role = roleOfSpeaker(fields.text("from") ?? fields.text("role") ?? "");
+  return role !== undefined && ["value", ...contentNames].some((name) => fields.members.has(name));
 }
 
 /** Each record is a message, of the conversation that it names or else of `context`. */
@@ -59,14 +80,16 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
   return function* (json) {
     number += 1;
     const outer = new Fields(json);
-    const messages = messagesOf(json, outer);
+    // ChatGPT's export can have a chat without its tree.
+    const messages = messagesOf(json, outer) ?? (outer.members.has("update_time") ? [] : undefined);
     if (messages === undefined)
       throw new Error('the record has no list "messages"; to store each record whole, use --shape records');
     // Many files count their ids from 1.
     const [uniqueId, id = String(number)] = [uniqueIdOf(outer), outer.text("id")];
     const context = uniqueId ?? `${earlierFolders.get(id) ?? folder}/${id}`;
     const kind = uniqueId !== undefined || isLongId(id) ? "chat" : "message";
-    const rest = outer.without(listNameOf(outer) ?? "");
+    const listName = listNameOf(outer) ?? "";
+    const rest = outer.without(listName);
     if (rest !== "{}")
       yield {
         ...jsonContents(rest),
@@ -76,8 +99,16 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
         fields: outer,
         kind,
       };
-    for (const message of messages)
-      yield { ...messageDraft(message, new Fields(message), context), outer, kind };
+    const tree = { parent: uniqueId ?? id, [chatUpdatedName]: outer.text("update_time") ?? "0" };
+    for (const message of messages) {
+      const fields = new Fields(message);
+      const draft = { ...messageDraft(message, fields, context), outer, kind } as const;
+      const from = shareGptListNames.includes(listName) ? fields.text("from") : undefined;
+      if (listName !== "mapping")
+        yield from === undefined ? draft : { ...draft, key: roleOfSpeaker(from) ?? from };
+      else yield { ...draft, key: fields.text("author.role") ?? draft.key, metadata: { ...tree } };
+      tree.parent = fields.text("id") ?? "";
+    }
   };
 }
 
@@ -90,11 +121,13 @@ export function conversationIdentity(json: string): string {
 }
 
 function uniqueIdOf(conversation: Fields): string | undefined {
-  return conversation.usual([...conversationIdNames, "uuid"])[0];
+  const names = [...conversationIdNames, "uuid", ...(listNameOf(conversation) === "mapping" ? ["id"] : [])];
+  return conversation.usual(names)[0];
 }
 
 function listNameOf(fields: Fields): string | undefined {
-  return listNames.find((name) => fields.members.get(name)?.startsWith("["));
+  const name = [...listNames, ...shareGptListNames].find((each) => fields.members.get(each)?.startsWith("["));
+  return name ?? (fields.members.get("mapping")?.startsWith("{") ? "mapping" : undefined);
 }
 
 function messageDraft(json: string, fields: Fields, context: string | undefined): Draft {

@@ -5,21 +5,27 @@
  */
 
 import { defined } from "../../../core/defined.ts";
-import { dataPart, type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import { dataPart, type Message, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
 import { partsOf } from "../parts.ts";
 import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { Branches } from "./branches.ts";
+import { chatGptMessageOf } from "./chatgpt.ts";
 import { conversationKey, listNames } from "./import.ts";
+import { shareGptMessageOf } from "./sharegpt.ts";
 
 /** Returns the messages of one payload; none if it has another shape. */
 export function messagesIn(payload: Uint8Array): Message[] {
   return messagesOfJson(parseJson(payload));
 }
 
-function messagesOfJson(json: unknown): Message[] {
-  const single = messageOf(json);
+function messagesOfJson(json: unknown, entry?: StoredValue): Message[] {
+  const single =
+    chatGptMessageOf(json, entry?.metadata["parent"]) ??
+    messageOf(json) ??
+    shareGptMessageOf(json, entry?.key);
   if (single !== undefined) return [single];
   const outer = asObject(json);
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
@@ -36,14 +42,14 @@ function messagesOfJson(json: unknown): Message[] {
 }
 
 export class PlainReader implements FormatReader {
-  readonly #messages: StoredMessage[] = [];
+  readonly #branches = new Branches();
   /** The contents of the last list of messages, and of the single messages after it. */
   #known: string[] = [];
   readonly #users = new Set<string | undefined>();
 
   add(value: StoredValue): Outcome {
     const json = parseJson(value.payload);
-    const messages = messagesOfJson(json);
+    const messages = messagesOfJson(json, value);
     if (messages.length > 0 || value.key === conversationKey) {
       // Claude's data export has an account.
       const { metadata, account } = asObject(json);
@@ -55,13 +61,13 @@ export class PlainReader implements FormatReader {
     const continues = keys.length > this.#known.length && this.#known.every((key, at) => key === keys[at]);
     const timeNs = timeNsOf(value.metadata["time"]) ?? value.timeNs;
     for (const message of messages.slice(continues ? this.#known.length : 0))
-      this.#messages.push(storedMessage(message, { ...value, timeNs }));
+      this.#branches.add(storedMessage(message, { ...value, timeNs }), value.metadata);
     if (continues || (keys.length > 1 && messages[0]?.role !== "assistant")) this.#known = keys;
     else for (const key of keys) this.#known.push(key);
     return "read";
   }
 
   history(): History {
-    return { messages: [...this.#messages], users: this.#users };
+    return { messages: this.#branches.messages(), users: this.#users };
   }
 }

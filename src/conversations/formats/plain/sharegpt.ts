@@ -1,0 +1,30 @@
+/** A message of a ShareGPT file: `from` and `value`. */
+
+import { unlessThrown } from "../../../core/unless-thrown.ts";
+import type { Message } from "../../message.ts";
+import { messageOf } from "../message-of.ts";
+import { asObject, firstText } from "../values.ts";
+
+const speakers = [
+  ["user", /^(?:human|user)$/i],
+  ["assistant", /^(?:(?:chat)?gpt|assistant|ai|model|bot|bing|bard|(?:function|tool)[_-]call)$/i],
+  ["tool", /^(?:observation|tool|function|(?:function|tool)[_-]response)$/i],
+  ["system", /^system$/i],
+] as const;
+
+/** Returns undefined for an unknown speaker. */
+export function roleOfSpeaker(from: string): string | undefined {
+  return speakers.find(([, names]) => names.test(from.trim()))?.[0];
+}
+
+/** Returns undefined for any other value. An unknown speaker counts only if it is the entry's key, as after an import. */
+export function shareGptMessageOf(json: unknown, key?: string): Message | undefined {
+  const { from, role: named, value, text, content } = asObject(json);
+  const [speaker = "", said] = [firstText(from, named), firstText(value, text, content)];
+  const role = roleOfSpeaker(speaker) ?? (speaker === key ? key : undefined);
+  if (role === undefined || said === undefined) return undefined;
+  const calls = speaker.endsWith("call") ? unlessThrown((): unknown => JSON.parse(said)) : undefined;
+  // Calls have no ids, and a result answers the latest.
+  if (calls === undefined) return messageOf({ role, content: said, tool_call_id: "call" });
+  return messageOf({ role, tool_calls: [calls].flat().map((call) => ({ ...asObject(call), id: "call" })) });
+}

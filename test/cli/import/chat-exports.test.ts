@@ -1,0 +1,158 @@
+import { afterAll, expect, test } from "bun:test";
+import { Uint8ArrayReader, Uint8ArrayWriter, ZipWriter } from "@zip.js/zip.js/lib/zip-core-custom.js";
+import { runCli } from "../../../src/cli/cli.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { memoryIo } from "../../support/memory-io.ts";
+import { startServerProcess } from "../../support/server-process.ts";
+import { clientTools } from "../client-tools.ts";
+
+const held = new AsyncDisposableStack();
+const folder = held.use(temporaryDirectory()).path;
+const { url } = held.use(await startServerProcess({ data: `${folder}/data` }));
+afterAll(() => held.disposeAsync());
+
+async function cli(...args: string[]): Promise<string> {
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
+  await runCli(args, io, clientTools);
+  return io.written.err() + io.written.out();
+}
+
+async function importFile(name: string, data: unknown, ...flags: string[]): Promise<string> {
+  await Bun.write(`${folder}/${name}`, data instanceof Uint8Array ? data : JSON.stringify(data));
+  return await cli("import", `${folder}/${name}`, ...flags);
+}
+
+/** Each text is the id of its message. The last one is the current node. */
+function chat(id: string, updated: number, texts: string, more: Record<string, object> = {}): object {
+  const ids = ["system", ...texts.split(" ")];
+  const nodes = ids.map((text, at) => {
+    const role = at === 0 ? "system" : at % 2 === 1 ? "user" : "assistant";
+    const content = { content_type: "text", parts: [at === 0 ? "" : text] };
+    const message = {
+      id: text,
+      author: { role },
+      create_time: 1.7e9 + at,
+      content,
+      weight: 1,
+      ...more[text],
+    };
+    return [text, { id: text, message, parent: ids[at - 1] ?? null }] as const;
+  });
+  const mapping = Object.fromEntries(nodes.toReversed());
+  return { title: id, update_time: 1.7e9 + updated, mapping, current_node: ids.at(-1), id };
+}
+
+/** Returns the texts of a conversation, those of abandoned branches in brackets. */
+async function shown(id: string): Promise<string> {
+  const { messages } = JSON.parse(await cli("show", id, "--json")) as {
+    messages: { dropped?: string; parts: { text: string }[] }[];
+  };
+  return messages.map(({ dropped, parts }) => (dropped ? `[${parts[0]?.text}]` : parts[0]?.text)).join(" ");
+}
+
+async function zipOf(files: Record<string, unknown>, options = {}): Promise<Uint8Array> {
+  const writer = new ZipWriter(new Uint8ArrayWriter(), { useWebWorkers: false, ...options });
+  for (const [name, value] of Object.entries(files))
+    await writer.add(name, new Uint8ArrayReader(Buffer.from(JSON.stringify(value))));
+  return await writer.close();
+}
+
+test("later exports add only what is new, and the branch of the latest is current", async () => {
+  expect(await importFile("1.json", [chat("grown", 1, "a b c d")])).toStartWith("5 entries added");
+  expect(await importFile("3.json", [chat("grown", 3, "a b e f")])).toStartWith("2 entries added");
+  expect(await importFile("2.json", [chat("grown", 2, "a g")])).toStartWith("1 entry added");
+  expect(await shown("chats/grown")).toBe("a b [c] [d] e f [g]");
+  const longer = { d: { content: { content_type: "text", parts: ["dd"] } } };
+  await importFile("4.json", [chat("grown", 4, "a b c d h", longer)]);
+  expect(await shown("chats/grown")).toBe("a b c [d] dd [e] [f] [g] h");
+});
+
+test("calls have their results, and hidden messages and bookkeeping are not found", async () => {
+  const more = {
+    profile: { metadata: { is_visually_hidden_from_conversation: true } },
+    call: {
+      recipient: "python",
+      content: { content_type: "code", text: "6*7" },
+      metadata: { model_slug: "o3" },
+    },
+    out: {
+      author: { role: "tool", name: "python" },
+      content: { content_type: "execution_output", text: "42" },
+    },
+    idea: { content: { content_type: "thoughts", thoughts: [{ summary: "", content: "multiply" }] } },
+  };
+  await importFile("tools.json", [chat("tools", 1, "profile call out idea", more)]);
+  expect(await cli("show", "chats/tools")).toMatch(
+    /o3\n +call python\n +6\*7\n +result.*\n +42\n[^]*reasoning/,
+  );
+  expect(await cli("search", "multiply")).toContain("chats/tools");
+  for (const word of ["profile", "weight"]) expect(await cli("search", word)).not.toContain("chats/tools");
+});
+
+test("an erased chat does not come back with the next export", async () => {
+  await importFile("erased.json", [chat("erased", 1, "secret reply")]);
+  await cli("erase", "chats/erased", "--yes");
+  expect(await importFile("next.json", [chat("erased", 2, "secret reply")])).toContain("0 entries added");
+  expect(await cli("dump", "chats/erased")).not.toContain("secret");
+});
+
+test("flags for whole records, and a file that was imported whole, keep their meaning", async () => {
+  const chats = [chat("whole", 1, "a b")];
+  expect(await importFile("whole.json", chats, "--context", "mine")).toMatch(/--shape conv[^]*1 entry added/);
+  expect(await importFile("whole.json", chats, "--shape", "records")).toStartWith("1 entry added");
+  expect(await importFile("whole.json", chats)).toMatch(/--shape conv[^]*0 entries added/);
+  expect(await importFile("whole.json", chats, "--shape", "conversations")).toStartWith("3 entries added");
+});
+
+test.each([
+  ["conversations", "from", "value"],
+  ["conversation", "role", "content"],
+  ["items", "from", "text"],
+  ["messages", "from", "value"],
+])("ShareGPT with %s, %s and %s is read after an empty chat", async (list, from, value) => {
+  const messages = ["human", "gpt"].map((speaker) => ({ [from]: speaker, [value]: `${speaker}-text` }));
+  await importFile(`${list}.json`, [{ [list]: [] }, { conversation_id: list, [list]: messages }]);
+  expect(await cli("show", `chats/${list}`)).toMatch(/\nuser .*\n +human-text\n\nassistant .*\n +gpt-text/);
+});
+
+test("a call in a ShareGPT file has its result", async () => {
+  const conversations = [
+    { from: "function_call", value: '{"name":"add","arguments":{}}' },
+    { from: "observation", value: "42" },
+  ];
+  await importFile("calls.json", { conversation_id: "calls", conversations });
+  expect(await cli("show", "chats/calls")).toMatch(/call add\n +\{\}\n +result.*\n +42/);
+});
+
+test("records with other lists stay records", async () => {
+  const order = { items: [{ from: "depot", value: "7" }], mapping: { a: 1 } };
+  expect(await importFile("orders.json", [order])).toBe("1 entry added, 0 already present, in orders\n");
+});
+
+test.each([{ zip64: true }, { dataDescriptor: false }])(
+  "a zip file with %j gives its numbered files",
+  async (options) => {
+    const [id = ""] = Object.keys(options);
+    const files = {
+      "export/conversations-000.json": [chat(id, 1, "a b")],
+      "export/conversations-001.json": [chat(`${id}-2`, 1, "c")],
+      "export/shared_conversations.json": [{ id }],
+    };
+    expect(await importFile(`${id}.zip`, await zipOf(files, options))).toStartWith("5 entries added");
+  },
+);
+
+test("nothing is stored from a zip file that is refused", async () => {
+  const files = { "conversations.json": [chat("refused", 1, "a b")] };
+  const plain = Buffer.from(await zipOf(files, { level: 0 }));
+  const refusals = {
+    "central directory": plain.subarray(0, -30),
+    CRC32: Buffer.from(plain.toString("latin1").replace('["b"]', '["c"]'), "latin1"),
+    encrypted: await zipOf(files, { password: "secret" }),
+    "no conversations.json": await zipOf({ "user.json": {} }),
+    "500 times": await zipOf({ "conversations.json": " ".repeat(2e6) }),
+  };
+  for (const [cause, zip] of Object.entries(refusals))
+    expect(await importFile("bad.zip", zip)).toContain(cause);
+  expect(await cli("ls")).not.toContain("refused");
+});
