@@ -47,8 +47,13 @@ export async function runCli(args: readonly string[], terminal: CliIo, tools: To
     } catch {
       // Nobody reads it.
     }
-    return report.exitCode;
+    return isRunByAgent(args) ? 0 : report.exitCode;
   }
+}
+
+/** A coding agent takes the exit code 2 of its hook as an order, and others as failures. */
+function isRunByAgent(args: readonly string[]): boolean {
+  return args[0] === "hook" && !args.includes("--print-config") && !args.includes("--catch-up");
 }
 
 /** Errors repeat arguments, and the address of a database may stand where none is expected. */
@@ -135,6 +140,7 @@ const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
   keyring: async () => (await import("./commands/keyring.ts")).keyringCommand,
   token: async () => (await import("./commands/token.ts")).tokenCommand,
   mcp: async () => (await import("./commands/mcp.ts")).mcpCommand,
+  hook: async () => (await import("./commands/hook.ts")).hookCommand,
   memory: async () => (await import("./commands/memory.ts")).memoryCommand,
   config: async () => (await import("./commands/config.ts")).configCommand,
   proto: async () => (await import("./commands/proto.ts")).protoCommand,

@@ -1,6 +1,6 @@
 /**
- * `mcp --print-config`: the setting for an MCP host. Hosts start their servers in another folder, with a bare PATH and without the
- * variables of the user's shell. So paths are absolute, and settings from the environment become flags.
+ * `--print-config`: the settings for an MCP host and for a hook. Hosts start a command in another folder, with a bare PATH and without
+ * the variables of the user's shell. So paths are absolute, and settings from the environment become flags.
  *
  * @module
  */
@@ -14,8 +14,19 @@ import { findTls, loadCredentials, refuseServerFlags } from "./credentials.ts";
 import { UsageError } from "./errors.ts";
 import { type Flags, loadSettings } from "./options.ts";
 
-/** Prints the setting. Throws the errors that `mcp` would throw in the host, where few people see them. */
-export async function printHostConfig(io: CliIo, flags: Flags, isLocal: boolean): Promise<void> {
+interface HostCommand {
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  readonly env: Readonly<Record<string, string>> | undefined;
+}
+
+/** Returns how a host starts the command `name`. Throws the errors that it would throw in the host, where few people see them. */
+export async function hostCommand(
+  io: CliIo,
+  name: string,
+  flags: Flags,
+  isLocal: boolean,
+): Promise<HostCommand> {
   assert(io.ownCommand !== undefined, "a process knows its own command");
   const resolved = await loadSettings(io, "client", flags);
   if (isLocal) refuseServerFlags(resolved);
@@ -31,15 +42,19 @@ export async function printHostConfig(io: CliIo, flags: Flags, isLocal: boolean)
       `both ${tokenVariable} and ${tokenFile.source} give a token; unset one, or name the file with --token-file`,
     );
 
-  const [command, ...programArgs] = io.ownCommand;
   const file = configFile({ flags, env: io.env });
-  const args = [
-    ...programArgs,
-    "mcp",
+  const words = [
+    ...io.ownCommand,
+    name,
     ...(file === undefined ? [] : [configFileField.flag, resolve(file.path)]),
     ...settings.flatMap(flagOf),
   ];
-  const env = isLocal ? undefined : tokenEnvironment(io, resolved);
+  return { words, env: isLocal ? undefined : tokenEnvironment(io, resolved) };
+}
+
+export async function printHostConfig(io: CliIo, flags: Flags, isLocal: boolean): Promise<void> {
+  const { words, env } = await hostCommand(io, "mcp", flags, isLocal);
+  const [command, ...args] = words;
   await io.stdout.write(`${JSON.stringify({ mcpServers: { ledger: { command, args, env } } }, null, 2)}\n`);
   if (env?.[tokenVariable] !== undefined)
     await io.stderr.write(

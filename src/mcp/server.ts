@@ -22,6 +22,8 @@ import { recall, tools } from "./tools.ts";
 export interface McpParts extends Omit<Call, "signal"> {
   /** Of the program. */
   readonly version: string;
+  /** Begin the contexts of the coding agents' conversations in the host's folder. */
+  readonly projectPrefixes?: readonly string[];
 }
 
 const instructions = `A lasting memory, shared with other conversations and agents. A context is a named list of entries, numbered by sequence from 1. Before a task, ask recall with a query to see what is known. Use remember for what will matter later, and give as causes the refs of the entries that you relied on. The tool why shows what an entry rests on, or what was built on it. ${dataNotice}`;
@@ -35,10 +37,13 @@ const template = {
 };
 
 /** Uses the SDK's lower layer: the upper one cannot list resources in pages. */
-export function createMcpServer({ version, ...parts }: McpParts): Server {
+export function createMcpServer({ version, projectPrefixes, ...parts }: McpParts): Server {
+  const project = projectPrefixes
+    ? ` For this project's earlier conversations with coding agents, give recall or conversations one of the prefixes ${projectPrefixes.join(", ")}`
+    : "";
   const server = new Server(
     { name: "converge-ledger", title: "Converge Ledger", version },
-    { capabilities: { tools: {}, resources: {} }, instructions },
+    { capabilities: { tools: {}, resources: {} }, instructions: instructions + project },
   );
   const callOf = ({ mcpReq }: ServerContext): Call => ({ ...parts, signal: mcpReq.signal });
   server.setRequestHandler("tools/list", () => ({ tools: tools.map(({ definition }) => definition) }));

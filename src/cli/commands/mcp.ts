@@ -1,5 +1,7 @@
+import { resolve } from "node:path";
 import { buildInfo } from "../build-info.ts";
 import { defineCommand, type Grammar } from "../command.ts";
+import { agents, projectPrefix } from "../hook/agents/agents.ts";
 import { loadSettings, scopeOptions } from "../options.ts";
 import { loadTarget } from "../session.ts";
 
@@ -37,5 +39,8 @@ export const mcpCommand = defineCommand(grammar, async ({ io, tools }, flags) =>
   const { token, fetch } = credentials;
   const client = createLedgerClient({ url, token, fetch, timeoutMs, retryMs: 10_000, onRetry() {} });
   if (io.stdin.isTerminal) await io.stderr.write("waiting for an MCP host on standard input; Ctrl-C ends\n");
-  await serveLines({ client, version: buildInfo.version }, io.stdin.bytes(), (line) => io.stdout.write(line));
+  const projectPrefixes = Object.keys(agents).map((agent) => projectPrefix(agent, resolve()));
+  await serveLines({ client, version: buildInfo.version, projectPrefixes }, io.stdin.bytes(), (line) =>
+    io.stdout.write(line),
+  );
 });

@@ -12,6 +12,7 @@ import { idempotentId } from "../../core/entry-id.ts";
 import { erasedId, erasureKey } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
+import { summaryKey } from "../../conversations/formats/claude/words.ts";
 import { isCallError } from "../session.ts";
 import { DigestTable } from "./digest-table.ts";
 import { type Compared, fingerprintOf, isConversationEntry } from "./fingerprint.ts";
@@ -20,6 +21,12 @@ import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 export type Reader = Pick<LedgerClient, "get" | "read">;
 
 export const hasher = { sha256: (bytes: Uint8Array): Uint8Array => hash("sha256", bytes, "buffer") };
+
+/** An entry of a context. Its hash, in hexadecimal, tells it from the entry at its place in another history. */
+export interface Anchor {
+  readonly sequence: bigint;
+  readonly hash: string;
+}
 
 /** Entries with the same fingerprint are a group. Groups are numbered from 0. */
 export class ContextIndex {
@@ -36,11 +43,18 @@ export class ContextIndex {
   readonly #groupsByEntryId = new DigestTable();
   readonly #groupSizes: number[] = [];
   readonly #recordIds = new DigestTable();
-  #last: { readonly sequence: bigint; readonly hash: string } | undefined;
+  /** The last entry that was read. */
+  last: Anchor | undefined;
+  /** How many records were read, erased ones included. */
+  size = 0;
+  readonly #start: Anchor | undefined;
 
-  constructor(contextId: string, kind: RecordKind) {
+  /** With `start`, the index has only the entries after that one. */
+  constructor(contextId: string, kind: RecordKind, start?: Anchor) {
     this.#contextId = contextId;
     this.kind = kind;
+    this.#start = start;
+    this.last = start;
   }
 
   get hasErased(): boolean {
@@ -56,19 +70,20 @@ export class ContextIndex {
     return this.kind === "chat" || this.kind === "transcript";
   }
 
-  /** Adds the entries since the last call. Returns false if an erasure or a fork has made the index useless. */
-  async readOn(reader: Reader, signal: AbortSignal): Promise<boolean> {
-    const known = this.#last;
+  /** Adds the entries since the last call, up to `sizeMax`. Returns false if an erasure or a fork has made the index useless. */
+  async readOn(reader: Reader, signal: AbortSignal, sizeMax = Infinity): Promise<boolean> {
+    const known = this.last;
     let last: LedgerEntry | undefined;
     for await (const entry of reader.get(this.#contextId, { signal, after: (known?.sequence ?? 1n) - 1n })) {
       if (known !== undefined && last === undefined) {
         if (hex(entry.contentHash) !== known.hash) return false;
-      } else if (known !== undefined && entry.key === erasureKey) return false;
+      } else if (known !== this.#start && entry.key === erasureKey) return false;
       else await this.#add(entry, reader, signal);
       last = entry;
+      if (this.size >= sizeMax) break;
     }
     if (last === undefined) return known === undefined;
-    this.#last = { sequence: last.sequence, hash: hex(last.contentHash) };
+    this.last = { sequence: last.sequence, hash: hex(last.contentHash) };
     return true;
   }
 
@@ -100,11 +115,14 @@ export class ContextIndex {
     const { key, metadata } = entry;
     if (entry.erased !== undefined) {
       this.#erased.set(hex(entry.erased.retryHash), entry.appendedAtNs);
+      this.size += 1;
       this.isFirstErased ||= entry.sequence === 1n;
       if (this.isWhole) this.erasedTimesNs.push(entry.appendedAtNs);
       return;
     }
-    if (key === erasureKey || key.startsWith(partsKeyPrefix)) return;
+    const isSummary = this.kind === "transcript" && summaryKey.test(key);
+    if (key === erasureKey || key.startsWith(partsKeyPrefix) || isSummary) return;
+    this.size += 1;
     // A large value that has lost a part equals no record.
     const bytes = await reader
       .read(this.#contextId, entry, { signal })

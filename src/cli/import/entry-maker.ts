@@ -37,8 +37,11 @@ export class EntryMaker {
   readonly #sourceId: string;
   readonly #options: ImportOptions;
   readonly #counts = new Map<string, number>();
+  readonly #skipped: number;
 
-  constructor(sourceId: string, options: ImportOptions) {
+  /** `skipped` is the number of entries before the first one that is made, in a source with one context. */
+  constructor(sourceId: string, options: ImportOptions, skipped = 0) {
+    this.#skipped = skipped;
     this.#sourceId = sourceId;
     this.#options = options;
   }
@@ -52,7 +55,7 @@ export class EntryMaker {
       (keyField === undefined ? (givenKey ?? draft.key) : fieldOf(draft, keyField, "--key-field"));
     const metadata = this.#metadataOf(draft);
     const number = (this.#counts.get(contextId) ?? 0) + 1;
-    const idempotencyKey = placeKey(this.#sourceId, number);
+    const idempotencyKey = placeKey(this.#sourceId, this.#skipped + number);
     checkContextId(contextId);
     checkAppend({
       key,

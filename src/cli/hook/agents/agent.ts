@@ -13,5 +13,7 @@ export interface CodingAgent {
   /** The time after which it may kill the hook, in the unit of its settings. */
   readonly timeout: number;
   /** Returns the transcripts of a conversation's subagents, apart from those that events name. */
-  subagentsOf?(transcript: string): string[];
+  readonly subagentsOf?: (transcript: string) => string[];
+  /** True if the event at its start may name a file that is no transcript. */
+  readonly hasDraftAtStart?: boolean;
 }

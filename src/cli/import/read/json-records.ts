@@ -12,7 +12,7 @@ import { LineError, recordLengthMax, recordTooLong, type SourceRecord } from "./
 
 /** Yields the items of an array, or values that follow each other, on one line each or on several. Throws {@link LineError}. */
 export async function* readJsonRecords(
-  source: AsyncIterable<string>,
+  source: AsyncIterable<string> | Iterable<string>,
   isArray: boolean,
   lengthMax = recordLengthMax,
 ): AsyncGenerator<SourceRecord, void> {

@@ -1,0 +1,82 @@
+/**
+ * The conversations that a run of the hook stores: that of its event, and then those that earlier runs have not finished.
+ *
+ * @module
+ */
+
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
+import { readFailure } from "../../client/failure.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
+import type { CodingAgent } from "./agents/agent.ts";
+import { agents } from "./agents/agents.ts";
+import type { Note, Notes } from "./notes.ts";
+import { type Position, type Storing, storeTranscript } from "./store-transcript.ts";
+
+type Run = Pick<Storing, "client" | "signal" | "isLate">;
+
+/** An agent writes a transcript only with the first prompt, which may come this long after its start. */
+const absentMsMax = 7 * 24 * 3_600_000;
+
+/** Yields the other conversations with new lines. `isThorough` also finds those that grew after their last event. */
+export function* backlog(
+  notes: Notes,
+  excluded: readonly string[],
+  isThorough: boolean,
+): Generator<Note, void> {
+  for (const state of isThorough ? (["due", "done"] as const) : (["due"] as const))
+    for (const note of notes.list(state)) {
+      const isGone = !existsSync(note.transcript);
+      if (isGone && Date.now() - note.notedAtMs > absentMsMax) notes.remove(note);
+      if (isGone || !Object.hasOwn(agents, note.agent)) continue;
+      const hasWork = state === "due" || transcriptsOf(note).some((path) => hasGrown(note, path));
+      if (hasWork && !isWithin(note.folders, excluded)) yield note;
+    }
+}
+
+/** Stores conversations until the time is up. One that fails holds up no other, unless the ledger does not answer. */
+export async function storeAll(run: Run, notes: Notes, conversations: Iterable<Note>): Promise<void> {
+  let failure: { readonly error: unknown } | undefined;
+  for (const note of conversations) {
+    try {
+      await storeConversation(run, notes, note);
+    } catch (error) {
+      if (readFailure(error).transient) throw error;
+      failure ??= { error };
+    }
+    if (run.isLate()) break;
+  }
+  if (failure !== undefined) throw failure.error;
+}
+
+async function storeConversation(run: Run, notes: Notes, note: Note): Promise<void> {
+  const { transcript, positions, keepsSecrets } = note;
+  for (const path of transcriptsOf(note)) {
+    if (path !== transcript && !hasGrown(note, path)) continue;
+    const save = (position: Position | undefined): void => {
+      // A ledger that lacks the entries of one transcript may lack those of the others.
+      for (const other of position === undefined ? Object.keys(positions) : [path])
+        positions[other] = position ?? null;
+      notes.save(note);
+    };
+    const storing = { ...run, shape: agents[note.agent].shape, keepsSecrets, save };
+    if (!(await storeTranscript(storing, path, positions[path] ?? undefined))) return;
+  }
+  if (existsSync(transcript)) notes.finish(note);
+}
+
+function transcriptsOf({ agent, transcript, positions }: Note): string[] {
+  const { subagentsOf }: CodingAgent = agents[agent];
+  const paths = new Set([transcript, ...Object.keys(positions), ...(subagentsOf?.(transcript) ?? [])]);
+  return [...paths].filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+}
+
+function hasGrown({ positions }: Note, path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.size !== positions[path]?.offset;
+}
+
+/** Tells if one of the folders is one of the `parents`, or below it. */
+export function isWithin(folders: readonly string[], parents: readonly string[]): boolean {
+  const real = (path: string): string => join(unlessThrown(() => realpathSync(path)) ?? resolve(path), sep);
+  return parents.some((parent) => folders.some((folder) => real(folder).startsWith(real(parent))));
+}

@@ -1,0 +1,31 @@
+import { resolve } from "node:path";
+import { tokenVariable } from "../../config.ts";
+import { hostCommand } from "../mcp-host-config.ts";
+import { agents } from "./agents/agents.ts";
+import type { Hook } from "./run-hook.ts";
+
+/** Prints the setting that makes an agent run the hook with these options. */
+export async function printHookConfig({ io, agent, options, url }: Hook): Promise<void> {
+  const { exclude = [], keepSecrets, recent } = options;
+  const { words, env = {} } = await hostCommand(io, "hook", options, url === undefined);
+  const all = [
+    ...words,
+    agent,
+    ...exclude.flatMap((folder) => ["--exclude", resolve(folder)]),
+    ...(keepSecrets ? ["--keep-secrets"] : []),
+    ...(recent === undefined ? [] : ["--recent", String(recent)]),
+  ];
+  // The token's variable has no value here: the hook inherits it from the agent.
+  const variables = Object.entries(env).flatMap(([name, value]) => (value ? `${name}=${quoted(value)}` : []));
+  const { events, timeout, settingsFile } = agents[agent];
+  const handler = { type: "command", command: [...variables, ...all.map(quoted)].join(" "), timeout };
+  const hooks = Object.fromEntries(events.map((event) => [event, [{ hooks: [handler] }]]));
+  await io.stdout.write(`${JSON.stringify({ hooks }, null, 2)}\n`);
+  const token = tokenVariable in env ? `; start the agent with ${tokenVariable}, or give --token-file` : "";
+  await io.stderr.write(`add this to ${settingsFile}${token}\n`);
+}
+
+/** Agents give the command to a shell. */
+function quoted(word: string): string {
+  return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
