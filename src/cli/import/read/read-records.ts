@@ -44,11 +44,6 @@ export async function* readRecords(
 function checkIsText(head: string): void {
   if (head.startsWith("\x1f\x8b"))
     throw new LineError(1, "the input is compressed; unpack it, or pipe it through gunzip");
-  if (head.startsWith("PK\x03\x04"))
-    throw new LineError(
-      1,
-      "the input is not text; save a workbook as CSV, and unpack an archive or name it as a file",
-    );
   if (/^[^\n]{0,7}[\0-\x08]|^\xd0\xcf\x11\xe0|^%PDF-/.test(head))
     throw new LineError(1, "the input is not text; save a workbook as CSV, and unpack an archive");
 }
