@@ -7,6 +7,8 @@ export const sourceNames: Readonly<Record<string, string>> = {
   "pydantic-ai": "Pydantic AI",
   adk: "Google ADK",
   "ai-sdk": "AI SDK",
+  codex: "Codex",
+  gemini: "Gemini CLI",
   otel: "OpenTelemetry",
   plain: "Plain messages",
 } satisfies Record<ConversationSource, string>;

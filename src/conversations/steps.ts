@@ -41,9 +41,9 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
     const own = ownStepOf(message);
     if (own?.kind === "model") {
       const key = own.id === undefined ? undefined : `${message.agent} ${own.id}`;
-      // The OpenAI Agents SDK stores the reasoning, the text and each call of one answer as items of their own.
-      const begun =
-        key === undefined ? (source === "openai-agents" ? previousAnswer : undefined) : answers.get(key);
+      // The OpenAI Agents SDK and Codex store the reasoning, the text and each call of one answer as items of their own.
+      const hasItems = source === "openai-agents" || source === "codex";
+      const begun = key === undefined ? (hasItems ? previousAnswer : undefined) : answers.get(key);
       const whole = begun === undefined ? undefined : joined(steps[begun], own);
       previousAnswer = whole === undefined || begun === undefined ? steps.length : begun;
       steps[previousAnswer] = whole ?? own;

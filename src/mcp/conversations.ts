@@ -29,7 +29,7 @@ export const conversationsTool = tool(
       source: {
         type: "string",
         description:
-          "langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel. Empty for all.",
+          "langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel. Empty for all.",
       },
       since: {
         type: "string",

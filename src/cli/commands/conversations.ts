@@ -27,7 +27,7 @@ const grammar = {
   options: {
     "--user <ID>": "only those of this user",
     "--source <SOURCE>":
-      "only those of langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel",
+      "only those of langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel",
     "--since <TIME>": {
       help: "only those last changed since 2d, today or a time like 2026-12-24T18:30",
       parse: pointInTime,

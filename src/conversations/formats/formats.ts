@@ -9,7 +9,9 @@ import { telemetryEntry } from "./otel/words.ts";
 import { adk } from "./adk/reader.ts";
 import { aiSdk } from "./ai-sdk/reader.ts";
 import { claude } from "./claude/reader.ts";
+import { codex } from "./codex/reader.ts";
 import type { FrameworkFormat } from "./format.ts";
+import { gemini } from "./gemini/reader.ts";
 import { langGraph } from "./langgraph/reader.ts";
 import { langGraphStoreEntry } from "./langgraph/store-words.ts";
 import { openAiAgents } from "./openai-agents/reader.ts";
@@ -24,6 +26,8 @@ export const frameworks = {
   "openai-agents": openAiAgents,
   "pydantic-ai": pydanticAi,
   adk,
+  codex,
+  gemini,
 } satisfies Record<string, FrameworkFormat>;
 
 export type Framework = keyof typeof frameworks;

@@ -2,7 +2,7 @@ import { encodeUtf8 } from "../../core/utf8.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Fields } from "./record-fields.ts";
 
-export type ShapeName = "records" | "messages" | "conversations" | "claude" | "entries";
+export type ShapeName = "records" | "messages" | "conversations" | "claude" | "agent" | "entries";
 
 /**
  * How a record is compared with stored entries. The records of a `chat` or a `transcript` are all of their context, in order.

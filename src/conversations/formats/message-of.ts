@@ -21,9 +21,8 @@ export const roles: ReadonlyMap<string, string> = new Map([
 const langChainType = /^(human|ai|system|tool|function)(?:Message(?:Chunk)?)?$/i;
 const cachedPaths =
   `cache_read_input_tokens cache_read_tokens input_token_details.cache_read input_tokens_details.cached_tokens
-  prompt_tokens_details.cached_tokens cached_content_token_count inputTokenDetails.cacheReadTokens cachedInputTokens`.split(
-    /\s+/,
-  );
+  prompt_tokens_details.cached_tokens cached_content_token_count inputTokenDetails.cacheReadTokens cachedInputTokens
+  cached_input_tokens`.split(/\s+/);
 const providerId = /^(?:chatcmpl-|resp_|gen-)/;
 const itemType = /^(?:reasoning|\w+_call(?:_output|_result)?)$/;
 

@@ -338,7 +338,7 @@ class AsyncLedger:
         """Yields the conversations that adapters, traces and imports have stored, the newest first.
 
         Args:
-            source: langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel.
+            source: langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel.
             since: With `until`, the bounds of the last change.
             failed: Only conversations with a failure.
             by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.

@@ -1,8 +1,10 @@
 import type { CodingAgent } from "./agent.ts";
 import { claude } from "./claude.ts";
+import { codex } from "./codex.ts";
+import { gemini } from "./gemini.ts";
 
 /** By the name that begins the contexts of each: `NAME/PROJECT/SESSION`. */
-export const agents = { claude } satisfies Record<string, CodingAgent>;
+export const agents = { claude, codex, gemini } satisfies Record<string, CodingAgent>;
 
 export type AgentName = keyof typeof agents;
 

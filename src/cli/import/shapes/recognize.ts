@@ -23,12 +23,15 @@ import {
   isTranscriptPath,
   isTurn,
 } from "../../../conversations/formats/claude/import.ts";
+import { agentShape } from "./coding-agents.ts";
 import { entriesShape } from "./entries.ts";
 import { Fields } from "../../../conversations/formats/record-fields.ts";
 import { jsonContents, type Shape, type ShapeName } from "../../../conversations/formats/import-shape.ts";
 
 export interface Recognized {
   readonly shape: Shape;
+  /** Set if version 0.3.0 read the input as plain records. */
+  readonly formerShape?: Shape;
   /** Follows from the name of the source and its beginning, so it stays the same while the source grows. */
   readonly sourceId: string;
   readonly records: AsyncIterable<SourceRecord>;
@@ -56,9 +59,12 @@ export async function recognize(
   const isClaude = firstTurn !== undefined || isTranscriptPath(source.realPath);
   const name = forced ?? (isClaude ? "claude" : shapeNameOf(first));
   const sourceId = sourceIdOf(source, head[0]?.formerJson ?? first, name);
+  const shape = (forced ?? "agent") === "agent" ? await agentShape(source.realPath, first) : undefined;
+  if (shape !== undefined) return { shape, formerShape: recordsShape(source.stem), sourceId, records: all };
+  if (name === "agent") throw new Error("it does not begin like a transcript of Codex or Gemini CLI");
   const folders =
     name === "conversations" && hasOnlyLongId(first) ? await findFolders() : new Map<string, string>();
-  const shapes: Record<ShapeName, () => Shape> = {
+  const shapes: Record<typeof name, () => Shape> = {
     records: () => recordsShape(source.stem),
     messages: () => messagesShape(source.stem),
     conversations: () => conversationsShape(`${source.stem ?? "input"}-${sourceId.slice(0, 8)}`, folders),

@@ -46,7 +46,7 @@ function isItem(entry: Entry, json: JsonObject): boolean {
 }
 
 /** Leaves out the names of members, which are the SDK's. Arguments and results of functions are strings, and keep theirs. */
-function valuesOf(value: unknown): unknown {
+export function valuesOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(valuesOf);
   if (!isJsonObject(value)) return value;
   return Object.entries(value).flatMap(([name, member]) =>

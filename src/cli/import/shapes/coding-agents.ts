@@ -1,0 +1,41 @@
+/**
+ * Transcripts of Codex and Gemini CLI, in contexts that are named like those of Claude Code.
+ *
+ * @module
+ */
+
+import { readFile } from "node:fs/promises";
+import { encodeName } from "../../../adapters/names.ts";
+import { jsonContents, type Shape } from "../../../conversations/formats/import-shape.ts";
+import { Fields } from "../../../conversations/formats/record-fields.ts";
+
+const geminiPath = /^(.+)[/\\]chats[/\\](?:([\w-]+)[/\\])?[^/\\]+$/;
+
+/** Returns undefined unless `firstLine` begins such a transcript. */
+export async function agentShape(path: string, firstLine: string): Promise<Shape | undefined> {
+  const first = new Fields(firstLine);
+  const thread = first.text("type") === "session_meta" ? first.text("payload.id") : undefined;
+  if (thread !== undefined) {
+    const root =
+      first.text("payload.session_id") ?? first.text("payload.source.subagent.thread_spawn.parent_thread_id");
+    return linesShape("codex", first.text("payload.cwd") ?? "-", root ?? thread, thread);
+  }
+  const [session, projectHash] = [first.text("sessionId"), first.text("projectHash")];
+  if (session === undefined || projectHash === undefined || first.members.has("messages")) return undefined;
+  // The lines have only a hash of the project's folder, and do not name the parent of a subagent.
+  const [, folder, parent = session] = geminiPath.exec(path) ?? [];
+  const project = folder && (await readFile(`${folder}/.project_root`, "utf8").catch(() => ""));
+  const root = first.text("kind") === "subagent" ? parent : session;
+  return linesShape("gemini", project?.trim() || projectHash, root, session);
+}
+
+function linesShape(agent: string, project: string, root: string, own: string): Shape {
+  const names = [project.replaceAll(/[^a-zA-Z\d]/g, "-"), root];
+  const context = [...names, ...(own === root ? [] : [`subagents/agent-${own}`])].map(encodeName).join("/");
+  return (json) => {
+    // Gemini CLI writes a message again under its id whenever it grows, so that id is not the line's.
+    const fields = new Fields(new Fields(json).without("id"));
+    const key = `${agent}-line:${encodeName(fields.text("type") ?? "session")}`;
+    return [{ ...jsonContents(json), context, prefix: `${agent}/`, key, fields, kind: "transcript" }];
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * A transcript of Gemini CLI. A message is written again whenever it gains tokens, calls or their results.
+ *
+ * @module
+ */
+
+import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import { claude } from "../claude/reader.ts";
+import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import type { FrameworkFormat } from "../format.ts";
+import { marked } from "../history-order.ts";
+import { tokensOf } from "../message-of.ts";
+import { callOf, partsOf, prose } from "../parts.ts";
+import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { objectsIn } from "../words.ts";
+import { geminiEntry, geminiKey, withoutContext } from "./words.ts";
+
+class GeminiReader implements FormatReader {
+  /** By id. A rewind names the first message that it removes. */
+  readonly #records = new Map<unknown, { readonly at: number; readonly messages: StoredMessage[] }>();
+  /** The places that no rewind has undone, ascending. */
+  readonly #live: number[] = [];
+  /** The messages since the last `$set`. Before a `$patch` they are copies: a compaction stores those that it keeps again. */
+  #latest: unknown[] = [];
+  #agent: string | undefined;
+
+  add(value: StoredValue): Outcome {
+    if (!geminiKey.test(value.key)) return "foreign";
+    const line = parseJson(value.payload);
+    if (!isJsonObject(line)) return "unreadable";
+    const { id, kind, $set, $patch, $rewindTo } = line;
+    if (kind === "subagent") this.#agent = kind;
+    const rewound = this.#records.get($rewindTo)?.at ?? Infinity;
+    while ((this.#live.at(-1) ?? -1) >= rewound) this.#live.pop();
+    const copies = "removeIds" in asObject($patch) ? this.#latest : [];
+    for (const copy of copies) this.#records.get(copy)?.messages.splice(0);
+    this.#records.get(copies[0])?.messages.push(storedMessage(noticeOf("The history was compacted."), value));
+    if ($set !== undefined || $patch !== undefined) this.#latest = [];
+    if (typeof id !== "string") return "read";
+    const { at = this.#records.size } = this.#records.get(id) ?? {};
+    if (!this.#records.has(id)) {
+      this.#live.push(at);
+      this.#latest.push(id);
+    }
+    const facts = { agent: this.#agent, timeNs: timeNsOf(line["timestamp"]) };
+    const messages = messagesOf(line)
+      .filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined)
+      .map((message) => storedMessage({ ...facts, ...message }, value));
+    this.#records.set(id, { at, messages });
+    return "read";
+  }
+
+  history(): History {
+    const live = new Set(this.#live);
+    return {
+      messages: [...this.#records.values()].flatMap(({ at, messages }) =>
+        messages.map((message) => marked(message, live.has(at) ? undefined : "removed")),
+      ),
+    };
+  }
+}
+
+export const gemini: FrameworkFormat = {
+  ...claude,
+  recognises: ({ key }) => geminiKey.test(key),
+  Reader: GeminiReader,
+  wordsOf: geminiEntry,
+};
+
+/** The results that follow in the user's role repeat those of `toolCalls`. */
+function messagesOf({ type, content, thoughts, toolCalls, tokens, model }: JsonObject): Message[] {
+  const said = partsOf(withoutContext(content));
+  if (type === "user")
+    return said.some(({ kind }) => kind === "result") ? [] : [{ role: "user", parts: said }];
+  if (type !== "gemini") return typeof content === "string" ? [noticeOf(content, type === "error")] : [];
+  const reasoning = objectsIn(thoughts).flatMap(({ subject, description }) =>
+    prose("reasoning", [subject, description].filter((text) => firstText(text)).join(": ")),
+  );
+  const calls = objectsIn(toolCalls);
+  const counts = asObject(tokens);
+  const usage = tokensOf({
+    prompt_token_count: counts["input"],
+    tool_use_prompt_token_count: counts["tool"],
+    cached_content_token_count: counts["cached"],
+    candidates_token_count: counts["output"],
+    thoughts_token_count: counts["thoughts"],
+  });
+  const parts = [...reasoning, ...said, ...calls.map(callOf)];
+  return [
+    { role: "assistant", parts, tokens: usage, model: firstText(model) },
+    ...calls.map((call) => ({
+      role: "tool",
+      parts: partsOf(call["result"]),
+      timeNs: timeNsOf(call["timestamp"]),
+    })),
+  ];
+}
