@@ -6,14 +6,11 @@
 
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
-import { readFailure } from "../../client/failure.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { CodingAgent } from "./agents/agent.ts";
 import { agents } from "./agents/agents.ts";
 import type { Note, Notes } from "./notes.ts";
-import { type Position, type Storing, storeTranscript } from "./store-transcript.ts";
-
-type Run = Pick<Storing, "client" | "signal" | "isLate">;
+import { type Position, type Run, storeTranscript } from "./store-transcript.ts";
 
 /** An agent writes a transcript only with the first prompt, which may come this long after its start. */
 const absentMsMax = 7 * 24 * 3_600_000;
@@ -41,7 +38,7 @@ export async function storeAll(run: Run, notes: Notes, conversations: Iterable<N
     try {
       await storeConversation(run, notes, note);
     } catch (error) {
-      if (readFailure(error).transient) throw error;
+      if ((await import("../../client/failure.ts")).readFailure(error).transient) throw error;
       failure ??= { error };
     }
     if (run.isLate()) break;
@@ -59,8 +56,8 @@ async function storeConversation(run: Run, notes: Notes, note: Note): Promise<vo
         positions[other] = position ?? null;
       notes.save(note);
     };
-    const storing = { ...run, shape: agents[note.agent].shape, keepsSecrets, save };
-    if (!(await storeTranscript(storing, path, positions[path] ?? undefined))) return;
+    const storing = { shape: agents[note.agent].shape, keepsSecrets, save };
+    if (!(await storeTranscript(run, storing, path, positions[path] ?? undefined))) return;
   }
   if (existsSync(transcript)) notes.finish(note);
 }

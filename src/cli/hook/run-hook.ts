@@ -5,19 +5,20 @@
  */
 
 import { resolve } from "node:path";
-import { createLedgerClient, type LedgerClient } from "../../client/ledger-client.ts";
+import type { LedgerClient } from "../../client/ledger-client.ts";
 import { asObject, firstText, parseJson } from "../../conversations/formats/values.ts";
 import { memoryDirectory } from "../../system/memory-directory.ts";
 import { readAll } from "../../tasks/read-all.ts";
 import type { CliIo } from "../cli-io.ts";
 import type { HookOptions } from "../commands/hook.ts";
 import { UsageError } from "../errors.ts";
-import { loadTarget } from "../session.ts";
+import { loadTarget, type Target } from "../session.ts";
 import type { Tools } from "../tools.ts";
 import type { CodingAgent } from "./agents/agent.ts";
 import { type AgentName, agents, projectPrefix } from "./agents/agents.ts";
 import { backlog, isWithin, storeAll } from "./backlog.ts";
 import { type Note, Notes } from "./notes.ts";
+import type { Run } from "./store-transcript.ts";
 
 export interface Hook {
   readonly io: CliIo;
@@ -39,7 +40,6 @@ const questionLengthMax = 160;
 export async function runHook(hook: Hook): Promise<void> {
   const { io, agent, options } = hook;
   const { exclude = [], recent, catchUp = false } = options;
-  const lateMs = catchUp ? Infinity : performance.now() + workMs;
   const notes = new Notes(memoryDirectory(), hook.url ?? "local");
   const event = catchUp ? {} : await readEvent(io);
   const { projectVariable = "", hasDraftAtStart }: CodingAgent = agents[agent];
@@ -51,25 +51,47 @@ export async function runHook(hook: Hook): Promise<void> {
   if (own !== undefined) notes.save(own);
 
   await using memory = hook.url === undefined ? await hook.tools.localMemory() : undefined;
-  const { url, credentials, timeoutMs } = await loadTarget({ ...io, ...(memory && { memory }) }, options);
-  const client = createLedgerClient({
-    url,
-    token: credentials.token,
-    fetch: credentials.fetch,
-    timeoutMs: catchUp ? timeoutMs : Math.min(timeoutMs, workMs),
-    // The local memory passes to this process when the one that serves it ends.
-    attemptsMax: memory === undefined ? 2 : 8,
-    onRetry() {},
-  });
-  const signal = catchUp ? new AbortController().signal : AbortSignal.timeout(runMsMax);
+  const target = await loadTarget({ ...io, ...(memory && { memory }) }, options);
+  const run = runOn(target, hook, catchUp ? Infinity : performance.now() + workMs);
   function* conversations(): Generator<Note, void> {
     if (own !== undefined) yield own;
     for (const note of backlog(notes, exclude, isStart || catchUp))
       if (note.transcript !== own?.transcript) yield note;
   }
-  await storeAll({ client, signal, isLate: () => performance.now() > lateMs }, notes, conversations());
+  await storeAll(run, notes, conversations());
   if (isStart && recent !== undefined && folders[0] !== undefined)
-    await io.stdout.write(await recentOutput(client, projectPrefix(agent, folders[0]), recent));
+    await io.stdout.write(
+      await recentOutput(await run.loadClient(), projectPrefix(agent, folders[0]), recent),
+    );
+}
+
+function runOn({ url, credentials, timeoutMs }: Target, hook: Hook, lateMs: number): Run {
+  const { token, fetch } = credentials;
+  const isLimited = lateMs < Infinity;
+  const limits = {
+    timeoutMs: isLimited ? Math.min(timeoutMs, workMs) : timeoutMs,
+    // The local memory passes to this process when the one that serves it ends.
+    attemptsMax: hook.url === undefined ? 8 : 2,
+  };
+  return {
+    signal: isLimited ? AbortSignal.timeout(runMsMax) : new AbortController().signal,
+    isLate: () => performance.now() > lateMs,
+    async post(method, request) {
+      const response = await fetch(`${url.replace(/\/$/, "")}/${method}`, {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify(request),
+        redirect: "error",
+        signal: AbortSignal.timeout(limits.timeoutMs / 4),
+      });
+      if (!response.ok) throw new Error(`the status is ${response.status}`);
+      return await response.json();
+    },
+    async loadClient() {
+      const { createLedgerClient } = await import("../../client/ledger-client.ts");
+      return createLedgerClient({ url, token, fetch, ...limits, onRetry() {} });
+    },
+  };
 }
 
 async function readEvent({ stdin }: CliIo): Promise<Record<string, unknown>> {

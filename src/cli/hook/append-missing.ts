@@ -1,0 +1,80 @@
+/**
+ * Compares a transcript with its context, which `import`, a session store or another hook may have written to.
+ *
+ * @module
+ */
+
+import { readFailure } from "../../client/failure.ts";
+import type { NewValue } from "../../client/split-value.ts";
+import { hex } from "../../core/hex.ts";
+import { ContextIndex } from "../import/context-index.ts";
+import type { ImportedEntry } from "../import/entry-maker.ts";
+import { StoredRecords } from "../import/stored-records.ts";
+import type { Position, Run, Transcript } from "./store-transcript.ts";
+
+const beginning: Position = { offset: 0, place: 0 };
+
+/**
+ * Compares each slice of lines with as many entries, so that a position can follow it. From the first slice that differs, or
+ * at once with `isUnordered`, a line may be anywhere in the rest of the context, and only the end of the file gets a position.
+ * Returns false if the time was up before the end.
+ */
+export async function appendMissing(
+  run: Run,
+  transcript: Transcript,
+  start = beginning,
+  isUnordered = false,
+): Promise<boolean> {
+  const { signal } = run;
+  const { contextId } = transcript;
+  const client = await run.loadClient();
+  let { offset, place, anchor } = start;
+  let rest: StoredRecords | undefined;
+  for (;;) {
+    const { entries, end } = await transcript.read({ offset, place });
+    if (end === offset && offset > start.offset) break;
+    let stored = rest;
+    if (stored === undefined) {
+      if (offset > start.offset && run.isLate()) return false;
+      let index = new ContextIndex(contextId, "transcript", anchor);
+      if (!(await index.readOn(client, signal, entries.length))) {
+        transcript.save(undefined);
+        return await appendMissing(run, transcript, beginning, isUnordered);
+      }
+      if (end === offset) break;
+      if (isUnordered || entries.length - missing(new StoredRecords(index), entries).length < index.size) {
+        index = new ContextIndex(contextId, "transcript", anchor);
+        await index.readOn(client, signal);
+        rest = new StoredRecords(index);
+      }
+      stored = rest ?? new StoredRecords(index);
+      anchor = index.last;
+    }
+    try {
+      const receipt = (await client.putBatch(contextId, missing(stored, entries), { signal })).at(-1);
+      if (receipt !== undefined && receipt.sequence > (anchor?.sequence ?? 0n))
+        anchor = { sequence: receipt.sequence, hash: hex(receipt.contentHash) };
+    } catch (error) {
+      if (isUnordered || readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+      // An import at the same moment has stored a line with its secret, or an earlier version of the file has the place.
+      return await appendMissing(run, transcript, beginning, true);
+    }
+    offset = end;
+    place += entries.length;
+    if (rest === undefined) transcript.save({ offset, place, anchor });
+  }
+  // Lines that the file has lost keep their places, and no place is above the sequence of its entry.
+  if (rest !== undefined)
+    transcript.save({ offset, place: Math.max(place, Number(anchor?.sequence ?? 0n)), anchor });
+  return true;
+}
+
+function missing(stored: StoredRecords, entries: readonly ImportedEntry[]): NewValue[] {
+  return entries.flatMap((entry) => {
+    const verdict = stored.judge(entry);
+    const { key, payload, metadata } = entry;
+    return typeof verdict === "string"
+      ? []
+      : { key, payload, metadata, idempotencyKey: verdict.idempotencyKey };
+  });
+}
