@@ -32,7 +32,8 @@ export async function publishAddress(directory: string, url: string): Promise<Di
 
 export function liveAddress(directory: string): string | undefined {
   try {
-    DirectoryLock.share(pathsOf(directory)).release();
+    // Asking the system for the holders takes milliseconds, and this runs before every call.
+    DirectoryLock.share(pathsOf(directory), () => []).release();
     return undefined;
   } catch (error) {
     return isLocked(error) ? readFileSync(join(directory, "address"), "utf8").trim() : undefined;

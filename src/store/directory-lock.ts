@@ -32,11 +32,15 @@ export class DirectoryLock {
   }
 
   /** Keeps others from writing in a directory that is only read, and perhaps can only be read. Throws StoreOpenError. */
-  static share(paths: DataPaths): DirectoryLock {
-    return DirectoryLock.#take(paths, true);
+  static share(paths: DataPaths, holdersOf = lockHolders): DirectoryLock {
+    return DirectoryLock.#take(paths, true, holdersOf);
   }
 
-  static #take({ directory, lock: path }: DataPaths, isShared: boolean): DirectoryLock {
+  static #take(
+    { directory, lock: path }: DataPaths,
+    isShared: boolean,
+    holdersOf = lockHolders,
+  ): DirectoryLock {
     let db: Database | undefined;
     try {
       db = new Database(path, isShared ? { readonly: true } : { create: true, readwrite: true });
@@ -50,7 +54,7 @@ export class DirectoryLock {
       return lock;
     } catch (error) {
       db?.close();
-      throw toOpenError(directory, path, error);
+      throw toOpenError(directory, path, error, holdersOf);
     }
   }
 
@@ -73,11 +77,16 @@ export class DirectoryLock {
   }
 }
 
-function toOpenError(directory: string, path: string, error: unknown): StoreOpenError {
+function toOpenError(
+  directory: string,
+  path: string,
+  error: unknown,
+  holdersOf: typeof lockHolders,
+): StoreOpenError {
   const code = sqliteCode(error);
   const options = { cause: error };
   if (code.startsWith("SQLITE_BUSY")) {
-    const holders = lockHolders(path);
+    const holders = holdersOf(path);
     const holder = holders.length > 0 ? `Its id is ${holders.join(", ")}` : `It holds a lock on ${path}`;
     return new StoreOpenError(
       "locked",
