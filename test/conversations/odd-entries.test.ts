@@ -9,6 +9,8 @@ import { stepsOf } from "../../src/conversations/steps.ts";
 import { summaryOf } from "../../src/conversations/summary.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { agentNames } from "../coding-agents/programs.ts";
+import { recordedContexts } from "../coding-agents/recordings.ts";
 import { allRecordings } from "../console/recording.ts";
 import { isReleaseTier } from "../support/release-tier.ts";
 import { portOf } from "./contexts-port.ts";
@@ -50,6 +52,10 @@ test("no reader throws when entries are changed, lost, reordered or of another f
   const recordings = [
     ...allRecordings().map(({ entries }) => ({ context: "chat", contexts: new Map([["chat", entries]]) })),
     ...chatNames.map(readChat),
+    ...(await Promise.all(agentNames.map(recordedContexts))).map((contexts) => ({
+      context: "chat",
+      contexts,
+    })),
     ...traceRecordingNames().map((name) => ({
       context: tracedConversation,
       contexts: entriesOfRecording(readTraceRecording(name)),

@@ -108,7 +108,7 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
   }
 }
 
-/** Version 0.3.0 stored each chat of ChatGPT or ShareGPT as one record. Flags for such records, and an import that it began, stay so. */
+/** Version 0.3.0 stored each chat of ChatGPT or ShareGPT, and each line of Codex or Gemini CLI, as a plain record. */
 async function recognizeWithChats(
   run: ImportRun,
   source: Source,
@@ -119,6 +119,8 @@ async function recognizeWithChats(
     earlierFolders(session, options.prefix ?? chatsPrefix);
   const usual = await recognize(input, source, options.shape, findFolders);
   if (usual === undefined || options.shape !== undefined) return usual;
+  if (usual.formerShape !== undefined)
+    return (await staysPlain(run, source, usual)) ? { ...usual, shape: usual.formerShape } : usual;
   let length = 0;
   const { head, all } = await peek(
     usual.records,
@@ -126,18 +128,25 @@ async function recognizeWithChats(
   );
   const [first = "", last = ""] = [head[0]?.json, head.at(-1)?.json];
   if (isConversation(first) || isExportedChat(last) !== true) return { ...usual, records: all };
-  const { context, contextField, key, keyField, idField, timeField, prefix = "" } = options;
-  const staysWhole =
-    (context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined ||
-    (source.stem !== undefined &&
-      (await isStored(session, prefix + source.stem, placeKey(usual.sourceId, 1))));
-  if (!staysWhole) return await recognize(all, source, "conversations", findFolders);
+  if (!(await staysPlain(run, source, usual)))
+    return await recognize(all, source, "conversations", findFolders);
   await tell(
     run,
     "whole-chats",
     `${source.label}: each chat is one entry, because of the flags or an earlier import; for an entry per message give --shape conversations`,
   );
   return { ...usual, records: all };
+}
+
+/** Tells if the flags are for plain records, or an earlier import has stored the input as such. */
+async function staysPlain(
+  { session, options }: ImportRun,
+  { stem }: Source,
+  { sourceId }: Recognized,
+): Promise<boolean> {
+  const { context, contextField, key, keyField, idField, timeField, prefix = "" } = options;
+  if ((context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined) return true;
+  return stem !== undefined && (await isStored(session, prefix + stem, placeKey(sourceId, 1)));
 }
 
 /** Tells if version 0.3.0 began this import, and named contexts after cells as they are written. Other names would double it. */

@@ -6,6 +6,7 @@ export const gemini: CodingAgent = {
   settingsFile: "~/.gemini/settings.json",
   events: ["SessionStart", "AfterAgent", "SessionEnd"],
   timeout: 30_000,
+  hasDraftAtStart: true,
   subagentsOf(transcript) {
     // The name of a transcript ends with the first characters of its session's id, which names the folder.
     const start = /-(\w{8})\.jsonl$/.exec(transcript)?.[1] ?? "-";

@@ -13,10 +13,14 @@ import { messageOf, tokensOf } from "../message-of.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
 import { codexEntry, codexKey, isInstruction } from "./words.ts";
 
+const failedExit = /^(?:Chunk ID: .*\n.*\nProcess exited with code|Exit code:) [1-9]/;
+
 class CodexReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
   readonly #failedCalls = new Set<unknown>();
   #session: JsonObject | undefined;
+  /** A fork may begin with copies of its parent's turns. Ids begin with a time, so theirs are below its own. */
+  #isCopy = false;
   #model: string | undefined;
   /** The place of the model's latest message, until it has its tokens. */
   #uncounted: number | undefined;
@@ -28,11 +32,11 @@ class CodexReader implements FormatReader {
     if (!isJsonObject(line)) return "unreadable";
     const payload = asObject(line["payload"]);
     if (line["type"] === "session_meta") this.#session ??= payload;
-    const { subagent_history_start_ordinal: start, source, agent_role } = this.#session ?? {};
-    // A subagent's transcript may begin with a copy of its parent's.
-    if (Number(line["ordinal"]) < Number(start)) return "read";
+    const { id, forked_from_id, source, agent_role } = this.#session ?? {};
+    if (payload["type"] === "task_started" && forked_from_id !== undefined)
+      this.#isCopy = (firstText(payload["turn_id"]) ?? "z") < (firstText(id) ?? "");
     const message = this.#read(line["type"], payload);
-    if (message === undefined) return "read";
+    if (message === undefined || this.#isCopy) return "read";
     const agent = "subagent" in asObject(source) ? firstText(agent_role, "subagent") : undefined;
     const model = message.role === "assistant" ? this.#model : undefined;
     if (message.role === "assistant" && message.parts.length > 0) this.#uncounted = this.#messages.length;
@@ -54,7 +58,9 @@ class CodexReader implements FormatReader {
     const failure = firstText(asObject(payload["error"])["message"]);
     if (payload["type"] === "task_complete" && failure !== undefined) return noticeOf(failure, true);
     const message = type === "response_item" && !isInstruction(payload) ? messageOf(payload) : undefined;
-    if (message === undefined || !this.#failedCalls.has(payload["call_id"])) return message;
+    const hasFailed =
+      this.#failedCalls.has(payload["call_id"]) || failedExit.test(firstText(payload["output"]) ?? "");
+    if (message === undefined || !hasFailed) return message;
     return { ...message, parts: message.parts.map((part) => ({ ...part, isError: true })) };
   }
 

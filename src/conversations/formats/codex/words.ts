@@ -11,7 +11,8 @@ import { asList, asObject, firstText } from "../values.ts";
 import { type FrameworkEntry, objectsIn } from "../words.ts";
 
 export const codexKey = /^codex-line:/;
-const addedText = /^(?:# AGENTS\.md instructions|<(?:environment_context|user_instructions|turn_aborted)>)/;
+const addedText =
+  /^(?:# AGENTS\.md instructions|<(?:environment_context|user_instructions|turn_aborted|subagent_notification)>)/;
 const contentNames =
   `name content summary arguments input output action message text last_agent_message summary_text
   command aggregated_output stdout stderr changes result prompt error`.split(/\s+/);
