@@ -14,9 +14,9 @@ from .._adapters.surrogates import model_json, parse_json
 from .._client.new_entry import json_bytes
 
 CREATED = "created"
-_EVENT = "event"
+EVENT = "event"
 _EVENTS = "events"
-LINK_KEYS = (CREATED, _EVENT, _EVENTS)
+LINK_KEYS = (CREATED, EVENT, _EVENTS)
 
 _event = TypeAdapter(Event)
 _event_list = TypeAdapter(list[Event])
@@ -59,14 +59,14 @@ def encode_events(events: Sequence[Event]) -> tuple[str, bytes]:
     """Returns the key and the payload of one entry with all the events, so that all or none are stored."""
     texts = [model_json(_without_temp_state(event), exclude_none=True) for event in events]
     if len(texts) == 1:
-        return _EVENT, texts[0].encode()
+        return EVENT, texts[0].encode()
     return _EVENTS, f"[{','.join(texts)}]".encode()
 
 
 def events_in(key: str, payload: bytes) -> list[Event]:
     if key == CREATED:
         return []
-    return [parse_json(_event, payload)] if key == _EVENT else parse_json(_event_list, payload)
+    return [parse_json(_event, payload)] if key == EVENT else parse_json(_event_list, payload)
 
 
 def change_in(key: str, payload: bytes) -> Change:

@@ -72,7 +72,7 @@ class SessionLog(StateLog):
             head = Head(Position(snapshot.through, value["hash"]), value["timestamp"], value["state"])
         if extent.latest > snapshot.through:
             async for entry in self.ledger.get(self.context, after=snapshot.through, before=extent.latest + 1):
-                if not _is_link(entry, extent):
+                if not is_link(entry, extent):
                     continue
                 state, tail = (head.state, head.tail) if head else ({}, [])
                 # A link whose payload is erased changes nothing, but the next link must follow it.
@@ -103,7 +103,7 @@ class SessionLog(StateLog):
             older = read_backwards(self.ledger, self.context, after=floor, before=before, expected=count)
             async with aclosing(older) as entries:
                 async for entry in entries:
-                    payload = await self.payload(entry) if _is_link(entry, stored.extent) else None
+                    payload = await self.payload(entry) if is_link(entry, stored.extent) else None
                     if payload and is_complete_with(entry.key, payload):
                         return found[:count][::-1]
         return found[::-1]
@@ -111,7 +111,7 @@ class SessionLog(StateLog):
     async def ids(self, extent: Extent) -> tuple[str, str] | None:
         """Returns the ids of the user and the session from the entry `created`, unless that is erased."""
         async for entry in self.ledger.get(self.context, key=CREATED, after=extent.floor):
-            if _is_link(entry, extent) and (payload := await self.payload(entry)):
+            if is_link(entry, extent) and (payload := await self.payload(entry)):
                 created = json.loads(payload)
                 return created["user_id"], created["id"]
         return None
@@ -151,6 +151,6 @@ class SessionLog(StateLog):
         return max(SNAPSHOT_BYTES, await self.store_snapshot(through.sequence, value))
 
 
-def _is_link(entry: Entry, extent: Extent) -> bool:
+def is_link(entry: Entry, extent: Extent) -> bool:
     follows = sequence_in(entry, "follows")
     return entry.key in LINK_KEYS and follows is not None and follows >= extent.floor

@@ -22,17 +22,21 @@ class SharedState(StateLog):
         state, _ = await self._fold(await self.snapshot(extent), extent)
         return state
 
-    async def change(self, source_hash: str, delta: dict[str, Any]) -> None:
+    async def change(
+        self, source_hash: str, delta: dict[str, Any], metadata: dict[str, str] | None = None
+    ) -> int | None:
+        """Returns the sequence of the change, or None if the source has another change already."""
         key = _CHANGE + source_hash
         try:
-            receipt = await self.append(key, json_bytes(delta), {}, key)
+            receipt = await self.append(key, json_bytes(delta), metadata or {}, key)
         except LedgerError as error:
             if is_key_reused(error):  # A reader of the session has repaired the change.
-                return
+                return None
             raise
         if receipt.sequence % SNAPSHOT_INTERVAL == 0 and not receipt.duplicate:
             with best_effort(f"store a snapshot of {self.context}"):
                 await self._compact(receipt.sequence)
+        return receipt.sequence
 
     async def repair(self, source: Entry, delta: dict[str, Any]) -> None:
         """Stores a change that the writer of `source` did not finish, except for names that were set since."""

@@ -18,6 +18,8 @@ from ._run import Options, reason_of, run_job
 
 _FRAMEWORKS = {
     "langgraph": "converge_ledger.langgraph._move.command",
+    "openai-agents": "converge_ledger.move._sessions.openai_job",
+    "adk": "converge_ledger.move._sessions.adk_job",
 }
 _PROGRESS_SECONDS = 2
 

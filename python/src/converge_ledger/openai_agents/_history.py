@@ -38,7 +38,7 @@ class History:
                     return Head(entry.sequence, marker.start)
         return Head(0, 0)
 
-    async def tail(self, head: Head, limit: int | None) -> Tail:
+    async def tail(self, head: Head, limit: int | None, before: int | None = None) -> Tail:
         """Returns up to `limit` items from the end. Markers that are newer than `head` count too."""
         found: list[Entry] = []
         removed: set[int] = set()
@@ -62,7 +62,8 @@ class History:
         start, through = head.start, 0
         # A marker whose items come before those that other writers appended between its read and its write.
         waiting: Marker | None = None
-        async with aclosing(read_backwards(self._ledger, self._context, after=start, expected=expected)) as entries:
+        newest = read_backwards(self._ledger, self._context, after=start, before=before, expected=expected)
+        async with aclosing(newest) as entries:
             async for entry in entries:
                 through = through or entry.sequence
                 marker = marker_of(entry)

@@ -30,10 +30,13 @@ class Change:
 
 
 class Writer:
-    def __init__(self, ledger: AsyncLedger, context: str, history: History) -> None:
+    def __init__(
+        self, ledger: AsyncLedger, context: str, history: History, marker_metadata: dict[str, str] | None = None
+    ) -> None:
         self._ledger = ledger
         self._context = context
         self._history = history
+        self._marker_metadata = marker_metadata
 
     async def add(self, items: Sequence[EncodedItem]) -> None:
         if len(items) <= _PLAIN_ITEMS_MAX and sum(len(item.payload) for item in items) <= _PLAIN_BYTES_MAX:
@@ -88,7 +91,11 @@ class Writer:
         while wait <= _WAIT_SECONDS_MAX:
             try:
                 receipt = await self._ledger.append(
-                    self._context, MARKER_KEY, payload, idempotency_key=f"marker-after:{previous}"
+                    self._context,
+                    MARKER_KEY,
+                    payload,
+                    metadata=self._marker_metadata,
+                    idempotency_key=f"marker-after:{previous}",
                 )
             except LedgerError as error:
                 if error.reason != "IDEMPOTENCY_KEY_REUSED":

@@ -1,0 +1,93 @@
+"""The tables of SQLiteSession and SQLAlchemySession, which have the same columns."""
+
+import json
+import re
+from dataclasses import dataclass
+from typing import Any
+
+from agents import SQLiteSession
+
+from .._job import MoveError
+from .database import Database, Postgres, Transaction
+
+
+@dataclass(frozen=True)
+class StoredItems:
+    ids: list[int]
+    items: list[Any]
+
+
+class OpenAiTables:
+    def __init__(self, database: Database, sessions_table: str, messages_table: str) -> None:
+        for name in sessions_table, messages_table:
+            if not re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII):
+                raise MoveError(f"the table's name is {name!r}: give letters, digits and underscores")
+        self._database = database
+        self._names = {"sessions_table": sessions_table, "messages_table": messages_table}
+        self.sessions, self._messages = f'"{sessions_table}"', f'"{messages_table}"'
+
+    async def require(self) -> None:
+        for option, name in self._names.items():
+            if "session_id" not in await self._database.columns(name):
+                raise MoveError(
+                    f"the database has no table {name} of the OpenAI Agents SDK: "
+                    f"give another database, or the table's name with --{option.replace('_', '-')}"
+                )
+
+    async def create(self) -> None:
+        """Lets the SDK create the tables that are missing."""
+        names: dict[str, Any] = self._names
+        if isinstance(self._database, Postgres):
+            from agents.extensions.memory.sqlalchemy_session import SQLAlchemySession
+
+            await SQLAlchemySession("", engine=self._database.engine, create_tables=True, **names).get_items(1)
+        else:
+            SQLiteSession("", self._database.location, **names).close()
+
+    async def read(self, transaction: Transaction, session_id: str, *, lock: bool = False) -> StoredItems:
+        if lock and self._database.row_lock:
+            parent = f"SELECT 1 FROM {self.sessions} WHERE session_id = :session{self._database.row_lock}"
+            await transaction.rows(parent, session=session_id)
+        statement = f"SELECT id, message_data FROM {self._messages} WHERE session_id = :session ORDER BY id"
+        rows = await transaction.rows(statement, session=session_id)
+        return StoredItems([row[0] for row in rows], [self._item_in(*row) for row in rows])
+
+    async def summary(self, transaction: Transaction, session_id: str) -> tuple[float, int] | None:
+        """Returns the time of the last added item and the number of items, if the session exists."""
+        is_postgres = self._database.is_postgres
+        seconds = "EXTRACT(EPOCH FROM CAST(updated_at AS TIMESTAMPTZ))" if is_postgres else "strftime('%s', updated_at)"
+        rows = await transaction.rows(
+            f"SELECT {seconds}, (SELECT count(*) FROM {self._messages} WHERE session_id = :session) "
+            f"FROM {self.sessions} WHERE session_id = :session",
+            session=session_id,
+        )
+        return (float(rows[0][0] or 0), rows[0][1]) if rows else None
+
+    async def replace_end(
+        self, transaction: Transaction, session_id: str, stored: StoredItems, kept: int, added: list[Any]
+    ) -> None:
+        session = {"session": session_id}
+        if kept < len(stored.ids):
+            statement = f"DELETE FROM {self._messages} WHERE session_id = :session AND id >= :first"
+            await transaction.write(statement, {**session, "first": stored.ids[kept]})
+        if not kept and not added:
+            await transaction.write(f"DELETE FROM {self.sessions} WHERE session_id = :session", session)
+            return
+        await transaction.write(
+            f"INSERT INTO {self.sessions} (session_id) VALUES (:session) "
+            "ON CONFLICT (session_id) DO UPDATE SET updated_at = CURRENT_TIMESTAMP",
+            session,
+        )
+        await transaction.write(
+            f"INSERT INTO {self._messages} (session_id, message_data) VALUES (:session, :item)",
+            *({**session, "item": json.dumps(item)} for item in added),
+        )
+
+    def _item_in(self, row_id: int, text: str) -> Any:
+        try:
+            item = json.loads(text)
+        except (ValueError, TypeError, RecursionError):
+            item = None
+        if not isinstance(item, dict):
+            raise MoveError(f"the row with id {row_id} of {self._messages} is not a JSON object: mend or delete it")
+        return item

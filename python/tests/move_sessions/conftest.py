@@ -1,0 +1,44 @@
+import uuid
+
+import psycopg
+import pytest
+from agents import set_tracing_disabled
+
+from support.postgres import find_programs, running_postgres
+
+set_tracing_disabled(True)
+
+
+@pytest.fixture(scope="session")
+def postgres():
+    programs = find_programs()
+    if programs is None:
+        pytest.skip("needs PostgreSQL")
+    with running_postgres(programs) as connection:
+        yield connection
+
+
+@pytest.fixture
+def new_database(request, tmp_path):
+    """Returns the address of an empty database of the given scheme."""
+
+    def create(scheme):
+        name = f"d{uuid.uuid4().hex}"
+        if scheme.startswith("sqlite"):
+            return f"{scheme}:///{tmp_path / name}"
+        postgres = request.getfixturevalue("postgres")
+        with psycopg.connect(postgres, autocommit=True) as connection:
+            connection.execute(f"CREATE DATABASE {name}")
+        return f"{scheme}://postgres@/{name}?host={psycopg.conninfo.conninfo_to_dict(postgres)['host']}"
+
+    return create
+
+
+@pytest.fixture(params=["sqlite", "sqlite+aiosqlite", "postgresql+psycopg"])
+def database(request, new_database):
+    return new_database(request.param)
+
+
+@pytest.fixture
+def file(new_database):
+    return new_database("sqlite")
