@@ -22,7 +22,12 @@ import { peek } from "./read/peek.ts";
 import { readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
 import { RecordWriter } from "./record-writer.ts";
-import { chatsPrefix, isConversation, isExportedChat } from "../../conversations/formats/plain/import.ts";
+import {
+  chatListNameOf,
+  chatsPrefix,
+  isConversation,
+  isExportedChat,
+} from "../../conversations/formats/plain/import.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type Recognized, recognize } from "./shapes/recognize.ts";
 import type { Source } from "./source.ts";
@@ -127,14 +132,14 @@ async function recognizeWithChats(
     ({ json }) => (length += json.length) > emptyChatsLengthMax || isExportedChat(json) !== undefined,
   );
   const [first = "", last = ""] = [head[0]?.json, head.at(-1)?.json];
-  if (isConversation(first) || isExportedChat(last) !== true) return { ...usual, records: all };
-  if (!(await staysPlain(run, source, usual)))
+  if (isConversation(first)) return { ...usual, records: all };
+  const [isChat, listName] = [isExportedChat(last) === true, chatListNameOf(first)];
+  if (isChat && !(await staysPlain(run, source, usual)))
     return await recognize(all, source, "conversations", findFolders);
-  await tell(
-    run,
-    "whole-chats",
-    `${source.label}: each chat is one entry, because of the flags or an earlier import; for an entry per message give --shape conversations`,
-  );
+  const notice = isChat
+    ? "each chat is one entry, because of the flags or an earlier import; for an entry per message give --shape conversations"
+    : `the chats in the field ${quote(listName ?? "")} are stored in one entry; for an entry per message import that list alone`;
+  if (isChat || listName !== undefined) await tell(run, "whole-chats", `${source.label}: ${notice}`);
   return { ...usual, records: all };
 }
 

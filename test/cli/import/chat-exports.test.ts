@@ -124,6 +124,55 @@ test("a call in a ShareGPT file has its result", async () => {
   expect(await cli("show", "chats/calls")).toMatch(/call add\n +\{\}\n +result.*\n +42/);
 });
 
+/** Returns the texts of each conversation below a prefix, by the last part of its name. */
+async function shownBelow(prefix: string): Promise<Record<string, string>> {
+  const lines = (await cli("dump", "--prefix", prefix)).trim().split("\n");
+  const ids = new Set(lines.map((line) => (JSON.parse(line) as { contextId: string }).contextId));
+  const texts: Record<string, string> = {};
+  for (const id of ids) texts[id.split("/").at(-1) ?? ""] = await shown(id);
+  return texts;
+}
+
+test.each([
+  ["conversations", "id", "7"],
+  ["messages", "id", "5b0c7a52-1f0e-4d7a"],
+  ["items", "conversation_id", "same"],
+])("ShareGPT chats in %s with the same %s stay apart", async (list, name, id) => {
+  const chats = [id, id, `${id}~2`, id].map((each, at) => ({
+    [name]: each,
+    [list]: ["hi", `answer${at}`].map((value) => ({ from: value === "hi" ? "human" : "gpt", value })),
+  }));
+  const flags = ["--prefix", `repeated-${list}/`];
+  await importFile(`repeated-${list}.json`, chats.slice(0, 2), ...flags);
+  expect(await importFile(`repeated-${list}.json`, chats, ...flags)).toStartWith("6 entries added, 6 al");
+  expect(await shownBelow(`repeated-${list}/`)).toEqual({
+    [id]: "hi answer0",
+    [`${id}~2`]: "hi answer1",
+    [`${id}~2~2`]: "hi answer2",
+    [`${id}~3`]: "hi answer3",
+  });
+});
+
+test("pairs and a system field become messages, and two files may count their chats from 1", async () => {
+  for (const human of ["one", "two"]) {
+    const record = { conversation_id: 1, system: "brief", conversation: [{ human, assistant: "yes", n: 5 }] };
+    await importFile(`${human}.json`, record, "--prefix", "pairs/");
+    expect(await shownBelow(`pairs/${human}`)).toEqual({ 1: `brief ${human} yes` });
+  }
+  expect((await cli("dump", "--prefix", "pairs/one")).match(/brief|"n":5/g)).toEqual(["brief", '"n":5']);
+});
+
+test("chats in OpenAI's form with the same id share their context, as in 0.3.0", async () => {
+  const chats = ["a", "b"].map((content) => ({ id: 1, system: "s", messages: [{ role: "user", content }] }));
+  await importFile("shared.json", chats, "--prefix", "shared/");
+  expect(await shownBelow("shared/")).toEqual({ 1: "a b" });
+});
+
+test("chats inside an object cause a notice", async () => {
+  const wrapped = { version: 1, conversations: [chat("wrapped", 1, "a b")] };
+  expect(await importFile("wrapped.json", wrapped)).toMatch(/field "conversations"[^]*1 entry added/);
+});
+
 test("records with other lists stay records", async () => {
   const order = { items: [{ from: "depot", value: "7" }], mapping: { a: 1 } };
   expect(await importFile("orders.json", [order])).toBe("1 entry added, 0 already present, in orders\n");

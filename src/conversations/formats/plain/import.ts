@@ -10,7 +10,7 @@ import { Fields } from "../record-fields.ts";
 import { type Draft, jsonContents, type Shape } from "../import-shape.ts";
 import { chatUpdatedName } from "./chatgpt.ts";
 import { shownMessages } from "./chatgpt-import.ts";
-import { roleOfSpeaker } from "./sharegpt.ts";
+import { roleOfSpeaker, shareGptJson, withoutPairs } from "./sharegpt.ts";
 
 export const chatsPrefix = "chats/";
 /** The key of the entry with the fields of a conversation beside its messages. */
@@ -38,9 +38,11 @@ export function isMessage(fields: Fields): boolean {
 
 /** Returns the messages of an array, or of an object with a list of them; undefined for any other record. */
 function messagesOf(json: string, fields = new Fields(json)): Iterable<string> | undefined {
-  if (listNameOf(fields) === "mapping") return shownMessages(fields);
-  const list = json.startsWith("[") ? json : fields.members.get(listNameOf(fields) ?? "");
-  return list?.startsWith("[") ? itemsOf(list, limits.jsonDepthMax) : undefined;
+  const listName = listNameOf(fields) ?? "";
+  if (listName === "mapping") return shownMessages(fields);
+  const list = json.startsWith("[") ? json : fields.members.get(listName);
+  const items = list?.startsWith("[") ? itemsOf(list, limits.jsonDepthMax) : undefined;
+  return items !== undefined && shareGptListNames.includes(listName) ? withoutPairs(items) : items;
 }
 
 export function isConversation(json: string): boolean {
@@ -60,6 +62,14 @@ export function isExportedChat(json: string): boolean | undefined {
   return first.length === 0 ? undefined : first.some((each) => isExportedMessage(new Fields(each)));
 }
 
+/** Returns the name of a field that holds a list of chats. */
+export function chatListNameOf(json: string): string | undefined {
+  return [...new Fields(json).members].find(([, value]) => {
+    const [first = ""] = value.startsWith("[") ? itemsOf(value, limits.jsonDepthMax) : [];
+    return isConversation(first) || isExportedChat(first) === true;
+  })?.[0];
+}
+
 function isExportedMessage(fields: Fields): boolean {
   if (fields.text("content.content_type") !== undefined) return fields.members.has("author");
   const role = roleOfSpeaker(fields.text("from") ?? fields.text("role") ?? "");
@@ -77,6 +87,7 @@ export function messagesShape(context: string | undefined): Shape {
 /** Each record is a conversation. One without an id is numbered, below `folder`. `earlierFolders` go first, by `id`. */
 export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<string, string>): Shape {
   let number = 0;
+  const counts = new Map<string, number>();
   return function* (json) {
     number += 1;
     const outer = new Fields(json);
@@ -86,10 +97,13 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
       throw new Error('the record has no list "messages"; to store each record whole, use --shape records');
     // Many files count their ids from 1.
     const [uniqueId, id = String(number)] = [uniqueIdOf(outer), outer.text("id")];
-    const context = uniqueId ?? `${earlierFolders.get(id) ?? folder}/${id}`;
+    const isShareGpt = isShareGptChat(outer);
+    const named = uniqueId ?? `${earlierFolders.get(id) ?? folder}/${id}`;
+    const context = isShareGpt ? unusedName(named, counts) : named;
     const kind = uniqueId !== undefined || isLongId(id) ? "chat" : "message";
     const listName = listNameOf(outer) ?? "";
-    const rest = outer.without(listName);
+    const system = isShareGpt ? outer.text("system") : undefined;
+    const rest = outer.without(listName, ...(system === undefined ? [] : ["system"]));
     if (rest !== "{}")
       yield {
         ...jsonContents(rest),
@@ -100,7 +114,8 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
         kind,
       };
     const tree = { parent: uniqueId ?? id, [chatUpdatedName]: outer.text("update_time") ?? "0" };
-    for (const message of messages) {
+    const opening = system === undefined ? [] : [shareGptJson("system", JSON.stringify(system))];
+    for (const message of [opening, messages].values().flatMap((list) => list)) {
       const fields = new Fields(message);
       const draft = { ...messageDraft(message, fields, context), outer, kind } as const;
       const from = shareGptListNames.includes(listName) ? fields.text("from") : undefined;
@@ -110,6 +125,13 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
       tree.parent = fields.text("id") ?? "";
     }
   };
+}
+
+/** Data sets give one id to several chats. The second gets `~2` after its name. */
+function unusedName(name: string, counts: Map<string, number>): string {
+  const count = (counts.get(name) ?? 0) + 1;
+  counts.set(name, count);
+  return count === 1 ? name : unusedName(`${name}~${count}`, counts);
 }
 
 /** Returns a text that tells a conversation from others, and that further messages leave as it is if it has an id or two messages. */
@@ -122,7 +144,15 @@ export function conversationIdentity(json: string): string {
 
 function uniqueIdOf(conversation: Fields): string | undefined {
   const names = [...conversationIdNames, "uuid", ...(listNameOf(conversation) === "mapping" ? ["id"] : [])];
-  return conversation.usual(names)[0];
+  // Each data set counts its chats from 1.
+  return conversation.usual(names).find((id) => !(/^\d{1,9}$/.test(id) && isShareGptChat(conversation)));
+}
+
+function isShareGptChat(chat: Fields): boolean {
+  const listName = listNameOf(chat) ?? "";
+  if (listName !== "messages") return shareGptListNames.includes(listName);
+  const [first = ""] = messagesOf("", chat) ?? [];
+  return !isMessage(new Fields(first)) && isExportedMessage(new Fields(first));
 }
 
 function listNameOf(fields: Fields): string | undefined {

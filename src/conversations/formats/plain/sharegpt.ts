@@ -3,6 +3,7 @@
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { Message } from "../../message.ts";
 import { messageOf } from "../message-of.ts";
+import { Fields } from "../record-fields.ts";
 import { asObject, firstText } from "../values.ts";
 
 const speakers = [
@@ -15,6 +16,24 @@ const speakers = [
 /** Returns undefined for an unknown speaker. */
 export function roleOfSpeaker(from: string): string | undefined {
   return speakers.find(([, names]) => names.test(from.trim()))?.[0];
+}
+
+/** `value` is JSON, and `others` is an object with further fields. */
+export function shareGptJson(from: string, value: string, others = "{}"): string {
+  return `{"from":"${from}","value":${value}${others === "{}" ? "" : ","}${others.slice(1)}`;
+}
+
+/** Makes two messages of each item with `human` and `assistant`. */
+export function* withoutPairs(items: Iterable<string>): Generator<string, void> {
+  for (const item of items) {
+    const fields = new Fields(item);
+    const [question, answer] = [fields.members.get("human"), fields.members.get("assistant")];
+    if (question === undefined || answer === undefined) yield item;
+    else {
+      yield shareGptJson("human", question);
+      yield shareGptJson("assistant", answer, fields.without("human", "assistant"));
+    }
+  }
 }
 
 /** Returns undefined for any other value. An unknown speaker counts only if it is the entry's key, as after an import. */
