@@ -12,6 +12,8 @@ export interface CodingAgent {
   readonly events: readonly string[];
   /** The time after which it may kill the hook, in the unit of its settings. */
   readonly timeout: number;
+  /** Of SessionEnd, if the agent warns of a longer one. */
+  readonly endTimeout?: number;
   /** Returns the transcripts of a conversation's subagents, apart from those that events name. */
   readonly subagentsOf?: (transcript: string) => string[];
   /** True if the event at its start may name a file that is no transcript. */

@@ -1,7 +1,27 @@
+import { dirname } from "node:path";
 import type { CodingAgent } from "./agent.ts";
 import { claude } from "./claude.ts";
-import { codex } from "./codex.ts";
-import { gemini } from "./gemini.ts";
+
+const codex: CodingAgent = {
+  shape: "agent",
+  settingsFile: "~/.codex/hooks.json",
+  events: ["SessionStart", "Stop", "SubagentStop", "SessionEnd"],
+  timeout: 30,
+  endTimeout: 3,
+};
+
+const gemini: CodingAgent = {
+  shape: "agent",
+  settingsFile: "~/.gemini/settings.json",
+  events: ["SessionStart", "AfterAgent", "SessionEnd"],
+  timeout: 30_000,
+  hasDraftAtStart: true,
+  subagentsOf(transcript) {
+    // The name of a transcript ends with the first characters of its session's id, which names the folder.
+    const start = /-(\w{8})\.jsonl$/.exec(transcript)?.[1] ?? "-";
+    return [...new Bun.Glob(`${start}*/*.jsonl`).scanSync({ cwd: dirname(transcript), absolute: true })];
+  },
+};
 
 /** By the name that begins the contexts of each: `NAME/PROJECT/SESSION`. */
 export const agents = { claude, codex, gemini } satisfies Record<string, CodingAgent>;

@@ -17,10 +17,11 @@ import { objectsIn } from "../words.ts";
 import { geminiEntry, geminiKey, withoutContext } from "./words.ts";
 
 class GeminiReader implements FormatReader {
-  /** By id. A rewind names the first message that it removes. */
-  readonly #records = new Map<unknown, { readonly at: number; readonly messages: StoredMessage[] }>();
-  /** The places that no rewind has undone, ascending. */
-  readonly #live: number[] = [];
+  /** By id. */
+  readonly #messages = new Map<unknown, StoredMessage[]>();
+  /** The ids that no rewind has undone, in their order. */
+  readonly #live: unknown[] = [];
+  readonly #removed = new Set<unknown>();
   /** The messages since the last `$set`. Before a `$patch` they are copies: a compaction stores those that it keeps again. */
   #latest: unknown[] = [];
   #agent: string | undefined;
@@ -31,33 +32,32 @@ class GeminiReader implements FormatReader {
     if (!isJsonObject(line)) return "unreadable";
     const { id, kind, $set, $patch, $rewindTo } = line;
     if (kind === "subagent") this.#agent = kind;
-    const rewound = this.#records.get($rewindTo)?.at ?? Infinity;
-    while ((this.#live.at(-1) ?? -1) >= rewound) this.#live.pop();
-    const copies = "removeIds" in asObject($patch) ? this.#latest : [];
-    for (const copy of copies) this.#records.get(copy)?.messages.splice(0);
-    this.#records.get(copies[0])?.messages.push(storedMessage(noticeOf("The history was compacted."), value));
+    while (this.#messages.has($rewindTo) && !this.#removed.has($rewindTo))
+      this.#removed.add(this.#live.pop());
+    for (const [at, copy] of ("removeIds" in asObject($patch) ? this.#latest : []).entries())
+      this.#messages.set(
+        copy,
+        at === 0 ? [storedMessage(noticeOf("The history was compacted."), value)] : [],
+      );
     if ($set !== undefined || $patch !== undefined) this.#latest = [];
     if (typeof id !== "string") return "read";
-    const { at = this.#records.size } = this.#records.get(id) ?? {};
-    if (!this.#records.has(id)) {
-      this.#live.push(at);
+    if (!this.#messages.has(id)) {
+      this.#live.push(id);
       this.#latest.push(id);
     }
     const facts = { agent: this.#agent, timeNs: timeNsOf(line["timestamp"]) };
     const messages = messagesOf(line)
       .filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined)
       .map((message) => storedMessage({ ...facts, ...message }, value));
-    this.#records.set(id, { at, messages });
+    this.#messages.set(id, messages);
     return "read";
   }
 
   history(): History {
-    const live = new Set(this.#live);
-    return {
-      messages: [...this.#records.values()].flatMap(({ at, messages }) =>
-        messages.map((message) => marked(message, live.has(at) ? undefined : "removed")),
-      ),
-    };
+    const messages = [...this.#messages].flatMap(([id, own]) =>
+      own.map((message) => marked(message, this.#removed.has(id) ? "removed" : undefined)),
+    );
+    return { messages };
   }
 }
 
