@@ -23,7 +23,7 @@ type Readable<Value> = Value extends readonly (infer Item)[] ? Readable<Item>[] 
 export interface ConversationsOptions {
     readonly prefix?: string | undefined;
     readonly user?: string | undefined;
-    /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `plain` or `otel`. */
+    /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `codex`, `gemini`, `plain` or `otel`. */
     readonly source?: string | undefined;
     /** Bounds of `updated`: inclusive and exclusive. */
     readonly since?: PointInTime | undefined;

@@ -1,10 +1,12 @@
 import { decodeUtf8 } from "./utf8.js";
-export function unlessThrown(read) {
+export function unlessThrown(read, kind) {
     try {
         return read();
     }
-    catch {
-        return undefined;
+    catch (error) {
+        if (kind === undefined || error instanceof kind)
+            return undefined;
+        throw error;
     }
 }
 export function jsonIfValid(source) {

@@ -111,7 +111,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      */
     id: string;
     /**
-     * langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, plain or otel.
+     * langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel.
      *
      * @generated from field: string source = 2;
      */
