@@ -269,6 +269,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "demo/demo.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
+      "system/memory-directory.ts",
       "tasks/or-aborted.ts",
       "tasks/read-all.ts",
       ...files,

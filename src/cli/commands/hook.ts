@@ -2,9 +2,11 @@ import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { type AgentName, agents } from "../hook/agents/agents.ts";
 import { collect, countUpTo, loadSettings, scopeOptions } from "../options.ts";
 
+const agentNames = Object.keys(agents) as AgentName[];
+
 const grammar = {
   description: "keep the conversations of a coding agent, which runs this command as its hook",
-  arguments: [["[AGENT]", "the agent", { choices: Object.keys(agents) as AgentName[], default: "claude" }]],
+  arguments: [["[AGENT]", "the agent", { choices: agentNames, default: "claude" }]],
   options: {
     "--print-config": "print the setting that lets the agent run this command, and exit",
     "--exclude <DIR>": { help: "keep nothing of this folder and those below it; repeatable", parse: collect },
