@@ -13,6 +13,7 @@ export type Tier = "quick" | "long" | "release";
 export const timingsFile = "test/timings.json";
 
 const longFolders = [
+  "coding-agents",
   "console",
   "conversations/servers",
   "demo",
@@ -72,6 +73,7 @@ const longFiles = [
   "cli/evidence",
   "cli/executable",
   "cli/export/export",
+  "cli/import/chat-exports",
   "cli/import/erased",
   "cli/tail-contexts",
   "client/restarts",
@@ -133,6 +135,7 @@ const longFiles = [
   "python/claude-store",
   "python/local",
   "python/manual",
+  "python/move-sessions",
   "python/openai-session",
   "python/pydantic-steps",
   "python/released",
