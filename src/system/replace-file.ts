@@ -62,6 +62,20 @@ export function replaceFile(path: string, text: string, mayReplace: () => void =
   syncDirectory(dirname(path));
 }
 
+/** Writes a new file of text that its owner alone can read. Throws EEXIST if the path is taken. A failed write leaves no file. */
+export function createFile(path: string, text: string): void {
+  withFile(path, "wx", (descriptor) => {
+    try {
+      fitDirectory(descriptor, path);
+      writeFileSync(descriptor, text);
+      fsyncSync(descriptor);
+    } catch (error) {
+      rmSync(path, { force: true });
+      throw error;
+    }
+  });
+}
+
 /** Removes what replacements of a file that were cut off have left beside it. */
 export function removeLeftovers(path: string): void {
   const directory = dirname(path);

@@ -1,7 +1,7 @@
-import { open, rm } from "node:fs/promises";
 import { base64 } from "../../core/base64.ts";
+import { errorCode } from "../../core/errors.ts";
 import { hex } from "../../core/hex.ts";
-import { fitDirectory } from "../../system/replace-file.ts";
+import { createFile } from "../../system/replace-file.ts";
 import type { CliIo } from "../cli-io.ts";
 import { defineCommand, type Grammar } from "../command.ts";
 import { OutputError, UsageError } from "../errors.ts";
@@ -113,25 +113,16 @@ async function makeGossipKey(
   const text = base64(key);
   if (output === undefined || standardOutput.has(output))
     return await io.stdout.write(json ? `${JSON.stringify({ id, key: text })}\n` : `${text}\n`);
-  await writeSecret(output, `${text}\n`);
+  writeSecret(output, `${text}\n`);
   await io.stdout.write(json ? `${JSON.stringify({ file: output, id })}\n` : `${output}, key ${id}\n`);
 }
 
 /** A key that was replaced would be lost, so nothing ever is. */
-async function writeSecret(path: string, text: string): Promise<void> {
-  const file = await open(path, "wx", 0o600).catch((error: unknown) => {
-    if (error instanceof Error && "code" in error && error.code === "EEXIST")
-      throw new Error(`${path} exists; choose another name, or remove it first`, { cause: error });
-    throw new OutputError(path, error);
-  });
+function writeSecret(path: string, text: string): void {
   try {
-    fitDirectory(file.fd, path);
-    await file.writeFile(text);
-    await file.sync();
+    createFile(path, text);
   } catch (error) {
-    await rm(path, { force: true });
-    throw new OutputError(path, error);
-  } finally {
-    await file.close();
+    if (errorCode(error) !== "EEXIST") throw new OutputError(path, error);
+    throw new Error(`${path} exists; choose another name, or remove it first`, { cause: error });
   }
 }

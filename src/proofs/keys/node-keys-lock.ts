@@ -1,9 +1,9 @@
 import { errorCode } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { randomBytes } from "node:crypto";
-import { closeSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, rmSync } from "node:fs";
 import type { Clock } from "../../core/ports.ts";
-import { fitDirectory } from "../../system/replace-file.ts";
+import { createFile } from "../../system/replace-file.ts";
 
 /** A change takes milliseconds, so the holder of a lock that stays this long was killed. */
 const staleMs = 5000;
@@ -57,24 +57,14 @@ async function acquire(
 }
 
 function create(path: string, own: string): boolean {
-  let descriptor: number;
   try {
-    descriptor = openSync(path, "wx", 0o600);
+    // Others read who holds it.
+    createFile(path, own);
+    return true;
   } catch (error) {
     if (errorCode(error) === "EEXIST") return false;
     throw error;
   }
-  try {
-    // Others read who holds it.
-    fitDirectory(descriptor, path);
-    writeFileSync(descriptor, own);
-  } catch (error) {
-    rmSync(path, { force: true });
-    throw error;
-  } finally {
-    closeSync(descriptor);
-  }
-  return true;
 }
 
 /** Returns what its holder wrote into the lock, undefined if there is none. */
