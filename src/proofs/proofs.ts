@@ -10,9 +10,8 @@ import type { OtherWriters } from "../ledger/store-port.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { EntryProofs } from "./context-tree.ts";
 import type { CheckpointSigner, Integrity } from "./integrity.ts";
-import { LedgerIntegrity } from "./ledger-integrity.ts";
+import { ledgerIntegrity } from "./ledger-integrity.ts";
 import { NodeLog } from "./node-log.ts";
-import { SeedTrees } from "./seed-trees.ts";
 import { Trees } from "./trees.ts";
 import type { Outsiders } from "./two-step-proofs.ts";
 
@@ -35,7 +34,7 @@ export interface Proofs {
 }
 
 export function createProofs(parts: ProofsParts): Proofs {
-  const { store, committer, clock, hasher, reader } = parts;
+  const { store, committer, clock, hasher } = parts;
   const trees = new Trees({
     store,
     hasher,
@@ -48,8 +47,7 @@ export function createProofs(parts: ProofsParts): Proofs {
   });
   const checkpoints = new Checkpoints({ ...parts, trees });
   const nodeLog = new NodeLog({ ...parts, trees, checkpoints });
-  const seedTrees = new SeedTrees({ reader, hasher, clock });
-  const integrity = new LedgerIntegrity({ ...parts, trees, checkpoints, nodeLog, seedTrees });
+  const integrity = ledgerIntegrity({ ...parts, trees, checkpoints, nodeLog });
   const entryProofs = new EntryProofs(trees, hasher);
   return { trees, entryProofs, checkpoints, nodeLog, integrity };
 }

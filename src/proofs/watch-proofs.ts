@@ -30,8 +30,7 @@ export function withProofs(
 
   return {
     entries(span: Span): boolean {
-      const items: ProofItem[] = first;
-      first = [];
+      const items = first.splice(0);
       for (const entry of span.entries) {
         const isLeftOut = key !== "" && decodeStored(entry).key !== key;
         if (!isLeftOut || skipped.length >= limits.skippedLeavesMax) takeSkipped(items);
@@ -71,9 +70,6 @@ export function withProofs(
   }
 
   function tellFirst(): void {
-    if (first.length === 0) return;
-    const items = first;
-    first = [];
-    give(items);
+    if (first.length > 0) give(first.splice(0));
   }
 }

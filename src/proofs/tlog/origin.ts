@@ -40,25 +40,20 @@ export const firstGeneration = 1;
 
 /** Returns the origin of a context's log. */
 export function contextOrigin(logName: string, contextId: string, generation: number): string {
-  return inGeneration(`${logName}/${escapeContextId(contextId)}`, generation);
+  return nodeOrigin(`${logName}/${escapeContextId(contextId)}`, generation);
 }
 
 /** Returns the origin of the log of logs. */
 export function nodeOrigin(logName: string, generation: number): string {
-  return inGeneration(logName, generation);
-}
-
-function inGeneration(log: string, generation: number): string {
   assert(Number.isSafeInteger(generation) && generation >= firstGeneration, "generations begin with 1");
-  return generation === firstGeneration ? log : `${log}@${generation}`;
+  return generation === firstGeneration ? logName : `${logName}@${generation}`;
 }
 
 /** Returns what an origin of {@link nodeOrigin} was made of, undefined if it is none. */
 export function parseNodeOrigin(
   origin: string,
 ): { readonly logName: string; readonly generation: number } | undefined {
-  const [logName = "", ...rest] = origin.split("@");
-  const generation = parseGeneration(rest);
+  const [logName, generation] = splitGeneration(origin);
   return generation === undefined || !isLogName(logName) ? undefined : { logName, generation };
 }
 
@@ -75,20 +70,12 @@ const timesFrom = 1_000_000_000_000;
  * promises nothing.
  */
 export function generationsText(one: string, other: string): string | undefined {
-  const [first, second] = [one, other].map((origin) => {
-    const [log = "", ...rest] = origin.split("@");
-    return { origin, log, generation: parseGeneration(rest) ?? 0 };
-  }) as [Generation, Generation];
-  if (first.log !== second.log || first.generation === second.generation) return undefined;
-  const later = first.generation > second.generation ? first : second;
-  const why = later.generation >= timesFrom ? "a restore from a copy" : "a fork that superseded entries";
-  return `${later.origin} is named as a later generation of the same log, but a name proves nothing: this may be ${why}, or a forgery`;
-}
-
-interface Generation {
-  readonly origin: string;
-  readonly log: string;
-  readonly generation: number;
+  const [log, first = 0] = splitGeneration(one);
+  const [otherLog, second = 0] = splitGeneration(other);
+  if (log !== otherLog || first === second) return undefined;
+  const why =
+    Math.max(first, second) >= timesFrom ? "a restore from a copy" : "a fork that superseded entries";
+  return `${first > second ? one : other} is named as a later generation of the same log, but a name proves nothing: this may be ${why}, or a forgery`;
 }
 
 /** Returns what an origin of {@link contextOrigin} was made of, undefined if it is none. */
@@ -102,20 +89,20 @@ export function parseContextOrigin(origin: string): (LogSegment & { readonly log
 
 /** Returns what a segment `<escaped context id>[@<generation>]` means, undefined if it is not written exactly so. */
 export function parseLogSegment(text: string): LogSegment | undefined {
-  const [escaped = "", ...rest] = text.split("@");
+  const [escaped, generation] = splitGeneration(text);
   const contextId = unescapeContextId(escaped);
   if (contextId === undefined || contextId === "") return undefined;
   if (utf8Length(contextId) > limits.contextIdBytesMax) return undefined;
-  const generation = parseGeneration(rest);
   return generation === undefined ? undefined : { contextId, generation };
 }
 
-/** Returns the generation that the parts of a name behind its first @ say, undefined if it is not written as it is here. */
-function parseGeneration([digits, ...more]: readonly string[]): number | undefined {
-  if (digits === undefined) return firstGeneration;
+/** Splits a name at its first @. The generation is undefined if it is not written as it is here. */
+function splitGeneration(text: string): [name: string, generation: number | undefined] {
+  const [name = "", digits, ...more] = text.split("@");
+  if (digits === undefined) return [name, firstGeneration];
   const generation = Number(digits);
   const isWritten = /^[1-9][0-9]{0,15}$/.test(digits) && generation > firstGeneration;
-  return isWritten && Number.isSafeInteger(generation) && more.length === 0 ? generation : undefined;
+  return [name, isWritten && Number.isSafeInteger(generation) && more.length === 0 ? generation : undefined];
 }
 
 /**

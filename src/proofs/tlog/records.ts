@@ -30,16 +30,12 @@ export class RecordReader {
   }
 
   u32(field: string): number {
-    const at = this.#at;
-    this.#skip(4, field);
-    return this.#view.getUint32(at);
+    return this.#view.getUint32(this.#skip(4, field));
   }
 
   /** Reads an integer of 8 bytes that is between `min` and `max`. */
   u64(field: string, bounds: { readonly min: bigint; readonly max: bigint }): bigint {
-    const at = this.#at;
-    this.#skip(8, field);
-    const value = this.#view.getBigUint64(at);
+    const value = this.#view.getBigUint64(this.#skip(8, field));
     if (value < bounds.min || value > bounds.max)
       throw this.malformed(`has ${field} ${value}, not ${bounds.min} to ${bounds.max}`);
     return value;
@@ -60,9 +56,8 @@ export class RecordReader {
 
   /** Returns a copy of the next `length` bytes. */
   raw(length: number, field: string): Uint8Array {
-    const at = this.#at;
-    this.#skip(length, field);
-    return this.#bytes.slice(at, this.#at);
+    const at = this.#skip(length, field);
+    return this.#bytes.slice(at, at + length);
   }
 
   end(): void {
@@ -76,9 +71,11 @@ export class RecordReader {
     return new LedgerError("INVALID_ARGUMENT", `${this.#what} ${fault}`, facts, options);
   }
 
-  #skip(bytes: number, field: string): void {
+  /** Returns where the skipped bytes begin. */
+  #skip(bytes: number, field: string): number {
     if (bytes > this.#bytes.length - this.#at) throw this.malformed(`ends in ${field}`);
     this.#at += bytes;
+    return this.#at - bytes;
   }
 }
 
