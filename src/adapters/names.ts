@@ -43,7 +43,11 @@ export function idOf(name: string): string | undefined {
 
 /** Like `nameOf`. Throws a TypeError that names the field if the id is missing or empty. */
 export async function requiredNameOf(field: string, id: unknown): Promise<string> {
-  if (typeof id === "string" && id !== "") return await nameOf(id);
+  return await nameOf(requiredId(field, id));
+}
+
+export function requiredId(field: string, id: unknown): string {
+  if (typeof id === "string" && id !== "") return id;
   throw new TypeError(
     `${field} is ${id === "" ? "empty" : `of type ${typeof id}`}: give text of at least one character`,
   );

@@ -1,3 +1,5 @@
+import { parseObject } from "../json.ts";
+
 /** The JSON object of a server-sent event. */
 export type ChunkEvent = Readonly<Record<string, unknown>>;
 
@@ -18,10 +20,6 @@ export function textOf(chunk: Chunk): string {
 /** `textOf` gives exactly this text back. */
 export function chunkOf(text: string): Chunk {
   if (!text.startsWith("data: {")) return text;
-  try {
-    const event = JSON.parse(text.slice("data: ".length)) as Chunk;
-    return textOf(event) === text ? event : text;
-  } catch {
-    return text;
-  }
+  const event = parseObject(text.slice("data: ".length));
+  return event !== undefined && textOf(event) === text ? event : text;
 }

@@ -11,7 +11,7 @@ import {
   readFailure,
   type Receipt,
 } from "../../client/index.ts";
-import { isObject } from "../json.ts";
+import { parseObject } from "../json.ts";
 import { nameOf } from "../names.ts";
 import type { SessionEntry } from "./contract.ts";
 
@@ -22,7 +22,6 @@ const uuidLengthMax = 96;
 
 /** The client's errors for a split value that cannot be joined. They have no reason of their own. */
 const brokenParts = /^part \d+ of \d+ of entry |^the parts of entry |, but names no parts$/;
-const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** The ids of lines without a uuid whose append has failed. The SDK retries with the same objects. */
 const retriedIds = new WeakMap<SessionEntry, string>();
@@ -42,15 +41,6 @@ export async function readObject(
   } catch (error) {
     if (error instanceof SyntaxError || brokenParts.test(readFailure(error).message)) return undefined;
     throw error;
-  }
-}
-
-function parseObject(bytes: Uint8Array): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(decoder.decode(bytes));
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
   }
 }
 

@@ -22,16 +22,16 @@ export interface Tail {
 }
 
 export class History {
-  readonly #ledger: LedgerClient;
-  readonly #contextId: string;
+  readonly ledger: LedgerClient;
+  readonly contextId: string;
 
   constructor(ledger: LedgerClient, contextId: string) {
-    this.#ledger = ledger;
-    this.#contextId = contextId;
+    this.ledger = ledger;
+    this.contextId = contextId;
   }
 
   async head(): Promise<Head> {
-    for await (const entry of readBackwards(this.#ledger, this.#contextId, { key: markerKey }, 1)) {
+    for await (const entry of this.#backwards({ key: markerKey }, 1)) {
       const marker = markerOf(entry);
       if (marker !== undefined) return { sequence: Number(entry.sequence), start: marker.start };
     }
@@ -48,12 +48,7 @@ export class History {
     const collectAdded = async ({ adds }: Marker): Promise<void> => {
       for (const [from, to] of adds.toReversed())
         if (entries.length < limit)
-          for await (const entry of readBackwards(
-            this.#ledger,
-            this.#contextId,
-            { after: from - 1, before: to + 1 },
-            limit,
-          )) {
+          for await (const entry of this.#backwards({ after: from - 1, before: to + 1 }, limit)) {
             collect(entry);
             if (entries.length === limit) break;
           }
@@ -63,7 +58,7 @@ export class History {
     let through = 0;
     /** A marker whose items come before those that other writers appended between its read and its write. */
     let waiting: Marker | undefined;
-    for await (const entry of readBackwards(this.#ledger, this.#contextId, { after: start }, limit + 1)) {
+    for await (const entry of this.#backwards({ after: start }, limit + 1)) {
       through ||= Number(entry.sequence);
       const marker = markerOf(entry);
       if (waiting !== undefined && (entry.sequence <= waiting.through || marker !== undefined)) {
@@ -89,24 +84,23 @@ export class History {
       const sdk = entry.metadata["sdk"];
       if (sdk !== ownSdk)
         throw new Error(
-          `entry ${entry.sequence} of ${this.#contextId} is an item of the ${sdk} SDK, whose format the ${ownSdk} SDK cannot use: continue the session in that language, or use another session id`,
+          `entry ${entry.sequence} of ${this.contextId} is an item of the ${sdk} SDK, whose format the ${ownSdk} SDK cannot use: continue the session in that language, or use another session id`,
         );
-      items.push(await this.#ledger.read(this.#contextId, entry).json<Item>());
+      items.push(await this.ledger.read(this.contextId, entry).json<Item>());
     }
     return items;
   }
 
   /** Finds a transaction among those since the history was last cleared. */
   async operation({ start }: Head, id: string): Promise<Operation | undefined> {
-    for await (const entry of readBackwards(
-      this.#ledger,
-      this.#contextId,
-      { key: markerKey, after: start },
-      Infinity,
-    )) {
+    for await (const entry of this.#backwards({ key: markerKey, after: start }, Infinity)) {
       const operation = markerOf(entry)?.operation;
       if (operation?.id === id) return operation;
     }
     return undefined;
+  }
+
+  #backwards(range: Parameters<typeof readBackwards>[2], expected: number): AsyncIterable<LedgerEntry> {
+    return readBackwards(this.ledger, this.contextId, range, expected);
   }
 }

@@ -6,11 +6,8 @@
 
 import { sha256Of } from "../text.ts";
 import type { HistoryMutation, HistoryTransactionArgs } from "./contract.ts";
-import type { Head, History } from "./history.ts";
 import { encodeItems } from "./layout.ts";
-import type { Change } from "./writer.ts";
-
-export type Plan = (history: History, head: Head) => Promise<Change | undefined>;
+import type { Plan } from "./writer.ts";
 
 export function planTransaction({ operationId, transaction }: HistoryTransactionArgs<unknown>): Plan {
   if (typeof operationId !== "string" || operationId.trim() === "")

@@ -2,12 +2,12 @@ import type { LedgerClient } from "../../client/index.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
-import { nameOf } from "../names.ts";
+import { nameOf, requiredId } from "../names.ts";
 import type { HistoryMutation, HistoryTransactionArgs } from "./contract.ts";
 import { History } from "./history.ts";
 import { encodeItems } from "./layout.ts";
-import { type Plan, planMutations, planTransaction } from "./rewrites.ts";
-import { Writer } from "./writer.ts";
+import { planMutations, planTransaction } from "./rewrites.ts";
+import { addItems, changeAtEnd, changeHistory, type Plan } from "./writer.ts";
 
 export type LedgerSessionOptions = AdapterOptions & {
   /** A random UUID unless given. */
@@ -25,12 +25,8 @@ export class LedgerSession<Item = any> {
   constructor(options: LedgerSessionOptions) {
     this.#ledger = connect(options);
     const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
-    if (typeof sessionId !== "string" || sessionId === "")
-      throw new TypeError(
-        `sessionId is ${sessionId === "" ? "empty" : `of type ${typeof sessionId}`}: give text of at least one character`,
-      );
     this.#prefix = prefix;
-    this.#sessionId = sessionId;
+    this.#sessionId = requiredId("sessionId", sessionId);
   }
 
   getSessionId(): Promise<string> {
@@ -56,7 +52,7 @@ export class LedgerSession<Item = any> {
   /** Adds all of the items or none. */
   async addItems(items: readonly Item[]): Promise<void> {
     const encoded = encodeItems("items", items);
-    await this.#inOrder((_, writer) => writer.add(encoded));
+    await this.#inOrder((history) => addItems(history, encoded));
   }
 
   /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
@@ -83,7 +79,7 @@ export class LedgerSession<Item = any> {
   /** Replaces the whole history in one step. The former items stay in the ledger. */
   async replaceHistoryWithCompaction(items: readonly Item[]): Promise<void> {
     const adds = encodeItems("items", items);
-    await this.#inOrder((_, writer) => writer.changeAtEnd({ kind: "replace", removes: "all", adds }));
+    await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }));
   }
 
   /** Appends items or replaces the last ones, once for each `operationId`. */
@@ -97,21 +93,15 @@ export class LedgerSession<Item = any> {
 
   /** Erases every entry of the session, also popped, cleared and compacted items. The session can be used again. */
   async erase(): Promise<void> {
-    await this.#calls.run(async () =>
-      eraseContexts(this.#ledger, [await this.getContextId()], "session erased"),
-    );
+    await this.#inOrder(({ ledger, contextId }) => eraseContexts(ledger, [contextId], "session erased"));
   }
 
   #change(plan: Plan): Promise<void> {
-    return this.#inOrder((history, writer) => writer.change((head) => plan(history, head)));
+    return this.#inOrder((history) => changeHistory(history, plan));
   }
 
   /** Calls take effect in their order, also if the caller does not await each. */
-  #inOrder<Result>(call: (history: History, writer: Writer) => Promise<Result>): Promise<Result> {
-    return this.#calls.run(async () => {
-      const contextId = await this.getContextId();
-      const history = new History(this.#ledger, contextId);
-      return await call(history, new Writer(this.#ledger, contextId, history));
-    });
+  #inOrder<Result>(call: (history: History) => Promise<Result>): Promise<Result> {
+    return this.#calls.run(async () => await call(new History(this.#ledger, await this.getContextId())));
   }
 }

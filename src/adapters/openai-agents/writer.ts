@@ -7,7 +7,7 @@
  * @module
  */
 
-import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
+import { type LedgerEntry, readFailure } from "../../client/index.ts";
 import { limits } from "../limits.ts";
 import { sleep } from "../sleep.ts";
 import { utf8Length } from "../text.ts";
@@ -26,89 +26,88 @@ export interface Change {
   readonly operation?: Operation;
 }
 
-export class Writer {
-  readonly #ledger: LedgerClient;
-  readonly #contextId: string;
-  readonly #history: History;
+/** Returns the change to make to a history with this head, if any. */
+export type Plan = (history: History, head: Head) => Promise<Change | undefined>;
 
-  constructor(ledger: LedgerClient, contextId: string, history: History) {
-    this.#ledger = ledger;
-    this.#contextId = contextId;
-    this.#history = history;
+export async function addItems(history: History, items: readonly EncodedItem[]): Promise<void> {
+  const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
+  // Within these limits no item is split, and all fit in one batch.
+  if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
+    await put(history, items, { sdk: ownSdk });
+  else await changeAtEnd(history, { kind: "add", adds: items });
+}
+
+/** Makes a change that does not depend on the items of the history. */
+export async function changeAtEnd(history: History, change: Omit<Change, "through">): Promise<void> {
+  await changeHistory(history, async (_, head) => ({
+    ...change,
+    through: (await history.tail(head, 0)).through,
+  }));
+}
+
+/** Makes the change that `plan` returns, if any. Calls `plan` again whenever the history may have changed. */
+export async function changeHistory(history: History, plan: Plan): Promise<void> {
+  let staged: readonly EncodedItem[] = [];
+  let ranges: Range[] = [];
+  for (;;) {
+    const head = await history.head();
+    const change = await plan(history, head);
+    if (change === undefined) return;
+    const { adds = [], removes = [], ...fields } = change;
+    if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
+      staged = adds;
+      ranges = await put(history, adds, { sdk: ownSdk, staged: "true" });
+      continue;
+    }
+    const marker: Marker = {
+      ...fields,
+      start: removes === "all" ? change.through : head.start,
+      removes: removes === "all" ? [] : removes.map(({ sequence }) => Number(sequence)),
+      adds: ranges,
+    };
+    if (await appendMarker(history, marker, head)) return;
   }
+}
 
-  async add(items: readonly EncodedItem[]): Promise<void> {
-    const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
-    // Within these limits no item is split, and all fit in one batch.
-    if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
-      await this.#put(items, { sdk: ownSdk });
-    else await this.changeAtEnd({ kind: "add", adds: items });
+async function put(
+  { ledger, contextId }: History,
+  items: readonly EncodedItem[],
+  metadata: Record<string, string>,
+): Promise<Range[]> {
+  const values = items.map((item) => ({ ...item, metadata }));
+  const ranges: [number, number][] = [];
+  for (const receipt of await ledger.putBatch(contextId, values)) {
+    const sequence = Number(receipt.sequence);
+    const last = ranges.at(-1);
+    if (last?.[1] === sequence - 1) last[1] = sequence;
+    else ranges.push([sequence, sequence]);
   }
+  return ranges;
+}
 
-  /** Makes a change that does not depend on the items of the history. */
-  async changeAtEnd(change: Omit<Change, "through">): Promise<void> {
-    await this.change(async (head) => ({ ...change, through: (await this.#history.tail(head, 0)).through }));
-  }
-
-  /** Makes the change that `plan` returns, if any. Calls `plan` again whenever the history may have changed. */
-  async change(plan: (head: Head) => Promise<Change | undefined>): Promise<void> {
-    let staged: readonly EncodedItem[] = [];
-    let ranges: Range[] = [];
-    for (;;) {
-      const head = await this.#history.head();
-      const change = await plan(head);
-      if (change === undefined) return;
-      const { adds = [], removes = [], ...fields } = change;
-      if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
-        staged = adds;
-        ranges = await this.#put(adds, { sdk: ownSdk, staged: "true" });
-        continue;
-      }
-      const marker: Marker = {
-        ...fields,
-        start: removes === "all" ? change.through : head.start,
-        removes: removes === "all" ? [] : removes.map(({ sequence }) => Number(sequence)),
-        adds: ranges,
-      };
-      if (await this.#appendMarker(marker, head)) return;
+/** Returns false if another writer's marker follows the head already. */
+async function appendMarker(history: History, marker: Marker, head: Head): Promise<boolean> {
+  const { ledger, contextId } = history;
+  // Without the id, the ledger would take the equal marker of another writer for a retry.
+  const payload = { ...marker, id: crypto.randomUUID() };
+  let previous = BigInt(head.sequence);
+  for (let waitMs = 1; waitMs <= waitMsMax;) {
+    try {
+      const { duplicate, entry } = await ledger.append(contextId, markerKey, payload, {
+        idempotencyKey: `marker-after:${previous}`,
+      });
+      // An erased marker keeps its idempotency key, and answers any payload as a duplicate.
+      if (!duplicate || entry.erased === undefined) return true;
+      previous = entry.sequence;
+    } catch (error) {
+      if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+      // The other marker cannot be read before it is committed.
+      await sleep(waitMs);
+      if ((await history.head()).sequence !== head.sequence) return false;
+      waitMs *= 2;
     }
   }
-
-  async #put(items: readonly EncodedItem[], metadata: Record<string, string>): Promise<Range[]> {
-    const values = items.map((item) => ({ ...item, metadata }));
-    const ranges: [number, number][] = [];
-    for (const receipt of await this.#ledger.putBatch(this.#contextId, values)) {
-      const sequence = Number(receipt.sequence);
-      const last = ranges.at(-1);
-      if (last?.[1] === sequence - 1) last[1] = sequence;
-      else ranges.push([sequence, sequence]);
-    }
-    return ranges;
-  }
-
-  /** Returns false if another writer's marker follows the head already. */
-  async #appendMarker(marker: Marker, head: Head): Promise<boolean> {
-    // Without the id, the ledger would take the equal marker of another writer for a retry.
-    const payload = { ...marker, id: crypto.randomUUID() };
-    let previous = BigInt(head.sequence);
-    for (let waitMs = 1; waitMs <= waitMsMax;) {
-      try {
-        const { duplicate, entry } = await this.#ledger.append(this.#contextId, markerKey, payload, {
-          idempotencyKey: `marker-after:${previous}`,
-        });
-        // An erased marker keeps its idempotency key, and answers any payload as a duplicate.
-        if (!duplicate || entry.erased === undefined) return true;
-        previous = entry.sequence;
-      } catch (error) {
-        if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
-        // The other marker cannot be read before it is committed.
-        await sleep(waitMs);
-        if ((await this.#history.head()).sequence !== head.sequence) return false;
-        waitMs *= 2;
-      }
-    }
-    throw new Error(
-      `an entry of ${this.#contextId} has the idempotency key marker-after:${previous}, but is not committed or not a marker: try again, or erase that entry`,
-    );
-  }
+  throw new Error(
+    `an entry of ${contextId} has the idempotency key marker-after:${previous}, but is not committed or not a marker: try again, or erase that entry`,
+  );
 }

@@ -7,7 +7,7 @@
 import type { Item } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient, LedgerEntry } from "../../../client/index.ts";
 import { readBackwards } from "../../backwards.ts";
-import { isObject } from "../../json.ts";
+import { parseObject } from "../../json.ts";
 import { quote } from "../../text.ts";
 import { isExpired } from "./expiry.ts";
 import { hasKind, itemKeyOf, itemKinds, type Located, stateKinds } from "./layout.ts";
@@ -45,14 +45,8 @@ export async function hasItems(ledger: LedgerClient, context: string): Promise<b
 }
 
 export async function valueOf(ledger: LedgerClient, { context, entry }: Located): Promise<Item["value"]> {
-  const text = await ledger.read(context, entry).text();
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    value = undefined;
-  }
-  if (isObject(value)) return value;
+  const value = parseObject(await ledger.read(context, entry).text());
+  if (value !== undefined) return value;
   throw new TypeError(
     `the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`,
   );
