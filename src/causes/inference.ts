@@ -13,7 +13,7 @@ import type { Entry } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { entryTextOf } from "../search/documents/passages.ts";
-import { partsKeyOf } from "../search/documents/split-values.ts";
+import { isPart } from "../search/documents/split-values.ts";
 import type { WalkGraph } from "./walk-graph.ts";
 
 export class Inference {
@@ -45,7 +45,7 @@ export class Inference {
   /** Returns undefined for an entry that is no part of a conversation. */
   async nodeOf(contextId: string, sequence: number, entry: Entry): Promise<LinkNode | undefined> {
     const { source, passages } = entryTextOf(entry);
-    const isFrameworks = source !== undefined || partsKeyOf(entry) !== undefined;
+    const isFrameworks = source !== undefined || isPart(entry);
     if (!isFrameworks && !formatOf([{ ...entry, metadata: Object.fromEntries(entry.metadata) }]))
       return undefined;
     const all = await this.#linksIn(contextId);

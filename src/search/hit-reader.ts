@@ -9,7 +9,7 @@ import { limits } from "../core/limits.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
 import { fieldValues } from "./documents/fields.ts";
-import { partsKeyOf } from "./documents/split-values.ts";
+import { isPart } from "./documents/split-values.ts";
 import type { ReadEntry } from "./search-port.ts";
 
 type Range = Partial<Pick<GetRequest, "key" | "afterSequence" | "beforeSequence" | "newestFirst">>;
@@ -70,8 +70,8 @@ export class HitReader {
 
   /** Returns the entry that names the value of a part, and any other entry itself; undefined for a part of an unfinished value. */
   async valueOf(contextId: string, read: ReadEntry): Promise<ReadEntry | undefined> {
-    const key = partsKeyOf(read.entry);
-    if (key === undefined) return read;
+    if (!isPart(read.entry)) return read;
+    const { key } = read.entry;
     const [lastPart = read] = await this.#read(contextId, { key, newestFirst: true }, 1);
     const end = lastPart.entry.sequence + partListDistanceMax;
     for (let after = lastPart.entry.sequence, count = 1; after < end && !this.hasReadEnough; count = 64) {

@@ -17,7 +17,7 @@ import { beginningOf } from "./documents/gist.ts";
 import { Matcher } from "./documents/matcher.ts";
 import { isSearchable } from "./documents/searchable.ts";
 import { Repeats } from "./documents/repeats.ts";
-import { partsKeyOf } from "./documents/split-values.ts";
+import { isPart } from "./documents/split-values.ts";
 import { isAboutSteps } from "./documents/step-fields.ts";
 import { filterGroups } from "./documents/terms.ts";
 import { isNegated } from "./documents/value-test.ts";
@@ -270,7 +270,7 @@ export class SearchRun {
       needsWord ? this.#matcher.matches(entry) : this.#matcher.passesFilters(entry);
     if (!this.#time.count(matches)) return undefined;
     // Without words, a split value is found by the entry that names it.
-    if (!this.#isRanked && partsKeyOf(entry) !== undefined) return undefined;
+    if (!this.#isRanked && isPart(entry)) return undefined;
     const value = await this.#reader.valueOf(contextId, read);
     const name = `${value?.entry.sequence} ${contextId}`;
     if (value === undefined || this.#taken.has(name)) return undefined;
@@ -303,7 +303,7 @@ export class SearchRun {
       const reads = await this.#reader.beside(hit.contextId, hit.found.entry.sequence, name, around);
       const found: FoundEntry[] = [];
       for (const read of reads) {
-        if (!isSearchable(read.entry) || partsKeyOf(read.entry) !== undefined) continue;
+        if (!isSearchable(read.entry) || isPart(read.entry)) continue;
         found.push(this.#room.fit(read, this.#beginningOf(read)));
         await this.#pause();
       }

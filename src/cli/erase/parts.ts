@@ -76,28 +76,19 @@ export async function copiesOf(
   if ((source ?? "pydantic-ai") === "pydantic-ai" && store !== undefined) {
     const records = { key: "run", where: { "json.conversation_id": name } };
     parts.push(...(await selected(reader, "index", { ...records, prefix: `${store}parents/` })));
+    const runs = await selected(reader, "run", { ...records, prefix: `${store}runs/` });
     // Only the first entry of a run says whose it is.
-    for (const { contextId, role, ranges } of await selected(reader, "run", {
-      ...records,
-      prefix: `${store}runs/`,
-    }))
+    for (const { contextId, role, ranges } of runs)
       if (ranges?.[0]?.from === 1n && !members.some((member) => member.contextId === contextId))
         parts.push({ contextId, role });
   }
   if (tracePrefixOf(id) !== undefined || !members.some(({ role }) => role === "trace")) return parts;
   // The server stores a record that has only `session.id` with the service. The others must be gone before the user's id is.
-  for (const contextId of new Set([
-    id,
-    ...members.filter(({ role }) => role === "service").map((part) => part.contextId),
-  ])) {
+  const services = members.filter(({ role }) => role === "service").map((part) => part.contextId);
+  const logs = { key: "log", where: { "json.attributes.session.id": name } };
+  for (const contextId of new Set([id, ...services])) {
     const context = contextId.slice(0, contextId.lastIndexOf("/"));
-    parts.push(
-      ...(await selected(reader, "logs", {
-        context,
-        key: "log",
-        where: { "json.attributes.session.id": name },
-      })),
-    );
+    parts.push(...(await selected(reader, "logs", { ...logs, context })));
   }
   return [...parts, ...(await selected(reader, "logs", { context: id, key: "log" }))];
 }

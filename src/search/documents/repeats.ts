@@ -13,7 +13,7 @@ import { gistPassages } from "./gist.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
 import { ShownMessages } from "./shown-messages.ts";
 import { ShownStreams } from "./shown-streams.ts";
-import { partsKeyOf } from "./split-values.ts";
+import { isPart } from "./split-values.ts";
 
 interface Match {
   readonly passage: Passage;
@@ -32,9 +32,8 @@ export class Repeats {
 
   /** Returns the excerpt of a hit, or undefined if it only repeats messages of hits that were taken before. */
   take(contextId: string, entry: Entry, lengthMax: number): string | undefined {
-    const partsKey = partsKeyOf(entry);
-    if (partsKey !== undefined) {
-      const value = `${contextId}\0${partsKey}`;
+    if (isPart(entry)) {
+      const value = `${contextId}\0${entry.key}`;
       if (this.#splitValues.has(value)) return undefined;
       this.#splitValues.add(value);
     }

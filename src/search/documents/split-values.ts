@@ -6,11 +6,7 @@
 
 import type { Entry } from "../../core/entry.ts";
 
+/** All parts of a value share their key, which the entry after them names as `partsKey`. */
 export function isPart({ key, metadata }: Entry): boolean {
   return key.startsWith("parts:") && metadata.some(([name]) => name === "part");
-}
-
-/** Returns the key that all parts of a split value share, and that the entry after them names as `partsKey`. */
-export function partsKeyOf(entry: Entry): string | undefined {
-  return isPart(entry) ? entry.key : undefined;
 }

@@ -8,8 +8,7 @@ import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { GroupValues } from "../../core/tally.ts";
-import { checkFieldName } from "../documents/matcher.ts";
-import { checkNames } from "./check-names.ts";
+import { checkIsField, checkNames } from "./check-names.ts";
 import { timeUnits, TimeZone } from "./time-buckets.ts";
 
 /** An entry, or a step. */
@@ -75,13 +74,8 @@ function dimensionOf(name: string, zone: TimeZone): Dimension {
   if (name === "context") return ({ contextId }) => [contextId];
   const segments = /^context:([1-9]\d{0,2})$/.exec(name)?.[1];
   if (segments !== undefined) return ({ contextId }) => [contextId.split("/", Number(segments)).join("/")];
-  if (!/^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name))
-    throw refused("PARAMETER_INVALID", `entries cannot be grouped by ${quote(name)}`, {
-      field: "group_by",
-      value: name.slice(0, 64),
-      remedy: `use ${timeUnits.join(", ")}, context, context:N for the first N segments of its id, key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME`,
-    });
-  checkFieldName(name, "group_by");
+  const others = `${timeUnits.join(", ")}, context, context:N for the first N segments of its id`;
+  checkIsField(name, "group_by", "entries cannot be grouped by", others);
   return (counted) => {
     // JSON can escape half a character, which no answer can carry.
     const values = counted.valuesOf(name).map((value) => value.toWellFormed());

@@ -5,16 +5,14 @@
  */
 
 import { causesMetadataName, withoutSalt } from "../../../core/entry.ts";
-import { quote } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { readPayload, typeOf } from "../../../core/readable-payload.ts";
-import { refused } from "../../../core/reasons.ts";
 import { splitCauses } from "../../../json-lines/line-causes.ts";
 import { readableLine, timeText } from "../../../json-lines/readable-line.ts";
-import { checkFieldName, fieldValues } from "../../documents/matcher.ts";
+import { fieldValues } from "../../documents/matcher.ts";
 import { isStepField, type StepFields } from "../../documents/step-fields.ts";
-import { checkNames } from "../check-names.ts";
+import { checkIsField, checkNames } from "../check-names.ts";
 import type { ScannedEntry } from "../scan.ts";
 import { byteOrderMark, csvRecord, type DelimiterName } from "./csv.ts";
 
@@ -68,13 +66,7 @@ export function csvFormat(columns: readonly string[], delimiter?: DelimiterName)
 function columnOf(name: string): Column {
   const column = entryColumns.get(name);
   if (column !== undefined) return column;
-  if (!/^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name))
-    throw refused("PARAMETER_INVALID", `there is no column ${quote(name)}`, {
-      field: "columns",
-      value: name.slice(0, 64),
-      remedy: `use ${[...entryColumns.keys()].join(", ")}, key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME`,
-    });
-  checkFieldName(name, "columns");
+  checkIsField(name, "columns", "there is no column", [...entryColumns.keys()].join(", "));
   if (isStepField(name)) return (_, step) => step[name] ?? null;
   return ({ entry }) => {
     const values = fieldValues(entry, name);
