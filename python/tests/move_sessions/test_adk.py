@@ -252,6 +252,31 @@ async def test_a_forgotten_user_does_not_come_back(file, own, logged, move_in, a
     assert (await logged.get_user_state(**USER), await logged.get_session(**IDS)) == ({}, None)
 
 
+@pytest.mark.parametrize("begins_in_ledger", [False, True])
+async def test_a_forgotten_users_state_is_named_and_deleted_only_if_asked(
+    begins_in_ledger, database, own, logged, move_in, move_back, async_ledger, prefix
+):
+    stored = own(database)
+    await add(logged if begins_in_ledger else stored, user_name="n", app_plan="p")
+    await (move_back if begins_in_ledger else move_in)(database)
+    await async_ledger.erase(f"{prefix}app/users/user/state", "all")
+    assert await move_back(database) == {"same": 2, "different": 1}
+    assert await stored.get_user_state(**USER) == {"name": "n"}
+    assert await move_back(database, delete=True) == {"same": 2, "removed": 1}
+    assert await move_back(database) == {"same": 2}
+    await add(stored, user_town="t")
+    assert (await load(stored)).state == {"app:plan": "p", "user:town": "t"}
+
+
+async def test_a_state_that_is_newer_than_its_erasure_stays(file, own, move_in, move_back, async_ledger, prefix):
+    await add(own(file), user_name="n")
+    await move_in(file)
+    await async_ledger.erase(f"{prefix}app/users/user/state", "all")
+    await add(own(file), user_name="new")
+    assert await move_back(file, delete=True) == {"ahead": 1}
+    assert await own(file).get_user_state(**USER) == {"name": "new"}
+
+
 async def test_a_state_that_the_events_do_not_give_is_kept(file, own, logged, move_in):
     session = await (source := own(file)).create_session(**IDS)
     await source.append_events(session, [event("b", {"n": 1}, timestamp=20), event("a", {"n": 2}, timestamp=10)])

@@ -76,15 +76,33 @@ class AdkStateJob(SessionJob):
             newer = names & stored.keys() & differing_names(stored, base)
             conflicts = newer & differing_names(source, base)
             taken = (names - newer - deleted) | (conflicts if self._sides.overwrite else set())
+            # The row must not be newer than its mark, or it would count as changed since this copy.
+            now = time.time()
             if writes:
                 equal = (source.keys() - names) | taken
                 if (marks := noted | _only(logged.marks, equal - (logged.unchanged - taken))) != noted:
                     await self._marks.note(transaction, state.context, json.dumps(marks))
             if writes and taken:
-                await self._tables.set_state(transaction, ids, stored | _only(source, taken), time.time())
+                await self._tables.set_state(transaction, ids, stored | _only(source, taken), now)
                 return "copied"
         outcome = _outcome(conflicts, taken, is_ahead=bool(newer or stored.keys() - source.keys()))
         return "deleted" if deleted else outcome
+
+    async def _is_leftover(self, ids: Ids) -> bool:
+        """ADK cannot delete a state, so only the ledger's erasure leaves one over."""
+        if not self._sides.is_back:
+            return False
+        async with self._database.reading() as transaction:
+            if not await self._tables.state(transaction, ids):
+                return False
+            update_time = await self._tables.state_time(transaction, ids)
+        return await self._is_erased_after(self._state(ids).context, update_time, 0)
+
+    async def _delete(self, ids: Ids) -> None:
+        """The row stays, because DatabaseSessionService needs it for the remaining sessions."""
+        async with self._database.writing() as transaction:
+            await self._tables.set_state(transaction, ids, {}, time.time())
+            await self._marks.note(transaction, self._state(ids).context, "{}")
 
     async def _noted(self, state: AdkState) -> dict[str, str]:
         marks: dict[str, str] = json.loads(await self._marks.noted(state.context) or "{}")

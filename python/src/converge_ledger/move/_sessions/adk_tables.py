@@ -52,6 +52,11 @@ class AdkTables:
         rows = await self._select(transaction, "CAST(state AS TEXT)", ids, lock)
         return _object_in(rows[0][0], "the state") if rows else {}
 
+    async def state_time(self, transaction: Transaction, ids: Ids) -> float:
+        """Returns the update time of a state that exists."""
+        [[update_time]] = await self._select(transaction, "update_time", ids, False)
+        return _seconds(update_time)
+
     async def add_state_rows(self, transaction: Transaction, ids: Ids) -> None:
         """DatabaseSessionService refuses the events of a session whose app or user has no row."""
         for count in range(1, min(len(ids), 2) + 1):

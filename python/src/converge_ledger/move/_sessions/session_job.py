@@ -109,11 +109,11 @@ class SessionJob(Job[Key]):
     @abstractmethod
     async def _settle_back(self, ids: Ids, writes: bool) -> Result: ...
 
-    async def _is_leftover(self, ids: Ids) -> bool:
-        return False
+    @abstractmethod
+    async def _is_leftover(self, ids: Ids) -> bool: ...
 
-    async def _delete(self, ids: Ids) -> None:
-        """A job that has leftovers deletes one."""
+    @abstractmethod
+    async def _delete(self, ids: Ids) -> None: ...
 
     async def _settle(self, key: Key, writes: bool) -> Result:
         if isinstance(key, str):
