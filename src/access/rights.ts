@@ -133,6 +133,9 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   "grpc.reflection.v1alpha.ServerReflection": { ServerReflectionInfo: anyCaller },
 };
 
+/** Over HTTP and gRPC. */
+export const otlpRight: Right = onEach("append");
+
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/(?:watch|search|entries|latest|count|overview\/(?:activity|folders|preview))$/, onEach("read")],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],
@@ -141,9 +144,9 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   // As the methods of ConsumerService.
   [/^\/v1\/consumers(?:$|\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
-  [/^\/v1\/(?:traces|logs)$/, onEach("append")],
+  [/^(?:\/api\/public\/otel)?\/v1\/(?:traces|logs)$/, otlpRight],
   // It only says that metrics are not stored.
-  [/^\/v1\/metrics$/, anyCaller],
+  [/^(?:\/api\/public\/otel)?\/v1\/metrics$/, anyCaller],
   // Its tools call the methods above with the pass of their caller.
   [/^\/mcp$/, anyCaller],
   [/^\/metrics$/, operate],

@@ -1,6 +1,6 @@
 import { LedgerError } from "../core/errors.ts";
 import type { Log } from "../core/log.ts";
-import { isRetried } from "../rpc/http/rest/otlp.ts";
+import { otlpStatus, retriedStatuses } from "../rpc/http/rest/otlp.ts";
 
 const intervalMs = 60_000;
 
@@ -14,7 +14,8 @@ export class LossLog {
   }
 
   refused(error: unknown, nowMs: number): void {
-    if (!(error instanceof LedgerError) || error.code === "CANCELLED" || isRetried(error)) return;
+    if (!(error instanceof LedgerError) || error.code === "CANCELLED") return;
+    if (retriedStatuses.includes(otlpStatus(error))) return;
     const { reason, limit, remedy } = error.facts;
     const state = this.#reasons.getOrInsert(reason, { loggedMs: Number.NEGATIVE_INFINITY, requests: 0 });
     state.requests += 1;

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
@@ -16,7 +15,7 @@ import { checkContextId } from "../core/validate.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
 import { metadataHeader, textOf } from "../rpc/http/rest/append.ts";
-import { otlpEncoding, prefixHeader } from "../rpc/http/rest/otlp.ts";
+import { otlpEncoding, prefixHeader, type Receiver } from "../rpc/http/rest/otlp.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
 import { free, readBody } from "./body.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
@@ -29,9 +28,6 @@ import type { Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
 import { logs, type Signal, traces } from "./schema.ts";
 
-/** Throws what is to be answered with a Status. */
-export type Receiver = (request: Request, path: string, pass: Pass) => Promise<Response>;
-
 export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Receiver {
   const bounds = boundsOf(requestMib);
   // Apart from the budget of other requests, so that telemetry cannot crowd them out.
@@ -42,13 +38,13 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Rece
   );
   const losses = new LossLog(log);
   return async (request, path, pass) => {
-    if (path === "/v1/metrics")
+    if (path.endsWith("/metrics"))
       throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
         remedy:
           "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
       });
     if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
-    const signal = path === "/v1/logs" ? logs : traces;
+    const signal = path.endsWith("/logs") ? logs : traces;
     const outcome = new Outcome();
     using account = budget.of(pass.caller).open();
     try {

@@ -5,6 +5,7 @@ import { isLoopbackHost } from "../core/hosts.ts";
 import { requestBudget } from "../rpc/byte-budget.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
 import { startHttpListener } from "../rpc/http/listener.ts";
+import { lazyReceiver } from "../rpc/http/rest/otlp.ts";
 import type { Listener, Tls } from "../rpc/listeners.ts";
 import type { PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
@@ -52,7 +53,8 @@ export function listenerParts(
   const tls = followTls(server, (renewed) => {
     for (const { running } of [grpc, http]) running?.renew(renewed);
   });
-  const common = { metrics, handlers, shutdown, budget, answers, compressAnswers, notices, log };
+  const receiveOtlp = lazyReceiver(config.otlpRequestMib, log);
+  const common = { metrics, handlers, shutdown, budget, answers, compressAnswers, notices, log, receiveOtlp };
   /** A restarted listener shows the certificate that was read last. */
   const listening = (
     name: "grpc" | "http",
@@ -82,7 +84,6 @@ export function listenerParts(
       readiness,
       heartbeatMs: config.watchHeartbeatMs,
       corsOrigins: config.corsOrigin,
-      otlpRequestMib: config.otlpRequestMib,
       renderMetrics: () => metrics.render(),
       ...engines,
       scans,

@@ -11,6 +11,7 @@ import { discoveryOf } from "../../src/groups/discovery-service.ts";
 import type { Groups } from "../../src/groups/groups-port.ts";
 import { LocalGroups, type LocalGroupsOptions } from "../../src/groups/local-groups.ts";
 import type { CallCode, Metrics, Operation, Protocol } from "../../src/core/metrics.ts";
+import { lazyReceiver } from "../../src/rpc/http/rest/otlp.ts";
 import { startGrpcListener } from "../../src/rpc/grpc/listener.ts";
 import type { Rooms } from "../../src/rpc/grpc/unsent.ts";
 import { startHttpListener } from "../../src/rpc/http/listener.ts";
@@ -145,6 +146,7 @@ export async function startListeners(
     budget,
     answers,
     compressAnswers,
+    receiveOtlp: lazyReceiver(64, log),
     notices: { raise: () => {}, clear: () => {} },
   };
   const grpc = await startGrpcListener({ ...common, ...(options.rooms && { rooms: options.rooms }) });
@@ -153,7 +155,6 @@ export async function startListeners(
     readiness,
     heartbeatMs: 1000,
     corsOrigins,
-    otlpRequestMib: 64,
     searcher,
     walker,
     scans,

@@ -74,7 +74,7 @@ async function* repeated(body: AsyncIterable<Uint8Array>, held: HeldAnswer): Asy
 }
 
 /** Yields the body no faster than it is asked for. Throws if the stream closes before its end: a part never looks like the whole. */
-async function* bodyOf(stream: Stream, received: Buffer | undefined): AsyncGenerator<Uint8Array> {
+export async function* bodyOf(stream: Stream, received: Buffer | undefined): AsyncGenerator<Uint8Array> {
   if (received !== undefined && received.length > 0) yield received;
   let next = Promise.withResolvers<Buffer | undefined>();
   let closed: ConnectError | undefined;
@@ -99,7 +99,7 @@ async function* bodyOf(stream: Stream, received: Buffer | undefined): AsyncGener
   if (closed !== undefined) throw closed;
 }
 
-function universalRequest(stream: Stream, body: AsyncIterable<Uint8Array>): UniversalServerRequest {
+export function universalRequest(stream: Stream, body: AsyncIterable<Uint8Array>): UniversalServerRequest {
   const abort = new AbortController();
   stream.onClose((resetCode) => abort.abort(resetCode === undefined ? undefined : resetError(resetCode)));
   const { method, scheme, authority = "localhost", path } = stream.head;

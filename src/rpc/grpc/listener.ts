@@ -20,6 +20,7 @@ import { hostRefused } from "../http/refusals.ts";
 import { OpenConnections } from "../../http2/open-connections.ts";
 import type { Stream } from "../../http2/stream.ts";
 import { LargeAnswers } from "./grpc-answer.ts";
+import { type OtlpMethod, otlpMethods, type OtlpParts, serveOtlp } from "./otlp.ts";
 import { type Rooms, roomsOf } from "./unsent.ts";
 import type { Pass } from "../../access/pass.ts";
 import type { Gate } from "../../access/gate.ts";
@@ -29,7 +30,7 @@ import { stopAccepting } from "../stop-accepting.ts";
 import { toConnectError } from "../connect-error.ts";
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
 
-interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms"> {
+interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms">, OtlpParts {
   readonly gate: Gate;
   readonly answers: ByteBudget;
   /** For answers that clients have not taken; unless given, that of {@link roomsOf}. */
@@ -102,7 +103,11 @@ function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => voi
       return false;
     }
   };
-  const answer = (handler: MethodHandler, stream: Stream, pass: Pass): void => {
+  const answer = (handler: MethodHandler | OtlpMethod, stream: Stream, pass: Pass): void => {
+    if ("route" in handler) {
+      serveOtlp(options, stream, handler.route, pass).catch(reportError);
+      return;
+    }
     if (handler.isStream && !hasPlace(stream)) return;
     serveFast(stream, pass, (received) => {
       serveStream({ handler, pass, stream, received, log, large, appends: rooms.appends }).catch(reportError);
@@ -114,7 +119,7 @@ function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => voi
     if (!options.isHostAllowed(host)) return refuse(stream, 421, hostRefused(":authority", host ?? ""));
     if (!gauge.hasRoom(overheadBytes, "connection")) return refuse(stream, 503, gauge.exceeded());
     const path = pathOf(stream.head.path);
-    const handler = handlers.get(path);
+    const handler = handlers.get(path) ?? otlpMethods.get(path);
     if (handler === undefined) return refuse(stream, 404, pathUnknown(path));
     const admitted = options.gate.admit(stream, handler.right);
     if (!(admitted instanceof Promise)) return answer(handler, stream, admitted);

@@ -9,7 +9,7 @@ import type { Credentials } from "../../access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
 import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
-import { otlpPath, otlpRefusal } from "./rest/otlp.ts";
+import { langfusePath, otlpPath, otlpRefusal } from "./rest/otlp.ts";
 import { browserCredential } from "./browser-credentials.ts";
 
 export class RequestCredentials implements Credentials {
@@ -24,7 +24,13 @@ export class RequestCredentials implements Credentials {
   }
 
   header(name: string): string | undefined {
-    return this.connection.headers.get(name) ?? undefined;
+    const { headers, url } = this.connection;
+    const value = headers.get(name) ?? undefined;
+    if (name !== "authorization" || value === undefined || !/^basic /i.test(value)) return value;
+    // Langfuse's secret key is the token. Elsewhere, basic authentication is meant for a proxy, and browsers send it unasked.
+    if (!rawPath(url).startsWith(`${langfusePath}/`)) return value;
+    const keys = Buffer.from(value.slice(6), "base64").toString();
+    return `Bearer ${keys.slice(keys.indexOf(":") + 1)}`;
   }
 }
 

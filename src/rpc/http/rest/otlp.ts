@@ -6,13 +6,17 @@
  */
 
 import { create, toBinary } from "@bufbuild/protobuf";
+import type { Pass } from "../../../access/pass.ts";
 import { LedgerError } from "../../../core/errors.ts";
+import type { Log } from "../../../core/log.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { StatusSchema } from "../../../gen/google/rpc/status_pb.ts";
 import { toConnectError } from "../../connect-error.ts";
 import { problem } from "./answers.ts";
 
-export const otlpPath = /^\/v1\/(?:traces|logs|metrics)$/;
+/** The SDKs of Langfuse put this before the usual path. */
+export const langfusePath = "/api/public/otel";
+export const otlpPath = new RegExp(`^(?:${langfusePath})?/v1/(?:traces|logs|metrics)$`);
 export const prefixHeader = "Ledger-Prefix";
 
 /** Reasons whose usual status would make exporters retry in vain, or drop their data without need. */
@@ -23,8 +27,29 @@ const statuses = new Map([
 ]);
 
 /** Exporters drop their data after any other status. */
-export function isRetried(error: LedgerError): boolean {
-  return [429, 502, 503, 504].includes(statuses.get(error.facts.reason) ?? problem(error).status);
+export const retriedStatuses: readonly number[] = [429, 502, 503, 504];
+
+/** Throws what is to be answered with a Status. */
+export type Receiver = (request: Request, path: string, pass: Pass) => Promise<Response>;
+
+/** Both listeners share one receiver, and so its budget of memory. */
+export function lazyReceiver(requestMib: number, log: Pick<Log, "warn">): Receiver {
+  let receiver: Receiver | undefined;
+  return async (request, path, pass) => {
+    const { createReceiver } = await import("../../../otel/receive.ts");
+    receiver ??= createReceiver(requestMib, log);
+    return await receiver(request, path, pass);
+  };
+}
+
+export function otlpStatus(error: unknown): number {
+  return statuses.get(error instanceof LedgerError ? error.facts.reason : "") ?? problem(error).status;
+}
+
+export function otlpMessage(error: unknown): string {
+  const lacksScope = error instanceof LedgerError && error.facts.reason === "SCOPE_MISSING";
+  const advice = lacksScope ? `, or name a prefix that it covers in the header ${prefixHeader}` : "";
+  return toConnectError(error).rawMessage + advice;
 }
 
 export function otlpEncoding({ headers }: Request): "json" | "protobuf" | undefined {
@@ -48,14 +73,9 @@ export function otlpAnswer(
 
 /** Answers with a google.rpc.Status. */
 export function otlpRefusal(request: Request, error: unknown): Response {
-  const { status: usual, headers } = problem(error);
-  const reason = error instanceof LedgerError ? error.facts.reason : "";
-  const status = statuses.get(reason) ?? usual;
+  const [{ headers }, status] = [problem(error), otlpStatus(error)];
   if ((status === 429 || status === 503) && !headers.has("retry-after")) headers.set("retry-after", "1");
   if (status === 405) headers.set("allow", "POST");
-  const { code, rawMessage } = toConnectError(error);
-  const advice =
-    reason === "SCOPE_MISSING" ? `, or name a prefix that it covers in the header ${prefixHeader}` : "";
-  const told = { code, message: rawMessage + advice };
+  const told = { code: toConnectError(error).code, message: otlpMessage(error) };
   return otlpAnswer(request, told, toBinary(StatusSchema, create(StatusSchema, told)), { status, headers });
 }

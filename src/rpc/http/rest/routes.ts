@@ -14,7 +14,6 @@ import type { Log } from "../../../core/log.ts";
 import type { CallCode, Metrics, Operation } from "../../../core/metrics.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
-import type { Receiver } from "../../../otel/receive.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import type { QueryParts } from "../../query-services.ts";
@@ -37,7 +36,7 @@ import { scanRoutes } from "./scan-routes.ts";
 import { walkRoutes } from "./walk-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
-import { otlpPath, otlpRefusal } from "./otlp.ts";
+import { otlpPath, otlpRefusal, type Receiver } from "./otlp.ts";
 import { answersJson, jsonAnswer, PartlyDone, problem } from "./answers.ts";
 import {
   contextsParameters,
@@ -57,8 +56,7 @@ export interface RestParts extends QueryParts {
   readonly budget: ByteBudget;
   /** Origins whose pages may write; `*` for all. */
   readonly corsOrigins: readonly string[];
-  /** The largest OpenTelemetry request. */
-  readonly otlpRequestMib: number;
+  readonly receiveOtlp: Receiver;
   readonly log: Log;
   /** Of the program. */
   readonly version?: string;
@@ -203,12 +201,9 @@ export function createRest(parts: RestParts): Rest {
   const { budget, answers, corsOrigins, consumers, searcher, walker, scans } = parts;
   const shared = { corsOrigins, consumers, searcher, walker, scans, bodies: new BodyReader(budget) };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
-  let receiver: Receiver | undefined;
   const receive: Receiver = async (request, path, pass) => {
     refuseForeignPage(request, corsOrigins);
-    const { createReceiver } = await import("../../../otel/receive.ts");
-    receiver ??= createReceiver(parts.otlpRequestMib, parts.log);
-    return await receiver(request, path, pass);
+    return await parts.receiveOtlp(request, path, pass);
   };
   return (request, path, pass) =>
     answerTo(request, path, pass)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
