@@ -40,6 +40,7 @@ import { consolePage } from "./rows/console.ts";
 import { conversationsList, conversationsRead } from "./rows/conversations.ts";
 import { getNewest } from "./rows/get-newest.ts";
 import { getTail } from "./rows/get-tail.ts";
+import { hook } from "./rows/hook.ts";
 import { indexCosts } from "./rows/index-costs.ts";
 import { importAgainstOlder } from "./rows/import-against-older.ts";
 import { langgraphRows } from "./rows/langgraph.ts";
@@ -72,6 +73,7 @@ const rows: readonly Row[] = [
   conversationsRead,
   appendAgainstOlder,
   importAgainstOlder,
+  hook,
   appendConnect,
   appendGrpc,
   appendStream,

@@ -98,20 +98,25 @@ export async function withSession<Result>(
     });
   } catch (error) {
     controller.signal.throwIfAborted();
-    if (!isCallError(error)) throw error;
-    const failure = readFailure(error);
-    const address = { url, env: io.env };
-    const { reason, message, remedy = "", httpStatus } = failure;
-    if (httpStatus !== undefined) throw UnreachableError.foreign(address, { message, remedy }, failure);
-    if (reason === "UNREACHABLE") throw UnreachableError.silent(address, error);
-    if (["UNAUTHENTICATED", "PERMISSION_DENIED"].includes(failure.code))
-      throw new AccessError(credentials.hint, error);
-    // The server's own errors have reasons of their own.
-    throw reason === "DEADLINE_EXCEEDED" ? tooLate(timeoutMs, error) : error;
+    throw await explained(error, io, { url, timeoutMs, credentials });
   } finally {
     forget();
     io.stdin.close();
   }
+}
+
+/** Adds to the error of a call what the user of a command can do about it. */
+export async function explained(error: unknown, { env }: CliIo, target: Target): Promise<unknown> {
+  if (!isCallError(error)) return error;
+  const failure = (await import("../client/failure.ts")).readFailure(error);
+  const address = { url: target.url, env };
+  const { reason, message, remedy = "", httpStatus } = failure;
+  if (httpStatus !== undefined) return UnreachableError.foreign(address, { message, remedy }, failure);
+  if (reason === "UNREACHABLE") return UnreachableError.silent(address, error);
+  if (["UNAUTHENTICATED", "PERMISSION_DENIED"].includes(failure.code))
+    return new AccessError(target.credentials.hint, error);
+  // The server's own errors have reasons of their own.
+  return reason === "DEADLINE_EXCEEDED" ? tooLate(target.timeoutMs, error) : error;
 }
 
 function tooLate(timeoutMs: number, cause: Error): LedgerError {

@@ -1,5 +1,5 @@
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
-import { type AgentName, agents } from "../hook/agents/agents.ts";
+import { type AgentName, agents } from "../hook/agents.ts";
 import { collect, countUpTo, loadSettings, scopeOptions } from "../options.ts";
 
 const agentNames = Object.keys(agents) as AgentName[];

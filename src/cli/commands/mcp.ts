@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { buildInfo } from "../build-info.ts";
 import { defineCommand, type Grammar } from "../command.ts";
-import { agents, projectPrefix } from "../hook/agents/agents.ts";
+import { agents, projectPrefix } from "../hook/agents.ts";
 import { loadSettings, scopeOptions } from "../options.ts";
 import { loadTarget } from "../session.ts";
 

@@ -7,43 +7,43 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
-import type { CodingAgent } from "./agents/agent.ts";
-import { agents } from "./agents/agents.ts";
+import { agents, type CodingAgent } from "./agents.ts";
 import type { Note, Notes } from "./notes.ts";
 import { type Position, type Run, storeTranscript } from "./store-transcript.ts";
 
 /** An agent writes a transcript only with the first prompt, which may come this long after its start. */
 const absentMsMax = 7 * 24 * 3_600_000;
 
-/** Yields the other conversations with new lines. `isThorough` also finds those that grew after their last event. */
+/** Yields `own`, and the other conversations with new lines. `isThorough` also finds those that grew after their last event. */
 export function* backlog(
   notes: Notes,
+  own: Note | undefined,
   excluded: readonly string[],
   isThorough: boolean,
 ): Generator<Note, void> {
+  if (own !== undefined) yield own;
   for (const state of isThorough ? (["due", "done"] as const) : (["due"] as const))
     for (const note of notes.list(state)) {
       const isGone = !existsSync(note.transcript);
       if (isGone && Date.now() - note.notedAtMs > absentMsMax) notes.remove(note);
-      if (isGone || !Object.hasOwn(agents, note.agent)) continue;
+      if (isGone || note.transcript === own?.transcript || !Object.hasOwn(agents, note.agent)) continue;
       const hasWork = state === "due" || transcriptsOf(note).some((path) => hasGrown(note, path));
       if (hasWork && !isWithin(note.folders, excluded)) yield note;
     }
 }
 
-/** Stores conversations until the time is up. One that fails holds up no other, unless the ledger does not answer. */
-export async function storeAll(run: Run, notes: Notes, conversations: Iterable<Note>): Promise<void> {
-  let failure: { readonly error: unknown } | undefined;
+/** Stores conversations until the time is up, and returns the failures. Throws if the ledger does not answer. */
+export async function storeAll(run: Run, notes: Notes, conversations: Iterable<Note>): Promise<unknown[]> {
+  const failures: unknown[] = [];
   for (const note of conversations) {
-    try {
-      await storeConversation(run, notes, note);
-    } catch (error) {
-      if ((await import("../../client/failure.ts")).readFailure(error).transient) throw error;
-      failure ??= { error };
-    }
+    await storeConversation(run, notes, note).catch(async (error: unknown) => {
+      const { transient, code } = (await import("../../client/failure.ts")).readFailure(error);
+      if (transient || code === "DEADLINE_EXCEEDED") throw error;
+      failures.push(error);
+    });
     if (run.isLate()) break;
   }
-  if (failure !== undefined) throw failure.error;
+  return failures;
 }
 
 async function storeConversation(run: Run, notes: Notes, note: Note): Promise<void> {

@@ -9,7 +9,7 @@ import { hash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
-import type { AgentName } from "./agents/agents.ts";
+import type { AgentName } from "./agents.ts";
 import type { Position } from "./store-transcript.ts";
 
 export interface Note {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { tokenVariable } from "../../config.ts";
 import { hostCommand } from "../mcp-host-config.ts";
-import { agents } from "./agents/agents.ts";
+import { agents, type CodingAgent } from "./agents.ts";
 import type { Hook } from "./run-hook.ts";
 
 /** Prints the setting that makes an agent run the hook with these options. */
@@ -17,9 +17,11 @@ export async function printHookConfig({ io, agent, options, url }: Hook): Promis
   ];
   // The token's variable has no value here: the hook inherits it from the agent.
   const variables = Object.entries(env).flatMap(([name, value]) => (value ? `${name}=${quoted(value)}` : []));
-  const { events, timeout, settingsFile } = agents[agent];
-  const handler = { type: "command", command: [...variables, ...all.map(quoted)].join(" "), timeout };
-  const hooks = Object.fromEntries(events.map((event) => [event, [{ hooks: [handler] }]]));
+  const { events, timeout, endTimeout = timeout, settingsFile }: CodingAgent = agents[agent];
+  const command = [...variables, ...all.map(quoted)].join(" ");
+  const group = (limit: number): object => ({ hooks: [{ type: "command", command, timeout: limit }] });
+  const hooks = Object.fromEntries(events.map((event) => [event, [group(timeout)]]));
+  hooks["SessionEnd"] = [group(endTimeout)];
   await io.stdout.write(`${JSON.stringify({ hooks }, null, 2)}\n`);
   const token = tokenVariable in env ? `; start the agent with ${tokenVariable}, or give --token-file` : "";
   await io.stderr.write(`add this to ${settingsFile}${token}\n`);

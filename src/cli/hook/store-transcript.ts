@@ -8,12 +8,13 @@ import type { LedgerClient } from "../../client/ledger-client.ts";
 import type { ShapeName } from "../../conversations/formats/import-shape.ts";
 import { base64 } from "../../core/base64.ts";
 import { hex } from "../../core/hex.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { Anchor } from "../import/context-index.ts";
 import { EntryMaker, type ImportedEntry } from "../import/entry-maker.ts";
 import { withoutSecrets } from "../import/secrets.ts";
 import { recognize } from "../import/shapes/recognize.ts";
 import { describeSource } from "../import/source.ts";
-import { TranscriptFile } from "./transcript-file.ts";
+import { TranscriptFile, unreadable } from "./transcript-file.ts";
 
 /** The lines before `offset` are stored, and no later line is among the entries up to `anchor`. Both are checked before use. */
 export interface Position {
@@ -68,9 +69,11 @@ export async function storeTranscript(
     async read({ offset, place }) {
       const { records, end } = await file.slice(offset, sliceBytes);
       const maker = new EntryMaker(recognized.sourceId, {}, place);
+      const entriesOf = (json: string): ImportedEntry[] =>
+        Array.from(recognized.shape(json), (line) => maker.make({ ...line, context: draft.context }));
       const entries = records
-        .flatMap(({ json }) => [...recognized.shape(storing.keepsSecrets ? json : withoutSecrets(json))])
-        .map((line) => maker.make({ ...line, context: draft.context }));
+        .map(({ json }) => (storing.keepsSecrets ? json : withoutSecrets(json)))
+        .flatMap((json) => unlessThrown(() => entriesOf(json)) ?? entriesOf(unreadable(json)));
       return { entries, end };
     },
   };

@@ -38,15 +38,11 @@ export class TranscriptFile implements Disposable {
     const whole = bytes.lastIndexOf(lineFeed) + 1 || (bytes.length === length ? length : 0);
     const records: SourceRecord[] = [];
     for (const text of bytes.toString("utf8", 0, whole).split("\n"))
-      records.push(
-        ...((await recordsOf(text)) ?? [{ line: 1, json: JSON.stringify({ type: "unreadable", text }) }]),
-      );
+      records.push(...((await recordsOf(text)) ?? [{ line: 1, json: unreadable(text) }]));
     const rest = bytes.length < length ? bytes.toString("utf8", whole) : "";
     const last = rest.endsWith("}") ? await recordsOf(rest) : undefined;
-    return {
-      records: [...records, ...(last ?? [])],
-      end: start + (last === undefined ? whole : bytes.length),
-    };
+    if (last === undefined) return { records, end: start + whole };
+    return { records: [...records, ...last], end: start + bytes.length };
   }
 
   /** Yields the records from the first on. */
@@ -67,6 +63,11 @@ export class TranscriptFile implements Disposable {
     const bytes = Buffer.allocUnsafe(length);
     return bytes.subarray(0, readSync(this.#descriptor, bytes, 0, length, start));
   }
+}
+
+/** Returns the record for a line that cannot be stored as it is, and must not hold up the later ones. */
+export function unreadable(text: string): string {
+  return JSON.stringify({ type: "unreadable", text });
 }
 
 /** Returns undefined for a line that is not JSON. */

@@ -28,7 +28,7 @@ const forms: readonly (readonly [kind: string, secret: string, lead?: string])[]
   ["slack-token", String.raw`(?:xox[abeprs]|xapp)-\d[A-Za-z\d-]{10,}`],
   ["package-token", String.raw`${word("(?:npm|hf)_")}[A-Za-z\d]{30,}|pypi-AgE[\w-]{30,}`],
   ["ledger-token", String.raw`${word("cvl_")}\w{20,}`],
-  ["jwt", String.raw`eyJ(?<=(?:[^\w\\\]-]|\\[nrt])eyJ)[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]{8,}`],
+  ["jwt", String.raw`eyJ(?<=(?:[^\w\\-]|\\[nrt]|\[[\d;]{0,12}m)eyJ)[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]{8,}`],
   [
     "aws-key",
     String.raw`[\w+/]{40,}`,
@@ -43,7 +43,8 @@ const patterns = forms.map(([kind, secret, lead = ""]) => ({
   mark: `${lead === "" ? "" : "$1"}[redacted:${kind}]`,
 }));
 
-/** Returns the JSON with a mark in the place of each secret. */
-export function withoutSecrets(json: string): string {
-  return patterns.reduce((text, { pattern, mark }) => text.replace(pattern, mark), json);
+/** Returns the JSON with a mark in the place of each secret. A mark may expose a secret that touches it, so the search repeats. */
+export function withoutSecrets(json: string, passesMax = 8): string {
+  const marked = patterns.reduce((text, { pattern, mark }) => text.replace(pattern, mark), json);
+  return marked === json || passesMax === 1 ? marked : withoutSecrets(marked, passesMax - 1);
 }
