@@ -82,11 +82,15 @@ releaseTest(
     expect(requests[1]).toContain("The gates are unlocked at nine.");
     expect(requests.join()).not.toMatch(/garden gates|ghp_/);
 
+    const [second = ""] = (await ledger("memory", "conversations")).match(/^claude\/\S+/m) ?? [];
+    await ledger("memory", "erase", "--conversation", second);
+    await ledger("hook", "--catch-up");
+    expect(await ledger("memory", "dump")).not.toContain("What did we find out?");
+
     const transcripts = new Bun.Glob("projects/**/*.jsonl").scanSync({
       cwd: `${home}/.claude`,
       absolute: true,
     });
-    await ledger("hook", "--catch-up");
     expect(await ledger("memory", "import", ...transcripts)).toStartWith("0 entries added");
 
     await ledger("memory", "prove", "--conversation", id, "-o", "chat.html");

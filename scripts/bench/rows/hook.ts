@@ -1,6 +1,7 @@
 import { appendFileSync } from "node:fs";
 import type { Line } from "../line.ts";
 import { alternate, type Compared } from "../measure/alternate.ts";
+import { waitForIndex } from "../measure/search-index.ts";
 import { startDefaultLedger } from "../peers/ledger.ts";
 import { type Bench, type Row, scratchDirectory } from "../run/bench.ts";
 import { startChild } from "../run/child.ts";
@@ -25,6 +26,7 @@ async function withServer(bench: Bench): Promise<Line[]> {
   const command = commandIn(bench, { HOME: home.path, CONVERGE_LEDGER_URL: ledger.url });
   const large = await storedTranscript(command, home.path, largeBytes);
   const small = await storedTranscript(command, home.path, 1);
+  await waitForIndex(ledger);
   const version = (): Promise<number> => timed(() => command(["version"]));
   const lines = [
     ratioLine("a server", "version", await alternate(10 * bench.rounds, large.addMs, version), 2),
