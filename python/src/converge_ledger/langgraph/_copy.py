@@ -17,7 +17,7 @@ _BATCH_BYTES_MAX = 4 * 1024 * 1024
 async def copy_thread(source: Thread, target: Thread, target_id: str, values: ChannelValues) -> None:
     if await all_checkpoints_of(target):
         raise ValueError(f"the thread {target_id!r:.200} has checkpoints: copy to another id, or call delete_thread")
-    await _check_histories(source, values)
+    await check_histories(source, values)
     batch: list[NewEntry] = []
     size = 0
     async for entry in source.ledger.get(source.context):
@@ -42,7 +42,7 @@ def _is_checkpoint(entry: Entry) -> bool:
     return entry.key.startswith(CHECKPOINT_KEY_PREFIX) and id_of_entry(entry) != ""
 
 
-async def _check_histories(source: Thread, values: ChannelValues) -> None:
+async def check_histories(source: Thread, values: ChannelValues) -> None:
     """The copy has no erasure records, so its readers could not tell that writes of a `DeltaChannel` are missing."""
     for entry in {each.key: each for each in reversed(await all_checkpoints_of(source))}.values():
         stored = await read_stored(source, entry)

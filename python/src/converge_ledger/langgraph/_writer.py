@@ -19,7 +19,7 @@ from ._own_entries import OwnEntries, Subject
 from ._recent import Recent
 
 
-class _Parent(NamedTuple):
+class Parent(NamedTuple):
     """What a child is built on."""
 
     sequence: int
@@ -33,7 +33,7 @@ class Writer:
         self._own = OwnEntries()
         self._outbox = Outbox(ledger, self._own)
         # Checkpoints that were read or stored lately. A child of any other stores all its values again.
-        self._parents = Recent[_Parent](10_000)
+        self._parents = Recent[Parent](10_000)
 
     async def put(self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions) -> None:
         """`whole` has all values in its checkpoint."""
@@ -52,7 +52,7 @@ class Writer:
     def remember(self, namespace: Namespace, sequence: int, stored: Stored) -> None:
         """Notes a checkpoint that children may be built on."""
         checkpoint = stored["checkpoint"]
-        parent = _Parent(sequence, dict(checkpoint["channel_versions"]), stored["values"])
+        parent = Parent(sequence, dict(checkpoint["channel_versions"]), stored["values"])
         self._parents.set((namespace.context, namespace.name, checkpoint["id"]), parent)
 
     def forget(self, context: str) -> None:
@@ -86,13 +86,12 @@ class Writer:
         return None
 
     async def _append(
-        self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions, parent: _Parent | None
+        self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions, parent: Parent | None
     ) -> int:
         """Returns the sequence from which all entries up to the checkpoint are this saver's own."""
-        stored, entries = self._plan(namespace, whole, new_versions, parent)
+        stored, entries = plan_checkpoint(self._values, namespace, whole, new_versions, parent)
         checkpoint_id, key = stored["checkpoint"]["id"], checkpoint_key(namespace)
-        facts = {"id": checkpoint_id, "parent": parent_id} if parent_id else {"id": checkpoint_id}
-        entry = entry_of(key, serialize(namespace.serde, "the metadata of the checkpoint", stored), facts)
+        entry = checkpoint_entry(namespace, stored, parent_id)
         if self.newest_id(namespace) is None:
             await self.read_newest(namespace)
         entries += [id_entry(namespace, checkpoint_id), entry]
@@ -100,24 +99,33 @@ class Writer:
         self.remember(namespace, own.last, stored)
         return own.first
 
-    def _plan(
-        self, namespace: Namespace, whole: Stored, new_versions: ChannelVersions, parent: _Parent | None
-    ) -> tuple[Stored, list[NewEntry]]:
-        checkpoint = whole["checkpoint"].copy()
-        _, versions, value_keys = parent or _Parent(0, {}, {})
-        entries: list[NewEntry] = []
-        small: dict[str, Any] = {}
-        large: dict[str, list[str]] = {}
-        for channel, value in checkpoint["channel_values"].items():
-            version = checkpoint["channel_versions"].get(channel)
-            has_same_version = channel not in new_versions and versions.get(channel) == version
-            earlier = value_keys.get(channel, [])
-            plan = self._values.plan(namespace, channel, stored_form(channel, value), earlier, has_same_version)
-            if isinstance(plan, Inline):
-                small[channel] = plan.copy
-                continue
-            large[channel] = plan.keys
-            if plan.entry is not None:
-                entries.append(plan.entry)
-        checkpoint["channel_values"] = small
-        return {**whole, "checkpoint": checkpoint, "values": large}, entries
+
+def plan_checkpoint(
+    values: ChannelValues, namespace: Namespace, whole: Stored, new_versions: ChannelVersions, parent: Parent | None
+) -> tuple[Stored, list[NewEntry]]:
+    """Returns the payload of the checkpoint's entry, and the entries of the values that its parent lacks."""
+    checkpoint = whole["checkpoint"].copy()
+    _, versions, value_keys = parent or Parent(0, {}, {})
+    entries: list[NewEntry] = []
+    small: dict[str, Any] = {}
+    large: dict[str, list[str]] = {}
+    for channel, value in checkpoint["channel_values"].items():
+        version = checkpoint["channel_versions"].get(channel)
+        has_same_version = channel not in new_versions and versions.get(channel) == version
+        earlier = value_keys.get(channel, [])
+        plan = values.plan(namespace, channel, stored_form(channel, value), earlier, has_same_version)
+        if isinstance(plan, Inline):
+            small[channel] = plan.copy
+            continue
+        large[channel] = plan.keys
+        if plan.entry is not None:
+            entries.append(plan.entry)
+    checkpoint["channel_values"] = small
+    return {**whole, "checkpoint": checkpoint, "values": large}, entries
+
+
+def checkpoint_entry(namespace: Namespace, stored: Stored, parent_id: str) -> NewEntry:
+    checkpoint_id = stored["checkpoint"]["id"]
+    facts = {"id": checkpoint_id, "parent": parent_id} if parent_id else {"id": checkpoint_id}
+    serialized = serialize(namespace.serde, "the metadata of the checkpoint", stored)
+    return entry_of(checkpoint_key(namespace), serialized, facts)

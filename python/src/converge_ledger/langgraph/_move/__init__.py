@@ -1,0 +1,1 @@
+"""Moves what LangGraph has stored into the ledger and back. See docs/moving.md."""

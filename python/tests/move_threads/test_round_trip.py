@@ -1,0 +1,116 @@
+"""Threads that real graphs have written move, go on, move back, and go on."""
+
+import pytest
+from langgraph.graph import START, StateGraph
+from langgraph.types import Command, interrupt
+
+from move_threads.sides import states_of
+from saver import graphs
+from saver.graphs import Log, agent, chat, on, said
+
+COPIED = {"copied": 1, "same": 1}
+
+
+def test_a_chat_moves_goes_on_and_moves_back(sides, move):
+    first, second = sides
+    agent(first.saver).invoke(said("Oslo"), on("t"))
+    assert move(first, second) == COPIED
+    assert states_of(agent, second) == states_of(agent, first)
+    assert move(first, second) == {"same": 1}
+    agent(second.saver).invoke(said("Rome"), on("t"))
+    assert move(first, second) == {"ahead": 1}
+    assert move(second, first) == COPIED
+    assert states_of(agent, first) == states_of(agent, second)
+    messages = agent(first.saver).invoke(said("Bern"), on("t"))["messages"]
+    assert [each.content for each in messages[3::4]] == [f"it is sunny in {city}" for city in ("Oslo", "Rome", "Bern")]
+
+
+def test_waiting_graphs_go_on_in_the_target_as_in_the_source(sides, move):
+    source, target = sides
+    answers = dict.fromkeys(["asking", "nested", "parallel"], Command(resume="yes"))
+    answers |= dict.fromkeys(["sending", "joining", "deferring"])
+    for name in answers:
+        getattr(graphs, name)(source.saver, "before").invoke({"log": []}, on(name))
+    assert move(source, target) == {"copied": 6, "same": 6}
+    for name, answer in answers.items():
+        there, here = (getattr(graphs, name)(side.saver, "after") for side in (target, source))
+        assert there.get_state(on(name)).next
+        assert there.get_state(on(name)).interrupts == here.get_state(on(name)).interrupts
+        assert there.invoke(answer, on(name)) == here.invoke(answer, on(name))
+        assert not there.get_state(on(name)).next
+
+
+def questions(saver):
+    def ask(_):
+        return {"log": [interrupt(f"question {number}") for number in range(4)]}
+
+    return StateGraph(Log).add_node(ask).add_edge(START, "ask").compile(checkpointer=saver)
+
+
+def test_the_questions_of_one_node_are_answered_on_alternating_sides(sides, move):
+    here, there = sides
+    questions(here.saver).invoke({"log": []}, on("t"))
+    for number in range(4):
+        assert move(here, there) == COPIED
+        assert [each.value for each in questions(there.saver).get_state(on("t")).interrupts] == [f"question {number}"]
+        state = questions(there.saver).invoke(Command(resume=f"answer {number}"), on("t"))
+        assert move(here, there) == {"ahead": 1}
+        here, there = there, here
+    assert state == {"log": [f"answer {number}" for number in range(4)]}
+
+
+@pytest.mark.parametrize("has_numbers", [False, True])
+def test_branches_stay_apart(database, in_ledger, move, monkeypatch, has_numbers):
+    if has_numbers:
+        monkeypatch.setattr(in_ledger.saver, "get_next_version", lambda current, _: (current or 0) + 1)
+    graph = chat(in_ledger.saver)
+    graph.invoke(said("one"), on("t"))
+    fork = graph.get_state(on("t")).config
+    for text in ("left", "right"):
+        graph.invoke(said(text), fork)
+    monkeypatch.undo()
+    assert move(in_ledger, database) == COPIED
+    assert states_of(chat, database) == states_of(chat, in_ledger)
+    chat(database.saver).invoke(said("there"), on("t"))
+    assert move(database, in_ledger) == COPIED
+    messages = chat(in_ledger.saver).invoke(said("here"), on("t"))["messages"]
+    assert [each.content for each in messages[::2]] == ["one", "right", "there", "here"]
+
+
+def fanning(saver):
+    """The order of its log is that of the task paths, and not that of the task ids."""
+    graph = StateGraph(graphs.DeltaLog)
+    for name in "abcdef":
+        graph.add_node(name, lambda _, name=name: {"log": [name]}).add_edge(START, name)
+    return graph.compile(checkpointer=saver)
+
+
+def test_a_delta_channel_keeps_its_order_and_its_snapshots(sides, move):
+    first, second = sides
+    for _ in range(4):
+        fanning(first.saver).invoke({"log": ["in"]}, on("t"))
+    assert move(first, second) == COPIED
+    assert states_of(fanning, second) == states_of(fanning, first)
+    for _ in range(3):
+        fanning(second.saver).invoke({"log": ["in"]}, on("t"))
+    assert move(second, first) == COPIED
+    assert fanning(first.saver).invoke({"log": ["in"]}, on("t"))["log"] == ["in", *"abcdef"] * 8
+
+
+def test_odd_ids_and_large_values(sides, move):
+    source, target = sides
+    texts = {"a/b:c %41 ü": "\0", "long" * 100: "hello", "large": "x" * 5_000_000}
+    for thread, text in texts.items():
+        chat(source.saver).invoke(said(text), on(thread))
+    assert move(source, target) == {"copied": 3, "same": 3}
+    for thread, text in texts.items():
+        assert chat(target.saver).get_state(on(thread)).values["messages"][0].content == text
+
+
+def test_a_move_back_creates_the_tables(new_database, kind, in_ledger, move):
+    old, new = new_database(kind), new_database(kind)
+    old.saver.setup()
+    chat(old.saver).invoke(said("one"), on("t"))
+    assert move(old, in_ledger) == COPIED
+    assert move(in_ledger, new) == COPIED
+    assert states_of(chat, new) == states_of(chat, old)
