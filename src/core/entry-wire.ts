@@ -45,27 +45,21 @@ export function encodeEntry(entry: Entry): Uint8Array {
   let at = writeText(bytes, 0, entryTag.id, entry.id, idBytes);
   at = writeText(bytes, at, entryTag.key, entry.key, keyBytes);
   at = writeBytes(bytes, at, entryTag.payload, entry.payload);
-  bytes[at] = entryTag.sequence;
-  at = writeVarint(bytes, at + 1, entry.sequence);
-  bytes[at] = entryTag.appendedAtNs;
-  at = writeVarint64(bytes, at + 1, entry.appendedAtNs);
+  at = writeField(bytes, at, entryTag.sequence, entry.sequence);
+  at = writeField64(bytes, at, entryTag.appendedAtNs, entry.appendedAtNs);
   if (pairs.length > 0) bytes.set(pairs, at);
   at += pairs.length;
-  if (entry.lamport !== 0n) {
-    bytes[at] = entryTag.lamport;
-    at = writeVarint64(bytes, at + 1, entry.lamport);
-  }
+  if (entry.lamport !== 0n) at = writeField64(bytes, at, entryTag.lamport, entry.lamport);
   return at === size ? bytes : bytes.subarray(0, at);
 }
 
 const encodedPairs = lastResult((metadata: Metadata): Uint8Array => {
   let size = 0;
-  for (const [name, value] of metadata) size += 1 + lengthPrefixed(pairSize(name, value));
+  for (const [name, value] of metadata) size += fieldSize(pairSize(name, value));
   const bytes = new Uint8Array(size);
   let at = 0;
   for (const [name, value] of metadata) {
-    bytes[at] = entryTag.metadata;
-    at = writeVarint(bytes, at + 1, pairSize(name, value));
+    at = writeField(bytes, at, entryTag.metadata, pairSize(name, value));
     at = writeAlways(bytes, at, entryTag.metadataName, name);
     at = writeAlways(bytes, at, entryTag.metadataValue, value);
   }
@@ -102,14 +96,11 @@ export function encodeErased(
   });
   const bytes = new Uint8Array(kept.length + bytesFieldSize(size));
   bytes.set(kept);
-  bytes[kept.length] = entryTag.erased;
-  let at = writeVarint(bytes, kept.length + 1, size);
-  bytes[at] = markTag.erasedAtNs;
-  at = writeVarint64(bytes, at + 1, mark.erasedAtNs);
+  let at = writeField(bytes, kept.length, entryTag.erased, size);
+  at = writeField64(bytes, at, markTag.erasedAtNs, mark.erasedAtNs);
   at = writeText(bytes, at, markTag.by, mark.by, byBytes);
   at = writeText(bytes, at, markTag.reason, mark.reason, reasonBytes);
-  bytes[at] = markTag.recordSequence;
-  at = writeVarint64(bytes, at + 1, mark.recordSequence);
+  at = writeField64(bytes, at, markTag.recordSequence, mark.recordSequence);
   at = writeBytes(bytes, at, markTag.retryHash, mark.retryHash);
   writeBytes(bytes, at, markTag.checksum, mark.checksum);
   return bytes;
@@ -117,9 +108,13 @@ export function encodeErased(
 
 /** Writes field 8 at `offset` and returns the offset after it. */
 export function writeContentHashField(target: Uint8Array, offset: number, contentHash: Uint8Array): number {
-  target[offset] = contentHashTag;
+  return writeHashField(target, offset, contentHashTag, contentHash);
+}
+
+export function writeHashField(target: Uint8Array, offset: number, tag: number, hash: Uint8Array): number {
+  target[offset] = tag;
   target[offset + 1] = 32;
-  target.set(contentHash, offset + 2);
+  target.set(hash, offset + 2);
   return offset + contentHashFieldBytes;
 }
 
@@ -196,7 +191,8 @@ function decodeMark(reader: WireReader): ErasedMark {
   return mark;
 }
 
-function decodePair(reader: WireReader): [string, string] {
+/** Reads an entry of a map of texts. Throws RangeError if it has another field. */
+export function decodePair(reader: WireReader): [string, string] {
   let name = "";
   let value = "";
   while (!reader.done) {
@@ -209,41 +205,44 @@ function decodePair(reader: WireReader): [string, string] {
 }
 
 function pairSize(name: string, value: string): number {
-  return 1 + lengthPrefixed(utf8Length(name)) + 1 + lengthPrefixed(utf8Length(value));
+  return fieldSize(utf8Length(name)) + fieldSize(utf8Length(value));
 }
 
 function bytesFieldSize(length: number): number {
-  return length === 0 ? 0 : 1 + lengthPrefixed(length);
+  return length === 0 ? 0 : fieldSize(length);
 }
 
-function lengthPrefixed(length: number): number {
-  return varintSize(length) + length;
+/** Returns how many bytes a field takes whose content has `length`, with its tag and that length. */
+export function fieldSize(length: number): number {
+  return 1 + varintSize(length) + length;
 }
 
-function writeText(
-  target: Uint8Array,
-  offset: number,
-  fieldTag: number,
-  text: string,
-  length: number,
-): number {
-  if (length === 0) return offset;
-  target[offset] = fieldTag;
-  return writeUtf8(target, writeVarint(target, offset + 1, length), text);
+function writeText(target: Uint8Array, offset: number, tag: number, text: string, length: number): number {
+  return length === 0 ? offset : writeUtf8(target, writeField(target, offset, tag, length), text);
 }
 
 function writeBytes(target: Uint8Array, offset: number, fieldTag: number, bytes: Uint8Array): number {
   if (bytes.length === 0) return offset;
-  target[offset] = fieldTag;
-  const at = writeVarint(target, offset + 1, bytes.length);
+  const at = writeField(target, offset, fieldTag, bytes.length);
   target.set(bytes, at);
   return at + bytes.length;
 }
 
 /** Map entries carry their key and value even if empty. */
 function writeAlways(target: Uint8Array, offset: number, fieldTag: number, text: string): number {
-  target[offset] = fieldTag;
-  return writeUtf8(target, writeVarint(target, offset + 1, utf8Length(text)), text);
+  return writeUtf8(target, writeField(target, offset, fieldTag, utf8Length(text)), text);
+}
+
+/** Writes a tag of one byte, then a safe integer: the field's value, or its length. Returns the offset after them. */
+export function writeField(target: Uint8Array, offset: number, tag: number, value: number): number {
+  target[offset] = tag;
+  return writeVarint(target, offset + 1, value);
+}
+
+/** Like {@link writeField}, for a value below 2^64. */
+export function writeField64(target: Uint8Array, offset: number, tag: number, value: bigint): number {
+  target[offset] = tag;
+  return writeVarint64(target, offset + 1, value);
 }
 
 /** Returns how many bytes the varint of a safe integer takes. */

@@ -1,9 +1,10 @@
 import { refused } from "../core/reasons.ts";
 import { assert } from "../core/assert.ts";
 import { LedgerError } from "../core/errors.ts";
+import type { AppendInput } from "../core/validate.ts";
 import type { Appended, Receipt } from "../ledger/append-unit.ts";
 import type { Inclusion } from "../proofs/integrity.ts";
-import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { AppendTerms, LedgerApi } from "../ledger/ledger-api.ts";
 
 /** An entry as its client is told of it, or what is told of one. */
 export type Acknowledged<Entry extends Receipt = Appended> = Entry & {
@@ -17,9 +18,40 @@ export interface Durability {
   readonly holders: number;
 }
 
-/** Tells if the entries of a request may get salt. Released verifying clients refuse metadata that they did not send. */
-export function takesSalt({ proof, salt }: { readonly proof: boolean; readonly salt: boolean }): boolean {
-  return salt || !proof;
+/** What a request says about all of its entries. */
+interface AppendCall {
+  readonly contextId: string;
+  readonly proof: boolean;
+  readonly salt: boolean;
+  readonly minCopies?: number;
+}
+
+/** Appends one entry, and adds its proof if the request asks for that. */
+export function appendOne(
+  ledger: LedgerApi,
+  call: AppendCall,
+  input: AppendInput,
+  timeoutMs?: number,
+): Promise<Acknowledged> {
+  const appending = ledger.append(call.contextId, input, termsOf(call, timeoutMs));
+  if (!call.proof) return appending;
+  return appending.then(async (one) => (await withProofs(ledger, call, [one]))[0] as Acknowledged);
+}
+
+/** Appends a batch, and adds its proofs if the request asks for that. */
+export function appendAll(
+  ledger: LedgerApi,
+  call: AppendCall,
+  inputs: readonly AppendInput[],
+  timeoutMs?: number,
+): Promise<readonly Acknowledged<Receipt>[]> {
+  const appending = ledger.appendBatch(call.contextId, inputs, termsOf(call, timeoutMs));
+  return call.proof ? appending.then((appended) => withProofs(ledger, call, appended)) : appending;
+}
+
+function termsOf({ proof, salt, minCopies = 0 }: AppendCall, timeoutMs: number | undefined): AppendTerms {
+  // Released verifying clients refuse metadata that they did not send.
+  return { minCopies, salt: salt || !proof, timeoutMs };
 }
 
 /** Returns what is true of all entries of a batch: the least of their copies. */
@@ -30,40 +62,25 @@ export function leastOf(entries: readonly Durability[]): Durability {
 }
 
 /**
- * Adds its proof to an entry once it is on disk. If that fails the entry is on disk all the same: a retry with the same
- * idempotency key is answered with the same proof.
+ * Adds their proofs to entries that are on disk. If that fails they are on disk all the same: a retry with the same idempotency key
+ * is answered with the same proof.
  */
-export async function withProof(
+async function withProofs<Entry extends Receipt>(
   ledger: LedgerApi,
-  contextId: string,
-  entry: Promise<Appended>,
-): Promise<Acknowledged> {
-  const appended = await entry;
-  const [inclusion] = await proofsOf(ledger, contextId, [appended]);
-  return proved(appended, inclusion);
-}
-
-/** Adds their proofs to entries once they are on disk, as {@link withProof} does. */
-export async function withProofs(
-  ledger: LedgerApi,
-  contextId: string,
-  entries: Promise<readonly Receipt[]>,
-): Promise<Acknowledged<Receipt>[]> {
-  const appended = await entries;
-  const inclusions = await proofsOf(ledger, contextId, appended);
-  return appended.map((one, index) => proved(one, inclusions[index]));
-}
-
-async function proofsOf(
-  ledger: LedgerApi,
-  contextId: string,
-  appended: readonly Receipt[],
-): Promise<readonly Inclusion[]> {
+  { contextId }: AppendCall,
+  appended: readonly Entry[],
+): Promise<Acknowledged<Entry>[]> {
+  let inclusions: readonly Inclusion[];
   try {
-    return await ledger.prove(contextId, appended);
+    inclusions = await ledger.prove(contextId, appended);
   } catch (error) {
     throw afterAppend(error);
   }
+  return appended.map((one, index) => {
+    const inclusion = inclusions[index];
+    assert(inclusion?.size === one.sequence, "an acknowledged entry is proved in the tree that ends with it");
+    return { ...one, inclusion };
+  });
 }
 
 /** Reasons of what passes tell the client of an append that nothing was written: they cannot stand here. */
@@ -78,15 +95,4 @@ function afterAppend(error: unknown): unknown {
     { remedy: "try again with the same idempotency_key", retryAfterMs: facts.retryAfterMs ?? 200 },
     { cause: error },
   );
-}
-
-function proved<Entry extends Receipt>(
-  appended: Entry,
-  inclusion: Inclusion | undefined,
-): Acknowledged<Entry> {
-  assert(
-    inclusion?.size === appended.sequence,
-    "an acknowledged entry is proved in the tree that ends with it",
-  );
-  return { ...appended, inclusion };
 }

@@ -6,7 +6,7 @@
 
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { ConnectError } from "@connectrpc/connect";
-import { varintSize, writeVarint } from "../core/entry-wire.ts";
+import { fieldSize, varintSize, writeField } from "../core/entry-wire.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import {
@@ -16,7 +16,7 @@ import {
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { StatusSchema } from "../gen/google/rpc/status_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
-import { takesSalt, withProof } from "./acknowledged.ts";
+import { appendOne } from "./acknowledged.ts";
 import { Bell } from "./bell.ts";
 import { type CallParts, OpenCall } from "./fast/direct-calls.ts";
 import { frameHeaderBytes, writeAppendAnswer, writeFrameHeader } from "./fast/plain-answers.ts";
@@ -72,9 +72,7 @@ export function appendMany(
         add({ index, tag: errorTag, message: toBinary(StatusSchema, statusMessage(error)) });
     };
     const call = new OpenCall({ metrics, protocol, operation: "Append", timeoutMs, tell });
-    const { contextId, proof, minCopies = 0 } = append;
-    const appending = ledger.append(contextId, append, { minCopies, salt: takesSalt(append), timeoutMs });
-    (proof ? withProof(ledger, contextId, appending) : appending).then(
+    appendOne(ledger, append, append, timeoutMs).then(
       (appended) => {
         if (call.isOver) return;
         call.end();
@@ -122,9 +120,9 @@ function writeResults(results: readonly Result[]): Uint8Array<ArrayBuffer> {
   let at = frameHeaderBytes;
   for (const result of results) {
     const { index, tag, message } = result;
-    at = writeTagged(frame, at, resultsTag, resultSize(result));
-    if (index > 0) at = writeTagged(frame, at, indexTag, index);
-    at = writeTagged(frame, at, tag, message.length);
+    at = writeField(frame, at, resultsTag, resultSize(result));
+    if (index > 0) at = writeField(frame, at, indexTag, index);
+    at = writeField(frame, at, tag, message.length);
     frame.set(message, at);
     at += message.length;
   }
@@ -133,13 +131,4 @@ function writeResults(results: readonly Result[]): Uint8Array<ArrayBuffer> {
 
 function resultSize({ index, message }: Result): number {
   return (index > 0 ? 1 + varintSize(index) : 0) + fieldSize(message.length);
-}
-
-function fieldSize(length: number): number {
-  return 1 + varintSize(length) + length;
-}
-
-function writeTagged(target: Uint8Array, offset: number, tag: number, value: number): number {
-  target[offset] = tag;
-  return writeVarint(target, offset + 1, value);
 }

@@ -23,7 +23,7 @@ import {
 import { Backlog, streamed } from "./bell.ts";
 import { writeAppendAnswer } from "./fast/plain-answers.ts";
 import { messageTooLong } from "./incoming/message-check.ts";
-import { takesSalt, withProof } from "./acknowledged.ts";
+import { appendOne } from "./acknowledged.ts";
 import { outgoingOf } from "./large/in-pieces.ts";
 import { checkReadable, largeGet, largeSnapshot } from "./large/large-message.ts";
 import { WholeSnapshots } from "./large/whole-snapshots.ts";
@@ -35,11 +35,7 @@ export function createContextService(): ServiceImpl<typeof ContextService> {
   const snapshots = new WholeSnapshots();
   return {
     async append(request, context) {
-      const { contextId, proof, minCopies } = request;
-      const terms = { minCopies, salt: takesSalt(request), timeoutMs: context.timeoutMs() };
-      const ledger = ledgerOf(context);
-      const appending = ledger.append(contextId, appendInput(request), terms);
-      const appended = await (proof ? withProof(ledger, contextId, appending) : appending);
+      const appended = await appendOne(ledgerOf(context), request, appendInput(request), context.timeoutMs());
       return fromBinary(AppendResponseSchema, writeAppendAnswer(appended, 0));
     },
 

@@ -15,12 +15,12 @@ import {
   type LoadStreamRequest,
   LoadStreamRequestSchema,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
-import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { FollowParts } from "./contexts/contexts-follower.ts";
 import { ContextsWatched } from "./contexts/contexts-watched.ts";
 import { followContexts } from "./contexts/follow-contexts.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
 import { appendInput, contextInfoMessage, loadMessage, streamError, snapshotMessage } from "./messages.ts";
-import { takesSalt, withProofs } from "./acknowledged.ts";
+import { appendAll } from "./acknowledged.ts";
 import { writeBatchAnswer } from "./fast/plain-answers.ts";
 import { appendManyResponses } from "./append-many.ts";
 import { protocolOf } from "./protocol-of.ts";
@@ -36,14 +36,19 @@ export function createLedgerService(
 ): ServiceImpl<typeof LedgerService> {
   const { metrics } = serviceParts;
   const watched = new ContextsWatched();
+  const followParts = (context: HandlerContext): FollowParts => ({
+    ledger: ledgerOf(context),
+    watched,
+    holder: passOf(context).caller,
+  });
   return {
     ...queryMethods(serviceParts, draining),
 
-    appendBatch: (request, context) => appendBatch(ledgerOf(context), request, context),
+    appendBatch,
 
     appendStream(requests, context) {
       refuseOverGrpcWeb(context, "AppendStream", "converge.ledger.v1.LedgerService/AppendBatch");
-      return appendStream(ledgerOf(context), requests, context);
+      return appendStream(requests, context);
     },
 
     appendMany(request, context) {
@@ -86,30 +91,23 @@ export function createLedgerService(
     },
 
     followContexts: (request, context) =>
-      followContexts(
-        { ledger: ledgerOf(context), watched, holder: passOf(context).caller },
-        request,
-        AbortSignal.any([context.signal, draining]),
-      ),
+      followContexts(followParts(context), request, AbortSignal.any([context.signal, draining])),
 
     watchContexts: (request, context) =>
-      watchContexts(
-        { ledger: ledgerOf(context), watched, holder: passOf(context).caller },
-        request,
-        AbortSignal.any([context.signal, draining]),
-      ),
+      watchContexts(followParts(context), request, AbortSignal.any([context.signal, draining])),
   };
 }
 
 async function appendBatch(
-  ledger: LedgerApi,
   request: AppendBatchRequest | AppendStreamRequest,
   context: HandlerContext,
 ): Promise<AppendBatchResponse> {
-  const { contextId, entries, proof, minCopies } = request;
-  const terms = { minCopies, salt: takesSalt(request), timeoutMs: context.timeoutMs() };
-  const appending = ledger.appendBatch(contextId, entries.map(appendInput), terms);
-  const appended = await (proof ? withProofs(ledger, contextId, appending) : appending);
+  const appended = await appendAll(
+    ledgerOf(context),
+    request,
+    request.entries.map(appendInput),
+    context.timeoutMs(),
+  );
   return fromBinary(AppendBatchResponseSchema, writeBatchAnswer(appended, 0));
 }
 
@@ -120,13 +118,12 @@ const appendStreamBounds = {
 };
 
 function appendStream(
-  ledger: LedgerApi,
   requests: AsyncIterable<AppendStreamRequest>,
   context: HandlerContext,
 ): AsyncGenerator<AppendStreamResponse> {
   return pipelined(requests, appendStreamBounds, async (request) => {
     try {
-      const value = await appendBatch(ledger, request, context);
+      const value = await appendBatch(request, context);
       return create(AppendStreamResponseSchema, { result: { case: "appended", value } });
     } catch (error) {
       return streamError(error);
@@ -174,44 +171,40 @@ export async function* pipelined<In, Out>(
   let weight = 0;
   const isFull = (): boolean => answers.length >= bounds.inFlightMax || weight >= bounds.weightMax;
   let ended = false;
-  let failure: { readonly error: unknown } | undefined;
   const changed = new Bell();
   const roomMade = new Bell();
   let stopped = false;
-  const reading = (async () => {
-    try {
-      for await (const input of inputs) {
-        const one = { answer: work(input), weight: bounds.weigh(input) };
-        answers.push(one);
-        weight += one.weight;
-        changed.ring();
-        while (isFull() && !stopped) await roomMade.heard();
-        if (stopped) return;
-      }
-    } catch (error) {
-      failure = { error };
-    } finally {
-      ended = true;
+  const read = async (): Promise<void> => {
+    for await (const input of inputs) {
+      const one = { answer: work(input), weight: bounds.weigh(input) };
+      answers.push(one);
+      weight += one.weight;
       changed.ring();
+      while (isFull() && !stopped) await roomMade.heard();
+      if (stopped) return;
     }
-  })();
+  };
+  const end = (): void => {
+    ended = true;
+    changed.ring();
+  };
+  const reading = read();
+  reading.then(end, end);
   try {
-    for (;;) {
+    while (!ended || answers.length > 0) {
       const next = answers.shift();
-      if (next !== undefined) {
-        weight -= next.weight;
-        roomMade.ring();
-        yield await next.answer;
-      } else if (ended) {
-        break;
-      } else {
+      if (next === undefined) {
         await changed.heard();
+        continue;
       }
+      weight -= next.weight;
+      roomMade.ring();
+      yield await next.answer;
     }
-    if (failure !== undefined) throw failure.error;
+    // A failure of the inputs is told after the answers to those before it.
+    await reading;
   } finally {
     stopped = true;
     roomMade.ring();
   }
-  await reading;
 }

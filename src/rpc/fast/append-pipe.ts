@@ -7,7 +7,7 @@ import {
   AppendStreamResponseSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import type { LedgerApi } from "../../ledger/ledger-api.ts";
-import { takesSalt, withProofs } from "../acknowledged.ts";
+import { appendAll } from "../acknowledged.ts";
 import { toConnectError } from "../connect-error.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { checkBinary, messageTooLong } from "../incoming/message-check.ts";
@@ -138,15 +138,12 @@ export class AppendPipe {
   }
 
   #begin(frame: Buffer): void {
-    const { contextId, entries, minCopies, proof, salt } = requestOf(frame);
+    const request = requestOf(frame);
+    const { entries } = request;
     const answer: Answer = { frame: undefined, entries: entries.length };
     this.#answers.push(answer);
     this.#entries += entries.length;
-    const appending = this.#ledger.appendBatch(contextId, entries, {
-      minCopies,
-      salt: takesSalt({ proof, salt }),
-    });
-    (proof ? withProofs(this.#ledger, contextId, appending) : appending).then(
+    appendAll(this.#ledger, request, entries).then(
       (appended) => this.#answered(answer, writeStreamAnswer(appended)),
       (error: unknown) =>
         this.#answered(answer, framed(toBinary(AppendStreamResponseSchema, streamError(error)))),

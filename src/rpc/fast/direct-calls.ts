@@ -11,7 +11,7 @@ import type { WatchRequest as WatchMessage } from "../../gen/converge/context/v1
 import type { LedgerApi, Watching, WatchRequest } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
-import { type Acknowledged, takesSalt, withProof, withProofs } from "../acknowledged.ts";
+import { type Acknowledged, appendAll, appendOne } from "../acknowledged.ts";
 import { type ControlKind, controlFrame } from "../messages.ts";
 import { frameHeaderBytes, writeBatchAnswer } from "./plain-answers.ts";
 import { readAppend, readBatch, readGet, readWatch } from "./plain-requests.ts";
@@ -61,7 +61,6 @@ export function directMethods(parts: {
   function append(message: Uint8Array, call: DirectCall): boolean {
     const request = readAppend(message);
     if (request === undefined) return false;
-    const { contextId, proof } = request;
     const open = begin("Append", call);
     try {
       // It must have room before anything is appended.
@@ -70,30 +69,17 @@ export function directMethods(parts: {
       open.end(error);
       return true;
     }
-    const { ledger } = call.pass;
-    const appending = ledger.append(contextId, request, {
-      minCopies: 0,
-      salt: takesSalt(request),
-      timeoutMs: call.timeoutMs,
-    });
-    settle(open, proof ? withProof(ledger, contextId, appending) : appending, (appended) =>
-      call.answerAppend(appended),
-    );
+    const appending = appendOne(call.pass.ledger, request, request, call.timeoutMs);
+    settle(open, appending, (appended) => call.answerAppend(appended));
     return true;
   }
 
   function appendBatch(message: Uint8Array, call: DirectCall): boolean {
     const request = readBatch(message);
     if (request === undefined) return false;
-    const { contextId, entries, proof, minCopies } = request;
     const open = begin("AppendBatch", call);
-    const { ledger } = call.pass;
-    const appending = ledger.appendBatch(contextId, entries, {
-      minCopies,
-      salt: takesSalt(request),
-      timeoutMs: call.timeoutMs,
-    });
-    settle(open, proof ? withProofs(ledger, contextId, appending) : appending, (appended) =>
+    const appending = appendAll(call.pass.ledger, request, request.entries, call.timeoutMs);
+    settle(open, appending, (appended) =>
       call.answer("AppendBatch", writeBatchAnswer(appended, call.prefix)),
     );
     return true;

@@ -7,12 +7,15 @@
 
 import {
   contentHashFieldBytes,
+  fieldSize,
   varintSize,
   writeContentHashField,
+  writeField,
+  writeField64,
+  writeHashField,
   writeVarint,
-  writeVarint64,
 } from "../../core/entry-wire.ts";
-import { type Hash, hashBytes } from "../../core/hasher.ts";
+import { hashBytes } from "../../core/hasher.ts";
 import { writeUtf8 } from "../../core/utf8.ts";
 import { answerBytes, totalAnswerBytes, writeEntryField } from "../../ledger/answer-pages.ts";
 import type { Appended, Receipt } from "../../ledger/append-unit.ts";
@@ -42,7 +45,7 @@ const hashFieldBytes = 2 + hashBytes;
 export function writeAppendAnswer(appended: Acknowledged, prefix: number): Uint8Array<ArrayBuffer> {
   const { inclusion } = appended;
   const tail = appendTailOf(appended);
-  const proofBytes = inclusion === undefined ? 0 : proofFieldSize(inclusion);
+  const proofBytes = inclusion === undefined ? 0 : fieldSize(proofSize(inclusion));
   const bytes = new Uint8Array(prefix + answerBytes(appended) + tail.length + proofBytes);
   const at = writeEntryField(bytes, prefix, appended);
   bytes.set(tail, at);
@@ -57,8 +60,7 @@ export function appendAnswerParts(appended: Appended): readonly Uint8Array[] {
   const entryBytes = wire.length + contentHashFieldBytes;
   const before = new Uint8Array(frameHeaderBytes + 1 + varintSize(entryBytes));
   writeFrameHeader(before, 0, answerBytes(appended) + tail.length);
-  before[frameHeaderBytes] = 0x0a;
-  writeVarint(before, frameHeaderBytes + 1, entryBytes);
+  writeField(before, frameHeaderBytes, 0x0a, entryBytes);
   const after = new Uint8Array(contentHashFieldBytes + tail.length);
   after.set(tail, writeContentHashField(after, 0, contentHash));
   return [before, wire, after];
@@ -80,17 +82,9 @@ export function writeGetAnswer(
   const bytes = new Uint8Array(size);
   let at = prefix;
   for (const entry of entries) at = writeEntryField(bytes, at, entry);
-  if (latestSequence > 0) {
-    bytes[at] = 0x10;
-    at = writeVarint(bytes, at + 1, latestSequence);
-  }
-  if (more) {
-    bytes[at] = 0x18;
-    bytes[at + 1] = 1;
-    at += 2;
-  }
-  bytes[at] = 0x22;
-  at = writeVarint(bytes, at + 1, resumeToken.length);
+  if (latestSequence > 0) at = writeField(bytes, at, 0x10, latestSequence);
+  if (more) at = writeField(bytes, at, 0x18, 1);
+  at = writeField(bytes, at, 0x22, resumeToken.length);
   bytes.set(resumeToken, at);
   if (newestFirst) bytes.set([0x28, 1], at + resumeToken.length);
   return bytes;
@@ -129,7 +123,7 @@ const fixedBytesMax = 96;
 function draftFor(appended: readonly Acknowledged<Receipt>[]): Uint8Array<ArrayBuffer> {
   let bytes = fixedBytesMax;
   for (const { id, inclusion } of appended)
-    bytes += fixedBytesMax + 3 * id.length + (inclusion === undefined ? 0 : proofFieldSize(inclusion));
+    bytes += fixedBytesMax + 3 * id.length + (inclusion === undefined ? 0 : fieldSize(proofSize(inclusion)));
   return bytes <= usualDraft.length ? usualDraft : new Uint8Array(bytes);
 }
 
@@ -156,12 +150,9 @@ function batchTailOf(appended: readonly Durability[]): Uint8Array {
 function durabilityField(tag: number, { copies, holders }: Durability): Uint8Array {
   const body = 2 + varintSize(copies) + varintSize(holders);
   const bytes = new Uint8Array(2 + body);
-  bytes[0] = tag;
-  bytes[1] = body;
-  bytes[2] = 0x08;
-  const at = writeVarint(bytes, 3, copies);
-  bytes[at] = 0x10;
-  writeVarint(bytes, at + 1, holders);
+  let at = writeField(bytes, 0, tag, body);
+  at = writeField(bytes, at, 0x08, copies);
+  writeField(bytes, at, 0x10, holders);
   return bytes;
 }
 
@@ -176,27 +167,12 @@ function writeBatch(target: Uint8Array, offset: number, appended: readonly Ackno
 function writeReceipt(target: Uint8Array, offset: number, acknowledged: Acknowledged<Receipt>): number {
   const { id, sequence, appendedAtNs, lamport, contentHash, duplicate, inclusion } = acknowledged;
   let at = closeField(target, offset, writeUtf8(target, offset + 2, id));
-  target[at] = 0x10;
-  at = writeVarint(target, at + 1, sequence);
-  target[at] = 0x18;
-  at = writeVarint64(target, at + 1, appendedAtNs);
-  if (lamport !== 0n) {
-    target[at] = 0x20;
-    at = writeVarint64(target, at + 1, lamport);
-  }
+  at = writeField(target, at, 0x10, sequence);
+  at = writeField64(target, at, 0x18, appendedAtNs);
+  if (lamport !== 0n) at = writeField64(target, at, 0x20, lamport);
   at = writeHashField(target, at, 0x2a, contentHash);
-  if (duplicate) {
-    target[at] = 0x30;
-    target[at + 1] = 1;
-    at += 2;
-  }
+  if (duplicate) at = writeField(target, at, 0x30, 1);
   return inclusion === undefined ? at : writeProofField(target, at, receiptProofTag, inclusion);
-}
-
-/** Size of an InclusionProof as a field of a message. */
-function proofFieldSize(inclusion: Inclusion): number {
-  const body = proofSize(inclusion);
-  return 1 + varintSize(body) + body;
 }
 
 function proofSize({ index, size, hashes }: Inclusion): number {
@@ -206,23 +182,11 @@ function proofSize({ index, size, hashes }: Inclusion): number {
 
 function writeProofField(target: Uint8Array, offset: number, tag: number, inclusion: Inclusion): number {
   const { index, size, root, hashes } = inclusion;
-  target[offset] = tag;
-  let at = writeVarint(target, offset + 1, proofSize(inclusion));
-  if (index > 0) {
-    target[at] = 0x08;
-    at = writeVarint(target, at + 1, index);
-  }
-  target[at] = 0x10;
-  at = writeHashField(target, writeVarint(target, at + 1, size), 0x1a, root);
+  let at = writeField(target, offset, tag, proofSize(inclusion));
+  if (index > 0) at = writeField(target, at, 0x08, index);
+  at = writeHashField(target, writeField(target, at, 0x10, size), 0x1a, root);
   for (const hash of hashes) at = writeHashField(target, at, 0x22, hash);
   return at;
-}
-
-function writeHashField(target: Uint8Array, offset: number, tag: number, hash: Hash): number {
-  target[offset] = tag;
-  target[offset + 1] = hashBytes;
-  target.set(hash, offset + 2);
-  return offset + hashFieldBytes;
 }
 
 /** Returns one framed converge.context.v1.WatchEvent per entry, joined. */

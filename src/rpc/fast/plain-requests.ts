@@ -7,6 +7,7 @@
 
 import { fromBinary } from "@bufbuild/protobuf";
 import type { NamedCause } from "../../core/causes.ts";
+import { decodePair } from "../../core/entry-wire.ts";
 import { limits } from "../../core/limits.ts";
 import { type WatchRequest, WatchRequestSchema } from "../../gen/converge/context/v1/context_pb.ts";
 import type { AppendInput } from "../../core/validate.ts";
@@ -227,19 +228,7 @@ export function readWatch(bytes: Uint8Array): WatchRequest | undefined {
 /** More pairs than any request needs are not plain. */
 function addPair(pairs: [string, string][], reader: WireReader): void {
   if (pairs.length >= limits.fieldRepeatsMax) throw new RangeError("not a plain map");
-  pairs.push(readPair(reader));
-}
-
-function readPair(reader: WireReader): [string, string] {
-  let name = "";
-  let value = "";
-  while (!reader.done) {
-    const tag = reader.uint();
-    if (tag === 0x0a) name = reader.text();
-    else if (tag === 0x12) value = reader.text();
-    else throw new RangeError("not a plain map entry");
-  }
-  return [name, value];
+  pairs.push(decodePair(reader));
 }
 
 function uint32(reader: WireReader): number {

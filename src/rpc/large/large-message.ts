@@ -4,7 +4,7 @@ import {
   contentHashFieldBytes,
   varintSize,
   writeContentHashField,
-  writeVarint,
+  writeField,
 } from "../../core/entry-wire.ts";
 import { limits } from "../../core/limits.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
@@ -92,8 +92,7 @@ function* base64(pieces: Iterable<Uint8Array>): Generator<string, void> {
 /** Returns the tag and length of a message's first field. */
 function firstFieldStart(length: number): Uint8Array {
   const start = new Uint8Array(1 + varintSize(length));
-  start[0] = 0x0a;
-  writeVarint(start, 1, length);
+  writeField(start, 0, 0x0a, length);
   return start;
 }
 
