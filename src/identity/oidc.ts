@@ -20,6 +20,7 @@ import { parseScope, type Scopes } from "../access/scopes.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import type { Log } from "../core/log.ts";
 import { refused } from "../core/reasons.ts";
+import { throttle } from "../core/throttle.ts";
 import { IssuerKeys, type IssuerParts, type KeySet } from "./issuer-keys.ts";
 import { outsideNames } from "./outside-caller.ts";
 import { distinctScopes } from "./scope-rules.ts";
@@ -45,7 +46,7 @@ export class Oidc {
   readonly #parts: OidcParts;
   readonly #cache = new Map<string, Caller>();
   #cachedLength = 0;
-  #warnedAtMs = -Infinity;
+  readonly #isWarningDue = throttle(warnMs, () => this.#parts.clock.monotonicMs());
 
   constructor(parts: OidcParts) {
     this.#parts = parts;
@@ -136,11 +137,10 @@ export class Oidc {
 
   /** Logs the refusal of a token that the issuer has signed: the settings may be wrong. */
   #warned(refusal: LedgerError): LedgerError {
-    const { clock, log } = this.#parts;
-    if (clock.monotonicMs() - this.#warnedAtMs >= warnMs) {
-      this.#warnedAtMs = clock.monotonicMs();
-      log.warn("a token with a signature of --oidc-issuer was refused", { detail: refusal.message });
-    }
+    if (this.#isWarningDue())
+      this.#parts.log.warn("a token with a signature of --oidc-issuer was refused", {
+        detail: refusal.message,
+      });
     return refusal;
   }
 }

@@ -158,16 +158,12 @@ export function answerBudget(what = "answers on their way"): ByteBudget {
  */
 export class ByteAccount {
   readonly #share: Share;
-  readonly #change: (bytes: number) => void;
-
-  constructor(share: Share, change: (bytes: number) => void) {
-    this.#share = share;
-    this.#change = change;
-  }
-
   /** Counts further bytes. Throws UNAVAILABLE if there is no room for this caller; they are counted all the same. */
-  add(bytes: number): void {
-    this.#change(bytes);
+  readonly add: (bytes: number) => void;
+
+  constructor(share: Share, add: (bytes: number) => void) {
+    this.#share = share;
+    this.add = add;
   }
 
   /** Counts that this many bytes are held now. Throws like {@link add}. */

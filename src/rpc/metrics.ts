@@ -7,7 +7,7 @@ import {
   type Protocol,
 } from "../core/metrics.ts";
 import type { Clock } from "../core/ports.ts";
-import type { ScrubReading } from "../damage/scrubber.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import type { Totals } from "../ledger/store-port.ts";
 import { within } from "../tasks/within.ts";
 import { by, Histogram, metricLines, type Sample } from "./exposition.ts";
@@ -18,14 +18,11 @@ export interface MetricSources {
   readonly clock: Pick<Clock, "after">;
   readonly build: { readonly version: string; readonly runtime: string };
   totals(): Promise<Totals>;
-  /** Appends that wait for their commit. */
-  queued(): { readonly entries: number; readonly bytes: number };
+  readonly ledger: Pick<Ledger, "queued" | "watchCounts" | "cached" | "scrubbed"> & {
+    readonly erasures: { readonly erased: number };
+  };
   /** Bytes of answers that are being read or have not been taken by their clients. */
   answersHeld(): number;
-  watches(): { readonly contexts: number; readonly lagging: number };
-  cached(): { readonly hits: number; readonly misses: number; readonly bytes: number };
-  scrub(): ScrubReading;
-  erased(): number;
   /** Tree nodes that the Merkle core has hashed on the main thread. */
   readonly nodesHashed?: (() => number) | undefined;
   /** Families of other parts, as lines. */
@@ -115,10 +112,8 @@ export class PrometheusMetrics implements Metrics {
     const sources = this.#sources;
     const totals = await this.#totals();
     const further = await sources.further();
-    const queued = sources.queued();
-    const watches = sources.watches();
-    const cached = sources.cached();
-    const scrub = sources.scrub();
+    const { queued, cached, scrubbed: scrub, erasures } = sources.ledger;
+    const watches = sources.ledger.watchCounts();
     const process = sources.process();
     return [
       metricLines({
@@ -159,7 +154,7 @@ export class PrometheusMetrics implements Metrics {
             { labels: { thread: "writer" }, value: totals?.nodesMerged ?? 0 },
           ],
         ],
-        erased_entries_total: ["Entries that this server has erased.", sources.erased()],
+        erased_entries_total: ["Entries that this server has erased.", erasures.erased],
         scrub_entries_total: ["Entries that were verified in the background.", scrub.entries],
         scrub_passes_total: ["Times that everything was verified in the background.", scrub.passes],
         scrub_damaged: ["Entries and contexts that are known to be damaged in the store.", scrub.damaged],

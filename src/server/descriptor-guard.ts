@@ -35,7 +35,7 @@ export class DescriptorGuard {
   readonly #parts: DescriptorGuardParts;
   /** What is open without clients. */
   readonly #base: number | undefined;
-  readonly #cancel: () => void;
+  readonly stop: () => void;
   #max: number | undefined;
   #closedMs: number | undefined;
   #troubleMs = Number.NEGATIVE_INFINITY;
@@ -43,11 +43,7 @@ export class DescriptorGuard {
   constructor(parts: DescriptorGuardParts) {
     this.#parts = parts;
     this.#base = parts.open();
-    this.#cancel = repeatedly(parts.clock, lookMs, () => this.#look());
-  }
-
-  stop(): void {
-    this.#cancel();
+    this.stop = repeatedly(parts.clock, lookMs, () => this.#look());
   }
 
   #look(): void {
@@ -60,24 +56,17 @@ export class DescriptorGuard {
     const room = Math.max(0, max - this.#base);
     const reserve = Math.min(reserveMax, Math.ceil(room * reserveShare));
     const isScarce = open >= this.#base + room * tellShare;
-    if (open >= max - reserve) this.#close(nowMs);
-    else if (open < max - 1.5 * reserve) this.#reopen(nowMs);
+    if (this.#closedMs === undefined && open >= max - reserve) {
+      this.#closedMs = nowMs;
+      this.#parts.close();
+    } else if (open < max - 1.5 * reserve && nowMs - (this.#closedMs ?? nowMs) >= closedMsMin) {
+      this.#closedMs = undefined;
+      this.#parts.reopen();
+    }
     if (isScarce || this.#closedMs !== undefined) {
       this.#troubleMs = nowMs;
       const detail = `more than ${tellShare * 100} % of the ${max} file descriptors are in use; new connections are refused while too few are free; ${remedy}`;
       notices.raise("file-descriptors", { ok: true, detail });
     } else if (nowMs - this.#troubleMs >= calmMs) notices.clear("file-descriptors");
-  }
-
-  #close(nowMs: number): void {
-    if (this.#closedMs !== undefined) return;
-    this.#closedMs = nowMs;
-    this.#parts.close();
-  }
-
-  #reopen(nowMs: number): void {
-    if (this.#closedMs === undefined || nowMs - this.#closedMs < closedMsMin) return;
-    this.#closedMs = undefined;
-    this.#parts.reopen();
   }
 }

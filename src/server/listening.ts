@@ -20,7 +20,7 @@ export interface Listening {
   port: number;
   running: ClosableListener | undefined;
   /** Rejects with ListenError if it cannot have the port. */
-  start(port: number): Promise<Listener>;
+  start(): Promise<ClosableListener>;
 }
 
 export interface Listeners {
@@ -59,23 +59,28 @@ export function listenerParts(
   const listening = (
     name: "grpc" | "http",
     open: (options: Parameters<typeof startGrpcListener>[0]) => Promise<Listener>,
-  ): Listening => ({
-    port: config[name].port,
-    running: undefined,
-    async start(port) {
-      const { host } = config[name];
+  ): Listening => {
+    const [flag, address] = [`--${name}`, config[name]];
+    const start = async (port: number): Promise<Listener> => {
+      const { host } = address;
       try {
         const isHostAllowed = hostCheck(host, config.allowHost);
         return await open({ ...common, host, port, tls: tls(), isHostAllowed, gate: gates[name] });
-      } catch (error) {
-        const [flag, address] = [`--${name}`, config[name]];
-        const why = reasonOf(flag, address, error);
-        throw new ListenError(`cannot listen on ${flag} ${formatHostPort(address)}: ${why}`, {
-          cause: error,
-        });
+      } catch (cause) {
+        const why = reasonOf(flag, address, cause);
+        throw new ListenError(`cannot listen on ${flag} ${formatHostPort(address)}: ${why}`, { cause });
       }
-    },
-  });
+    };
+    return {
+      port: address.port,
+      running: undefined,
+      async start() {
+        this.running = await ClosableListener.start(start, this.port);
+        this.port = this.running.port;
+        return this.running;
+      },
+    };
+  };
   const grpc = listening("grpc", startGrpcListener);
   const http = listening("http", (options) =>
     startHttp({

@@ -82,14 +82,10 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     clock,
     build,
     totals: () => foundation.storage.store.totals(),
-    queued: () => local.queued,
+    ledger: local,
     answersHeld: () => answers.held,
-    watches: () => local.watchCounts(),
-    cached: () => local.cached,
     process: readProcess,
-    scrub: () => local.scrubbed,
     nodesHashed: foundation.nodesHashed,
-    erased: () => local.erasures.erased,
     async further() {
       for (const feature of features) await feature.measure?.();
       return features.map((feature) => feature.metrics?.() ?? "").join("");

@@ -1,9 +1,8 @@
-import type { LedgerError } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import type { ChildSpec, Group, RestartPolicy, RunningChild } from "../supervisor/spec.ts";
 import type { Feature, SupervisedPart } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
-import { ClosableListener, type Listeners, type Listening } from "./listening.ts";
+import type { Listeners } from "./listening.ts";
 import { startLogKeeper } from "./log-keeper.ts";
 
 const restartPolicy: RestartPolicy = {
@@ -48,16 +47,19 @@ export function supervisedParts(
   });
   const watch = child("watch", 1000, async () => ({
     crashed: ledger.watchesFailed,
-    stop: async () => ledger.endWatches(watchRestarting()),
+    stop: async () => ledger.endWatches(refused("WATCH_RESTARTED", "the server has restarted its watches")),
   }));
   const keeper = child("log", keeperStopMs, async () => startLogKeeper(server));
   const scrub = child("scrub", keeperStopMs, async () => ({ stop: ledger.startScrub() }));
+  const listener = (name: keyof Listeners): ChildSpec =>
+    child(name, config.drainMs + 2000, async () => {
+      const running = await listening[name].start();
+      // What is left of a listener that failed is cut at once, so that it is back at once.
+      return { crashed: running.crashed, stop: () => running.stop(draining.aborted ? config.drainMs : 0) };
+    });
   const servers: ChildSpec = {
     name: "servers",
-    children: [
-      listenerChild("grpc", listening.grpc, config.drainMs, draining),
-      listenerChild("http", listening.http, config.drainMs, draining),
-    ],
+    children: [listener("grpc"), listener("http")],
     ...restartPolicy,
   };
   const toChild = ({ name, stopTimeoutMs, start }: SupervisedPart): ChildSpec =>
@@ -67,25 +69,6 @@ export function supervisedParts(
   return { name: "ledger", children: [storage, watch, keeper, scrub, ...early, servers, ...late] };
 }
 
-/** What is left of a listener that failed is cut at once, so that it is back at once. */
-function listenerChild(
-  name: string,
-  listening: Listening,
-  drainMs: number,
-  draining: AbortSignal,
-): ChildSpec {
-  return child(name, drainMs + 2000, async () => {
-    const listener = await ClosableListener.start((port) => listening.start(port), listening.port);
-    listening.port = listener.port;
-    listening.running = listener;
-    return { crashed: listener.crashed, stop: () => listener.stop(draining.aborted ? drainMs : 0) };
-  });
-}
-
 function child(name: string, stopTimeoutMs: number, start: () => Promise<RunningChild>): ChildSpec {
   return { name, startTimeoutMs, stopTimeoutMs, start, ...restartPolicy };
-}
-
-function watchRestarting(): LedgerError {
-  return refused("WATCH_RESTARTED", "the server has restarted its watches");
 }

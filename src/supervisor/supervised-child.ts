@@ -102,14 +102,14 @@ export class SupervisedChild {
       return;
     }
     this.#world.emit({ kind: "crashed", path, error });
-    const decision = this.#budget.crash(this.#world.clock.monotonicMs());
-    if (decision.kind === "give-up") {
-      this.#world.emit({ kind: "gave-up", path, error, restarts: decision.restarts });
+    const delayMs = this.#budget.crash(this.#world.clock.monotonicMs());
+    if (delayMs === undefined) {
+      this.#world.emit({ kind: "gave-up", path, error, restarts: this.spec.maxRestarts });
       this.close();
       this.#owner.gaveUp(this.spec, error);
       return;
     }
-    this.#delayMs = decision.delayMs;
+    this.#delayMs = delayMs;
     this.#isDown = true;
     this.#interrupt();
     this.#bringUp().catch(reportError);
@@ -231,11 +231,6 @@ export class Condition {
   }
 }
 
-/** What to do after a crash: restart after a wait, or give up. */
-type RestartDecision =
-  | { readonly kind: "restart"; readonly delayMs: number }
-  | { readonly kind: "give-up"; readonly restarts: number };
-
 /** Decides by the crashes of the last `withinMs`. Keeps at most `maxRestarts` + 1 of them. */
 export class RestartBudget {
   #crashesMs: number[] = [];
@@ -245,13 +240,12 @@ export class RestartBudget {
     this.#policy = policy;
   }
 
-  /** Counts a crash at `nowMs`. */
-  crash(nowMs: number): RestartDecision {
+  /** Counts a crash at `nowMs`. Returns the wait before the restart; undefined if the restarts are used up. */
+  crash(nowMs: number): number | undefined {
     const { maxRestarts, withinMs, backoff } = this.#policy;
     this.#crashesMs = this.#crashesMs.filter((crashMs) => nowMs - crashMs < withinMs);
     this.#crashesMs.push(nowMs);
     const crashes = this.#crashesMs.length;
-    if (crashes > maxRestarts) return { kind: "give-up", restarts: crashes - 1 };
-    return { kind: "restart", delayMs: backoffMs(backoff, crashes) };
+    return crashes > maxRestarts ? undefined : backoffMs(backoff, crashes);
   }
 }

@@ -1,5 +1,6 @@
 import { asError } from "../core/errors.ts";
 import { assert } from "../core/assert.ts";
+import { unlessThrown } from "../core/unless-thrown.ts";
 import { type ChildOwner, Condition, SupervisedChild } from "./supervised-child.ts";
 import type {
   ChildState,
@@ -38,7 +39,8 @@ export class SupervisionTree {
     this.#condition = new Condition(clock);
     const world = {
       clock,
-      emit: (event: SupervisionEvent) => tell(onEvent, event),
+      // Whoever listens must not be able to break what it listens to.
+      emit: (event: SupervisionEvent) => unlessThrown(() => onEvent?.(event)),
       within: within ?? ((_path, _failed, start) => start()),
     };
     this.#runner = new GroupRunner(root, root.name, world, (error) => {
@@ -80,14 +82,6 @@ export class SupervisionTree {
   /** Returns the whole tree as plain data. */
   state(): ChildState {
     return this.#condition.state(this.#root.name, 0, this.#runner.states());
-  }
-}
-
-function tell(onEvent: ((event: SupervisionEvent) => void) | undefined, event: SupervisionEvent): void {
-  try {
-    onEvent?.(event);
-  } catch {
-    // Whoever listens must not be able to break what it listens to.
   }
 }
 

@@ -1,4 +1,5 @@
 import { dlopen } from "bun:ffi";
+import { unlessThrown } from "../core/unless-thrown.ts";
 
 const libraries = ["libc.so.6", "libc.musl-x86_64.so.1", "libc.musl-aarch64.so.1"];
 
@@ -12,14 +13,11 @@ export function libc(): System | undefined {
 }
 
 function firstOf(names: readonly string[]): System | undefined {
-  for (const name of names) {
-    try {
-      return open(name).symbols;
-    } catch {
-      // Another C library, or one that may not be loaded.
-    }
-  }
-  return undefined;
+  // The others are not there, or may not be loaded.
+  return names.reduce<System | undefined>(
+    (found, name) => found ?? unlessThrown(() => open(name).symbols),
+    undefined,
+  );
 }
 
 function open(library: string) {

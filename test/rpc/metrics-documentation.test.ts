@@ -14,12 +14,14 @@ test("docs/monitoring.md has exactly the metrics of PrometheusMetrics, with thei
     clock: { after: () => () => {} },
     build: { version: "x", runtime: "x" },
     totals: async () => ({ contexts: 0, entries: 0, bytes: 0, walBytes: 0 }),
-    queued: () => ({ entries: 0, bytes: 0 }),
+    ledger: {
+      queued: { entries: 0, bytes: 0 },
+      cached: { hits: 0, misses: 0, bytes: 0 },
+      watchCounts: () => ({ watchers: 0, contexts: 0, lagging: 0 }),
+      erasures: { erased: 0 },
+      scrubbed: { entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 },
+    },
     answersHeld: () => 0,
-    cached: () => ({ hits: 0, misses: 0, bytes: 0 }),
-    watches: () => ({ contexts: 0, lagging: 0 }),
-    erased: () => 0,
-    scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),
     further: () =>
       accessLines(new Map([["TOKEN_MISSING", 1]])) +
       membershipLines(fakeCluster()) +

@@ -9,12 +9,14 @@ const idle: MetricSources = {
   clock: { after: () => () => {} },
   build: { version: "1.2.3", runtime: "bun 1.4.5" },
   totals: async () => ({ contexts: 3, entries: 40, bytes: 500, walBytes: 90 }),
-  queued: () => ({ entries: 6, bytes: 70 }),
+  ledger: {
+    queued: { entries: 6, bytes: 70 },
+    cached: { hits: 81, misses: 82, bytes: 83 },
+    watchCounts: () => ({ watchers: 2, contexts: 2, lagging: 1 }),
+    erasures: { erased: 0 },
+    scrubbed: { entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 },
+  },
   answersHeld: () => 80,
-  cached: () => ({ hits: 81, misses: 82, bytes: 83 }),
-  watches: () => ({ contexts: 2, lagging: 1 }),
-  erased: () => 0,
-  scrub: () => ({ entries: 9, passes: 1, damaged: 2, lastPassAgeSeconds: 0.5 }),
   further: () => "",
   process: () => ({
     cpuSeconds: 1.5,
@@ -100,8 +102,8 @@ describe("PrometheusMetrics.render()", () => {
   });
 
   test("has no time since the last scrub before there was one", async () => {
-    const scrub = () => ({ entries: 0, passes: 0, damaged: 0, lastPassAgeSeconds: undefined });
-    const text = await new PrometheusMetrics({ ...idle, scrub }).render();
+    const scrubbed = { entries: 0, passes: 0, damaged: 0, lastPassAgeSeconds: undefined };
+    const text = await new PrometheusMetrics({ ...idle, ledger: { ...idle.ledger, scrubbed } }).render();
     expect(text).toContain("converge_ledger_scrub_passes_total 0\n");
     expect(text).not.toMatch(/last_pass|undefined/);
   });

@@ -14,9 +14,7 @@ for (const [name, timesMs, expected] of tables) {
   test(`RestartBudget.crash() decides on ${name}`, () => {
     const budget = new RestartBudget(policy);
     const decisions = timesMs.map((ms) => budget.crash(ms));
-    expect(decisions.map((decision) => (decision.kind === "restart" ? decision.delayMs : "give up"))).toEqual(
-      expected,
-    );
+    expect(decisions.map((delayMs) => delayMs ?? "give up")).toEqual(expected);
   });
 }
 
@@ -30,7 +28,7 @@ test("RestartBudget.crash() gives up exactly if more than maxRestarts crashes fa
         const nowMs = (timesMs.at(-1) ?? 0) + gapMs;
         timesMs.push(nowMs);
         const inWindow = timesMs.filter((ms) => ms > nowMs - policy.withinMs).length;
-        expect(budget.crash(nowMs).kind).toBe(inWindow > maxRestarts ? "give-up" : "restart");
+        expect(budget.crash(nowMs) === undefined).toBe(inWindow > maxRestarts);
       }
     }),
   );

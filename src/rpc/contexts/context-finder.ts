@@ -46,59 +46,55 @@ interface FinderParts {
 
 /**
  * Finds the contexts below a prefix. This node says at once what changes in its own copies; what other nodes alone keep is
- * looked for in lists, less often the more there is of it.
+ * looked for in lists, less often the more there is of it. Returns what stops it.
  */
-export class ContextFinder {
-  readonly #parts: FinderParts;
-  readonly #unsubscribe: () => void;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isOver = false;
-
-  constructor(parts: FinderParts) {
-    this.#parts = parts;
-    this.#unsubscribe = parts.ledger.onChange((contextId) => parts.found.changed(contextId));
-    this.#run().catch(reportError);
-  }
-
-  close(): void {
-    this.#isOver = true;
-    this.#unsubscribe();
-    clearTimeout(this.#timer);
-  }
+export function findContexts({ ledger, prefix, found, timing, streams }: FinderParts): () => void {
+  const { lookMsMin, lookMsMax, restFactor } = timing;
+  const unsubscribe = ledger.onChange((contextId) => found.changed(contextId));
+  const over = new AbortController();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  run().catch(reportError);
+  return () => {
+    over.abort();
+    unsubscribe();
+    clearTimeout(timer);
+  };
 
   /** Lists the contexts now, and, as long as there are other nodes, from time to time. Never rejects. */
-  async #run(): Promise<void> {
-    const { ledger, found, timing, streams } = this.#parts;
-    const { lookMsMin, lookMsMax, restFactor } = timing;
+  async function run(): Promise<void> {
     for (let isFirst = true; ; isFirst = false) {
+      const beganMs = performance.now();
       let tookMs = 0;
       try {
-        if (isFirst || ledger.hasOthers) tookMs = await this.#look();
-        if (this.#isOver) return;
+        if (isFirst || ledger.hasOthers)
+          await listAll(ledger, prefix, over.signal, (context) => found.listed(context));
+        tookMs = performance.now() - beganMs;
+        if (over.signal.aborted) return;
         if (isFirst) found.complete();
       } catch (error) {
-        if (this.#isOver) return;
+        if (over.signal.aborted) return;
         // What could not be listed later is listed the next time.
         if (isFirst) return found.failed(error);
       }
       const restMs = Math.min(lookMsMax, Math.max(lookMsMin, restFactor * tookMs * streams()));
-      await new Promise<void>((resolve) => (this.#timer = setTimeout(resolve, restMs)));
+      await new Promise<void>((resolve) => (timer = setTimeout(resolve, restMs)));
     }
   }
+}
 
-  /** Tells of every context; resolves with how long that took. */
-  async #look(): Promise<number> {
-    const { ledger, prefix, found } = this.#parts;
-    const beganMs = performance.now();
-    for (let startAfter = "", more = true; more && !this.#isOver;) {
-      // A reader that was away must learn of erasures.
-      const page = await ledger.list({ prefix, startAfter, limit: limits.listContextsMax, withErased: true });
-      if (this.#isOver) break;
-      for (const context of page.contexts) found.listed(context);
-      startAfter = page.contexts.at(-1)?.contextId ?? startAfter;
-      more = page.more && page.contexts.length > 0;
-    }
-    return performance.now() - beganMs;
+/** Tells of every context below a prefix, until `signal` fires. */
+export async function listAll(
+  ledger: Pick<LedgerApi, "list">,
+  prefix: string,
+  signal: AbortSignal,
+  tell: (context: ContextInfo) => void,
+): Promise<void> {
+  for (let startAfter: string | undefined = ""; startAfter !== undefined && !signal.aborted;) {
+    // A reader that was away must learn of erasures.
+    const page = await ledger.list({ prefix, startAfter, limit: limits.listContextsMax, withErased: true });
+    if (signal.aborted) return;
+    for (const context of page.contexts) tell(context);
+    startAfter = page.more ? page.contexts.at(-1)?.contextId : undefined;
   }
 }
 

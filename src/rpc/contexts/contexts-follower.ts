@@ -13,11 +13,11 @@ import { type ContextInfo, getDefaults, type LedgerApi, type Watching } from "..
 import type { Span } from "../../ledger/tail.ts";
 import type { WatchSink } from "../../ledger/watcher.ts";
 import {
-  ContextFinder,
-  type FoundContexts,
+  beginsAgainAfter,
+  findContexts,
   type FollowTiming,
   followTiming,
-  beginsAgainAfter,
+  type FoundContexts,
   mayPass,
 } from "./context-finder.ts";
 import type { ContextsWatched, WatchedByStream } from "./contexts-watched.ts";
@@ -74,7 +74,7 @@ export class ContextsFollower implements FoundContexts {
   readonly #request: FollowRequest;
   readonly #timing: FollowTiming;
   readonly #watched: WatchedByStream;
-  readonly #finder: ContextFinder;
+  readonly #stopFinding: () => void;
   readonly #contexts = new Map<string, Followed>();
   /** Contexts that are to be read. */
   readonly #due: Followed[] = [];
@@ -99,7 +99,7 @@ export class ContextsFollower implements FoundContexts {
     this.#watched = watched.begin(holder, (error) => this.failed(error));
     if (request.onlyNew) this.#changedEarly = new Set();
     const finding = { ledger, prefix: request.prefix, found: this, timing, streams: () => watched.streams };
-    this.#finder = new ContextFinder(finding);
+    this.#stopFinding = findContexts(finding);
     try {
       for (const [contextId, from] of request.positions) this.#follow(contextId, from, true);
     } catch (error) {
@@ -118,7 +118,7 @@ export class ContextsFollower implements FoundContexts {
   close(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#finder.close();
+    this.#stopFinding();
     for (const timer of this.#retries) clearTimeout(timer);
     for (const { live } of this.#contexts.values()) {
       clearTimeout(live?.catchingUp);
@@ -259,7 +259,6 @@ export class ContextsFollower implements FoundContexts {
 
   #sinkOf(live: Live): WatchSink {
     const { followed } = live;
-    const { contextId } = followed;
     return {
       entries: (span) => this.#take(live, span),
       heartbeat: () => true,
@@ -267,11 +266,7 @@ export class ContextsFollower implements FoundContexts {
         followed.seen = sequence;
         this.#caughtUp(live);
       },
-      reset: (sequence) => {
-        followed.from = { sequence };
-        followed.seen = sequence;
-        this.unsent.put({ kind: "reset", contextId, sequence });
-      },
+      reset: (sequence) => this.#reset(followed, sequence),
       ended: (error) => this.#failed(live, error),
     };
   }
@@ -344,14 +339,18 @@ export class ContextsFollower implements FoundContexts {
     this.#release(live);
     const after = beginsAgainAfter(error);
     if (after !== undefined) {
-      followed.from = { sequence: after };
-      followed.seen = after;
-      this.unsent.put({ kind: "reset", contextId: followed.contextId, sequence: after });
+      this.#reset(followed, after);
       this.#queue(followed);
     } else {
       this.#retry(followed, asLedgerError(error));
     }
     this.#serve();
+  }
+
+  #reset(followed: Followed, sequence: number): void {
+    followed.from = { sequence };
+    followed.seen = sequence;
+    this.unsent.put({ kind: "reset", contextId: followed.contextId, sequence });
   }
 
   #retry(followed: Followed, error: LedgerError): void {

@@ -9,7 +9,7 @@ import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { getDefaults, type LedgerApi } from "../../ledger/ledger-api.ts";
 import type { FollowEvent, FollowNews } from "../../ledger/order/follow-port.ts";
-import { beginsAgainAfter } from "./context-finder.ts";
+import { beginsAgainAfter, listAll } from "./context-finder.ts";
 import type { WatchedByStream } from "./contexts-watched.ts";
 
 type Reads = Pick<LedgerApi, "get" | "list">;
@@ -34,13 +34,7 @@ export class EarlierPositions {
 
   /** Takes the newest entry of every context below a prefix for the reader's position. Call it before `check`. */
   async skipExisting(prefix: string, signal: AbortSignal): Promise<void> {
-    for (let startAfter = "", more = true; more && !signal.aborted;) {
-      const range = { prefix, startAfter, limit: limits.listContextsMax, withErased: true };
-      const page = await this.#ledger.list(range);
-      for (const { contextId, head } of page.contexts) this.#set(contextId, head.latest);
-      startAfter = page.contexts.at(-1)?.contextId ?? startAfter;
-      more = page.more && page.contexts.length > 0;
-    }
+    await listAll(this.#ledger, prefix, signal, ({ contextId, head }) => this.#set(contextId, head.latest));
   }
 
   /** Takes the reader's positions. Yields a few times a second: resets of contexts whose histories were replaced, or a heartbeat. */

@@ -24,8 +24,8 @@ import { type OtlpMethod, otlpMethods, type OtlpParts, serveOtlp } from "./otlp.
 import { type Rooms, roomsOf } from "./unsent.ts";
 import type { Pass } from "../../access/pass.ts";
 import type { Gate } from "../../access/gate.ts";
-import { ConnectionCuts } from "../connection-cuts.ts";
-import { VanishedClients } from "../http/vanished-clients.ts";
+import { cutRecorder } from "../connection-cuts.ts";
+import { cutVanishedClients } from "../http/vanished-clients.ts";
 import { stopAccepting } from "../stop-accepting.ts";
 import { toConnectError } from "../connect-error.ts";
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
@@ -51,13 +51,12 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   const { tls, log } = options;
   const secure = tls && createSecureServer({ ...secureOptions(tls), ALPNProtocols: ["h2"] });
   const server = secure ?? createServer();
-  const cuts = new ConnectionCuts("grpc", options);
+  const recordCut = cutRecorder("grpc", options);
   const connections = new OpenConnections(server, secure !== undefined, {
     stream: createDispatcher(options),
     cut: cutCall,
     failed: (error) => log.debug("a connection failed", { error }),
-    dropped: (reason, { remoteAddress = "", remotePort = 0 }) =>
-      cuts.record(reason, remoteAddress, remotePort),
+    dropped: (reason, { remoteAddress = "", remotePort = 0 }) => recordCut(reason, remoteAddress, remotePort),
   });
   secure?.on("tlsClientError", (error, socket) => {
     log.debug("a TLS handshake failed", { error });
@@ -67,16 +66,16 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   const crashed = new Promise<Error>((resolve) => server.on("error", resolve));
   const local = server.address() as AddressInfo;
   // The keepalive is patient with a client that has a backlog; one that cannot be reached is found sooner.
-  const vanished = new VanishedClients({
+  const stopLooking = cutVanishedClients({
     port: local.port,
     isBusy: () => connections.awaitsEcho,
     hasStream: () => true,
-    onCut: (address, port) => cuts.record("unreachable", address, port),
+    recordCut,
   });
   const stop = async (graceMs: number): Promise<void> => {
     if (options.shutdown.draining.aborted) await stopAccepting(local);
     await connections.close(graceMs);
-    vanished.stop();
+    stopLooking();
   };
   let stopped: Promise<void> | undefined;
   return {

@@ -16,14 +16,14 @@ import { afterBody, hasRoomForBody } from "./received-body.ts";
 import type { FromFront } from "./tls-front.ts";
 import { onceEnded } from "./event-stream.ts";
 import { createRest, type RestParts } from "./rest/routes.ts";
-import { withKeepAlive, VanishedClients } from "./vanished-clients.ts";
+import { cutVanishedClients, withKeepAlive } from "./vanished-clients.ts";
 import { createFastFetch, type FastFetchParts, type General } from "./fast-fetch.ts";
 import type { Pass } from "../../access/pass.ts";
 import type { Gate } from "../../access/gate.ts";
 import { anonymous } from "../../access/caller.ts";
 import { rightOfRoute } from "../../access/rights.ts";
 import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
-import { ConnectionCuts } from "../connection-cuts.ts";
+import { cutRecorder } from "../connection-cuts.ts";
 import type { LocalAddress } from "../linux-sockets.ts";
 import { acceptBeforeFirstBytes, mayHaveConnections, stopAccepting } from "../stop-accepting.ts";
 import { sessionPath } from "./browser-credentials.ts";
@@ -157,12 +157,11 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       return server;
     },
   });
-  const cuts = new ConnectionCuts("http", options);
-  const vanished = new VanishedClients({
+  const stopLooking = cutVanishedClients({
     port: servers.port,
     isBusy: () => servers.isBusy,
     hasStream: (address, port) => streams.has(`${address} ${port}`),
-    onCut: (address, port) => cuts.record("unreachable", address, port),
+    recordCut: cutRecorder("http", options),
   });
   const drain = async (graceMs: number): Promise<void> => {
     const { draining, over } = options.shutdown;
@@ -174,7 +173,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       if (mayHaveConnections(servers.local)) await Bun.sleep(farewellMs);
     }
     await stop(servers, graceMs - farewellMs, over);
-    vanished.stop();
+    stopLooking();
   };
   let stopped: Promise<void> | undefined;
   return {

@@ -7,6 +7,7 @@
 
 import { refused } from "../../core/reasons.ts";
 import type { Log } from "../../core/log.ts";
+import { throttle } from "../../core/throttle.ts";
 
 /** A parameter that a route reads. */
 export interface Parameter {
@@ -121,7 +122,7 @@ const logMs = 60_000;
 /** Tells people of parameters that look like slips: in a header of the answer, and in the log once a minute for each route. */
 export class SlipReports {
   readonly #log: Log | undefined;
-  readonly #loggedMs = new Map<string, number>();
+  readonly #isDue = throttle(logMs);
 
   constructor(log: Log | undefined) {
     this.#log = log;
@@ -131,11 +132,8 @@ export class SlipReports {
   headers(route: string, slips: readonly Slip[]): Record<string, string> {
     const [first] = slips;
     if (first === undefined) return {};
-    const nowMs = performance.now();
-    if (nowMs - (this.#loggedMs.get(route) ?? Number.NEGATIVE_INFINITY) >= logMs) {
-      this.#loggedMs.set(route, nowMs);
+    if (this.#isDue(route))
       this.#log?.warn("a client sends a parameter that is not known", { route, meant: first.meant });
-    }
     // [The Warning header](https://www.rfc-editor.org/rfc/rfc7234#section-5.5), which curl -v and browsers show.
     return { warning: slips.map(({ text }) => `299 - "${text}"`).join(", ") };
   }

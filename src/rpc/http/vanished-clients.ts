@@ -8,7 +8,9 @@
  */
 
 import { readFile } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { libc } from "../../system/libc.ts";
+import type { RecordCut } from "../connection-cuts.ts";
 import { addressText, sockets } from "../linux-sockets.ts";
 
 /** TCP asks after a silent peer at first after `idleS`, then each `intervalS`, `probes` times in vain: it is given up after 25 s. */
@@ -28,47 +30,38 @@ interface VanishedClientsParts {
   readonly isBusy: () => boolean;
   /** Tells if a client has a stream on the connection that it has from this address and port. */
   readonly hasStream: (address: string, port: number) => boolean;
-  readonly onCut: (address: string, port: number) => void;
+  readonly recordCut: RecordCut;
 }
 
-export class VanishedClients {
-  readonly #parts: VanishedClientsParts;
-  readonly #silent = new SilentConnections();
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isStopped = false;
-
-  constructor(parts: VanishedClientsParts) {
-    this.#parts = parts;
-    if (process.platform === "linux") this.#lookIn(lookMs);
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    clearTimeout(this.#timer);
-  }
-
-  #lookIn(delayMs: number): void {
-    if (this.#isStopped) return;
-    this.#timer = setTimeout(() => {
-      this.#look().catch(reportError);
-    }, delayMs);
-    this.#timer.unref();
-  }
-
-  /** Never rejects. */
-  async #look(): Promise<void> {
-    const startMs = performance.now();
-    if (this.#parts.isBusy()) {
-      const tables = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
-      const texts = await Promise.all(tables.map((path) => readFile(path, "latin1").catch(() => "")));
-      const connections = texts.flatMap((text) => unconfirmed(text, this.#parts.port));
-      const gone = this.#silent.gone(connections, this.#parts.hasStream, performance.now());
-      const cut = gone.size > 0 ? cutConnections(gone) : gone;
-      for (const { inode, address, port } of connections)
-        if (cut.has(inode)) this.#parts.onCut(address, port);
+/** Cuts the connections of vanished clients, until the returned function is called. */
+export function cutVanishedClients({
+  port: localPort,
+  isBusy,
+  hasStream,
+  recordCut,
+}: VanishedClientsParts): () => void {
+  const silent = new SilentConnections();
+  let isStopped = false;
+  const look = async (): Promise<void> => {
+    const tables = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
+    const texts = await Promise.all(tables.map((path) => readFile(path, "latin1").catch(() => "")));
+    const connections = texts.flatMap((text) => unconfirmed(text, localPort));
+    const gone = silent.gone(connections, hasStream, performance.now());
+    const cut = gone.size > 0 ? cutConnections(gone) : gone;
+    for (const { inode, address, port } of connections)
+      if (cut.has(inode)) recordCut("unreachable", address, port);
+  };
+  const run = async (): Promise<void> => {
+    for (let tookMs = 0; ;) {
+      await sleep(Math.max(lookMs, tookMs / lookShare), undefined, { ref: false });
+      if (isStopped) return;
+      const startMs = performance.now();
+      if (isBusy()) await look();
+      tookMs = performance.now() - startMs;
     }
-    this.#lookIn(Math.max(lookMs, (performance.now() - startMs) / lookShare));
-  }
+  };
+  if (process.platform === "linux") run().catch(reportError);
+  return () => (isStopped = true);
 }
 
 /** Knows how long connections have been silent, from one look at them to the next. */

@@ -14,6 +14,7 @@ import {
   type Interceptor,
 } from "@connectrpc/connect";
 import type { Log } from "../../core/log.ts";
+import { throttle } from "../../core/throttle.ts";
 
 /** The messages of one call that Connect has not asked for yet. */
 export class ParsedMessages {
@@ -59,7 +60,7 @@ export function carrying(messages: ParsedMessages): ContextValues {
  * names.
  */
 export function withParsedMessages(log: Pick<Log, "warn">): Interceptor {
-  const loggedMs = new Map<string, number>();
+  const isDue = throttle(logMs);
   return (next) => async (request) => {
     const messages = request.contextValues.get(key);
     if (messages === undefined) return await next(request);
@@ -68,9 +69,7 @@ export function withParsedMessages(log: Pick<Log, "warn">): Interceptor {
       if (warning === undefined) return;
       header.set("warning", warning);
       const method = `${request.service.typeName}/${request.method.name}`;
-      const nowMs = performance.now();
-      if (nowMs - (loggedMs.get(method) ?? Number.NEGATIVE_INFINITY) < logMs) return;
-      loggedMs.set(method, nowMs);
+      if (!isDue(method)) return;
       log.warn("a client sends JSON with names that the method does not have; they are ignored", { method });
     };
     try {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
@@ -47,7 +48,8 @@ export class WholeSnapshots {
     const turn = (): Promise<void> => {
       const copying = this.#copyLarge(call, version);
       resolve(copying);
-      return settledOrLate(copying);
+      const settled = Promise.allSettled([copying]).then(() => {});
+      return Promise.race([settled, sleep(turnMs, undefined, { ref: false })]);
     };
     this.#turns.run(`own ${call.holder.id}`, () => this.#inTurn(call.holder, turn)).catch(reportError);
     return await promise;
@@ -86,17 +88,6 @@ async function copy({ ledger, contextId, signal, hold }: SnapshotCall): Promise<
     chunks.push(part.bytes);
   }
   throw refused("INTERNAL", "a snapshot had no end");
-}
-
-function settledOrLate(work: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, turnMs);
-    const settled = (): void => {
-      clearTimeout(timer);
-      resolve();
-    };
-    work.then(settled, settled);
-  });
 }
 
 function versionOf({ contextId, head }: ContextInfo): string {
