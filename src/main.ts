@@ -187,7 +187,6 @@ async function start(
       return opening;
     },
     postgres,
-    process,
     notices,
   });
   if (postgres !== undefined || !isMemoryDirectory(config.data)) return server;

@@ -14,24 +14,15 @@ export const cutReasons = ["silent", "stalled", "unreachable", "flood"] as const
 export type CutReason = (typeof cutReasons)[number];
 
 /**
- * Takes note of what the server does. Every method is cheap enough for every call and never throws.
+ * Takes note of what the listeners do. Every method is cheap enough for every call and never throws.
  * Nothing here takes a value that a client can choose, so the number of series is bounded.
  */
 export interface Metrics {
   /** A call has ended. A stream counts once, with its whole duration. */
   operation(operation: Operation, protocol: Protocol, code: CallCode, seconds: number): void;
-  /** A commit is on disk. `syncSeconds` is the part that made it durable. */
-  commit(commit: {
-    readonly entries: number;
-    readonly bytes: number;
-    readonly syncSeconds: number;
-    readonly totalSeconds: number;
-  }): void;
   /** A watch has begun (1) or ended (-1). */
   watcher(protocol: Protocol, change: 1 | -1): void;
   /** An answer over gRPC was larger than what clients take unless they are told otherwise. */
   largeGrpcAnswer(operation: Operation): void;
   connectionCut(reason: CutReason): void;
-  /** A part of the server was started again after a crash. `child` is its path in the supervision tree. */
-  childRestarted(child: string): void;
 }

@@ -130,13 +130,8 @@ export type ControlKind = "heartbeat" | "caughtUp" | "reset";
 /** Returns the event that tells a watcher about something else than an entry. */
 export function controlEvent(kind: ControlKind, sequence: number): WatchEvent {
   const at = BigInt(sequence);
-  switch (kind) {
-    case "heartbeat":
-    case "caughtUp":
-      return create(WatchEventSchema, { control: { case: kind, value: { latestSequence: at } } });
-    case "reset":
-      return create(WatchEventSchema, { control: { case: kind, value: { sequence: at } } });
-  }
+  if (kind === "reset") return create(WatchEventSchema, { control: { case: kind, value: { sequence: at } } });
+  return create(WatchEventSchema, { control: { case: kind, value: { latestSequence: at } } });
 }
 
 /** Returns the event of a watch with proofs. */

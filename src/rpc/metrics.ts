@@ -8,6 +8,7 @@ import {
 } from "../core/metrics.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Ledger } from "../ledger/ledger.ts";
+import type { LedgerObserver } from "../ledger/observer.ts";
 import type { Totals } from "../ledger/store-port.ts";
 import { within } from "../tasks/within.ts";
 import { by, Histogram, metricLines, type Sample } from "./exposition.ts";
@@ -84,7 +85,7 @@ export class PrometheusMetrics implements Metrics {
     histogram.observe(seconds);
   }
 
-  commit(commit: Parameters<Metrics["commit"]>[0]): void {
+  commit(commit: Parameters<LedgerObserver["commit"]>[0]): void {
     this.#commitEntries.observe(commit.entries);
     this.#commitBytes.observe(commit.bytes);
     this.#commitSeconds.observe(commit.totalSeconds);
@@ -103,6 +104,7 @@ export class PrometheusMetrics implements Metrics {
     this.#cuts.set(reason, (this.#cuts.get(reason) ?? 0) + 1);
   }
 
+  /** `child` is its path in the supervision tree. */
   childRestarted(child: string): void {
     this.#restarts.set(child, (this.#restarts.get(child) ?? 0) + 1);
   }

@@ -61,7 +61,7 @@ export function queryMethods(
         vector: vector.length === 0 && vectorModel === "" ? undefined : vectorFromBytes(vectorModel, vector),
         withoutMeaning,
         pageToken,
-        hold: (bytes: number) => account.add(bytes),
+        hold: account.add,
       };
       const { hits, gaps, nextPageToken } = await searcher.search(pass, request, context.signal);
       return {
@@ -81,8 +81,15 @@ export function queryMethods(
     async walkCauses({ contextId, sequence, effects, inferred, depth, limit }, context) {
       const pass = passOf(context);
       using account = answers.of(pass.caller).open();
-      const hold = (bytes: number): void => account.add(bytes);
-      const request = { contextId, sequence: Number(sequence), effects, inferred, depth, limit, hold };
+      const request = {
+        contextId,
+        sequence: Number(sequence),
+        effects,
+        inferred,
+        depth,
+        limit,
+        hold: account.add,
+      };
       const result = await walker.walk(pass, request, context.signal);
       return {
         ...result,

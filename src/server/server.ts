@@ -24,7 +24,6 @@ import { logSupervision } from "./reports.ts";
 import { supervisedParts } from "./supervised-parts.ts";
 
 export interface ServerOptions extends FoundationOptions {
-  readonly process: Pick<NodeJS.Process, "cpuUsage" | "memoryUsage">;
   /** Lets parts learn of errors that nobody catches. */
   readonly within?: Within;
   /** The system's clock unless given. */
@@ -44,8 +43,6 @@ export interface Server {
   readonly crashed: Promise<Error>;
   /** Resolves if the settings are not those of the others that it works with. It goes on until it is stopped. */
   readonly misfit: Promise<ConfigError>;
-  /** Takes a part of the tree for crashed, such as `ledger/storage`; false if it does not run. */
-  fail(path: string, error: Error): boolean;
   /** Reads again what may change in files while the server runs, such as certificates and keys. */
   reload(): void;
   /**
@@ -61,7 +58,7 @@ export interface Server {
  */
 export async function startServer(options: ServerOptions): Promise<Server> {
   const { config, log, notices, build, clock = createSystemClock() } = options;
-  const readProcess = watchProcess(options.process);
+  const readProcess = watchProcess(process);
   const [draining, over] = [new AbortController(), new AbortController()];
   over.signal.addEventListener("abort", () => options.postgres?.stopWaiting());
   const foundation: Foundation = await createFoundation(options, {
@@ -124,7 +121,6 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     logKey: async () => (await local.integrity.verifierKeys({ kind: "node" })).keys[0] ?? "",
     crashed: tree.crashed,
     misfit: foundation.extension?.misfit ?? new Promise(() => {}),
-    fail: (path, error) => tree.fail(path, error),
     reload: () => renewals.renewAll(),
     stop: () => (stopped ??= stop()),
   };

@@ -103,7 +103,6 @@ export interface Runner {
   start(): Promise<void>;
   /** Ends the child, a start in progress included. Never rejects; calls after the first wait with it. */
   stop(): Promise<void>;
-  /** Only a group has these two. Reports a crash of the descendant at `names`. Returns false if no such child runs. */
-  fail?(names: readonly string[], error: Error): boolean;
+  /** Only a group has it. */
   states?(): readonly ChildState[];
 }

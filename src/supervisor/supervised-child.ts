@@ -75,14 +75,6 @@ export class SupervisedChild {
     return this.#stopped;
   }
 
-  /** Takes the child, or the one below it at `names`, for crashed. Returns false if it does not run. */
-  fail(names: readonly string[], error: Error): boolean {
-    if (names.length > 0) return this.#runner?.fail?.(names, error) ?? false;
-    if (this.#condition.status !== "running" || this.#closed) return false;
-    this.#crashed(error);
-    return true;
-  }
-
   state(): ChildState {
     return this.#condition.state(this.spec.name, this.#restarts, this.#runner?.states?.() ?? []);
   }

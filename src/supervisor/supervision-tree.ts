@@ -26,7 +26,7 @@ interface SupervisionTreeOptions {
 export class SupervisionTree {
   /** Resolves when the tree has given up, after all children were stopped. Never rejects. */
   readonly crashed: Promise<Error>;
-  readonly #root: Group;
+  readonly #name: string;
   readonly #runner: GroupRunner;
   readonly #condition: Condition;
   #wasStarted = false;
@@ -35,7 +35,7 @@ export class SupervisionTree {
     assertNames(root);
     const { promise, resolve } = Promise.withResolvers<Error>();
     this.crashed = promise;
-    this.#root = root;
+    this.#name = root.name;
     this.#condition = new Condition(clock);
     const world = {
       clock,
@@ -70,18 +70,9 @@ export class SupervisionTree {
     if (this.#condition.status !== "failed") this.#condition.become("stopped");
   }
 
-  /**
-   * Takes a child for crashed: it is stopped and started again like after any crash. `path` is the
-   * names from the root down, joined by "/". Returns false if no such child runs.
-   */
-  fail(path: string, error: Error): boolean {
-    const [root, ...names] = path.split("/");
-    return root === this.#root.name && this.#runner.fail(names, error);
-  }
-
   /** Returns the whole tree as plain data. */
   state(): ChildState {
-    return this.#condition.state(this.#root.name, 0, this.#runner.states());
+    return this.#condition.state(this.#name, 0, this.#runner.states());
   }
 }
 
@@ -134,10 +125,6 @@ class GroupRunner implements Runner {
   stop(): Promise<void> {
     this.#stopped ??= this.#stop();
     return this.#stopped;
-  }
-
-  fail([name, ...rest]: readonly string[], error: Error): boolean {
-    return this.#children.find(({ spec }) => spec.name === name)?.fail(rest, error) ?? false;
   }
 
   states(): readonly ChildState[] {

@@ -61,9 +61,7 @@ test("gossip that crashes comes back at its address with a higher incarnation, d
   for (let crash = 1; crash <= 3; crash += 1) {
     const { incarnation } = (await seenBy(b, "a")) ?? {};
     // The others hear of it a moment before it counts as running.
-    await until("gossip runs", () =>
-      a.server.fail("ledger/membership", new Error(`made to crash, ${crash}`)),
-    );
+    await until("gossip runs", () => a.fail("ledger/membership", new Error(`made to crash, ${crash}`)));
     for (const observer of [b, c])
       await until("a has another incarnation", async () => {
         const seen = await seenBy(observer, "a");
@@ -97,7 +95,7 @@ test("a node that is accused of the greatest incarnations there are can still co
   liar.close();
 
   const { incarnation } = (await seenBy(a, "b")) ?? {};
-  expect(b.server.fail("ledger/membership", new Error("made to crash"))).toBe(true);
+  expect(b.fail("ledger/membership", new Error("made to crash"))).toBe(true);
   await until("b has come back", async () => {
     const seen = await seenBy(a, "b");
     return Number(seen?.["incarnation"]) > Number(incarnation) && seen?.["state"] === "MEMBER_STATE_ALIVE";

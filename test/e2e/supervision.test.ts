@@ -43,7 +43,7 @@ describe.skipIf(grpcJs.lacks !== undefined)("a part that crashes three times und
     await using load = await startLoad(server);
     for (let crash = 1; crash <= 3; crash += 1) {
       await load.makesProgress();
-      expect(server.server.fail(path, new Error(`made to crash, ${crash}`))).toBe(true);
+      expect(server.fail(path, new Error(`made to crash, ${crash}`))).toBe(true);
       await until("it has been restarted", () => restarts(server, path, crash));
       await until("the server is ready", () => isReady(server));
       await load.makesProgress();

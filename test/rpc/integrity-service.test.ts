@@ -24,11 +24,9 @@ function clientOf(integrity: Integrity) {
   const measured: Operation[] = [];
   const metrics = {
     operation: (operation: Operation) => void measured.push(operation),
-    commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
     connectionCut: () => {},
-    childRestarted: () => {},
   };
   const transport = createRouterTransport(
     (router) => void router.service(IntegrityService, createIntegrityService(integrity)),

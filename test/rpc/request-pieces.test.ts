@@ -17,11 +17,9 @@ test("createFastGrpc() joins a body once, however many pieces it comes in", asyn
   const { ledger } = ledgerWorld();
   const metrics = {
     operation: () => {},
-    commit: () => {},
     watcher: () => {},
     largeGrpcAnswer: () => {},
     connectionCut: () => {},
-    childRestarted: () => {},
   };
   const never = new AbortController().signal;
   const takeFast = createFastGrpc({

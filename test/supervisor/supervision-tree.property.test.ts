@@ -4,6 +4,7 @@ import type { WorkerSpec } from "../../src/supervisor/spec.ts";
 import { SupervisionTree } from "../../src/supervisor/supervision-tree.ts";
 import { FakeClock } from "./fake-clock.ts";
 import { ScriptedWorker } from "./scripted-worker.ts";
+import { uncaught } from "./uncaught.ts";
 
 const child = fc.integer({ min: 0, max: 3 });
 const step = fc.oneof(
@@ -30,7 +31,8 @@ test("SupervisionTree runs every child exactly once after any story of failures"
       ];
       const policy = { ...generous, withinMs: 1000, backoff: { firstMs: 5, maxMs: 50 } };
       const inner = { name: "inner", children: [w1, w2], ...policy };
-      const tree = new SupervisionTree({ name: "root", children: [w0, inner, w3] }, { clock });
+      const { within, fail } = uncaught();
+      const tree = new SupervisionTree({ name: "root", children: [w0, inner, w3] }, { clock, within });
       const paths = ["root/w0", "root/inner/w1", "root/inner/w2", "root/w3"];
       await tree.start();
       for (const action of steps) {
@@ -39,8 +41,7 @@ test("SupervisionTree runs every child exactly once after any story of failures"
         if (action.do === "reject") worker?.reject("torn");
         if ("starts" in action)
           worker?.starts.push(...action.starts.map((what) => (what === "never" ? what : new Error(what))));
-        if (action.do === "fail" && "child" in action)
-          tree.fail(paths[action.child] ?? "", new Error("told"));
+        if (action.do === "fail" && "child" in action) fail(paths[action.child] ?? "", new Error("told"));
         if ("ms" in action) await clock.advance(action.ms);
         expect(Math.max(...workers.map(({ aliveMax }) => aliveMax))).toBe(1);
       }

@@ -3,18 +3,20 @@ import type { ChildSpec, SupervisionEvent } from "../../src/supervisor/spec.ts";
 import { SupervisionTree } from "../../src/supervisor/supervision-tree.ts";
 import { FakeClock, settled } from "./fake-clock.ts";
 import { ScriptedWorker } from "./scripted-worker.ts";
+import { uncaught } from "./uncaught.ts";
 
 const boom = new Error("boom");
 
 function setUp(children: readonly ChildSpec[]) {
   const clock = new FakeClock();
   const events: SupervisionEvent[] = [];
+  const { within, fail } = uncaught();
   const tree = new SupervisionTree(
     { name: "root", children },
-    { clock, onEvent: (event) => events.push(event) },
+    { clock, within, onEvent: (event) => events.push(event) },
   );
   const statuses = () => tree.state().children.map(({ name, status }) => `${name} ${status}`);
-  return { clock, events, tree, statuses };
+  return { clock, events, tree, statuses, fail };
 }
 
 function abc(policy = {}) {
@@ -274,11 +276,11 @@ describe("a crash", () => {
 
   test("counts once, however the child says it", async () => {
     const a = new ScriptedWorker("a", [], { maxRestarts: 1 });
-    const { tree, clock, events } = setUp([a.spec]);
+    const { tree, clock, events, fail } = setUp([a.spec]);
     await tree.start();
     a.reject(boom);
     a.crash(boom);
-    tree.fail("root/a", boom);
+    fail("root/a", boom);
     await clock.advance(100);
     expect(events.filter(({ kind }) => kind === "crashed")).toHaveLength(1);
     expect(tree.state().children[0]).toMatchObject({ status: "running", restarts: 1 });
@@ -286,10 +288,10 @@ describe("a crash", () => {
 
   test("of a former life is nothing to the next", async () => {
     const a = new ScriptedWorker("a");
-    const { tree, clock } = setUp([a.spec]);
+    const { tree, clock, fail } = setUp([a.spec]);
     await tree.start();
     const { crash, reject } = a;
-    expect(tree.fail("root/a", boom)).toBe(true);
+    fail("root/a", boom);
     await clock.advance(100);
     crash(boom);
     reject(boom);
@@ -314,11 +316,11 @@ describe("a crash", () => {
 
   test("never leaves two lives of one child side by side", async () => {
     const a = new ScriptedWorker("a", [], { maxRestarts: 100 });
-    const { tree, clock } = setUp([a.spec]);
+    const { tree, clock, fail } = setUp([a.spec]);
     await tree.start();
     for (let i = 0; i < 20; i += 1) {
       a.crash(boom);
-      tree.fail("root/a", boom);
+      fail("root/a", boom);
       await clock.advance(i * 20);
     }
     await clock.advance(1000);
@@ -432,43 +434,19 @@ describe("too many crashes", () => {
   });
 });
 
-describe("fail()", () => {
-  test("tears a nested child down and starts it again", async () => {
-    const { story, specs } = abc();
-    const [aSpec, bSpec] = specs as [ChildSpec, ChildSpec];
-    const policy = { maxRestarts: 1, withinMs: 1000, backoff: { firstMs: 10, maxMs: 10 } };
-    const { tree, clock } = setUp([{ name: "inner", children: [aSpec, bSpec], ...policy }]);
-    await tree.start();
-    story.length = 0;
-    expect(tree.fail("root/inner/a", boom)).toBe(true);
-    await clock.advance(100);
-    expect(story).toEqual(["stop a", "start a"]);
-    expect(tree.fail("root/inner", boom)).toBe(true);
-    await clock.advance(10);
-    expect(story.slice(2)).toEqual(["stop b", "stop a", "start a", "start b"]);
-    expect(tree.state().children[0]).toMatchObject({ name: "inner", status: "running", restarts: 1 });
-  });
-
-  for (const path of ["", "root", "a", "root/x", "root/a/x", "other/a", "root/a/"]) {
-    test(`returns false for ${JSON.stringify(path)}`, async () => {
-      const { story, specs } = abc();
-      const { tree, clock } = setUp(specs);
-      await tree.start();
-      expect(tree.fail(path, boom)).toBe(false);
-      await clock.advance(1000);
-      expect(story).toHaveLength(3);
-    });
-  }
-
-  test("returns false for a child that does not run", async () => {
-    const { specs } = abc();
-    const { tree } = setUp(specs);
-    await tree.start();
-    expect(tree.fail("root/a", boom)).toBe(true);
-    expect(tree.fail("root/a", boom)).toBe(false);
-    await tree.stop();
-    expect(tree.fail("root/b", boom)).toBe(false);
-  });
+test("A nested child is started again alone, and with its group once its restarts are used up", async () => {
+  const { story, specs } = abc({ maxRestarts: 1 });
+  const policy = { maxRestarts: 1, withinMs: 1000, backoff: { firstMs: 10, maxMs: 10 } };
+  const { tree, clock, fail } = setUp([{ name: "inner", children: specs.slice(0, 2), ...policy }]);
+  await tree.start();
+  story.length = 0;
+  fail("root/inner/a", boom);
+  await clock.advance(100);
+  expect(story).toEqual(["stop a", "start a"]);
+  fail("root/inner/a", boom);
+  await clock.advance(10);
+  expect(story.slice(2)).toEqual(["stop b", "stop a", "start a", "start b"]);
+  expect(tree.state().children[0]).toMatchObject({ name: "inner", status: "running", restarts: 1 });
 });
 
 test("state() says what runs, and since when", async () => {

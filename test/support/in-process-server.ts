@@ -6,6 +6,7 @@ import { Postgres } from "../../src/store/postgres/postgres-store.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import type { Within } from "../../src/supervisor/spec.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { uncaught } from "../supervisor/uncaught.ts";
 
 /** A whole server in this process, whose parts a test can make crash. */
 export interface InProcessServer extends AsyncDisposable {
@@ -17,6 +18,8 @@ export interface InProcessServer extends AsyncDisposable {
   readonly data: string;
   /** Messages of its log. */
   readonly logged: readonly string[];
+  /** Makes a part crash, such as `ledger/storage`; false if it does not run. */
+  fail(path: string, error: Error): boolean;
 }
 
 /** `workerUrl` is the entry file of the storage's Worker, `more` are settings by their names. */
@@ -30,21 +33,21 @@ export async function startInProcessServer(
   const { config } = resolveConfig("server", { flags, env: {} });
   const logged: string[] = [];
   const build = { version: "0.0.0", runtime: "test" };
-  const log = collectingLog(logged);
+  const running = new Set<unknown>();
+  const log = collectingLog(logged, running);
   const address = { url: config.store ?? "", env: {}, passwordFile: undefined };
   const postgres = config.store === undefined ? undefined : new Postgres({ address, mayCreate: true });
   const openStore = () => postgres?.open() ?? openSqliteStore({ directory: config.data, workerUrl });
   const notices = new NoticeBoard(log, () => performance.now());
-  const uncaught = within === undefined ? {} : { within };
+  const errors = uncaught(within);
   const server = await startServer({
     config,
     log,
     build,
     openStore,
     postgres,
-    process,
     notices,
-    ...uncaught,
+    within: errors.within,
   });
   return {
     server,
@@ -52,6 +55,11 @@ export async function startInProcessServer(
     url: `http://127.0.0.1:${server.httpPort}`,
     data: config.data,
     logged,
+    fail(path, error) {
+      if (!running.delete(path)) return false;
+      errors.fail(path, error);
+      return true;
+    },
     async [Symbol.asyncDispose]() {
       await server.stop();
       directory[Symbol.dispose]();
@@ -59,8 +67,11 @@ export async function startInProcessServer(
   };
 }
 
-function collectingLog(logged: string[]): Log {
-  const put = (message: string): void => void logged.push(message);
+function collectingLog(logged: string[], running: Set<unknown>): Log {
+  const put: Log["info"] = (message, fields) => {
+    logged.push(message);
+    if (message === "a part has started" || message === "a part was restarted") running.add(fields?.["part"]);
+  };
   const log: Log = { debug: put, info: put, warn: put, error: put };
   return log;
 }

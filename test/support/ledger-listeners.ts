@@ -87,11 +87,9 @@ export async function startListeners(
   const listeners = new Set<() => void>();
   const metrics: Metrics = {
     operation: (operation, protocol, code) => void calls.push([operation, protocol, code]),
-    commit: () => {},
     watcher: (protocol, change) => void watching.set(protocol, (watching.get(protocol) ?? 0) + change),
     largeGrpcAnswer: (operation) => void largeAnswers.push(operation),
     connectionCut: () => {},
-    childRestarted: () => {},
   };
   const readiness = {
     checks: () => checks,

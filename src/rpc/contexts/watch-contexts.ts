@@ -25,7 +25,8 @@ export async function* watchContexts(
   checkKeyFilter(key);
   checkHeartbeat(heartbeatMs);
   const request = { prefix, key, positions: readPositions(prefix, given), onlyNew };
-  for await (const item of contextsStream(parts, request, heartbeatMs, signal)) yield response(item);
+  for await (const item of contextsStream(parts, request, heartbeatMs, signal))
+    yield create(WatchContextsResponseSchema, { event: eventOf(item) });
 }
 
 /** Returns the positions of a request by context. Throws INVALID_ARGUMENT. */
@@ -45,10 +46,6 @@ export function readPositions(prefix: string, given: readonly ContextPosition[])
 }
 
 type EventInit = NonNullable<MessageInitShape<typeof WatchContextsResponseSchema>["event"]>;
-
-function response(item: ContextsItem): WatchContextsResponse {
-  return create(WatchContextsResponseSchema, { event: eventOf(item) });
-}
 
 function eventOf(item: ContextsItem): EventInit {
   switch (item.kind) {

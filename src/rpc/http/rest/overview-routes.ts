@@ -82,6 +82,6 @@ async function answerPreview({ query, ledger, answers, holder, request }: Asked)
   checkContextId(contextId);
   await ledger.turns.next(holder);
   using account = answers.open();
-  const reader = new HitReader(ledger, (bytes) => account.add(bytes), request.signal);
+  const reader = new HitReader(ledger, account.add, request.signal);
   return jsonAnswer({ text: await previewOf(reader, contextId), gaps: [...reader.gaps] });
 }

@@ -81,7 +81,7 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
     vector: readVector(query),
     withoutMeaning: query.text("meaning") === "false",
     pageToken: query.text("page") ?? "",
-    hold: (bytes: number) => account.add(bytes),
+    hold: account.add,
   };
   const { hits, gaps, nextPageToken } = await asked.searcher.search(
     asked.pass,

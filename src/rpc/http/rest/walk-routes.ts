@@ -64,10 +64,16 @@ async function walk(asked: Asked, effects: boolean): Promise<Response> {
   const { walker, pass, request, contextId, sequence, query } = asked;
   using account = asked.answers.open();
   const bounds = { depth: query.number("depth") ?? 0, limit: query.number("limit") ?? 0 };
-  const hold = (bytes: number): void => account.add(bytes);
   const { entries, gaps, depth, limit } = await walker.walk(
     pass,
-    { contextId, sequence, effects, inferred: query.text("inferred") === "true", ...bounds, hold },
+    {
+      contextId,
+      sequence,
+      effects,
+      inferred: query.text("inferred") === "true",
+      ...bounds,
+      hold: account.add,
+    },
     request.signal,
   );
   const lines = entries.map((entry) => jsonText(readableEntry(entry))).join(",\n");
