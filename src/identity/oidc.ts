@@ -46,7 +46,7 @@ export class Oidc {
   readonly #parts: OidcParts;
   readonly #cache = new Map<string, Caller>();
   #cachedLength = 0;
-  readonly #isWarningDue = throttle(warnMs, () => this.#parts.clock.monotonicMs());
+  readonly #isWarningDue = throttle(warnMs);
 
   constructor(parts: OidcParts) {
     this.#parts = parts;
@@ -137,8 +137,9 @@ export class Oidc {
 
   /** Logs the refusal of a token that the issuer has signed: the settings may be wrong. */
   #warned(refusal: LedgerError): LedgerError {
-    if (this.#isWarningDue())
-      this.#parts.log.warn("a token with a signature of --oidc-issuer was refused", {
+    const { clock, log } = this.#parts;
+    if (this.#isWarningDue(clock.monotonicMs()))
+      log.warn("a token with a signature of --oidc-issuer was refused", {
         detail: refusal.message,
       });
     return refusal;

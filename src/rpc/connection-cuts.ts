@@ -23,6 +23,6 @@ export function cutRecorder(
   return (reason, address, port) => {
     metrics.connectionCut(reason);
     const fields = { listener, address, port, reason, explanation: explanations[reason] };
-    if (isDue(reason)) log.warn("a connection of a client was cut", fields);
+    if (isDue(performance.now(), reason)) log.warn("a connection of a client was cut", fields);
   };
 }

@@ -132,7 +132,7 @@ export class SlipReports {
   headers(route: string, slips: readonly Slip[]): Record<string, string> {
     const [first] = slips;
     if (first === undefined) return {};
-    if (this.#isDue(route))
+    if (this.#isDue(performance.now(), route))
       this.#log?.warn("a client sends a parameter that is not known", { route, meant: first.meant });
     // [The Warning header](https://www.rfc-editor.org/rfc/rfc7234#section-5.5), which curl -v and browsers show.
     return { warning: slips.map(({ text }) => `299 - "${text}"`).join(", ") };

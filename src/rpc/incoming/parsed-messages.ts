@@ -69,7 +69,7 @@ export function withParsedMessages(log: Pick<Log, "warn">): Interceptor {
       if (warning === undefined) return;
       header.set("warning", warning);
       const method = `${request.service.typeName}/${request.method.name}`;
-      if (!isDue(method)) return;
+      if (!isDue(performance.now(), method)) return;
       log.warn("a client sends JSON with names that the method does not have; they are ignored", { method });
     };
     try {
