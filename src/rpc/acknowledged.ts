@@ -19,7 +19,7 @@ export interface Durability {
 }
 
 /** What a request says about all of its entries. */
-interface AppendCall {
+export interface AppendCall {
   readonly contextId: string;
   readonly proof: boolean;
   readonly salt: boolean;

@@ -27,11 +27,6 @@ export interface AppendManyParts extends Pick<CallParts, "metrics" | "protocol" 
   readonly ledger: LedgerApi;
 }
 
-/** The fields of an AppendRequest. */
-interface SingleAppend extends PlainAppend {
-  readonly minCopies?: number;
-}
-
 /** An AppendResult whose `result` is encoded. */
 interface Result {
   readonly index: number;
@@ -47,7 +42,7 @@ const errorTag = 0x1a;
 /** Begins the appends in order, and gives `send` their results as framed AppendManyResponses. Metrics count each as an Append. */
 export function appendMany(
   { ledger, metrics, protocol, timeoutMs }: AppendManyParts,
-  appends: readonly SingleAppend[],
+  appends: readonly PlainAppend[],
   send: (frame: Uint8Array<ArrayBuffer>, isLast: boolean) => void,
 ): void {
   const ready: Result[] = [];

@@ -48,7 +48,7 @@ export function createLedgerService(
 
     appendStream(requests, context) {
       refuseOverGrpcWeb(context, "AppendStream", "converge.ledger.v1.LedgerService/AppendBatch");
-      return appendStream(requests, context);
+      return pipelined(requests, appendStreamBounds, (request) => streamAnswer(request, context));
     },
 
     appendMany(request, context) {
@@ -117,18 +117,17 @@ const appendStreamBounds = {
   weigh: ({ entries }: AppendStreamRequest): number => entries.length,
 };
 
-function appendStream(
-  requests: AsyncIterable<AppendStreamRequest>,
+/** Never rejects: the stream goes on after a request that is refused. */
+async function streamAnswer(
+  request: AppendStreamRequest,
   context: HandlerContext,
-): AsyncGenerator<AppendStreamResponse> {
-  return pipelined(requests, appendStreamBounds, async (request) => {
-    try {
-      const value = await appendBatch(request, context);
-      return create(AppendStreamResponseSchema, { result: { case: "appended", value } });
-    } catch (error) {
-      return streamError(error);
-    }
-  });
+): Promise<AppendStreamResponse> {
+  try {
+    const value = await appendBatch(request, context);
+    return create(AppendStreamResponseSchema, { result: { case: "appended", value } });
+  } catch (error) {
+    return streamError(error);
+  }
 }
 
 async function* chunksOf(

@@ -13,6 +13,7 @@ import { type WatchRequest, WatchRequestSchema } from "../../gen/converge/contex
 import type { AppendInput } from "../../core/validate.ts";
 import { WireReader } from "../../core/wire-reader.ts";
 import type { GetRequest } from "../../ledger/ledger-api.ts";
+import type { AppendCall } from "../acknowledged.ts";
 import { namedCause } from "../messages.ts";
 
 /** Bodies over this many bytes are left to the general path: it reads them piece by piece. */
@@ -20,18 +21,11 @@ export const plainBytesMax = 1024 * 1024;
 /** Bodies up to this size are not counted: connections have far more room than that in their windows. */
 export const uncountedBytesMax = 64 * 1024;
 
-export interface PlainAppend extends AppendInput {
-  readonly contextId: string;
-  readonly proof: boolean;
-  readonly salt: boolean;
-}
+export type PlainAppend = AppendCall & AppendInput;
 
-export interface PlainBatch {
-  readonly contextId: string;
+export interface PlainBatch extends AppendCall {
   readonly entries: readonly AppendInput[];
   readonly minCopies: number;
-  readonly proof: boolean;
-  readonly salt: boolean;
 }
 
 const empty = new Uint8Array(0);
