@@ -5,16 +5,21 @@
  *   bun scripts/record-traces.ts PYTHON NODE_MODULES [SETUP...]
  *
  * PYTHON and NODE_MODULES have the packages that the files in scripts/trace-recorders name. A SETUP is an application, then its
- * instrumentations and options, joined by `+`.
+ * instrumentations and options, joined by `+`. The setups of test/tracers install their own packages.
  * The variable LEDGER names another executable than the built one.
  *
  * @module
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import { type TraceRecording, traceRecordingsFolder } from "../test/conversations/trace-recording.ts";
+import {
+  type ModelLog,
+  type TraceRecording,
+  traceRecordingsFolder,
+} from "../test/conversations/trace-recording.ts";
 import { temporaryDirectory } from "../test/store/temporary-directory.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
+import { runChat, tracerSetups } from "../test/tracers/programs.ts";
 import { standInModel } from "./trace-recorders/stand-in-model.ts";
 
 const setups = [
@@ -44,14 +49,35 @@ const setups = [
   "ai-sdk+current",
   "ai-sdk+legacy",
   "ai-sdk+current+legacy",
+  ...tracerSetups,
 ];
 
 const [python, nodeModules, ...wanted] = process.argv.slice(2);
-if (python === undefined || nodeModules === undefined) throw new Error("give PYTHON and NODE_MODULES");
 
 for (const setup of wanted.length > 0 ? wanted : setups) {
-  const { log, contexts }: TraceRecording = { log: [], contexts: {} };
+  const contexts: TraceRecording["contexts"] = {};
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
+  const log = tracerSetups.includes(setup)
+    ? (await runChat(setup, server)).log
+    : await instrumented(setup, server.url);
+  const ledger = createLedgerClient({ url: server.url });
+  for await (const { contextId } of ledger.list({ prefix: "otel/" }))
+    contexts[contextId] = await Array.fromAsync(ledger.get(contextId), ({ key, payload }) => ({
+      key,
+      json: JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>,
+    }));
+  // Stack traces have the paths of this machine.
+  const text = JSON.stringify({ log, contexts }).replaceAll(
+    /(?<=[" (])\/[\w./-]*\/(?=site-packages|node_modules|trace-recorders|tracers|python3)/g,
+    "/app/",
+  );
+  await Bun.write(`${traceRecordingsFolder}/${setup}.json.gz`, Bun.gzipSync(text, { level: 9 }));
+  console.log(`${setup}: ${log.length} calls, ${Object.values(contexts).flat().length} entries`);
+}
+
+async function instrumented(setup: string, url: string): Promise<ModelLog> {
+  if (python === undefined || nodeModules === undefined) throw new Error("give PYTHON and NODE_MODULES");
+  const log: ModelLog = [];
   using model = Bun.serve({
     hostname: "127.0.0.1",
     port: 0,
@@ -61,7 +87,7 @@ for (const setup of wanted.length > 0 ? wanted : setups) {
   const env = {
     HOME: home.path,
     NODE_PATH: nodeModules,
-    OTEL_EXPORTER_OTLP_ENDPOINT: server.url,
+    OTEL_EXPORTER_OTLP_ENDPOINT: url,
     OPENAI_BASE_URL: `${model.url.origin}/v1`,
     OPENAI_API_KEY: "dummy",
     GOOGLE_GEMINI_BASE_URL: model.url.origin,
@@ -73,17 +99,5 @@ for (const setup of wanted.length > 0 ? wanted : setups) {
     : [python, `${folder}/chat.py`];
   const run = Bun.spawn([...program, ...setup.split("+")], { cwd: home.path, env, timeout: 180_000 });
   if ((await run.exited) !== 0) throw new Error(`${setup} has failed`);
-  const ledger = createLedgerClient({ url: server.url });
-  for await (const { contextId } of ledger.list({ prefix: "otel/" }))
-    contexts[contextId] = await Array.fromAsync(ledger.get(contextId), ({ key, payload }) => ({
-      key,
-      json: JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>,
-    }));
-  // Stack traces have the paths of this machine.
-  const text = JSON.stringify({ log, contexts }).replaceAll(
-    /(?<=[" (])\/[\w./-]*\/(?=site-packages|node_modules|trace-recorders|python3)/g,
-    "/app/",
-  );
-  await Bun.write(`${traceRecordingsFolder}/${setup}.json.gz`, Bun.gzipSync(text, { level: 9 }));
-  console.log(`${setup}: ${log.length} calls, ${Object.values(contexts).flat().length} entries`);
+  return log;
 }

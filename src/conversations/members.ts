@@ -9,7 +9,7 @@ import { sha256Of } from "../adapters/text.ts";
 import { readFailure } from "../client/failure.ts";
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
-import { conversationOf } from "../core/span-conversation.ts";
+import { conversationOf, releasedConversationOf } from "../core/span-conversation.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import {
@@ -141,13 +141,27 @@ async function identityOf(
     if (owner?.source === source) return owner;
   }
   if (tracePrefixOf(contextId) !== undefined && sample.some(({ key }) => key === "span" || key === "log")) {
-    const [named] = (await readTrace(port, contextId)).conversations;
-    return { id: (named && (await tracedMainOf(port, named))) ?? contextId, source: "otel" };
+    const { conversations, spans } = await readTrace(port, contextId);
+    const [named] = conversations;
+    const mayLackPointer = spans.find((span) => span.named !== undefined)?.isNamedByTracer === true;
+    if (
+      named === undefined ||
+      (mayLackPointer && !(await unlessDenied(lists(port, named, contextId, first))))
+    )
+      return { id: contextId, source: "otel" };
+    return { id: (await tracedMainOf(port, named)) ?? contextId, source: "otel" };
   }
   const source = formatOf(sample);
   if (source !== undefined) return { id: contextId, source };
   const isTraced = sample.some((entry) => pointedTrace(contextId, entry) !== undefined);
   return isTraced ? { id: (await tracedMainOf(port, contextId)) ?? contextId, source: "otel" } : undefined;
+}
+
+/** A trace that is newer than a pointer came after the upgrade from 0.3.0, so its own pointer need not be looked for. */
+async function lists(port: ConversationPort, id: string, traceId: string, first: Entry): Promise<boolean> {
+  for await (const entry of port.entries(id, 0n, true))
+    if (entry.appendedAtNs < first.appendedAtNs || pointedTrace(id, entry) === traceId) return true;
+  return false;
 }
 
 /** Of the services that took part in a conversation, the outermost in its first trace has the main context. */
@@ -183,7 +197,10 @@ export async function readTrace(port: ConversationPort, contextId: string): Prom
   for (const record of reader.format.records) {
     const named = await segmentOf(conversationOf(record.attributes, record.resourceAttributes));
     const service = serviceSegmentOf(await segmentOf(record.resourceAttributes["service.name"]));
-    records.push({ ...record, contextId, named, service });
+    const isNamedByTracer =
+      named !== undefined &&
+      releasedConversationOf(record.attributes, record.resourceAttributes) === undefined;
+    records.push({ ...record, contextId, named, service, isNamedByTracer });
   }
   return { ...reader.conversation(), ...traceOf(contextId, records) };
 }

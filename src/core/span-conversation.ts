@@ -4,6 +4,8 @@
  * @module
  */
 
+import { unlessThrown } from "./unless-thrown.ts";
+
 type Attributes = Readonly<Record<string, unknown>>;
 
 export const genAiConversationAttribute = "gen_ai.conversation.id";
@@ -14,6 +16,8 @@ export const propertyPrefixes = [
   "ai.telemetry.metadata.",
   "ai.settings.context.",
 ];
+/** LangSmith and Langfuse pass on the metadata of a run, where LangGraph puts its thread. */
+export const metadataPrefixes = ["langsmith.metadata.", "langfuse.observation.metadata."];
 const propertyNames = ["conversation", "session", "thread", "chat"].flatMap((name) => [
   `${name}_id`,
   `${name}Id`,
@@ -23,17 +27,44 @@ const otherAttributes: readonly string[] = [
   "session.id",
   ...propertyPrefixes.flatMap((prefix) => propertyNames.map((name) => prefix + name)),
 ];
+const tracerAttributes: readonly string[] = [
+  "langfuse.session.id",
+  ...metadataPrefixes.flatMap((prefix) => propertyNames.map((name) => prefix + name)),
+];
 
 /** `gen_ai.conversation.id` comes first, and of each attribute that of the record before that of its resource. */
 export function conversationOf(
   record: Attributes | undefined,
   resource: Attributes | undefined,
 ): string | undefined {
-  for (const names of [[genAiConversationAttribute], otherAttributes])
-    for (const attributes of [record, resource])
-      for (const name of names) {
-        const value = attributes?.[name];
-        if (typeof value === "number" || (typeof value === "string" && value !== "")) return String(value);
-      }
+  return releasedConversationOf(record, resource) ?? firstName(tracerAttributes, [record, resource]);
+}
+
+/** Reads only the attributes that every release has written pointers for. */
+export function releasedConversationOf(
+  record: Attributes | undefined,
+  resource: Attributes | undefined,
+): string | undefined {
+  const sources = [record, resource];
+  return firstName([genAiConversationAttribute], sources) ?? firstName(otherAttributes, sources);
+}
+
+function firstName(
+  names: readonly string[],
+  sources: readonly (Attributes | undefined)[],
+): string | undefined {
+  for (const attributes of sources)
+    for (const name of names) {
+      const value = attributeValue(attributes, name);
+      if (typeof value === "number" || (typeof value === "string" && value !== "")) return String(value);
+    }
   return undefined;
+}
+
+/** Langfuse writes the values of metadata as JSON. */
+export function attributeValue(attributes: Attributes | undefined, name: string): unknown {
+  const value = attributes?.[name];
+  const isQuoted =
+    typeof value === "string" && value.startsWith('"') && name.startsWith("langfuse.observation.metadata.");
+  return isQuoted ? (unlessThrown((): unknown => JSON.parse(value)) ?? value) : value;
 }

@@ -16,10 +16,11 @@ import { conversationIn, linesOf } from "./written-traces.ts";
 /** What an instrumentation does not record. */
 const lacks = {
   contents: /^adk$|no-content/,
-  user: /^adk(?:\+schema-1)?$/,
+  user: /^adk(?:\+schema-1)?$|^litellm/,
   cachedTokens: /^openai\+genai|openinference-agents$/,
-  responseIds: /^adk|openinference-agents$/,
+  responseIds: /^adk|openinference-agents$|langfuse|langsmith.*stream/,
   toolError: /^adk$|^openai-agents/,
+  toolRuns: /^litellm/,
 };
 
 describe.each(traceRecordingNames())("%s", (name) => {
@@ -54,9 +55,10 @@ describe.each(traceRecordingNames())("%s", (name) => {
     const steps = stepsOf(await read()).filter(({ kind }) => kind === "tool" || kind === "run");
     expect(steps.map(({ tool, status }) => `${tool} ${status}`)).toEqual([
       "find_order ok",
-      "refund_order error",
+      lacks.toolRuns.test(name) ? "refund_order ok" : "refund_order error",
     ]);
-    if (!lacks.toolError.test(name)) expect(steps[1]?.error).toContain("the gateway timed out");
+    if (!lacks.toolError.test(name) && !lacks.toolRuns.test(name))
+      expect(steps[1]?.error).toContain("the gateway timed out");
   });
 
   test("names the user", async () => {
@@ -85,7 +87,7 @@ describe.each(traceRecordingNames())("%s", (name) => {
       `assistant: ${first}`,
       "user: Yes.",
       'call refund_order {"order":7}',
-      expect.stringMatching(/^error /),
+      expect.stringMatching(lacks.toolRuns.test(name) ? /timed out/ : /^error /),
       `assistant: ${second}`,
       "user: Yes.",
       `assistant: ${third}`,

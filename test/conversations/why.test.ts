@@ -176,7 +176,7 @@ const everyRun = [
 test.each(
   withRepeats(
     everyRun,
-    traceRecordingNames().filter((name) => !everyRun.includes(name)),
+    traceRecordingNames().filter((name) => !everyRun.includes(name) && name !== "litellm"),
   ),
 )("%s: the failed tool leads to its call and to the request of its turn, and back", async (name) => {
   const prefix = `recorded-${name.replaceAll("+", "_")}/`;

@@ -1,6 +1,6 @@
 /**
  * Fields of stored spans that have one name whichever instrumentation wrote them: OpenTelemetry's GenAI conventions,
- * OpenInference, OpenLLMetry or the AI SDK. They are derived when an entry is read, so old spans have them too.
+ * OpenInference, OpenLLMetry, the AI SDK, LangSmith or Langfuse. They are derived when an entry is read, so old spans have them too.
  *
  * @module
  */
@@ -8,6 +8,7 @@
 import type { Entry } from "../../core/entry.ts";
 import { lastResult } from "../../core/last-result.ts";
 import { conversationOf } from "../../core/span-conversation.ts";
+import { langfuseSum } from "./langfuse-usage.ts";
 import { type JsonObject, objectAt, scalarText } from "./payload.ts";
 import { attributeText, nanosecondsOf, type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
 
@@ -22,6 +23,7 @@ const modelNames = [
   "embedding.model_name",
   "gen_ai.request.model",
   "ai.model.id",
+  "langfuse.observation.model.name",
 ];
 const inputTokenNames = [
   "gen_ai.usage.input_tokens",
@@ -44,21 +46,30 @@ const totalTokenNames = [
   "llm.usage.total_tokens",
   "ai.usage.totalTokens",
 ];
+const tokenNames = { input: inputTokenNames, output: outputTokenNames, total: totalTokenNames };
 
 /** The first of these attributes with a known value tells the kind. */
 const kindNames = [
   "ai.operationId",
   "openinference.span.kind",
   "traceloop.span.kind",
+  "langsmith.span.kind",
   "gen_ai.operation.name",
   "llm.request.type",
+  "langfuse.observation.type",
 ];
 const kindPatterns: readonly (readonly [kind: string, values: RegExp])[] = [
-  ["llm", /^(?:llm|chat|completion|text_completion|generate_content|ai\.\w+\.do(?:generate|stream))$/],
+  [
+    "llm",
+    /^(?:llm|generation|chat|completion|text_completion|generate_content|ai\.\w+\.do(?:generate|stream))$/,
+  ],
   ["embedding", /^(?:embeddings?|ai\.\w+\.doembed)$/],
   ["tool", /^(?:tool|execute_tool|ai\.toolcall)$/],
   ["agent", /^(?:agent|invoke_agent|create_agent|ai\.(?:generate|stream)(?:text|object))$/],
-  ["chain", /^(?:chain|workflow|task|invoke_workflow|agent_step|ai\.embed(?:many)?|ai\.rerank)$/],
+  [
+    "chain",
+    /^(?:chain|prompt|parser|workflow|task|invoke_workflow|agent_step|ai\.embed(?:many)?|ai\.rerank)$/,
+  ],
   ["retriever", /^(?:retriever|retrieval)$/],
   ["reranker", /^(?:reranker|rerank|ai\.\w+\.dorerank)$/],
 ];
@@ -71,12 +82,16 @@ const readers: Readonly<Record<string, (span: TelemetryRecord, kind: string) => 
   "span.service": ({ resourceAttributes }) => attributeText(resourceAttributes, ["service.name"]),
   "span.name": ({ record }) => scalarText(record["name"]),
   "span.kind": (_, kind) => kind,
-  "span.status": ({ record }) => (objectAt(record, "status")["code"] === errorStatusCode ? "error" : "ok"),
+  "span.status": ({ record, attributes }) =>
+    objectAt(record, "status")["code"] === errorStatusCode ||
+    attributes["langfuse.observation.level"] === "ERROR"
+      ? "error"
+      : "ok",
   "span.tool": ({ record, attributes }, kind) =>
     kind === "tool" ? (attributeText(attributes, toolNames) ?? scalarText(record["name"])) : undefined,
   "span.model": ({ attributes }) => attributeText(attributes, modelNames),
-  "span.input_tokens": (span, kind) => tokens(span, kind, inputTokenNames)?.toString(),
-  "span.output_tokens": (span, kind) => tokens(span, kind, outputTokenNames)?.toString(),
+  "span.input_tokens": (span, kind) => tokens(span, kind, "input")?.toString(),
+  "span.output_tokens": (span, kind) => tokens(span, kind, "output")?.toString(),
   "span.total_tokens": (span, kind) => totalTokens(span, kind)?.toString(),
   "span.duration_ms": ({ record }) => durationMs(record)?.toString(),
 };
@@ -110,18 +125,22 @@ export function spanKindOf(attributes: JsonObject): string {
   return values.length === 0 && attributeText(attributes, modelNames) !== undefined ? "llm" : "other";
 }
 
-function tokens({ attributes }: TelemetryRecord, kind: string, names: readonly string[]): number | undefined {
+function tokens(
+  { attributes }: TelemetryRecord,
+  kind: string,
+  part: keyof typeof tokenNames,
+): number | undefined {
   if (enclosingKinds.has(kind)) return undefined;
-  const count = names
-    .map((name) => scalarText(attributes[name]) ?? "")
+  const count = [...tokenNames[part].map((name) => attributes[name]), langfuseSum(attributes, "usage", part)]
+    .map((value) => scalarText(value) ?? "")
     .find((text) => /^\d{1,15}$/.test(text));
   return count === undefined ? undefined : Number(count);
 }
 
 function totalTokens(span: TelemetryRecord, kind: string): number | undefined {
-  const [input, output] = [tokens(span, kind, inputTokenNames), tokens(span, kind, outputTokenNames)];
+  const [input, output] = [tokens(span, kind, "input"), tokens(span, kind, "output")];
   const sum = input === undefined && output === undefined ? undefined : (input ?? 0) + (output ?? 0);
-  return tokens(span, kind, totalTokenNames) ?? sum;
+  return tokens(span, kind, "total") ?? sum;
 }
 
 /** To the microsecond. */

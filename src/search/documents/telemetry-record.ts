@@ -5,6 +5,7 @@
  */
 
 import type { Entry } from "../../core/entry.ts";
+import { attributeValue } from "../../core/span-conversation.ts";
 import { decodedPayload, isJsonObject, type JsonObject, objectAt, scalarText } from "./payload.ts";
 
 export interface TelemetryRecord {
@@ -29,7 +30,7 @@ export function recordIn(record: unknown): TelemetryRecord | undefined {
 
 /** Returns the first of the attributes that is not empty. */
 export function attributeText(attributes: JsonObject, names: readonly string[]): string | undefined {
-  return names.map((name) => scalarText(attributes[name] ?? undefined)).find(Boolean);
+  return names.map((name) => scalarText(attributeValue(attributes, name) ?? undefined)).find(Boolean);
 }
 
 export function nanosecondsOf(value: unknown): bigint | undefined {

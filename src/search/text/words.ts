@@ -10,7 +10,7 @@ import { foldedCharacter, singleTerm, type Word } from "./word-forms.ts";
 /** Raise it with every change to the fields of an entry: indexes of another version are deleted, embeddings too. */
 export const tokenizerVersion: number = 4;
 /** Raise it with every change to the words of an entry: older segments answer until they are replaced. */
-export const wordsRevision: number = 1;
+export const wordsRevision: number = 2;
 
 /** `start` and `end` are positions in the text as it was given. */
 export type WordVisitor = (word: Word, start: number, end: number) => void;

@@ -144,8 +144,8 @@ function addToolCall(transcript: Transcript, call: Call<Span>, place: Place): vo
 /** Instrumentations of LangChain and ADK record the framework's message around a result. */
 function unwrapped(output: unknown): unknown {
   const { data, output: inner, id, name, response } = asObject(output);
-  const message = asObject(data ?? asObject(inner)["kwargs"]);
-  if (message["tool_call_id"] !== undefined) return decoded(message["content"]);
+  const message = asObject(data ?? asObject(inner)["kwargs"] ?? output);
+  if (message["tool_call_id"] !== undefined && "content" in message) return decoded(message["content"]);
   return (id !== undefined && name !== undefined ? response : undefined) ?? output;
 }
 

@@ -8,6 +8,7 @@ import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../se
 import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import { asObject } from "../values.ts";
+import { runMessages, runValue } from "./run-contents.ts";
 import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
 
 /** Messages if the span has any; otherwise a plain value, or neither. */
@@ -72,10 +73,14 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     messages: sources.map(read).find(({ length }) => length > 0) ?? eventMessages(events, eventName),
     value: decoded(names.map((name) => attributes[name]).find((value) => value !== undefined)),
   });
+  const ofRun = (name: "input" | "output"): Side | undefined => {
+    const value = runValue(attributes, name);
+    return value === undefined ? undefined : { messages: runMessages(attributes, name), value };
+  };
   return {
-    input: side(inputMessages, /^gen_ai\.(\w+)\.message$/, inputNames),
-    output: side(outputMessages, /^gen_ai\.choice$/, outputNames),
-    failures: failuresOf(record, events),
+    input: ofRun("input") ?? side(inputMessages, /^gen_ai\.(\w+)\.message$/, inputNames),
+    output: ofRun("output") ?? side(outputMessages, /^gen_ai\.choice$/, outputNames),
+    failures: failuresOf(span, events),
   };
 }
 
@@ -168,7 +173,7 @@ function nested(leaves: readonly Leaf[]): unknown {
   return members.toSorted(([one], [other]) => Number(one) - Number(other)).map(([, value]) => value);
 }
 
-function failuresOf(record: JsonObject, events: readonly SpanEvent[]): Failure[] {
+function failuresOf({ record, attributes: own }: TelemetryRecord, events: readonly SpanEvent[]): Failure[] {
   const thrown = events
     .filter(({ name }) => name === "exception")
     .map(({ attributes }) => {
@@ -178,7 +183,9 @@ function failuresOf(record: JsonObject, events: readonly SpanEvent[]): Failure[]
         stack: text("stacktrace"),
       };
     });
-  const message = scalarText(objectAt(record, "status")["message"]) ?? "";
+  const told =
+    own["langfuse.observation.level"] === "ERROR" ? own["langfuse.observation.status_message"] : undefined;
+  const message = scalarText(objectAt(record, "status")["message"] ?? told) ?? "";
   const isTold = message === "" || thrown.some((failure) => failure.message.includes(message));
   return isTold ? thrown : [{ message, stack: "" }, ...thrown];
 }

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { propertyPrefixes } from "../../../core/span-conversation.ts";
+import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
+import { langfuseSum } from "../../../search/documents/langfuse-usage.ts";
 import { type JsonObject, objectAt } from "../../../search/documents/payload.ts";
 import { fieldsOfSpan } from "../../../search/documents/span-fields.ts";
 import {
@@ -13,7 +14,9 @@ import {
   type TelemetryRecord,
 } from "../../../search/documents/telemetry-record.ts";
 import type { Tokens } from "../../message.ts";
+import { tokensOf } from "../message-of.ts";
 import { asObject, firstText } from "../values.ts";
+import { runValue } from "./run-contents.ts";
 import { decoded } from "./span-messages.ts";
 
 /** Without contents, so a scan can keep those of a whole trace. */
@@ -44,21 +47,23 @@ const cachedTokenNames = [
   "ai.usage.inputTokenDetails.cacheReadTokens",
   "ai.usage.cachedInputTokens",
 ];
+const usageNames = ["langsmith.metadata.usage_metadata", "langfuse.observation.usage_details"];
 const conventionNames = ["openinference.span.kind", "ai.operationId", "gen_ai.operation.name"];
-const costNames = ["gen_ai.usage.cost", "llm.cost.total", "operation.cost"];
+const costNames = ["gen_ai.usage.cost", "llm.cost.total", "operation.cost", "litellm.cost.total"];
 const responseIdNames = ["gen_ai.response.id", "ai.response.id"];
 const toolCallIdNames = [
   "gen_ai.tool.call.id",
   "ai.toolCall.id",
   "tool.id",
   "traceloop.association.properties.lc_tool_call_id",
+  "langfuse.observation.metadata.tool_call_id",
 ];
 const userNames = [
   "user.id",
   "enduser.id",
   ...propertyPrefixes.flatMap((prefix) => [`${prefix}user_id`, `${prefix}userId`]),
   "langfuse.user.id",
-  "langsmith.metadata.user_id",
+  ...metadataPrefixes.map((prefix) => `${prefix}user_id`),
   "enduser.pseudo.id",
 ];
 
@@ -70,7 +75,10 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const isMerged = fields.get("span.tool") === "(merged tools)";
   const kind = isMerged ? "other" : (fields.get("span.kind") ?? "");
   const [input, output] = [fields.get("span.input_tokens"), fields.get("span.output_tokens")];
-  const cached = amountOf(attributes, cachedTokenNames);
+  const cached =
+    amountOf(attributes, cachedTokenNames) ??
+    tokensOf(decoded(attributeText(attributes, usageNames)))?.cached ??
+    langfuseSum(attributes, "usage", "cached");
   const endNs = nanosecondsOf(record["endTimeUnixNano"]);
   const startNs = nanosecondsOf(record["startTimeUnixNano"]) ?? endNs ?? timeNs;
   return {
@@ -88,7 +96,7 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
       (input ?? output) === undefined
         ? undefined
         : { input: Number(input ?? 0), output: Number(output ?? 0), cached },
-    cost: amountOf(attributes, costNames),
+    cost: amountOf(attributes, costNames) ?? langfuseCost(attributes),
     callId: callIdOf(kind, attributes),
   };
 }
@@ -97,15 +105,22 @@ export function userOf({ attributes, resourceAttributes }: TelemetryRecord): str
   return attributeText(attributes, userNames) ?? attributeText(resourceAttributes, userNames);
 }
 
-/** OpenInference has these ids only within the output. */
+/** OpenInference and LangSmith have these ids only within the output. */
 function callIdOf(kind: string, attributes: JsonObject): string | undefined {
   if (kind !== "tool" && kind !== "llm") return undefined;
   const named = attributeText(attributes, kind === "tool" ? toolCallIdNames : responseIdNames);
   if (named !== undefined) return named;
-  const output = asObject(decoded(attributes["output.value"]));
+  const output = asObject(decoded(attributes["output.value"]) ?? runValue(attributes, "output"));
   return kind === "tool"
     ? firstText(objectAt(output, "data")["tool_call_id"])
     : firstText(output["id"], objectAt(output, "llm_output")["id"]);
+}
+
+function langfuseCost(attributes: JsonObject): number | undefined {
+  const [total, input, output] = (["total", "input", "output"] as const).map((part) =>
+    langfuseSum(attributes, "cost", part),
+  );
+  return total ?? (input === undefined ? output : input + (output ?? 0));
 }
 
 function amountOf(attributes: JsonObject, names: readonly string[]): number | undefined {

@@ -22,6 +22,8 @@ export interface PlacedRecord extends ParsedRecord {
   /** The conversation that the record itself names, and its service, as parts of a context id. */
   readonly named: string | undefined;
   readonly service: string;
+  /** Only LangSmith or Langfuse names the conversation. Servers up to 0.3.0 wrote no pointer for such a name. */
+  readonly isNamedByTracer: boolean;
 }
 
 export interface Span extends SpanFacts, PlacedRecord {
@@ -70,6 +72,7 @@ export function traceOf(contextId: string, records: readonly PlacedRecord[]): Tr
     return [{ ...record, ...facts, parent: undefined, conversation, logs: own }];
   });
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
+  preferOuterNames(spans);
   inheritConversations(
     spans,
     records.map(({ named }) => named),
@@ -85,6 +88,15 @@ export function usersOfSpans(spans: readonly Span[]): string[] {
   return [
     ...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => userOf(record) ?? [])),
   ];
+}
+
+/** The conversation that an application names around a graph comes before the graph's thread. */
+function preferOuterNames(spans: readonly Span[]): void {
+  const named = new Set<Span | undefined>();
+  for (const span of spans) {
+    if (span.isNamedByTracer && named.has(span.parent)) span.conversation = undefined;
+    if (named.has(span.parent) || (span.conversation !== undefined && !span.isNamedByTracer)) named.add(span);
+  }
 }
 
 /** A span takes the conversation of its parent, or else the only one among its descendants, or else the only one of its trace. */

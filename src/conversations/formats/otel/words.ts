@@ -26,13 +26,16 @@ const settings = new RegExp(
     String.raw`^ai\.(?:operationId|model|usage|request\.headers|schema|embedding|stream|prompt\.tool|settings\.(?!context\.))`,
     String.raw`^ai\.response\.(?!text|object|toolCalls|reasoning)`,
     String.raw`^(?:openinference\.|openai\.|tool\.(?:parameters|description)|traceloop\.(?:span|workflow|entity\.(?:name|path))|operation\.name|resource\.name)`,
+    String.raw`^langsmith\.(?:span\.kind|trace\.|metadata\.(?:usage_metadata|LANGSMITH_))|^gen_ai\.serialized`,
+    String.raw`^langfuse\.(?:internal|observation\.(?:type|level|model|usage_details|cost_details|completion_start_time))`,
+    String.raw`^(?:langsmith|langfuse\.\w+)\.metadata\.(?:ls_|lc_|langgraph_|checkpoint_ns)`,
     String.raw`\.(?:mime_type|finish_reason|embedding\.vector)$`,
   ].join("|"),
 );
 const ofModels =
-  /^(?:gen_ai|llm|ai|traceloop|input|output|tool|retrieval|reranker|embedding|session|metadata)(?:\.|$)/;
+  /^(?:gen_ai|llm|ai|traceloop|input|output|tool|retrieval|reranker|embedding|session|metadata|langsmith|langfuse)(?:\.|$)/;
 const property =
-  /^(?:traceloop\.association\.properties|ai\.telemetry\.metadata|ai\.settings\.context)\.(.+)/;
+  /^(?:traceloop\.association\.properties|ai\.telemetry\.metadata|ai\.settings\.context|(?:langsmith|langfuse\.\w+)\.metadata)\.(.+)/;
 /** One member of one message, where a list of messages is spread over attributes. */
 const messageMember =
   /^(llm\.(?:in|out)put_messages|gen_ai\.(?:prompt|completion))\.(\d+)\.(?:message\.)?(.+)/;
