@@ -53,9 +53,13 @@ test("what a server has missed while it was down is stored by the hook of any co
     expect(await home.hook(first)).toEqual(quiet);
     expect(await storedTexts(client, second.context)).toEqual(["two", "three"]);
   }
-  await using _empty = await startServerProcess({ httpPort });
+  await using empty = await startServerProcess({ httpPort });
   expect(await home.hook(second.say("four"))).toEqual(quiet);
-  expect(await storedTexts(client, second.context)).toEqual(["two", "three", "four"]);
+  expect(await storedTexts(createLedgerClient({ url: empty.url }), second.context)).toEqual([
+    "two",
+    "three",
+    "four",
+  ]);
 });
 
 test("a token needs to read and append, and a refused conversation holds up nothing else", async () => {
@@ -90,7 +94,7 @@ test("agents that share the local memory at once lose nothing, and leave no proc
   // On a busy machine, a hook's time may be up.
   expect(await home.run(["hook", "--catch-up"])).toEqual(quiet);
   const { stdout } = await home.run(["memory", "ls", "claude/"]);
-  expect(stdout.match(/^\S+\t\d+/gm)).toEqual(chats.map(({ context }) => `${context}\t2`));
+  expect<unknown>(stdout.match(/^\S+\t\d+/gm)).toEqual(chats.map(({ context }) => `${context}\t2`));
 });
 
 test("damaged notes only cause more work", async () => {
