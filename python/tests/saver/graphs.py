@@ -36,7 +36,7 @@ def checkpoint_with(**values: Any) -> Checkpoint:
 
 
 def copy_history(source: BaseCheckpointSaver[Any], target: BaseCheckpointSaver[Any], thread_id: str) -> None:
-    """As docs/langgraph-python.md does."""
+    """Copies with the methods that every checkpointer has."""
     for old in reversed(list(source.list(on(thread_id)))):
         parent = old.parent_config or on(thread_id, checkpoint_ns=old.config["configurable"]["checkpoint_ns"])
         checkpoint = with_text_versions(old.checkpoint)

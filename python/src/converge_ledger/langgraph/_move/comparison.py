@@ -87,6 +87,6 @@ def _content_of(value: Any) -> Any:
         return {name: getattr(value, name) for name in Send.__slots__}
     if hasattr(value, "dtype"):
         return [str(value.dtype), value.shape, value.tobytes()]
-    if type(value).__eq__ is object.__eq__ and hasattr(value, "__dict__"):
+    if hasattr(value, "__dict__") and not any("__eq__" in vars(each) for each in type(value).__mro__[:-1]):
         return dict(vars(value))
     return value

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
+from typing import cast
 
 from converge_ledger import Entry, NewEntry
 from converge_ledger._adapters.erase import is_erasure_record
@@ -117,7 +118,7 @@ class LedgerHistory(History):
         for entry in entries:
             if not entry.key.startswith(("id:", "value:")):
                 entry.metadata = {**(entry.metadata or {}), MOVED: self._marks.origin}
-            self._batch_bytes += len(entry.value)
+            self._batch_bytes += len(cast(bytes, entry.value))
         self._batch += entries
         if self._batch_bytes >= BATCH_BYTES:
             await self.finish()

@@ -99,8 +99,8 @@ class ThreadJob(Job[Key]):
 
     async def leftovers(self) -> AsyncGenerator[Key, None]:
         if self.is_back:
-            async for thread_id in self._erased_in_ledger():
-                yield thread_id
+            async for erased in self._erased_in_ledger():
+                yield erased
             return
         async for info, key in self._contexts(with_erased=False):
             thread_id = await self._readable_id(key)
