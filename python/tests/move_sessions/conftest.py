@@ -4,7 +4,9 @@ import psycopg
 import pytest
 from agents import set_tracing_disabled
 
+from move_sessions.moving import SCHEMES
 from support.postgres import find_programs, running_postgres
+from support.samples import seeds
 
 set_tracing_disabled(True)
 
@@ -34,8 +36,9 @@ def new_database(request, tmp_path):
     return create
 
 
-@pytest.fixture(params=["sqlite", "sqlite+aiosqlite", "postgresql+psycopg"])
+@pytest.fixture(params=[SCHEMES[at] for at in seeds(1, release=len(SCHEMES), long=len(SCHEMES))])
 def database(request, new_database):
+    """The release tier repeats a test on each kind of database."""
     return new_database(request.param)
 
 

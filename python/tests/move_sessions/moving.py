@@ -11,6 +11,7 @@ from converge_ledger.move._address import parse_address
 from converge_ledger.move._command import _FRAMEWORKS
 from converge_ledger.move._run import Options, run_job
 
+SCHEMES = ["sqlite", "sqlite+aiosqlite", "postgresql+psycopg"]
 _COUNTS = ("copied", "removed", "same", "ahead", "deleted", "different", "failed")
 
 

@@ -18,7 +18,7 @@ from adk_services.agent import IDS, USER, StandInModel, event, load, note, notin
 from converge_ledger.adk import LedgerSessionService
 from converge_ledger.move._sessions.adk_log import OVERWRITTEN
 from converge_ledger.move._sessions.adk_state import AdkState
-from move_sessions.moving import Killed, killed_at, move, path_of
+from move_sessions.moving import SCHEMES, Killed, killed_at, move, path_of
 from support.samples import seeds
 
 
@@ -75,6 +75,7 @@ async def add(service, session_id="session", text="hello", **state):
 
 
 @pytest.mark.filterwarnings("ignore::UserWarning")
+@pytest.mark.parametrize("database", SCHEMES, indirect=True)
 async def test_a_confirmation_is_answered_after_each_move(database, own, logged, move_in, move_back):
     agent = LlmAgent(name="noter", model=StandInModel(), tools=[FunctionTool(note, require_confirmation=True)])
 

@@ -11,7 +11,7 @@ from agents.testing import ScriptedModel, assistant_message, function_call
 from sqlalchemy.ext.asyncio import create_async_engine
 
 from converge_ledger.openai_agents import LedgerSession
-from move_sessions.moving import Killed, killed_at, move, path_of
+from move_sessions.moving import SCHEMES, Killed, killed_at, move, path_of
 from support.samples import seeds
 
 
@@ -59,6 +59,7 @@ def cut() -> str:
     return "cut"
 
 
+@pytest.mark.parametrize("database", SCHEMES, indirect=True)
 async def test_an_approval_is_answered_after_each_move(database, own, logged, move_in, move_back):
     turns = [[[function_call("cut", {}, call_id=n)], [assistant_message("Done", item_id=n)]] for n in "12"]
     agent = Agent(name="gardener", model=(model := ScriptedModel([*turns[0], *turns[1]])), tools=[cut])
