@@ -35,10 +35,10 @@ def count_of(file, table):
     return 0
 
 
-@pytest.mark.parametrize("seed", seeds(0, release=1, long=5))
+@pytest.mark.parametrize("seed", seeds(0, release=1, long=5) or [None])
 @pytest.mark.parametrize(("framework", "table"), [("openai-agents", "agent_messages"), ("adk", "events")])
 async def test_kill_9_loses_and_doubles_nothing(seed, framework, table, file, new_database, url, prefix, ledger):
-    count = 300
+    count = 30 if seed is None else 300
     await fill(framework, file, count)
     fresh = new_database("sqlite")
     environment = {**plain_environment(), "PYTHONPATH": str(REPOSITORY / "python" / "src")}
@@ -46,10 +46,12 @@ async def test_kill_9_loses_and_doubles_nothing(seed, framework, table, file, ne
         (file, url, lambda: len(list(ledger.list(prefix, limit=3))) == 3),
         (url, fresh, lambda: count_of(fresh, table)),
     ]:
-        command = [sys.executable, "-m", "converge_ledger.move", framework, source, target, "--prefix", prefix]
-        with subprocess.Popen(command, env=environment) as process:  # noqa: ASYNC220
-            until(has_begun, "the copy has begun")
-            process.kill()
+        # Starting Python with a framework takes seconds, so the usual run kills one of the four copies.
+        if seed is not None or (framework, target) == ("adk", url):
+            command = [sys.executable, "-m", "converge_ledger.move", framework, source, target, "--prefix", prefix]
+            with subprocess.Popen(command, env=environment) as process:  # noqa: ASYNC220
+                until(has_begun, "the copy has begun")
+                process.kill()
         assert (await move(framework, source, target, prefix)).keys() <= {"copied", "same"}
     assert count_of(fresh, table) == 3 * count
 
