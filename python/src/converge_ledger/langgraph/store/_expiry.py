@@ -48,9 +48,8 @@ async def refresh(ledger: AsyncLedger, items: Sequence[Entry]) -> None:
         if ttl is None or not await _ends_by(ledger, item, now_ms() + ttl - 1):
             return
         # The surplus spares the next reads an entry of their own.
-        metadata = {"kind": REFRESH, "expires": f"{now_ms() + ttl + ttl // _REFRESHES_PER_TTL_MAX}ms"}
         try:
-            await ledger.append(item.context, _refresh_key_of(item), {}, metadata=metadata)
+            await append_refresh(ledger, item, now_ms() + ttl + ttl // _REFRESHES_PER_TTL_MAX)
         except LedgerError as error:
             # A scope or a limit may concern this namespace alone. An outage would delay the read for every item.
             if error.transient or error.code not in ("PERMISSION_DENIED", "RESOURCE_EXHAUSTED"):
@@ -66,12 +65,29 @@ async def refresh(ledger: AsyncLedger, items: Sequence[Entry]) -> None:
         _logger.warning("could not refresh a TTL (%s): %s", failures[0], remedy)
 
 
+async def append_refresh(ledger: AsyncLedger, item: Entry, deadline_ms: int) -> None:
+    metadata = {"kind": REFRESH, "expires": f"{deadline_ms}ms"}
+    await ledger.append(item.context, _refresh_key_of(item), {}, metadata=metadata)
+
+
+def ttl_minutes_of(item: Entry) -> float | None:
+    ttl = _milliseconds_in(item, "ttl")
+    return None if ttl is None else ttl / 60_000
+
+
+async def deadline_of(ledger: AsyncLedger, item: Entry) -> int | None:
+    """Returns when the item expires, after all its refreshes."""
+    if _milliseconds_in(item, "expires") is None:
+        return None
+    refreshes = await ledger.last(item.context, key=_refresh_key_of(item), limit=1)
+    return max(_milliseconds_in(entry, "expires") or 0 for entry in (item, *refreshes))
+
+
 async def _ends_by(ledger: AsyncLedger, item: Entry, time_ms: int) -> bool:
     deadline = _milliseconds_in(item, "expires")
     if deadline is None or deadline > time_ms:
         return False
-    refreshes = await ledger.last(item.context, key=_refresh_key_of(item), limit=1)
-    return all((_milliseconds_in(entry, "expires") or 0) <= time_ms for entry in refreshes)
+    return (await deadline_of(ledger, item) or 0) <= time_ms
 
 
 def _refresh_key_of(item: Entry) -> str:

@@ -72,6 +72,11 @@ class Version:
         return NewEntry(self._key, text.encode(errors="backslashreplace"), metadata={"kind": kind, **metadata})
 
 
+def first_piece_of(text: str) -> str:
+    """Returns as much of an indexed text as the entry with its vector has."""
+    return text[: _PIECE_LENGTH + _PIECE_OVERLAP]
+
+
 def created_ns_of(entry: Entry) -> int:
     created = entry.metadata.get("created", "")
     return int(created) if re.fullmatch(r"[0-9]{1,19}", created) else entry.appended_at_ns

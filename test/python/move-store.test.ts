@@ -1,0 +1,3 @@
+import { testPytestFolder } from "./pytest-folder.ts";
+
+await testPytestFolder("move_store");
