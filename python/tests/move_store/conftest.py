@@ -2,8 +2,8 @@ import uuid
 
 import psycopg
 import pytest
-from store_sides import Sides
 
+from move_store.sides import Sides
 from support.postgres import find_programs, running_postgres
 
 

@@ -1,10 +1,10 @@
 """A second move, after either side has changed."""
 
 import pytest
-from store_sides import values_of
 
 from converge_ledger.langgraph import LedgerStore
 from converge_ledger.langgraph._move.store_log import StoreLog
+from move_store.sides import values_of
 
 _USER = ("users", "7")
 _OTHER = {"in": "back", "back": "in"}

@@ -4,10 +4,10 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
-from store_sides import values_of
 
 from converge_ledger.langgraph import LedgerStore
 from converge_ledger.move._job import MoveError
+from move_store.sides import values_of
 
 _NAMESPACES = [("users", "7"), ("users",), ("a/b", "%41 *?"), ("日本", "🙂"), ("@moved",), ("'\";--", "x" * 300)]
 _KEYS = ["", ".", "a.b/c", "%", "@v", "ключ\n", "k" * 600]

@@ -1,5 +1,10 @@
 """Searches by meaning after a move. The tests with PostgreSQL need pgvector."""
 
+import math
+import sqlite3
+from array import array
+from functools import partial
+
 import pytest
 
 from converge_ledger.langgraph import LedgerStore
@@ -11,6 +16,27 @@ _VALUES = {
     "g": {"text": "ggf"},
 }
 _QUERIES = ["ab", "cdd", "eeb", "gh"]
+
+
+class _WithoutExtensions(sqlite3.Connection):
+    """Has the one function of sqlite-vec that the store calls."""
+
+    def enable_load_extension(self, _):
+        pass
+
+    def load_extension(self, _):
+        def distance(*blobs):
+            one, other = (array("f", blob) for blob in blobs)
+            return 1 - sum(map(math.prod, zip(one, other, strict=True))) / math.hypot(*one) / math.hypot(*other)
+
+        self.create_function("vec_distance_cosine", 2, distance)
+
+
+@pytest.fixture(autouse=True)
+def _sqlite_vec(monkeypatch):
+    """Some builds of Python cannot load extensions of SQLite."""
+    if not hasattr(sqlite3.Connection, "enable_load_extension"):
+        monkeypatch.setattr(sqlite3, "connect", partial(sqlite3.connect, factory=_WithoutExtensions))
 
 
 def _embed(texts):

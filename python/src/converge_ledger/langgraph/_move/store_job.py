@@ -56,7 +56,9 @@ async def open_store_job(
         if is_back and not await log.exists():
             yield None
             return
-        async with open_tables(target if is_back else source, is_written=is_back and not options.compare_only) as tables:
+        async with open_tables(
+            target if is_back else source, is_written=is_back and not options.compare_only
+        ) as tables:
             if tables.is_foreign:
                 if is_back:
                     raise MoveError(f"{_FOREIGN}: give another database")
@@ -183,7 +185,9 @@ class _StoreJob(Job[ItemKey]):
         if base is None or base.digest != source.digest:
             raise DifferenceError("it was deleted in the target, and changed in the source: to copy it, give --restore")
         if base.expires_ms is not None and base.expires_ms <= now and not source.ends_by(now):
-            raise DifferenceError("it is gone in the target, and was refreshed in the source: to copy it, give --restore")
+            raise DifferenceError(
+                "it is gone in the target, and was refreshed in the source: to copy it, give --restore"
+            )
         return "deleted"
 
     async def _read(self, key: ItemKey) -> _Sides:
