@@ -45,10 +45,10 @@ class Sides:
         """Returns the source's store and the target's."""
         return (self.database, self.ledger) if direction == "in" else (self.ledger, self.database)
 
-    def move(self, direction, *flags, overwrite=False, **options):
+    def move(self, direction, *flags, **options):
         """Returns the counts that are not 0, or None if the source has no store."""
         add_store_arguments(parser := argparse.ArgumentParser())
-        arguments = parser.parse_args(["--store-prefix", self.prefix, *flags], argparse.Namespace(overwrite=overwrite))
+        arguments = parser.parse_args(["--store-prefix", self.prefix, *flags])
         addresses = [parse_address(each) for each in (self.address, self.url)][:: 1 if direction == "in" else -1]
 
         async def run():

@@ -33,7 +33,7 @@ def test_each_change_and_deletion_on_either_side(sides, first, direction):
     assert sides.move(direction) == {"copied": 2, "same": 3, "ahead": 1, "deleted": 1, "different": 3}
     expected = {"same": 0, "source": 1, "new": 1, "target": 2, "both": 2, "left-changed": 2, "own": 2}
     assert _numbers(target) == {**expected, "left": 0}
-    counts = sides.move(direction, overwrite=True, delete=True)
+    counts = sides.move(direction, "--overwrite", delete=True)
     assert counts == {"copied": 1, "removed": 1, "same": 4, "ahead": 1, "deleted": 1, "different": 1}
     assert _numbers(target) == {**expected, "both": 1}
     source.put(_USER, "left", {"n": 3})
@@ -52,7 +52,7 @@ def test_what_was_erased_in_the_ledger_does_not_come_back(file, ledger, first, h
     else:
         ledger.erase(file.ledger.context_of(_USER), "all" if how == "namespace" else 1, reason="request")
     file.database.put(_USER, "later", {"n": 2})
-    assert file.move("in", overwrite=True) == {"copied": 1, "same": 1, "deleted": 1}
+    assert file.move("in", "--overwrite") == {"copied": 1, "same": 1, "deleted": 1}
     assert file.move("back") == {"same": 1, "different": 1}
     assert file.move("in", restore=True) == {"copied": 1, "same": 2}
 

@@ -17,6 +17,7 @@ from converge_ledger.move._sessions.marks import Marks
 
 from .psycopg_database import PsycopgDatabase
 from .serializers import serializers_for
+from .store_job import add_store_arguments, open_store_job
 from .tables import PostgresTables, SqliteTables
 from .thread_job import ThreadJob
 
@@ -35,6 +36,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--allow-plain", action="store_true", help="accept plain data for an object that LangGraph cannot rebuild"
     )
+    add_store_arguments(parser)
 
 
 @asynccontextmanager
@@ -44,9 +46,10 @@ async def open_jobs(
     async with AsyncExitStack() as stack:
         jobs: list[Job[Any] | None] = [
             await stack.enter_async_context(_open_thread_job(source, target, options, arguments)),
+            await stack.enter_async_context(open_store_job(source, target, options, arguments)),
         ]
         if not any(jobs):
-            raise MoveError("the database has no tables of LangGraph: give the one that its checkpointer uses")
+            raise MoveError("the database has no tables of LangGraph: give the one that its checkpointer or store uses")
         yield [job for job in jobs if job]
 
 

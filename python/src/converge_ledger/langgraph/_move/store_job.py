@@ -39,6 +39,9 @@ def add_store_arguments(parser: argparse.ArgumentParser) -> None:
     add("--store-prefix", default="langgraph-store/", help="LedgerStore's prefix; default %(default)s")
     add("--index-fields", action="append", metavar="PATH", help="one of the store's index['fields']; can be repeated")
     add("--vector-model", default="langgraph", help="LedgerStore's vector_model; default %(default)s")
+    add(
+        "--overwrite", action="store_true", help="where both sides have changed an item of the store, take the source's"
+    )
 
 
 @asynccontextmanager

@@ -9,13 +9,13 @@ from array import array
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
 from datetime import datetime, timedelta, timezone
-from importlib.util import find_spec
 
 from converge_ledger.move._address import Address
 from converge_ledger.move._job import MoveError
 from converge_ledger.move._sessions.database import Database, Transaction, open_database
 from converge_ledger.move._sessions.marks import Marks
 
+from .psycopg_database import PsycopgDatabase
 from .store_item import Item, ItemKey, Mark, whole_minutes
 from .store_keys import Change
 from .store_vectors import Vectors, indexed_texts, vectors_by_field
@@ -162,7 +162,6 @@ class StoreTables:
             with PostgresStore.from_conn_string(self._address.location) as store:
                 store.setup()
         else:
-            _require("sqlite")
             from langgraph.store.sqlite import SqliteStore
 
             with closing(sqlite3.connect(self._database.location, isolation_level=None)) as connection:
@@ -181,11 +180,10 @@ async def open_tables(address: Address, *, is_written: bool) -> AsyncIterator[St
     """Creates the store's tables if they are to be written."""
     database: Database
     if address.kind == "postgres":
-        _require("postgres")
-        from .store_postgres import PostgresDatabase
-
-        database = PostgresDatabase()
-        await database.connect(address.location)
+        database = PsycopgDatabase(address.location, is_written=False)
+        # The location ends with the checkpointer's table, which may come and go while the store stays the same.
+        [[schema]] = await database.rows("SELECT current_schema()")
+        database.location = f"{database.location.rpartition('/')[0]}/{schema}"
     else:
         database = open_database(address, is_written=is_written)
     try:
@@ -194,11 +192,6 @@ async def open_tables(address: Address, *, is_written: bool) -> AsyncIterator[St
         yield tables
     finally:
         await database.close()
-
-
-def _require(kind: str) -> None:
-    if not find_spec(f"langgraph.store.{kind}"):
-        raise MoveError(f"this database needs another package: install langgraph-checkpoint-{kind}")
 
 
 def _row_key_of(key: ItemKey) -> dict[str, object]:
