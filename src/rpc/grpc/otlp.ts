@@ -84,7 +84,14 @@ async function httpRequestOf(stream: Stream): Promise<Request> {
   headers.set("content-length", String(length));
   headers.set("content-encoding", encoding);
   const message = exactly(length, start.subarray(frameHeaderBytes), body);
-  return new Request(url, { method, headers, signal, body: ReadableStream.from(message) });
+  const pieces = new ReadableStream<Uint8Array>({
+    async pull(controller) {
+      const next = await message.next();
+      if (next.done) controller.close();
+      else controller.enqueue(next.value);
+    },
+  });
+  return new Request(url, { method, headers, signal, body: pieces });
 }
 
 async function* exactly(
