@@ -5,6 +5,7 @@ import pytest
 
 from move_store.sides import Sides
 from support.postgres import find_programs, running_postgres
+from support.samples import seeds
 
 
 @pytest.fixture(scope="session")
@@ -37,8 +38,9 @@ def new_sides(request, tmp_path, url, prefix):
         each.close()
 
 
-@pytest.fixture(params=["sqlite", "postgres"])
+@pytest.fixture(params=[("postgres", "sqlite")[at] for at in seeds(1, release=2, long=2)])
 def sides(request, new_sides):
+    """The release tier repeats a test on SQLite."""
     return new_sides(request.param)
 
 

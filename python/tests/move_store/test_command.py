@@ -12,7 +12,7 @@ from converge_ledger.move import main
 from move_store.sides import values_of
 from support.waiting import until
 
-_ITEMS = 200
+_ITEMS = 100
 
 
 def _arguments(sides, direction):

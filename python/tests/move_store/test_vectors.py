@@ -61,6 +61,7 @@ def _scores(store):
 
 
 @pytest.mark.parametrize("fields", [["$"], ["text", "more.tags[*]"]])
+@pytest.mark.parametrize("sides", ["sqlite", "postgres"], indirect=True)
 def test_vectors_go_in_and_back(sides, new_sides, fields, capsys):
     source = _indexed(sides, fields)
     for key, value in _VALUES.items():
@@ -96,6 +97,7 @@ def test_vectors_of_nested_fields_need_their_paths(file, capsys):
     assert _scores(target) == pytest.approx(_scores(source), abs=0.01)
 
 
+@pytest.mark.parametrize("sides", ["sqlite", "postgres"], indirect=True)
 def test_vectors_of_an_earlier_version_are_left_behind(sides):
     source = _indexed(sides, ["text"])
     source.put(_NOTES, "a", {"text": "aaa"})

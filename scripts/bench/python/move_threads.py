@@ -43,12 +43,12 @@ def fill(saver: Any, tables: list[str], threads: int) -> None:
     saver.conn.commit()
 
 
-def measure(source: str, target: str, prefix: str) -> dict[str, Any]:
+def measure(source: str, target: str, prefix: str, flag: str = "--prefix") -> dict[str, Any]:
     start, before = time.monotonic(), os.times()
-    command = [sys.executable, "-c", _MOVE, "langgraph", source, target, "--prefix", prefix]
+    command = [sys.executable, "-c", _MOVE, "langgraph", source, target, flag, prefix]
     *results, peak = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()
     return {
-        "result": results[0],
+        "result": results[-1],
         "seconds": round(time.monotonic() - start, 1),
         "cpuSeconds": round(sum(os.times()[2:4]) - sum(before[2:4]), 1),
         "peakMiB": round(int(peak) / 1024),
@@ -66,4 +66,5 @@ def main(url: str, threads: str, postgres: str = "") -> None:
         print(json.dumps({"back": measure(url, f"{folder}/back.db", prefix)}))
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -110,7 +110,7 @@ class StoreLog:
 
     async def marks(self, key: ItemKey) -> dict[str, Mark]:
         """Returns the newest mark of each origin, the oldest of them first."""
-        marks = {}
+        marks: dict[str, Mark] = {}
         async for entry in self.ledger.get(self.prefix + _MARKS, key=digest_of(key)):
             marks.pop(entry.metadata[MOVED], None)
             marks[entry.metadata[MOVED]] = Mark(*entry.json())
