@@ -1,6 +1,6 @@
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
-import { orAborted } from "../tasks/or-aborted.ts";
+import { delayUnlessAborted } from "../tasks/delay.ts";
 import type { PageCost } from "./verification-page.ts";
 
 /** How far a scrub may get ahead of its rate, so that it need not wake up for every page. */
@@ -86,10 +86,7 @@ export class ScrubPace {
 
   /** Resolves after `ms`, or earlier if the signal fires. */
   async wait(ms: number): Promise<void> {
-    if (this.#signal.aborted) return;
-    const over = Promise.withResolvers<void>();
-    const cancel = this.#clock.after(ms, over.resolve);
-    await orAborted(over.promise, this.#signal).catch(cancel);
+    if (!this.#signal.aborted) await delayUnlessAborted(this.#clock, ms, this.#signal);
   }
 
   /** Rests at least one turn of the event loop, and returns how much longer it took than asked. */

@@ -12,7 +12,7 @@ import type { Clock } from "../core/ports.ts";
 import { type ChangeParts, changedIds } from "../ledger/changed-contexts.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
-import { orAborted } from "../tasks/or-aborted.ts";
+import { delayUnlessAborted } from "../tasks/delay.ts";
 
 /** When to examine a context again unless it changes. `handled` is `never` after useful work. */
 export type Due = bigint | "never" | "handled";
@@ -203,11 +203,9 @@ export class ContextSchedule {
   }
 
   async #pause(pauseMs: number, signal: AbortSignal): Promise<void> {
-    const over = Promise.withResolvers<void>();
     const { clock, pausing } = this.#parts;
-    const cancel = clock.after(pauseMs, over.resolve);
     pausing.rounds += 1;
-    await orAborted(over.promise, signal).catch(cancel);
+    await delayUnlessAborted(clock, pauseMs, signal);
     pausing.rounds -= 1;
   }
 

@@ -17,7 +17,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { open } from "node:fs/promises";
+import { open, rename, rm } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { fileText } from "../core/text-file.ts";
 
@@ -108,6 +108,31 @@ export async function writeDurably(
   await using file = await open(path, flags, 0o600);
   await file.writeFile(contents);
   await file.sync();
+}
+
+/** Writes the file `draft` and renames it to `path`, which after a crash has its old contents or all of the new. */
+export async function replaceDurably(
+  path: string,
+  draft: string,
+  flags: "w" | "wx",
+  contents: Uint8Array | string,
+): Promise<void> {
+  try {
+    await writeDurably(draft, flags, contents);
+    await rename(draft, path);
+  } catch (error) {
+    // Where nothing can be written, nothing can be removed.
+    await rm(draft, { force: true }).catch(() => {});
+    throw error;
+  }
+  await syncDirectoryAsync(dirname(path));
+}
+
+/** Like {@link syncDirectory}, without holding the event loop. */
+export async function syncDirectoryAsync(directory: string): Promise<void> {
+  if (process.platform === "win32") return;
+  await using handle = await open(directory, constants.O_RDONLY);
+  await handle.sync();
 }
 
 /**

@@ -14,6 +14,7 @@ import { firstGeneration, isAboveItsLog, parseContextOrigin } from "../proofs/tl
 import { formatPolicy, meetsQuorum, type Policy, type Witness } from "../proofs/tlog/policy.ts";
 import { parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import { type CosignedContext, noWitnessPolicy } from "../proofs/two-step-proofs.ts";
+import { delay } from "../tasks/delay.ts";
 import { KeyedSerialQueue } from "../tasks/serial.ts";
 import { type Answers, askWitness, type Outcome, questionOf, withCosignatures } from "./ask-witness.ts";
 import { withDeadline } from "./call-outsider.ts";
@@ -76,8 +77,7 @@ export class ContextCosigning {
         this.#awayUntilMs.clear();
         const isBehind = outcome.answers.some(([, { kind }]) => kind === "ahead");
         if (!(isBehind || hadLeftOut) || attempt === attemptsMax || signal.aborted) return outcome;
-        if (outcome.kind === "diverged")
-          await new Promise<void>((resolve) => this.#parts.clock.after(catchUpMs, resolve));
+        if (outcome.kind === "diverged") await delay(this.#parts.clock, catchUpMs);
       }
     });
   }

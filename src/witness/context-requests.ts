@@ -10,6 +10,7 @@ import type { Clock } from "../core/ports.ts";
 import { refused } from "../core/reasons.ts";
 import { type Holder, SharedPool } from "../core/shared-pool.ts";
 import type { CosignedContext } from "../proofs/two-step-proofs.ts";
+import { delay } from "../tasks/delay.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
 import { KeyedSerialQueue, SerialQueue } from "../tasks/serial.ts";
 import { type ContextCosigning, type ContextOutcome, faultsIn } from "./context-cosigning.ts";
@@ -69,22 +70,18 @@ export class ContextRequests {
     }
     await this.#pace.run(async () => {
       cut.throwIfAborted();
-      await this.#after(requestGapMs);
+      await delay(this.#parts.clock, requestGapMs);
     });
     // Not `cut`: other callers share the answer.
     const checkpoint = this.#parts.contexts
       .cosign(contextId, new AbortController().signal)
       .then(checkpointOf);
     const expire = async (): Promise<void> => {
-      await this.#after(contextGapMs);
+      await delay(this.#parts.clock, contextGapMs);
       this.#recent.delete(contextId);
     };
     this.#recent.set(contextId, { checkpoint, expired: checkpoint.then(expire, expire) });
     return await checkpoint;
-  }
-
-  #after(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#parts.clock.after(ms, resolve));
   }
 }
 

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { unlessMissing } from "../system/file-access.ts";
-import { writeDurably } from "../system/replace-file.ts";
+import { replaceDurably, syncDirectoryAsync } from "../system/replace-file.ts";
 
 /** The key of this node as a witness. It is good only together with the newest state of every log. */
 export const keyFile = "witness.key";
@@ -31,20 +31,11 @@ export class WitnessFiles {
   /** Resolves when the text is on disk. After a crash the file has its old content or all of the new. One call at a time for a name. */
   async write(name: string, text: string): Promise<void> {
     const made = await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    if (made !== undefined) await syncFolder(dirname(this.#folder));
-    const written = this.pathOf(`${name}.new`);
-    await writeDurably(written, "w", text);
-    await rename(written, this.pathOf(name));
-    await syncFolder(this.#folder);
+    if (made !== undefined) await syncDirectoryAsync(dirname(this.#folder));
+    await replaceDurably(this.pathOf(name), this.pathOf(`${name}.new`), "w", text);
   }
 
   async remove(name: string): Promise<void> {
     await rm(this.pathOf(name), { force: true });
   }
-}
-
-async function syncFolder(path: string): Promise<void> {
-  if (process.platform === "win32") return;
-  await using folder = await open(path, "r");
-  await folder.sync();
 }

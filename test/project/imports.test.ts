@@ -36,7 +36,7 @@ const rules: Readonly<Record<string, Rule>> = {
   erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
   proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
   snapshots: { mayUse: ["core", "ledger", "proofs", "damage", "tasks"], packages: none },
-  damage: { mayUse: ["core", "ledger", "proofs", "store", "tasks/or-aborted.ts"], packages: ["node:"] },
+  damage: { mayUse: ["core", "ledger", "proofs", "store", "tasks/delay.ts"], packages: ["node:"] },
   store: {
     mayUse: [
       "core",

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
-import { mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { systemErrorText } from "../../core/errors.ts";
 import { unlessMissing } from "../../system/file-access.ts";
-import { syncDirectory, writeDurably } from "../../system/replace-file.ts";
+import { replaceDurably, syncDirectory } from "../../system/replace-file.ts";
 import type { Place } from "./place.ts";
 
 export function directoryPlace(directory: string): Place {
@@ -29,15 +29,7 @@ export function directoryPlace(directory: string): Place {
       at("write", name, async (path) => {
         const made = await mkdir(directory, { recursive: true, mode: 0o700 });
         if (made !== undefined) syncDirectory(dirname(made));
-        const partial = `${path}.partial`;
-        try {
-          await writeDurably(partial, "wx", bytes);
-          await rename(partial, path);
-        } catch (error) {
-          await rm(partial, { force: true });
-          throw error;
-        }
-        syncDirectory(directory);
+        await replaceDurably(path, `${path}.partial`, "wx", bytes);
       }),
     async remove(names) {
       for (const name of names) await at("delete", name, (path) => rm(path, { force: true }));

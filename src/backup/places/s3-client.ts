@@ -10,7 +10,7 @@ import { type Backoff, backoffMs } from "../../core/backoff.ts";
 import { defined } from "../../core/defined.ts";
 import { asError } from "../../core/errors.ts";
 import type { Clock } from "../../core/ports.ts";
-import { orAborted } from "../../tasks/or-aborted.ts";
+import { delayUnlessAborted } from "../../tasks/delay.ts";
 import type { Waiting } from "./place.ts";
 import { readFailure, type S3Failure } from "./s3-answers.ts";
 import type { S3Settings } from "./s3-settings.ts";
@@ -82,7 +82,8 @@ export class S3Client {
         );
       if (kind === "silent") missedDeadlines += 1;
       this.#notice(`${problem}; trying again`);
-      await this.#pause(retryAfterMs + backoffMs(backoff, attempts, Math.random), signal);
+      await delayUnlessAborted(this.#clock, retryAfterMs + backoffMs(backoff, attempts, Math.random), signal);
+      signal.throwIfAborted();
     }
   }
 
@@ -154,12 +155,6 @@ export class S3Client {
       cache: this.#signingKeys,
       ...defined({ sessionToken }),
     }).sign();
-  }
-
-  async #pause(ms: number, signal: AbortSignal): Promise<void> {
-    const over = Promise.withResolvers<void>();
-    const cancel = this.#clock.after(ms, over.resolve);
-    await orAborted(over.promise, signal).finally(cancel);
   }
 
   #notice(message: string): void {

@@ -2,10 +2,10 @@ import type { OrderPage } from "../../ledger/order/local-order.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
+import { delay } from "../../tasks/delay.ts";
 import { FairQueue } from "../../tasks/fair-queue.ts";
 import { type AskedCall, askNode } from "../forwarding/call-codecs.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
-import { delay } from "../replication/parts.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { NodeOrder, OrderPlace } from "./node-order.ts";
 import {

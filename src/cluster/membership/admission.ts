@@ -1,11 +1,11 @@
 import type { MemberTags } from "./member.ts";
 import type { RunFile } from "../peers/run-file.ts";
-import { delay } from "../replication/parts.ts";
 import { isNobodyThere } from "../rules/failures.ts";
 import { passed, type PlacedRun, type Run, type RunClaim, type RunVerdict } from "../rules/runs.ts";
 import { asError, LedgerError } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
+import { delay } from "../../tasks/delay.ts";
 
 /** How this node asks others; there is none while its part in the cluster restarts. */
 export interface AdmissionWays {

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { constants } from "node:fs";
-import { open, readFile, rename, rm, stat } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { asError, errorCode } from "../../core/errors.ts";
 import { assert } from "../../core/assert.ts";
 import { limits } from "../../core/limits.ts";
+import { replaceDurably, writeDurably } from "../../system/replace-file.ts";
 import { singleFlight } from "../../tasks/serial.ts";
 import type { MemberTags } from "../membership/member.ts";
 import { type Lineage, type PlacedRun, type Run, RunRegister } from "../rules/runs.ts";
@@ -102,7 +102,7 @@ export class RunFile {
     const text = json.padEnd(Math.ceil(json.length / blockBytes) * blockBytes);
     if (text === this.#written) return;
     try {
-      await this.#replace(text);
+      await replaceDurably(this.#path, `${this.#path}.new`, "w", text);
     } catch (error) {
       // A node whose disk is full takes part, so that its clients can read: what it has is enough, if it need not grow.
       const isFull = ["ENOSPC", "EDQUOT"].includes(errorCode(error));
@@ -112,25 +112,6 @@ export class RunFile {
     }
     this.#written = text;
   }
-
-  async #replace(text: string): Promise<void> {
-    const written = `${this.#path}.new`;
-    try {
-      await writeDurably(written, "w", text);
-      await rename(written, this.#path);
-    } catch (error) {
-      // Where nothing can be written, nothing can be removed.
-      await rm(written, { force: true }).catch(() => undefined);
-      throw error;
-    }
-    await syncDirectory(this.directory);
-  }
-}
-
-async function writeDurably(path: string, flags: string, text: string): Promise<void> {
-  await using file = await open(path, flags, 0o600);
-  await file.writeFile(text);
-  await file.sync();
 }
 
 /** Returns what a file says, or nothing and why if it is no such file. */
@@ -145,10 +126,4 @@ function contentOf(text: string | undefined): Content & { readonly damage?: stri
   } catch (error) {
     return { ...nothing, damage: asError(error).message };
   }
-}
-
-async function syncDirectory(directory: string): Promise<void> {
-  if (process.platform === "win32") return;
-  await using handle = await open(directory, constants.O_RDONLY);
-  await handle.sync();
 }

@@ -3,7 +3,7 @@ import { commonPrefix, moved, peerDamaged } from "./difference.ts";
 import type { Follower } from "./follower.ts";
 import { packedHashes } from "./incoming-rows.ts";
 import type { LocalCopy } from "./local-copy.ts";
-import { delay, fewEntries } from "./parts.ts";
+import { fewEntries } from "./parts.ts";
 import { compareEpochs, type Epoch, sameEpoch } from "../rules/epoch.ts";
 import type { AdoptRequest, PeerRow } from "../rules/peer-messages.ts";
 import type { ForkRecord, Replica } from "../store/tables.ts";
@@ -12,6 +12,7 @@ import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { frontierRoot } from "../../proofs/merkle/frontier.ts";
+import { delay } from "../../tasks/delay.ts";
 
 /**
  * Takes the history of another node: finds where it parts from this node's, archives what is beyond, and pulls the rest,

@@ -2,13 +2,14 @@ import { compareEpochs } from "../rules/epoch.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
 import type { Follower } from "./follower.ts";
-import { delay, fewEntries, replicationTiming } from "./parts.ts";
+import { fewEntries, replicationTiming } from "./parts.ts";
 import { askForPromises } from "./promise-round.ts";
 import { deposed, notHome, tooFewHolders } from "./refusals.ts";
 import type { HolderChange } from "../rules/holder-change.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { Position } from "../rules/peer-messages.ts";
 import { nextEpoch } from "../rules/takeover.ts";
+import { delay } from "../../tasks/delay.ts";
 
 /** Copies that a newcomer makes of a context that grows. */
 const copiesMax = 8;

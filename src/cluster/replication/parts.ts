@@ -61,13 +61,6 @@ export const replicationTiming = {
 /** What may be missing of a copy when a takeover or a change of holders begins: appends wait while that is fetched. */
 export const fewEntries = 1000;
 
-/** Resolves after `ms`. */
-export function delay(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.after(ms, resolve);
-  });
-}
-
 /** Notes why something was not done that is tried again, or goes on without. */
 export function logFailure(log: Log, text: string, error: unknown, facts: Record<string, string> = {}): void {
   log.debug(text, { ...facts, error: asError(error).message });

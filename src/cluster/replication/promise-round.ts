@@ -1,11 +1,12 @@
 import { compareEpochs, type Epoch } from "../rules/epoch.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
 import { checkNobodyHas, Locations } from "./locations.ts";
-import { delay, type ReplicationParts, replicationTiming } from "./parts.ts";
+import { type ReplicationParts, replicationTiming } from "./parts.ts";
 import { deposed, notHome, tooFewHolders, unheard } from "./refusals.ts";
 import { bestCandidate, type Candidate, PromiseCount } from "../rules/takeover.ts";
 import { hasBegun, sameHolders, type Terms } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
+import { delay } from "../../tasks/delay.ts";
 
 /** Changes of holders that one round follows. */
 const changesMax = 4;

@@ -1,7 +1,7 @@
 import type { ContextReplica } from "./context-replica.ts";
 import { commonPrefix } from "./difference.ts";
 import type { Locations } from "./locations.ts";
-import { askHolding, delay, logFailure, pagesOf, type ReplicationInside } from "./parts.ts";
+import { askHolding, logFailure, pagesOf, type ReplicationInside } from "./parts.ts";
 import { compareEpochs, noEpoch } from "../rules/epoch.ts";
 import { nextHolderChange } from "../rules/holder-change.ts";
 import type { Holding } from "../rules/peer-messages.ts";
@@ -10,6 +10,7 @@ import { compareHistories } from "../rules/takeover.ts";
 import { hasBegun, type Terms } from "../rules/terms.ts";
 import { type ClusterView, homeOf, stayingNodes } from "../rules/view.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import { delay } from "../../tasks/delay.ts";
 
 export const rebalancerTiming = {
   /** After a change of the cluster, so that a restart is not one. */

@@ -9,7 +9,6 @@ import { copiesRequired } from "../../core/write-copies.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import {
   askHolding,
-  delay,
   logFailure,
   type ReplicationInside,
   type ReplicationParts,
@@ -18,6 +17,7 @@ import {
   type RetryBounds,
 } from "./parts.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
+import { delay } from "../../tasks/delay.ts";
 
 /** How soon what could not be repaired is tried again, and what repair leaves to clients. */
 export interface RepairTiming extends RetryBounds {

@@ -7,7 +7,7 @@ import { ContextReplica, learnFrom } from "./context-replica.ts";
 import { ForkExchange } from "./fork-exchange.ts";
 import { claimOf, Locations, placedHolders } from "./locations.ts";
 import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
-import { askHolding, delay, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
+import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
 import { PeerPipe } from "./peer-pipe.ts";
 import { PlacedCopies } from "./placed-copies.ts";
 import { Rebalancer } from "./rebalancer.ts";
@@ -21,6 +21,7 @@ import { homeOf } from "../rules/view.ts";
 import { LedgerError } from "../../core/errors.ts";
 import type { ContextState } from "../../ledger/context-state.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
+import { delay } from "../../tasks/delay.ts";
 
 /** Where the entries of a context get their place, as this node sees it. */
 export type Route = { readonly kind: "here" } | { readonly kind: "there"; readonly nodeId: string };

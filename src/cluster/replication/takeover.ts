@@ -6,7 +6,7 @@ import { promisesRequired } from "../../core/write-copies.ts";
 import { hasReason } from "../rules/failures.ts";
 import { commonPrefix } from "./difference.ts";
 import type { Follower } from "./follower.ts";
-import { askHolding, delay, fewEntries, logFailure, replicationTiming } from "./parts.ts";
+import { askHolding, fewEntries, logFailure, replicationTiming } from "./parts.ts";
 import {
   askEverybody,
   askForPromises,
@@ -20,6 +20,7 @@ import type { Holding } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, nextEpoch } from "../rules/takeover.ts";
 import { promisedTo, sameHolders, termsOf } from "../rules/terms.ts";
 import { homeOf, othersAlive } from "../rules/view.ts";
+import { delay } from "../../tasks/delay.ts";
 
 const attemptsMax = 4;
 
