@@ -6,16 +6,17 @@
 
 import { LogCopier, logText } from "../copy/log-copier.ts";
 import { entryOf, erasureIn } from "../core/erasure.ts";
-import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
+import type { Hasher } from "../core/hasher.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readHeadRecord } from "../damage/read-head-record.ts";
 import { logPages, pagesOf } from "../damage/stored-rows.ts";
 import { verifyStore } from "../damage/verify-data.ts";
+import { extendedTo } from "../damage/verify-head-leaves.ts";
 import { carryOutOffline } from "../erasure/carry-out-offline.ts";
 import { type File, PieceSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
 import { type Head, nodeLogId, type Store, type StoredEntry, type WholeStore } from "../ledger/store-port.ts";
-import { frontierRoot } from "../proofs/merkle/frontier.ts";
+import { emptyFrontier, frontierRoot } from "../proofs/merkle/frontier.ts";
 import { emptyRoot } from "../proofs/merkle/tree-profile.ts";
 import type { Progress } from "./backup-tools.ts";
 import { newestSmall } from "./piece-merger.ts";
@@ -31,7 +32,6 @@ interface Filling {
 }
 
 const contextsPerPage = 1000;
-const hashesPerRead = 4096;
 
 /** Continues after what the store has. Returns the greatest generation that any log was signed in. */
 export async function fillStore(filling: Filling): Promise<number> {
@@ -144,12 +144,8 @@ async function hasOnlyRemovalsAfter(saved: SavedLog, store: Store, hasher: Hashe
     saved.contextId === accessContextId ? entryOf(row)?.key === revokedKey : erasureIn(row) !== undefined;
   for await (const rows of pagesOf(store, { log: head.log, after: size, through: head.latest }))
     if (!rows.every(isRemoval)) return false;
-  let frontier: Frontier = { size: 0, subtrees: new Uint8Array() };
-  while (frontier.size < size) {
-    const count = Math.min(hashesPerRead, size - frontier.size);
-    const hashes = await store.contentHashes(head.log, frontier.size + 1, count);
-    if (hashes.length < hashBytes) return false;
-    frontier = hasher.extend(frontier, hashes, "rfc6962");
-  }
-  return sameBytes(frontierRoot(frontier, "rfc6962", hasher), rootOf(saved, hasher));
+  const frontier = await extendedTo({ store, hasher }, head.log, emptyFrontier, size);
+  return (
+    frontier !== undefined && sameBytes(frontierRoot(frontier, "rfc6962", hasher), rootOf(saved, hasher))
+  );
 }

@@ -2,7 +2,7 @@ import { accountsFor, erasureIn, erasureKey, type RecordedErasure } from "../cor
 import type { ErasedMark } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
 import type { ReadRange, Store } from "../ledger/store-port.ts";
-import { isDamage } from "./verification-page.ts";
+import { unlessDamage } from "./verification-page.ts";
 import type { Verdict } from "./verification-rows.ts";
 
 /** Yields the erasure records in a range of a log. Throws StoreError. */
@@ -38,27 +38,20 @@ export class ErasureRecords {
     for (const { sequence, content, problem } of verdicts) {
       const mark = content?.erased;
       if (mark === undefined || problem !== undefined || accountsFor(this.#last, sequence, mark)) continue;
-      this.#hasFound = !(await this.#find(sequence, mark));
+      this.#hasFound = (await this.#find(sequence, mark).catch(unlessDamage)) !== true;
       if (this.#hasFound) return sequence;
     }
     return undefined;
   }
 
   async #find(sequence: number, mark: ErasedMark): Promise<boolean> {
-    try {
-      // A record that was re-appended after a fork is elsewhere than the tombstone says.
-      for (const after of [Math.max(sequence, Number(mark.recordSequence) - 1), sequence]) {
-        for await (const erasure of erasuresOf(this.#store, {
-          log: this.#log,
-          after,
-          through: limits.sequenceMax,
-        })) {
-          this.#last = erasure;
-          if (accountsFor(erasure, sequence, mark)) return true;
-        }
+    // A record that was re-appended after a fork is elsewhere than the tombstone says.
+    for (const after of [Math.max(sequence, Number(mark.recordSequence) - 1), sequence]) {
+      const range = { log: this.#log, after, through: limits.sequenceMax };
+      for await (const erasure of erasuresOf(this.#store, range)) {
+        this.#last = erasure;
+        if (accountsFor(erasure, sequence, mark)) return true;
       }
-    } catch (error) {
-      if (!isDamage(error)) throw error;
     }
     return false;
   }

@@ -11,7 +11,7 @@ import type { LedgerInside } from "../ledger/ledger.ts";
 import { type AuditPace, orderFault } from "./order-audit.ts";
 import { ScrubPace, turnEntries, weightOf, workOf } from "./scrub-pace.ts";
 import { randomStart } from "./scrub-start.ts";
-import { isDamage } from "./verification-page.ts";
+import { isDamage, unlessDamage } from "./verification-page.ts";
 import type { DamageObserver } from "../ledger/observer.ts";
 import {
   nodeLogId,
@@ -123,6 +123,7 @@ export class Scrubber {
     await this.#untilDone(() => damage.load());
     if (entriesPerSecond === 0) return;
     // Processes that live shorter than a walk would otherwise always see the same contexts.
+    // The walk reports a list that cannot be read.
     const start = await this.#untilDone(() => randomStart(store, random).catch(unlessDamage));
     if (start !== undefined) await this.#walk(start);
     while (!this.#isStopped) {
@@ -274,10 +275,4 @@ export function* inTurns(contexts: readonly StoredContext[]): Generator<StoredCo
     weight += more;
   }
   if (turn.length > 0) yield turn;
-}
-
-/** The walk reports a list that cannot be read. */
-function unlessDamage(error: unknown): undefined {
-  if (!isDamage(error)) throw error;
-  return undefined;
 }

@@ -7,14 +7,15 @@ import {
   type StoredEntry,
 } from "../ledger/store-port.ts";
 
+export const pageBounds = { entriesMax: limits.readPageEntries, bytesMax: limits.readPageBytes };
+
 /** Yields a range of a log in pages. Throws StoreError. */
 export async function* pagesOf(
   store: Pick<Store, "read">,
   range: Pick<ReadRange, "log" | "after" | "through" | "key">,
 ): AsyncGenerator<StoredEntry[], void> {
-  const page = { entriesMax: limits.readPageEntries, bytesMax: limits.readPageBytes };
   for (let { after } = range; after < range.through;) {
-    const rows = await store.read({ ...range, ...page, after });
+    const rows = await store.read({ ...range, ...pageBounds, after });
     if (rows.length > 0) yield rows;
     after = rows.at(-1)?.sequence ?? range.through;
   }

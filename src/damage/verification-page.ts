@@ -9,6 +9,7 @@ import { isTombstone, tombstoneKey } from "../core/erasure.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
+import { pageBounds } from "./stored-rows.ts";
 import { isWellFormed, judgeRows, noHash, type Verdict } from "./verification-rows.ts";
 import { type MayReadTogether, readTogether } from "./read-together.ts";
 import { oneEntry, type ReadRange, type Store, type StoredEntry, StoreError } from "../ledger/store-port.ts";
@@ -28,18 +29,10 @@ export async function readRawPage(store: Pick<Store, "read">, range: PageRange):
   const { log, after, forErasure = false } = range;
   const through = Math.min(range.through, after + limits.readPageEntries);
   const page = { log, after, through, forErasure };
-  try {
-    const rows = await store.read({
-      ...page,
-      entriesMax: limits.readPageEntries,
-      bytesMax: limits.readPageBytes,
-    });
-    // A page without rows is one whose rows are missing; a short one may have been cut at its size.
-    return { through: rows.at(-1)?.sequence ?? through, rows, unreadable: new Map() };
-  } catch (error) {
-    if (!isDamage(error)) throw error;
-    return readRowByRow(store, page);
-  }
+  const rows = await store.read({ ...page, ...pageBounds }).catch(unlessDamage);
+  if (rows === undefined) return readRowByRow(store, page);
+  // A page without rows is one whose rows are missing; a short one may have been cut at its size.
+  return { through: rows.at(-1)?.sequence ?? through, rows, unreadable: new Map() };
 }
 
 /** Returns verdicts on all sequences of a page, in their order. */
@@ -66,7 +59,13 @@ export function isDamage(error: unknown): error is StoreError {
   return error instanceof StoreError && error.failure === "io";
 }
 
-/** Likewise, for what became of such an error on its way out of the ledger. */
+/** For `catch` of a read: returns undefined if it has met damage, and throws other errors again. */
+export function unlessDamage(error: unknown): undefined {
+  if (!isDamage(error)) throw error;
+  return undefined;
+}
+
+/** Like {@link isDamage}, for what became of such an error on its way out of the ledger. */
 export function isFromDamage(error: unknown): boolean {
   return error instanceof LedgerError && isDamage(error.cause);
 }

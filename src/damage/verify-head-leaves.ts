@@ -28,7 +28,7 @@ const hashesPerRead = 4096;
 export async function* verifyHeadLeaves(
   parts: HeadLeavesParts,
 ): AsyncGenerator<{ readonly sequence: number; readonly detail: string }, void> {
-  const { store, hasher, contextId, head, generation } = parts;
+  const { hasher, contextId, head, generation } = parts;
   let frontier: Frontier = emptyFrontier;
   for await (const { sequence, record } of leavesOf(parts)) {
     const { size, root } = record;
@@ -40,7 +40,7 @@ export async function* verifyHeadLeaves(
     else if (size < frontier.size)
       yield { sequence, detail: `${said}, and a leaf before it says ${frontier.size}` };
     else {
-      const grown = await extendTo(size);
+      const grown = await extendedTo(parts, head.log, frontier, size);
       // The missing entry is a finding of the context itself.
       if (grown === undefined) return;
       frontier = grown;
@@ -49,17 +49,23 @@ export async function* verifyHeadLeaves(
         yield { sequence, detail: `${said} with the root ${hex(root)}, and their root is ${hex(actual)}` };
     }
   }
+}
 
-  async function extendTo(size: number): Promise<Frontier | undefined> {
-    let grown = frontier;
-    while (grown.size < size) {
-      const count = Math.min(hashesPerRead, size - grown.size);
-      const hashes = await store.contentHashes(head.log, grown.size + 1, count);
-      if (hashes.length < hashBytes * count) return undefined;
-      grown = hasher.extend(grown, hashes, "rfc6962");
-    }
-    return grown;
+/** Returns the frontier of a log at a greater size; undefined if a content hash is missing. */
+export async function extendedTo(
+  { store, hasher }: Pick<HeadLeavesParts, "store" | "hasher">,
+  log: number,
+  frontier: Frontier,
+  size: number,
+): Promise<Frontier | undefined> {
+  let grown = frontier;
+  while (grown.size < size) {
+    const count = Math.min(hashesPerRead, size - grown.size);
+    const hashes = await store.contentHashes(log, grown.size + 1, count);
+    if (hashes.length < hashBytes * count) return undefined;
+    grown = hasher.extend(grown, hashes, "rfc6962");
   }
+  return grown;
 }
 
 /** Yields what the log of logs has of a context; records that cannot be read are findings of the log of logs itself. */

@@ -138,12 +138,9 @@ export class Eraser {
   }
 
   #once(state: ErasedContext, pending: PendingErasure, signal: AbortSignal): Promise<Pass | undefined> {
-    const name = `${pending.log} ${pending.sequence}`;
-    const running =
-      this.#running.get(name) ??
-      this.#overwrite(state, pending, signal).finally(() => this.#running.delete(name));
-    this.#running.set(name, running);
-    return running;
+    return this.#running.getOrInsertComputed(`${pending.log} ${pending.sequence}`, (name) =>
+      this.#overwrite(state, pending, signal).finally(() => this.#running.delete(name)),
+    );
   }
 
   /** Returns undefined if the record is not committed yet or not the context's any more, or if `signal` has fired. */
@@ -229,12 +226,8 @@ export class Eraser {
   async #begun(contextId: string, log: number, { from, to, sequence }: RecordedErasure): Promise<number> {
     if (to - from < earlierMax) return from - 1;
     let left = earlierMax;
-    for await (const earlier of erasuresOf(this.#parts.store, {
-      log,
-      after: from,
-      through: sequence - 1,
-      newestFirst: true,
-    })) {
+    const range = { log, after: from, through: sequence - 1, newestFirst: true };
+    for await (const earlier of erasuresOf(this.#parts.store, range)) {
       const isBeginning = earlier.from <= from && from <= earlier.to;
       if (isBeginning && (await this.#recordAt(contextId, log, earlier.sequence).catch(() => {})))
         return Math.min(earlier.to, to - 1);

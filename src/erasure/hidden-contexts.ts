@@ -5,7 +5,7 @@
  */
 
 import { erasuresOf } from "../damage/erasure-records.ts";
-import { isDamage } from "../damage/verification-page.ts";
+import { unlessDamage } from "../damage/verification-page.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
 import { type Due, nextRound, type ScheduleSpec } from "./context-schedule.ts";
 import type { ExpiryParts } from "./expired.ts";
@@ -42,7 +42,11 @@ export async function relistHidden(
   for (const context of contexts) {
     const { log } = context.head;
     const hiddenAt = erased.get(log)?.hiddenAt ?? 0;
-    const isWrong = hiddenAt > 0 && !signal.aborted && (await hasEntriesBefore(parts, context, hiddenAt));
+    // A damaged context stays as it is.
+    const isWrong =
+      hiddenAt > 0 &&
+      !signal.aborted &&
+      (await hasEntriesBefore(parts, context, hiddenAt).catch(unlessDamage));
     if (isWrong) await store.erase([{ log, tombstones: [], wronglyHiddenAt: hiddenAt }]);
     if (isWrong) results.push("handled");
     else results.push(pending.has(log) || signal.aborted ? nextRound : "never");
@@ -51,23 +55,13 @@ export async function relistHidden(
   return results;
 }
 
-/** A damaged context stays as it is. */
 async function hasEntriesBefore(
   { store, hasher, chains }: ExpiryParts,
   { contextId, head: { log, latest } }: StoredContext,
   sequence: number,
 ): Promise<boolean> {
-  try {
-    const [record] = await Array.fromAsync(
-      erasuresOf(store, { log, after: sequence - 1, through: sequence }),
-    );
-    if (record !== undefined) return !(await chains.reachesStart(contextId, log, record));
-    // Without a record it is the mark that is damaged, unless the entry is.
-    return (
-      sequence > latest || (await checkedTime({ store, hasher }, contextId, log, sequence)) !== undefined
-    );
-  } catch (error) {
-    if (isDamage(error)) return false;
-    throw error;
-  }
+  const [record] = await Array.fromAsync(erasuresOf(store, { log, after: sequence - 1, through: sequence }));
+  if (record !== undefined) return !(await chains.reachesStart(contextId, log, record));
+  // Without a record it is the mark that is damaged, unless the entry is.
+  return sequence > latest || (await checkedTime({ store, hasher }, contextId, log, sequence)) !== undefined;
 }

@@ -42,7 +42,8 @@ export class Recorder {
       return { from, to: isWhole ? to - 1 : to, recordSequence: earlier, duplicate: true };
     const lastAtNs = (await checkedTime(this.#parts, contextId, head.log, to)) ?? 0n;
     try {
-      return await this.append(contextId, { from, to, lastAtNs, isWhole, by, reason }, idempotencyKey);
+      const erasure = this.#dated({ from, to, lastAtNs, isWhole, by, reason });
+      return await this.#append(contextId, erasure, idempotencyKey);
     } catch (error) {
       if (!(error instanceof LedgerError) || error.facts.reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
       throw refused(
@@ -55,12 +56,8 @@ export class Recorder {
   }
 
   /** Resolves once the record is committed. */
-  async append(
-    contextId: string,
-    erasure: Omit<Erasure, "erasedAtNs">,
-    idempotencyKey = "",
-  ): Promise<Recorded> {
-    return await this.#append(contextId, this.#dated(erasure), idempotencyKey);
+  async append(contextId: string, erasure: Omit<Erasure, "erasedAtNs">): Promise<Recorded> {
+    return await this.#append(contextId, this.#dated(erasure), "");
   }
 
   /**

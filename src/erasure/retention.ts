@@ -179,11 +179,9 @@ export class Retention {
     const root = groupOf(this.#rule, contextId);
     if (root !== undefined) {
       if (!(await round.peers.leads(contextId))) return nextRound;
-      const asked =
-        groups.get(root) ??
-        groupActivity(round.peers.ledger ?? this.#parts.ledger, root, sinceNs, (each) => this.#isOld(each));
-      groups.set(root, asked);
-      const activity = await asked;
+      const activity = await groups.getOrInsertComputed(root, () =>
+        groupActivity(round.peers.ledger ?? this.#parts.ledger, root, sinceNs, (each) => this.#isOld(each)),
+      );
       if (activity.kind === "active")
         return activity.atNs > clock.nowNs() ? nextRound : activity.atNs + this.#ageNs;
       if (activity.kind === "unknown") {

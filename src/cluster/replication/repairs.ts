@@ -5,6 +5,7 @@
  * @module
  */
 
+import { joinBytes } from "../../core/join-bytes.ts";
 import type { PeerRequest } from "../peers/messages.ts";
 import { pagesOf } from "./parts.ts";
 import { asked } from "./incoming-rows.ts";
@@ -23,6 +24,7 @@ import {
   judgePage,
   type RawPage,
   readRawPage,
+  unlessDamage,
 } from "../../damage/verification-page.ts";
 import { judgeRows, type Verdict } from "../../damage/verification-rows.ts";
 import type { ContextState } from "../../ledger/context-state.ts";
@@ -272,7 +274,7 @@ export class Repairs {
       sameBytes(leaf, verdict.stored) ||
       // What lies here alone proves nothing about itself: its hash may be right and its bytes wrong.
       (offered !== undefined && isOwn) ||
-      (await this.#leadsToNode(log, sequence, leaf));
+      (await this.#leadsToNode(log, sequence, leaf).catch(unlessDamage)) === true;
     if (!isByOwn && !isVouched) return { kind: "unproven" };
     const { id, key, appendedAtNs } = content;
     const findableId = isTimeBased(id, appendedAtNs) ? undefined : id;
@@ -317,33 +319,20 @@ export class Repairs {
     const tile = Math.floor((sequence - 1) / subtreeWidth);
     const first = tile * subtreeWidth + 1;
     const through = first + subtreeWidth - 1;
-    try {
-      const stored = await store.subtreeRoots(log, 1, tile, 1);
-      if (stored.length === 0) return false;
-      const leaves = new Uint8Array(hashBytes * subtreeWidth);
-      const before = await store.contentHashes(log, first, sequence - first);
-      const behind = await store.contentHashes(log, sequence + 1, through - sequence);
-      if (before.length + behind.length !== leaves.length - hashBytes) return false;
-      leaves.set(before);
-      leaves.set(leaf, before.length);
-      leaves.set(behind, before.length + hashBytes);
-      return sameBytes(hasher.extend(emptyFrontier, leaves, "rfc6962").subtrees, stored);
-    } catch (error) {
-      if (!isDamage(error)) throw error;
-      return false;
-    }
+    const stored = await store.subtreeRoots(log, 1, tile, 1);
+    if (stored.length === 0) return false;
+    const before = await store.contentHashes(log, first, sequence - first);
+    const behind = await store.contentHashes(log, sequence + 1, through - sequence);
+    const leaves = joinBytes([before, leaf, behind]);
+    if (leaves.length !== hashBytes * subtreeWidth) return false;
+    return sameBytes(hasher.extend(emptyFrontier, leaves, "rfc6962").subtrees, stored);
   }
 
   async #page(range: RowRange & { readonly log: number }): Promise<RawPage> {
     const { store } = this.#parts;
-    try {
-      const rows = await store.read({ ...range, entriesMax: limits.replicaPageEntries });
-      const through = rows.at(-1)?.sequence ?? range.after + 1;
-      return { rows, through, unreadable: new Map() };
-    } catch (error) {
-      if (!isDamage(error)) throw error;
-      return await readRawPage(store, range);
-    }
+    const rows = await store.read({ ...range, entriesMax: limits.replicaPageEntries }).catch(unlessDamage);
+    if (rows === undefined) return await readRawPage(store, range);
+    return { rows, through: rows.at(-1)?.sequence ?? range.after + 1, unreadable: new Map() };
   }
 
   /** Returns whose logs these are. A look through all contexts, for what was marked before this process began. */

@@ -7,7 +7,7 @@
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
-import { isDamage, judgePage, readRawPage } from "../../damage/verification-page.ts";
+import { judgePage, readRawPage, unlessDamage } from "../../damage/verification-page.ts";
 import type { Verdict } from "../../damage/verification-rows.ts";
 import { type FullSubtree, VerificationTree } from "../../damage/verification-tree.ts";
 import type { NewSubtree, Store } from "../../ledger/store-port.ts";
@@ -40,7 +40,8 @@ export async function checkTree(
   let unknownThrough = 0;
   for (let tile = 0; tile < tiles; tile += 1) {
     const first = tile * subtreeWidth;
-    const hashes = await hashesOf(store, log, first);
+    // There are fewer where one is missing or cannot be read.
+    const hashes = (await store.contentHashes(log, first + 1, subtreeWidth).catch(unlessDamage)) ?? noHashes;
     const isWhole = hashes.length === hashBytes * subtreeWidth;
     const completed = addAll(tree, hashes);
     const wrong: FullSubtree[] = [];
@@ -59,16 +60,7 @@ export async function checkTree(
 }
 
 const tilesPerTurn = 16;
-
-/** Returns fewer hashes where one is missing or cannot be read. */
-async function hashesOf(store: TreeCheckParts["store"], log: number, first: number): Promise<Uint8Array> {
-  try {
-    return await store.contentHashes(log, first + 1, subtreeWidth);
-  } catch (error) {
-    if (!isDamage(error)) throw error;
-    return new Uint8Array(0);
-  }
-}
+const noHashes = new Uint8Array(0);
 
 /** Adds the leaves of a tile, zeros for those that are missing, and returns the subtrees they complete. */
 function addAll(tree: VerificationTree, hashes: Uint8Array): readonly FullSubtree[] {
@@ -86,13 +78,8 @@ async function isWrong(
   log: number,
   { level, index, root }: FullSubtree,
 ): Promise<boolean> {
-  try {
-    const stored = await store.subtreeRoots(log, level, index, 1);
-    return stored.length > 0 && !sameBytes(stored, root);
-  } catch (error) {
-    if (!isDamage(error)) throw error;
-    return true;
-  }
+  const stored = await store.subtreeRoots(log, level, index, 1).catch(unlessDamage);
+  return stored === undefined || (stored.length > 0 && !sameBytes(stored, root));
 }
 
 async function judged(
