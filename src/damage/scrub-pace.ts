@@ -1,6 +1,7 @@
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { delayUnlessAborted } from "../tasks/delay.ts";
+import type { ScrubberParts } from "./scrubber.ts";
 import type { PageCost } from "./verification-page.ts";
 
 /** How far a scrub may get ahead of its rate, so that it need not wake up for every page. */
@@ -43,16 +44,11 @@ export class ScrubPace {
   /** Work since the last rest, in entries. */
   #unpaid = 0;
 
-  constructor(parts: {
-    clock: Clock;
-    entriesPerSecond: number;
-    queued: () => { readonly entries: number };
-    signal: AbortSignal;
-  }) {
+  constructor(parts: Pick<ScrubberParts, "clock" | "entriesPerSecond" | "queued">, signal: AbortSignal) {
     this.#clock = parts.clock;
     this.#entriesPerSecond = parts.entriesPerSecond;
     this.#queued = parts.queued;
-    this.#signal = parts.signal;
+    this.#signal = signal;
     this.#readyMs = parts.clock.monotonicMs();
   }
 

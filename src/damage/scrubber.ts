@@ -75,7 +75,7 @@ export class Scrubber {
 
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
-    this.#pace = new ScrubPace({ ...parts, signal: this.#stopping.signal });
+    this.#pace = new ScrubPace(parts, this.#stopping.signal);
   }
 
   get reading(): ScrubReading {

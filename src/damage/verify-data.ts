@@ -174,15 +174,10 @@ class DataVerification {
   /** Looks for leaves of contexts that are not there, and were not given away or taken back either. */
   async *#strayLeaves(nodeHead: Head | undefined): AsyncGenerator<DataStep, void> {
     const log: DataLog = { kind: "node" };
-    for (let after = 0; after < (nodeHead?.latest ?? 0); after += contextsPerPage) {
-      const through = Math.min(after + contextsPerPage, nodeHead?.latest ?? 0);
-      const range = {
-        log: nodeHead?.log ?? 0,
-        after,
-        through,
-        entriesMax: through - after,
-        bytesMax: Infinity,
-      };
+    const { latest = 0, log: nodeLog = 0 } = nodeHead ?? {};
+    for (let after = 0; after < latest; after += contextsPerPage) {
+      const through = Math.min(after + contextsPerPage, latest);
+      const range = { log: nodeLog, after, through, entriesMax: through - after, bytesMax: Infinity };
       const stray = yield* this.#tried(log, () => this.#strays(range));
       for (const each of stray ?? []) yield { kind: "damage", log, ...each };
     }

@@ -68,10 +68,8 @@ export class Snapshots {
     }
 
     async function takeUntil(left: number): Promise<void> {
-      while (waiting.length > left) {
-        const block = waiting.shift();
-        if (block !== undefined) chunker.add(writer.compressed(await block.frame, block.plainBytes));
-      }
+      for (const { frame, plainBytes } of waiting.splice(0, waiting.length - left))
+        chunker.add(writer.compressed(await frame, plainBytes));
     }
 
     using share = this.#room.open(holder);

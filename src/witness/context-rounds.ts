@@ -22,6 +22,7 @@ import type { Cosigning } from "./cosigning.ts";
 import type { WitnessFiles } from "./files.ts";
 import { contextRoundLines } from "./metrics.ts";
 import { parseProgress, type Progress, sweepStart } from "./round-progress.ts";
+import { inLanes } from "../system/in-lanes.ts";
 
 export interface ContextRoundsParts {
   /** Of this node alone. */
@@ -182,16 +183,12 @@ export class ContextRounds {
 
   /** Ends early, and says why, if witnesses are away. A context that is refused holds up no other. */
   async #cosignAll(contextIds: readonly string[], signal: AbortSignal): Promise<string | null> {
-    const waiting = contextIds.values();
     let stopped: string | null = null;
-    const work = async (): Promise<void> => {
-      for (const contextId of waiting) {
-        if (stopped !== null || signal.aborted) return;
-        const away = await this.#cosign(contextId, signal);
-        stopped ??= away;
-      }
-    };
-    await Promise.all(Array.from({ length: contextsAtOnce }, work));
+    await inLanes(contextIds, contextsAtOnce, async (contextId) => {
+      if (stopped !== null || signal.aborted) return;
+      const away = await this.#cosign(contextId, signal);
+      stopped ??= away;
+    });
     return signal.aborted ? "the server stops" : stopped;
   }
 

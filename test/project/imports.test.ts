@@ -181,6 +181,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "tasks",
       "rpc/exposition.ts",
       "rpc/http/witness-routes.ts",
+      "system/in-lanes.ts",
       ...files,
     ],
     packages: ["node:"],

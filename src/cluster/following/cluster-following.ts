@@ -11,7 +11,7 @@ import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { ClusterWalk } from "./cluster-walk.ts";
 import type { NodeLink } from "./followed-node.ts";
-import { type NodeOrder, OwnOrder } from "./node-order.ts";
+import { type NodeOrder, ownOrder } from "./node-order.ts";
 import type { PageQuestion } from "./order-calls.ts";
 import { newsWaitMs, RemoteOrder } from "./remote-order.ts";
 
@@ -31,7 +31,7 @@ export class ClusterFollowing {
   }
 
   get own(): NodeOrder {
-    return new OwnOrder(this.#parts.local.order);
+    return ownOrder(this.#parts.local.order);
   }
 
   /** Answers another node's question for a page of this node's order. */
@@ -98,7 +98,7 @@ export class ClusterFollowing {
     for (const nodeId of this.#remotes.keys()) if (!roster.includes(nodeId)) this.#remotes.delete(nodeId);
     const own: NodeLink = {
       name: view.nameOf(view.selfId),
-      order: new OwnOrder(local.order, holder),
+      order: ownOrder(local.order, holder),
       onNews: (listener, prefix) => local.order.onNews(listener, prefix),
     };
     const links = new Map([[shortId(view.selfId), own]]);

@@ -175,9 +175,9 @@ export class ClusterErasures implements Erasures {
   async #isErasedHere(place: EntryReference): Promise<boolean> {
     if (place.contextId === "") return true;
     const name = `${place.sequence} ${place.contextId}`;
-    const finishing =
-      this.#finishing.get(name) ?? this.#finish(place).finally(() => this.#finishing.delete(name));
-    this.#finishing.set(name, finishing);
+    const finishing = this.#finishing.getOrInsertComputed(name, () =>
+      this.#finish(place).finally(() => this.#finishing.delete(name)),
+    );
     return await within(this.#parts.clock, workMs, finishing, () => false);
   }
 

@@ -131,8 +131,7 @@ export class ClusterGroups implements Groups {
         contextId,
         signal,
         writes: false,
-        ask: (home) =>
-          this.#ask(home, "group", { contextId }, signal, { timeoutMs: this.#timing.callMs, signal }),
+        ask: (home) => this.#ask(home, "group", { contextId }, signal),
       }),
       this.#watchers(contextId, signal),
     ]);
@@ -157,7 +156,7 @@ export class ClusterGroups implements Groups {
     kind: Kind,
     request: PeerRequest<Kind>,
     signal: AbortSignal,
-    options: CallOptions,
+    options: CallOptions = { timeoutMs: this.#timing.callMs, signal },
   ): Promise<PeerAnswer<Kind>> {
     const { peers, view } = this.#parts;
     if (nodeId === view.selfId) return await this.answers[kind](request, nodeId, signal);
@@ -210,8 +209,7 @@ export class ClusterGroups implements Groups {
       seats: this.#seats,
       timing: this.#timing,
       open: (session, signal) => this.#open(home, session, signal),
-      announce: (request, signal) =>
-        this.#ask(home, "announce", request, signal, { timeoutMs: this.#timing.callMs, signal }),
+      announce: (request, signal) => this.#ask(home, "announce", request, signal),
       onIdle: () => {
         if (this.#links.get(home) === link) this.#links.delete(home);
       },

@@ -5,6 +5,7 @@ import type { GroupSeats } from "../rules/group-seats.ts";
 import type { AnnounceItem, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
 import { retryWait } from "../../core/backoff.ts";
 import { limits } from "../../core/limits.ts";
+import { delayUnlessAborted } from "../../tasks/delay.ts";
 
 interface GroupLinkParts extends Pick<GroupHomes, "clock" | "random" | "timing"> {
   /** The node that keeps the groups. */
@@ -27,7 +28,7 @@ export class GroupLink {
   #open = new Set<string>();
   #wake = (): void => {};
   #session = new AbortController();
-  #isStopped = false;
+  readonly #stopped = new AbortController();
   #failure: unknown;
 
   constructor(parts: GroupLinkParts) {
@@ -47,7 +48,7 @@ export class GroupLink {
   }
 
   stop(): void {
-    this.#isStopped = true;
+    this.#stopped.abort();
     this.#session.abort();
     this.#wake();
   }
@@ -55,10 +56,11 @@ export class GroupLink {
   /** Never rejects. */
   async #run(): Promise<void> {
     const { home, seats, clock, timing, random, onIdle } = this.#parts;
+    const stopped = this.#stopped.signal;
     // Whoever made it may have more to say.
     await Promise.resolve();
     let failures = 0;
-    while (!this.#isStopped && !seats.isIdle(home)) {
+    while (!stopped.aborted && !seats.isIdle(home)) {
       const session = new AbortController();
       this.#session = session;
       try {
@@ -69,11 +71,11 @@ export class GroupLink {
         session.abort();
       }
       seats.lost(home, clock.monotonicMs());
-      if (this.#isStopped || seats.isIdle(home)) break;
+      if (stopped.aborted || seats.isIdle(home)) break;
       failures += 1;
-      await this.#pause(retryWait(timing, failures, random()));
+      await delayUnlessAborted(clock, retryWait(timing, failures, random()), stopped);
     }
-    if (!this.#isStopped) onIdle();
+    if (!stopped.aborted) onIdle();
   }
 
   /** One session. Resolves when there is nobody left to speak of; rejects when it is lost. */
@@ -144,16 +146,5 @@ export class GroupLink {
       }
     }
     return items;
-  }
-
-  async #pause(ms: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const cancel = this.#parts.clock.after(ms, resolve);
-      this.#wake = () => {
-        if (!this.#isStopped) return;
-        cancel();
-        resolve();
-      };
-    });
   }
 }

@@ -6,7 +6,7 @@
  */
 
 import { createCipheriv, createDecipheriv, createHash } from "node:crypto";
-import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync, type Stats } from "node:fs";
+import { constants, fstatSync, lstatSync, readFileSync, type Stats } from "node:fs";
 import type { KeyState } from "./key-rounds.ts";
 import type { KeyRequest } from "./member.ts";
 import {
@@ -26,7 +26,7 @@ import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { asWritten } from "../../core/text-file.ts";
 import { readingFailure } from "../../system/file-access.ts";
-import { keyFileText, removeLeftovers, replaceFile } from "../../system/replace-file.ts";
+import { keyFileText, removeLeftovers, replaceFile, withFile } from "../../system/replace-file.ts";
 
 /** The gossip keys of this node: in use, and in their file. */
 export class KeyHolder {
@@ -147,24 +147,22 @@ export function writeGossipKeys(path: string, keys: readonly Uint8Array[]): void
 }
 
 function readText(path: string): string {
-  let descriptor: number | undefined;
   try {
     // Without waiting for somebody to write, if it is a pipe.
-    descriptor = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
-    const stat = fstatSync(descriptor);
-    if (!stat.isFile()) throw invalid(path, "it is no file");
-    requireSecret(path, stat);
-    if (stat.size > limits.gossipKeyFileBytesMax)
-      throw invalid(path, `it has ${stat.size} bytes, more than ${limits.gossipKeyFileBytesMax}`);
-    return asWritten(keyFileText(readFileSync(descriptor)));
+    return withFile(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0), (descriptor) => {
+      const stat = fstatSync(descriptor);
+      if (!stat.isFile()) throw invalid(path, "it is no file");
+      requireSecret(path, stat);
+      if (stat.size > limits.gossipKeyFileBytesMax)
+        throw invalid(path, `it has ${stat.size} bytes, more than ${limits.gossipKeyFileBytesMax}`);
+      return asWritten(keyFileText(readFileSync(descriptor)));
+    });
   } catch (error) {
     if (error instanceof LedgerError) throw error;
     const make = "name a file that is there, or make one with `converge-ledger keygen --gossip -o FILE`";
     const { why, remedy = make } = readingFailure(path, error);
     const text = `${path} cannot be read: ${why}`;
     throw keysError(text, { reason: "GOSSIP_KEYS_UNREADABLE", value: path, remedy }, error);
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 

@@ -37,14 +37,11 @@ export interface ReplicateItem extends Claim {
 export type ReplicateResult =
   /** Everything up to `latest` is on disk, in the history of the writer. */
   | { readonly kind: "stored"; readonly latest: number }
-  /** The receiver has promised a later epoch. */
-  | { readonly kind: "refused"; readonly promised: Epoch }
   /** The receiver's history is the writer's as far as it goes; rows are missing in between. */
   | { readonly kind: "gap"; readonly latest: number }
   /** The receiver's history is another, or of an older epoch: it must adopt the writer's. */
   | { readonly kind: "behind"; readonly latest: number }
-  /** The receiver knows other replicas for the context, or is not one of them. */
-  | { readonly kind: "not-holder"; readonly holders: readonly string[] }
+  | Refusal
   | { readonly kind: "busy" };
 
 export type PrepareResult = ({ readonly kind: "promised" } & Holding) | Refusal;

@@ -1,7 +1,7 @@
 import { compareEpochs, type Epoch, laterEpoch, noEpoch } from "./epoch.ts";
 import { promisesRequired, type WriteCopies } from "../../core/write-copies.ts";
 import type { Holding, Position, PrepareResult } from "./peer-messages.ts";
-import { hasBegun } from "./terms.ts";
+import { hasBegun, sameHolders } from "./terms.ts";
 
 /** What one holder answered, this node's own included. */
 export interface Candidate extends Position {
@@ -149,7 +149,7 @@ export class PromiseCount {
   followHint(): boolean {
     const hint = this.#hint;
     this.#hint = undefined;
-    if (hint === undefined || hint.toSorted().join() === this.#holders.toSorted().join()) return false;
+    if (hint === undefined || sameHolders(hint, this.#holders)) return false;
     this.#holders = hint;
     return true;
   }

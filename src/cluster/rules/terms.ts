@@ -1,5 +1,5 @@
 import { compareEpochs, type Epoch, noEpoch } from "./epoch.ts";
-import type { Position, ReplicateItem } from "./peer-messages.ts";
+import type { Position, ReplicateItem, ReplicateResult } from "./peer-messages.ts";
 import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 
@@ -51,7 +51,9 @@ export function termsOf({ selfId, terms, latest }: HolderView): Terms | undefine
 
 /** Why a holder does not listen. */
 export type Refusal =
+  /** It has promised a later epoch. */
   | { readonly kind: "refused"; readonly promised: Epoch }
+  /** It knows other replicas for the context, or is not one of them. */
   | { readonly kind: "not-holder"; readonly holders: readonly string[] };
 
 interface Claim {
@@ -77,13 +79,10 @@ function belowPromise(terms: Terms, { epoch }: Pick<Claim, "epoch">): Refusal | 
 
 /** What becomes of rows that a writer sends. */
 export type ReplicateVerdict =
-  | Refusal
   /** They are stored, the first `skip` of them were before. */
   | { readonly kind: "extend"; readonly skip: number }
-  /** All of them were stored before. */
-  | { readonly kind: "stored"; readonly latest: number }
-  | { readonly kind: "gap"; readonly latest: number }
-  | { readonly kind: "behind"; readonly latest: number };
+  /** Nothing is stored, and this is the answer. */
+  | Exclude<ReplicateResult, { kind: "busy" }>;
 
 /** Judges rows that follow entry `after`, whose history has the root `rootAfter`. */
 export function judgeReplicate(

@@ -1,10 +1,4 @@
-import {
-  compareCodePoints,
-  type Entry,
-  type Metadata,
-  recordHeader,
-  sortMetadata,
-} from "../../core/entry.ts";
+import { type Entry, type Metadata, recordHeader, sortMetadata } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
 import type { Hash } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
@@ -92,11 +86,8 @@ function readMetadata(term: ErlangTerm): { pairs: Metadata; recordBytes: number 
     unsorted.push([term.text("metadata", name), term.text("metadata", value)]);
   }
   const pairs = sortMetadata(unsorted);
-  for (const [i, [name]] of pairs.entries()) {
-    const before = pairs[i - 1];
-    if (before !== undefined && compareCodePoints(before[0], name) === 0)
-      throw term.damaged(`has metadata ${quote(name)} twice`);
-  }
+  for (const [i, [name]] of pairs.entries())
+    if (pairs[i - 1]?.[0] === name) throw term.damaged(`has metadata ${quote(name)} twice`);
   return { pairs, recordBytes };
 }
 
