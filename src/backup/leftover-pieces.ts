@@ -13,7 +13,7 @@ import { judgeRows } from "../damage/verification-rows.ts";
 import { type File, FileSchema, PieceSchema } from "../gen/converge/backup/v1/files_pb.ts";
 import type { BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
 import { frontierRoot } from "../proofs/merkle/frontier.ts";
-import { type LogFetcher, rangesThatFit, type WantedLog } from "./log-fetcher.ts";
+import { type LogFetcher, type WantedLog, withPages } from "./log-fetcher.ts";
 import { sha256Hex } from "./manifest.ts";
 import { describedPiece } from "./piece-size.ts";
 import type { ListedFile } from "./places/place.ts";
@@ -70,16 +70,12 @@ async function serverAgrees(
   frontiers: ReadonlyMap<string, Frontier>,
   { server, source, hasher }: Update,
 ): Promise<boolean> {
-  const unasked = [...frontiers].map(([contextId, frontier]) => ({ contextId, frontier }));
-  while (unasked.length > 0) {
-    const ranges = rangesThatFit(unasked).map(({ contextId, frontier }) => ({
-      contextId,
-      after: BigInt(frontier.size),
-    }));
-    const { pages } = await server.readBackupLogs({ nodeId: source.nodeId, ranges });
-    for (const [index, { frontier }] of unasked.splice(0, Math.max(1, pages.length)).entries())
-      if (!sameBytes(frontierRoot(frontier, "rfc6962", hasher), pages[index]?.root ?? new Uint8Array()))
-        return false;
-  }
+  const ranges = [...frontiers].map(([contextId, frontier]) => ({
+    contextId,
+    after: BigInt(frontier.size),
+    root: frontierRoot(frontier, "rfc6962", hasher),
+  }));
+  for await (const [{ root }, page] of withPages(server, source.nodeId, ranges))
+    if (page === undefined || !sameBytes(root, page.root)) return false;
   return true;
 }

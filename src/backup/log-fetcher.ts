@@ -14,7 +14,8 @@ import { sameBytes } from "../core/same-bytes.ts";
 import { utf8Length } from "../core/utf8.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import { type SavedLog, SavedLogSchema } from "../gen/converge/backup/v1/files_pb.ts";
-import type { BackupLog, BackupPage, BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
+import type { BackupLog, BackupPage, BackupRange, BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
+import type { BackupServer } from "./backup-tools.ts";
 import type { LoggedHeads } from "./logged-heads.ts";
 import type { Erasures } from "./piece-eraser.ts";
 import { rowsOf } from "./runs.ts";
@@ -159,10 +160,23 @@ function answerable(jobs: readonly Job[]): readonly Job[] {
   });
 }
 
+/** Yields each range with its page. The pages that do not fit in a response are asked for again. */
+export async function* withPages<Range extends Pick<BackupRange, "contextId">>(
+  server: BackupServer,
+  nodeId: string,
+  all: readonly Range[],
+  rangesPerCall: number = limits.backupLogsPerCall,
+): AsyncGenerator<[Range, BackupPage | undefined], void> {
+  for (let at = 0; at < all.length;) {
+    const ranges = rangesThatFit(all.slice(at, at + rangesPerCall));
+    const { pages } = await server.readBackupLogs({ nodeId, ranges });
+    const answered = all.slice(at, (at += Math.max(1, pages.length)));
+    for (const [index, range] of answered.entries()) yield [range, pages[index]];
+  }
+}
+
 /** Returns the first ranges: as many as fit in a request. */
-export function rangesThatFit<Range extends { readonly contextId: string }>(
-  ranges: readonly Range[],
-): Range[] {
+function rangesThatFit<Range extends { readonly contextId: string }>(ranges: readonly Range[]): Range[] {
   let asked = 2 * rangeBytes;
   return ranges
     .slice(0, limits.backupLogsPerCall)

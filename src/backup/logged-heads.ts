@@ -11,6 +11,7 @@ import type { BackupPage, BackupRun } from "../gen/converge/ledger/v1/backup_pb.
 import { nodeLogId } from "../ledger/store-port.ts";
 import { frontierRoot } from "../proofs/merkle/frontier.ts";
 import { type HeadRecord, parseHeadRecord } from "../proofs/tlog/records.ts";
+import { withPages } from "./log-fetcher.ts";
 import { checkpointOf } from "./manifest.ts";
 import type { Update } from "./take-backup.ts";
 
@@ -60,7 +61,7 @@ export class LoggedHeads {
 
   /** Call when all is fetched. Rejects if they disagree; returns the contexts that are gone for another reason than damage. */
   async check(): Promise<string[]> {
-    const { logs, source } = this.#parts;
+    const { server, logs, source } = this.#parts;
     const least = checkpointOf(source).generation;
     const lost: string[] = [];
     const open: [string, Logged][] = [];
@@ -78,18 +79,15 @@ export class LoggedHeads {
         throw disagrees(contextId, `${logged.greatest} entries, and it has ${log.size}`);
       if (logged.differsAt !== undefined) throw otherRoot(contextId, logged.differsAt);
     }
-    while (open.length > 0) open.push(...(await this.#ask(open.splice(-rangesPerCall))));
+    // The server has shown that it has the history of the backup, so it can tell earlier roots.
+    const ranges = open.map(([contextId, logged]) => ({
+      contextId,
+      after: BigInt(logged.within?.size ?? 0),
+      logged,
+    }));
+    for await (const [{ contextId, logged }, page] of withPages(server, source.nodeId, ranges, rangesPerCall))
+      checkAnswer(contextId, logged, page);
     return lost;
-  }
-
-  /** The server has shown that it has the history of the backup, so it can tell earlier roots. Returns what it has not answered. */
-  async #ask(asked: [string, Logged][]): Promise<[string, Logged][]> {
-    const { server, source } = this.#parts;
-    const ranges = asked.map(([contextId, { within }]) => ({ contextId, after: BigInt(within?.size ?? 0) }));
-    const { pages } = await server.readBackupLogs({ nodeId: source.nodeId, ranges });
-    for (const [index, [contextId, logged]] of asked.splice(0, Math.max(1, pages.length)).entries())
-      checkAnswer(contextId, logged, pages[index]);
-    return asked;
   }
 
   #note({ contextId, generation, size, root }: HeadRecord): void {

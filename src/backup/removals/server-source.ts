@@ -1,9 +1,9 @@
 import { logText } from "../../copy/log-copier.ts";
 import type { Hasher } from "../../core/hasher.ts";
-import type { BackupLog, BackupPage } from "../../gen/converge/ledger/v1/backup_pb.ts";
+import type { BackupPage } from "../../gen/converge/ledger/v1/backup_pb.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
 import type { BackupServer } from "../backup-tools.ts";
-import { rangesThatFit } from "../log-fetcher.ts";
+import { withPages } from "../log-fetcher.ts";
 import { rowsOf } from "../runs.ts";
 import { type ReadRows, RemovalFinder } from "./removal-finder.ts";
 import type { Removal, RemovalSource } from "./removal.ts";
@@ -29,7 +29,7 @@ async function* removalsOf(
   nodeId: string,
   hasher: Hasher,
 ): AsyncGenerator<Removal, void> {
-  for await (const [{ contextId, size }, firstPage] of firstPages(server, nodeId)) {
+  for await (const [{ contextId, through: size }, firstPage] of firstPages(server, nodeId)) {
     const read: ReadRows = async function* (from, to) {
       for (let after = from; after < to;) {
         const ranges = [{ contextId, after: BigInt(after), through: BigInt(to) }];
@@ -49,17 +49,12 @@ async function* removalsOf(
 async function* firstPages(
   server: BackupServer,
   nodeId: string,
-): AsyncGenerator<[BackupLog, BackupPage | undefined], void> {
+): AsyncGenerator<[{ contextId: string; through: bigint }, BackupPage | undefined], void> {
   for (let [startAfter, hasMore] = ["", true]; hasMore;) {
     const { logs, more } = await server.listBackupLogs({ startAfter });
     [startAfter, hasMore] = [logs.at(-1)?.contextId ?? startAfter, more];
-    while (logs.length > 0) {
-      const asked = rangesThatFit(logs.slice(0, logsPerCall));
-      const ranges = asked.map(({ contextId, size }) => ({ contextId, through: size }));
-      const { pages } = await server.readBackupLogs({ nodeId, ranges });
-      for (const [index, log] of logs.splice(0, Math.max(1, pages.length)).entries())
-        yield [log, pages[index]];
-    }
+    const ranges = logs.map(({ contextId, size }) => ({ contextId, through: size }));
+    yield* withPages(server, nodeId, ranges, logsPerCall);
   }
 }
 

@@ -247,19 +247,11 @@ export class Replicas {
     const { store, hasher } = this.#ledger;
     return await asked(async () => {
       let left = rows;
-      for await (const erasure of erasuresOf(store, {
-        log,
-        after: rows[0]?.sequence ?? last,
-        through: last,
-      })) {
+      const range = { log, after: rows[0]?.sequence ?? last, through: last };
+      for await (const erasure of erasuresOf(store, range)) {
         const { sequence, from, to } = erasure;
-        if (
-          this.damagedIn(
-            contextId,
-            await this.#read(log, { after: sequence - 1, through: sequence, bytesMax: 1 }),
-          ).length > 0
-        )
-          continue;
+        const record = await this.#read(log, { after: sequence - 1, through: sequence, bytesMax: 1 });
+        if (this.damagedIn(contextId, record).length > 0) continue;
         left = left.map((row) =>
           row.sequence < from || row.sequence > to ? row : (tombstone(row, erasure, hasher) ?? row),
         );

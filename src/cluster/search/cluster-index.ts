@@ -23,14 +23,7 @@ import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import { type CopyRules, othersAlive } from "../rules/view.ts";
-import {
-  type CountAnswer,
-  countCall,
-  type FindAnswer,
-  findCall,
-  type FindQuestion,
-  histogramCall,
-} from "./index-calls.ts";
+import { type CountAnswer, countCall, type FindAnswer, findCall, histogramCall } from "./index-calls.ts";
 import { bestCandidates, sumOfStatistics } from "./joined-answers.ts";
 import type { NodeIndex } from "./node-index.ts";
 
@@ -100,9 +93,7 @@ export class ClusterIndex implements EntryIndex {
   async histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram> {
     const search: Search = { signal, failed: new Map() };
     const answers = await this.#askAlive(search, (nodeId, nodes) =>
-      nodeId === this.#parts.view.selfId
-        ? this.#here.histogram({ ...query, nodes }, signal)
-        : this.#call(nodeId, histogramCall, { ...query, nodes }, signal),
+      this.#at(nodeId).histogram({ ...query, nodes }, signal),
     );
     const parts = [...answers.values()];
     return {
@@ -122,7 +113,7 @@ export class ClusterIndex implements EntryIndex {
     try {
       const route = await routing.route(part.id);
       nodeId = route.kind === "here" ? view.selfId : route.nodeId;
-      return await this.#findAt(nodeId, { ...query, nodes: [], asLeader: true }, search.signal);
+      return await this.#at(nodeId).find({ ...query, nodes: [], asLeader: true }, search.signal);
     } catch (error) {
       if (search.signal.aborted || !(error instanceof LedgerError)) throw error;
       if (nodeId !== undefined && hasReason(error, "PEER_TIMEOUT")) search.failed.set(nodeId, error);
@@ -139,7 +130,7 @@ export class ClusterIndex implements EntryIndex {
     const asked = [...counts.keys()];
     const findAmong = (nodes: readonly string[]): Promise<Map<string, FindAnswer> | undefined> =>
       this.#askAll(asked, search, (nodeId) =>
-        this.#findAt(nodeId, { ...query, ranking, nodes, asLeader: false }, search.signal),
+        this.#at(nodeId).find({ ...query, ranking, nodes, asLeader: false }, search.signal),
       );
     const answers = await findAmong(asked);
     if (answers === undefined) return undefined;
@@ -153,9 +144,7 @@ export class ClusterIndex implements EntryIndex {
   /** Returns the counts of the nodes that take part, in the order of their ids. */
   #count(scope: IndexScope, words: readonly string[], search: Search): Promise<Map<string, CountAnswer>> {
     return this.#askAlive(search, (nodeId, nodes) =>
-      nodeId === this.#parts.view.selfId
-        ? this.#here.count({ ...scope, nodes, words }, search.signal)
-        : this.#call(nodeId, countCall, { ...scope, nodes, words }, search.signal),
+      this.#at(nodeId).count({ ...scope, nodes, words }, search.signal),
     );
   }
 
@@ -196,19 +185,17 @@ export class ClusterIndex implements EntryIndex {
     return nodes.some((nodeId) => failed.has(nodeId)) ? undefined : new Map(answers.flat());
   }
 
-  #findAt(nodeId: string, question: FindQuestion, signal: AbortSignal): Promise<FindAnswer> {
-    if (nodeId === this.#parts.view.selfId) return this.#here.find(question, signal);
-    return this.#call(nodeId, findCall, question, signal);
-  }
-
-  async #call<Input, Output>(
-    nodeId: string,
-    call: ForwardedCall<Input, Output>,
-    input: Input,
-    signal: AbortSignal,
-  ): Promise<Output> {
-    const { relays, timing } = this.#parts;
-    return await askNode(relays, nodeId, call, input, { timeoutMs: timing.listMs, signal });
+  /** Returns the index of a node, this one or another. */
+  #at(nodeId: string): Pick<NodeIndex, "count" | "find" | "histogram"> {
+    if (nodeId === this.#parts.view.selfId) return this.#here;
+    const asking =
+      <Input, Output>(call: ForwardedCall<Input, Output>) =>
+      async (input: Input, signal: AbortSignal): Promise<Output> =>
+        await askNode(this.#parts.relays, nodeId, call, input, {
+          timeoutMs: this.#parts.timing.listMs,
+          signal,
+        });
+    return { count: asking(countCall), find: asking(findCall), histogram: asking(histogramCall) };
   }
 
   #gapsWithout(
