@@ -94,7 +94,7 @@ test("agents that share the local memory at once lose nothing, and leave no proc
   // On a busy machine, a hook's time may be up.
   expect(await home.run(["hook", "--catch-up"])).toEqual(quiet);
   const { stdout } = await home.run(["memory", "ls", "claude/"]);
-  expect<unknown>(stdout.match(/^\S+\t\d+/gm)).toEqual(chats.map(({ context }) => `${context}\t2`));
+  expect([...(stdout.match(/^\S+\t\d+/gm) ?? [])]).toEqual(chats.map(({ context }) => `${context}\t2`));
 });
 
 test("damaged notes only cause more work", async () => {
