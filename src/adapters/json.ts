@@ -1,3 +1,5 @@
+import { unlessThrown } from "../core/unless-thrown.ts";
+
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
@@ -6,10 +8,8 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** Returns undefined for anything but a JSON object in UTF-8. */
 export function parseObject(json: string | Uint8Array): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(typeof json === "string" ? json : decoder.decode(json));
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = unlessThrown<unknown>(() =>
+    JSON.parse(typeof json === "string" ? json : decoder.decode(json)),
+  );
+  return isObject(value) ? value : undefined;
 }

@@ -2,9 +2,7 @@ import { expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import fc from "fast-check";
 import { eraseContexts } from "../../src/adapters/erase.ts";
-import { limits } from "../../src/adapters/limits.ts";
 import { encodeName, idOf, nameOf } from "../../src/adapters/names.ts";
-import { limits as serverLimits } from "../../src/core/limits.ts";
 import { EraseResponseSchema } from "../../src/gen/converge/ledger/v1/erasure_pb.ts";
 
 test("every id has a plain name that leads back to it", () => {
@@ -32,8 +30,4 @@ test("a pending node is reported after all contexts are erased", async () => {
   await expect(eraseContexts({ erase: () => Promise.resolve(answer) }, ["a", "b"], "")).rejects.toThrow(
     '"a" on n-1 (no answer), "b" on n-1',
   );
-});
-
-test("the limits of adapters are those of the server", () => {
-  expect(serverLimits).toMatchObject(limits);
 });

@@ -230,9 +230,15 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "hash", "proofs", "gen", "tasks/or-aborted.ts"],
     packages: [...connect, "@connectrpc/connect-web"],
   },
-  // Adapters use what the package exports, like any program.
+  // Adapters reach the ledger through what the package exports, like any program. They share its helpers.
   adapters: {
-    mayUse: ["client/index.ts", "client/addresses.ts", "client/ledger-client.ts"],
+    mayUse: [
+      "client/index.ts",
+      "client/addresses.ts",
+      "client/ledger-client.ts",
+      "client/pause.ts",
+      ...["errors", "hex", "limits", "same-bytes", "unless-thrown", "utf8"].map((name) => `core/${name}.ts`),
+    ],
     packages: ["@langchain/"],
   },
   demo: {

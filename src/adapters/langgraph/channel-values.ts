@@ -6,6 +6,7 @@
  */
 
 import type { NewValue } from "../../client/index.ts";
+import { decodeUtf8, encodeUtf8, textIfUtf8 } from "../../core/utf8.ts";
 import { entryOf, keyOf, type Namespace, randomName, type Thread, typeOf } from "./layout.ts";
 import { growthOf, joinPieces } from "./pieces.ts";
 import { Recent } from "./recent.ts";
@@ -13,8 +14,6 @@ import type { Serialized, SerializedSnapshot } from "./serialize.ts";
 
 const cachedCharactersMax = 32 * 1024 * 1024;
 const digestsMax = 50_000;
-const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Where a value is that is too large for the entry of its checkpoint. */
 export interface ValuePlan {
@@ -61,9 +60,9 @@ export class ChannelValues {
     const { kept, added } = growthOf(text, pieces);
     for (const replaced of earlier.slice(kept)) this.#texts.delete(cacheKey(namespace, replaced));
     if (added === undefined) return { keys: earlier.slice(0, kept) };
-    const payload = kept === 0 ? bytes : encoder.encode(added);
+    const payload = kept === 0 ? bytes : encodeUtf8(added);
     // A slice of the text would keep all of it in memory.
-    this.#texts.set(cacheKey(namespace, key), kept === 0 ? text : decoder.decode(payload));
+    this.#texts.set(cacheKey(namespace, key), kept === 0 ? text : decodeUtf8(payload));
     return { keys: [...earlier.slice(0, kept), key], entry: entryOf(key, [type, payload]) };
   }
 
@@ -71,7 +70,7 @@ export class ChannelValues {
     const pieces = await Promise.all(keys.map((key) => this.#piece(thread, key)));
     const opaque = pieces.find((piece) => typeof piece !== "string");
     const texts = pieces.filter((piece) => typeof piece === "string");
-    const serialized: Serialized = opaque ?? ["json", encoder.encode(joinPieces(texts))];
+    const serialized: Serialized = opaque ?? ["json", encodeUtf8(joinPieces(texts))];
     const key = digestKey(thread, keys);
     if (this.#digests.get(key) === undefined) this.#digests.set(key, await digestOf(serialized));
     return await thread.serde.loadsTyped(...serialized);
@@ -121,9 +120,5 @@ async function isRandomized({ serde }: Thread, value: unknown): Promise<boolean>
 
 /** A serializer that encrypts may call its output JSON too. */
 function jsonText(type: string, bytes: Uint8Array): string | undefined {
-  try {
-    return type === "json" ? decoder.decode(bytes) : undefined;
-  } catch {
-    return undefined;
-  }
+  return type === "json" ? textIfUtf8(bytes) : undefined;
 }

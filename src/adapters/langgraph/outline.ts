@@ -5,6 +5,7 @@
  */
 
 import { type LedgerEntry, partListOf } from "../../client/index.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 import { isErasureRecord } from "../erase.ts";
 import { idOf } from "../names.ts";
 import { greatestId, idOfEntry, window } from "./checkpoints.ts";
@@ -74,7 +75,8 @@ export class Outline {
       this.entries.push(outlined);
       this.keys.add(entry.key);
       this.namespaceOf(outlined).add(outlined);
-      const partsKey = partsKeyOf(entry);
+      // A foreign entry can have the type of a list of parts and any payload.
+      const partsKey = unlessThrown(() => partListOf(entry))?.partsKey;
       if (partsKey !== undefined) this.partOwners.set(partsKey, outlined);
     }
   }
@@ -101,13 +103,4 @@ function kindOf({ key, metadata }: LedgerEntry): OutlineEntry["kind"] {
   if (first === "id" && rest.length === 2) return first;
   if (first === "value" && rest.length === 3) return first;
   return first === "parts" && "part" in metadata ? first : "foreign";
-}
-
-function partsKeyOf(entry: LedgerEntry): string | undefined {
-  try {
-    return partListOf(entry)?.partsKey;
-  } catch {
-    // A foreign entry can have the type of a list of parts and any payload.
-    return undefined;
-  }
 }

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { sameBytes } from "../../core/same-bytes.ts";
+
 import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
 
 export type Serialized = readonly [type: string, bytes: Uint8Array];
@@ -44,7 +46,7 @@ export async function serialize(
     throw new TypeError(`${subject} cannot be serialized: ${String(cause)}`, { cause });
   }
   const [type, bytes] = serialized;
-  if (isPlaceholder(bytes) && value !== placeholder)
+  if (sameBytes(bytes, placeholderBytes) && value !== placeholder)
     throw new TypeError(
       `${subject} cannot be serialized: it has a BigInt, or a toJSON or getter that throws; convert that value, or give LedgerSaver a serde for it`,
     );
@@ -92,8 +94,4 @@ async function snapshotOf(
     // This process cannot load the value. Like a large one, it gets an entry of its own.
     return { channel, value, serialized };
   }
-}
-
-function isPlaceholder(bytes: Uint8Array): boolean {
-  return bytes.length === placeholderBytes.length && bytes.every((byte, at) => byte === placeholderBytes[at]);
 }

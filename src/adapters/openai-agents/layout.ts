@@ -5,6 +5,7 @@
  */
 
 import type { LedgerEntry } from "../../client/index.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 import { encodeName } from "../names.ts";
 
 export const markerKey = "marker";
@@ -53,12 +54,8 @@ export function isStaged({ metadata }: LedgerEntry): boolean {
 /** Returns undefined for an entry that is not a valid marker. */
 export function markerOf(entry: LedgerEntry): Marker | undefined {
   if (entry.key !== markerKey) return undefined;
-  let marker: Partial<Record<keyof Marker, unknown>>;
-  try {
-    marker = entry.json<object | null>() ?? {};
-  } catch {
-    return undefined;
-  }
+  const marker: Partial<Record<keyof Marker, unknown>> =
+    unlessThrown(() => entry.json<object | null>()) ?? {};
   const { start, through, removes, adds } = marker;
   const areEarlier = (values: unknown): values is number[] =>
     Array.isArray(values) &&

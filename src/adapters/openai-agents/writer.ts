@@ -8,9 +8,9 @@
  */
 
 import { type LedgerEntry, readFailure } from "../../client/index.ts";
-import { limits } from "../limits.ts";
-import { sleep } from "../sleep.ts";
-import { utf8Length } from "../text.ts";
+import { utf8Length } from "../../core/utf8.ts";
+import { pause } from "../../client/pause.ts";
+import { limits } from "../../core/limits.ts";
 import type { Head, History } from "./history.ts";
 import { type EncodedItem, type Marker, markerKey, type Operation, ownSdk, type Range } from "./layout.ts";
 
@@ -102,7 +102,7 @@ async function appendMarker(history: History, marker: Marker, head: Head): Promi
     } catch (error) {
       if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
       // The other marker cannot be read before it is committed.
-      await sleep(waitMs);
+      await pause(waitMs, undefined);
       if ((await history.head()).sequence !== head.sequence) return false;
       waitMs *= 2;
     }

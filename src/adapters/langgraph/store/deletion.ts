@@ -6,7 +6,7 @@
  */
 
 import { type LedgerClient, type LedgerEntry, partListOf, readFailure } from "../../../client/index.ts";
-import { quote } from "../../text.ts";
+import { quote } from "../../../core/errors.ts";
 import { concurrently } from "../../concurrently.ts";
 import { unconfirmedIn } from "../../erase.ts";
 import { newestOf } from "./items.ts";

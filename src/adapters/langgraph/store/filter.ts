@@ -5,7 +5,7 @@
  */
 
 import type { SelectionOptions } from "../../../client/index.ts";
-import { quote } from "../../text.ts";
+import { quote } from "../../../core/errors.ts";
 import { fieldFilters } from "./layout.ts";
 
 export type Filter = Readonly<Record<string, unknown>>;

@@ -6,9 +6,9 @@
 
 import type { Item } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient, LedgerEntry } from "../../../client/index.ts";
+import { quote } from "../../../core/errors.ts";
 import { readBackwards } from "../../backwards.ts";
 import { parseObject } from "../../json.ts";
-import { quote } from "../../text.ts";
 import { isExpired } from "./expiry.ts";
 import { hasKind, itemKeyOf, itemKinds, type Located, stateKinds } from "./layout.ts";
 import { createdNsOf } from "./version.ts";

@@ -6,9 +6,10 @@
 
 import { InvalidNamespaceError } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry } from "../../../client/index.ts";
-import { limits } from "../../limits.ts";
+import { quote } from "../../../core/errors.ts";
+import { utf8Length } from "../../../core/utf8.ts";
+import { limits } from "../../../core/limits.ts";
 import { encodeName, idOf, nameOf } from "../../names.ts";
-import { quote, utf8Length } from "../../text.ts";
 
 /** Values of the metadata `kind`. The server finds metadata by its words, so each is one word that no query has. */
 export const kinds = {

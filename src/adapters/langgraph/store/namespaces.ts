@@ -6,7 +6,7 @@
 
 import type { ListNamespacesOperation, MatchCondition } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient } from "../../../client/index.ts";
-import { quote } from "../../text.ts";
+import { quote } from "../../../core/errors.ts";
 import { firstDefined } from "../../concurrently.ts";
 import { hasItems } from "./items.ts";
 import { contextOf, namespaceOf } from "./layout.ts";

@@ -13,9 +13,9 @@ import {
   type SearchOptions,
   type SearchResult,
 } from "../../../client/index.ts";
-import { limits } from "../../limits.ts";
-import { sleep } from "../../sleep.ts";
-import { quote } from "../../text.ts";
+import { quote } from "../../../core/errors.ts";
+import { pause } from "../../../client/pause.ts";
+import { limits } from "../../../core/limits.ts";
 import { concurrently } from "../../concurrently.ts";
 import { isExpired, refresh } from "./expiry.ts";
 import { type Filter, type FilterRules, matchesFilter, requiredStrings, serverFilters } from "./filter.ts";
@@ -199,7 +199,7 @@ class Search {
         throw new Error(
           `the search below ${quote(prefix)} would miss items (${page.gaps.join("; ")}): try again later, or check the server's --index`,
         );
-      await sleep(indexPollMs);
+      await pause(indexPollMs, undefined);
     }
   }
 

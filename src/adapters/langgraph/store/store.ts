@@ -14,9 +14,9 @@ import {
   validateNamespace,
 } from "@langchain/langgraph-checkpoint";
 import { type LedgerClient, readFailure } from "../../../client/index.ts";
+import { quote } from "../../../core/errors.ts";
 import { type AdapterOptions, connect } from "../../connect.ts";
 import { requireConfirmed } from "../../erase.ts";
-import { quote } from "../../text.ts";
 import { checkCount, checkMinutes, checkOperation, checkPaths } from "./check-operation.ts";
 import { concurrently } from "../../concurrently.ts";
 import { deleteItem } from "./deletion.ts";

@@ -6,7 +6,7 @@
 
 import type { PutOperation } from "@langchain/langgraph-checkpoint";
 import { type LedgerEntry, type NewValue, vectorMetadata } from "../../../client/index.ts";
-import { quote } from "../../text.ts";
+import { quote } from "../../../core/errors.ts";
 import { ttlMetadata } from "./expiry.ts";
 import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.ts";
 import { textsAt } from "./paths.ts";

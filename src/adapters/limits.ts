@@ -1,7 +1,0 @@
-/** The server's documented limits that adapters must know before a call. */
-export const limits = {
-  contextIdBytesMax: 1024,
-  payloadBytesMax: 4 * 1024 * 1024,
-  batchEntriesMax: 1000,
-  searchHitsMax: 100,
-} as const;
