@@ -27,7 +27,10 @@ export function idOf(name) {
     }
 }
 export async function requiredNameOf(field, id) {
+    return await nameOf(requiredId(field, id));
+}
+export function requiredId(field, id) {
     if (typeof id === "string" && id !== "")
-        return await nameOf(id);
+        return id;
     throw new TypeError(`${field} is ${id === "" ? "empty" : `of type ${typeof id}`}: give text of at least one character`);
 }

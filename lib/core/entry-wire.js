@@ -29,28 +29,23 @@ export function encodeEntry(entry) {
     let at = writeText(bytes, 0, entryTag.id, entry.id, idBytes);
     at = writeText(bytes, at, entryTag.key, entry.key, keyBytes);
     at = writeBytes(bytes, at, entryTag.payload, entry.payload);
-    bytes[at] = entryTag.sequence;
-    at = writeVarint(bytes, at + 1, entry.sequence);
-    bytes[at] = entryTag.appendedAtNs;
-    at = writeVarint64(bytes, at + 1, entry.appendedAtNs);
+    at = writeField(bytes, at, entryTag.sequence, entry.sequence);
+    at = writeField64(bytes, at, entryTag.appendedAtNs, entry.appendedAtNs);
     if (pairs.length > 0)
         bytes.set(pairs, at);
     at += pairs.length;
-    if (entry.lamport !== 0n) {
-        bytes[at] = entryTag.lamport;
-        at = writeVarint64(bytes, at + 1, entry.lamport);
-    }
+    if (entry.lamport !== 0n)
+        at = writeField64(bytes, at, entryTag.lamport, entry.lamport);
     return at === size ? bytes : bytes.subarray(0, at);
 }
 const encodedPairs = lastResult((metadata) => {
     let size = 0;
     for (const [name, value] of metadata)
-        size += 1 + lengthPrefixed(pairSize(name, value));
+        size += fieldSize(pairSize(name, value));
     const bytes = new Uint8Array(size);
     let at = 0;
     for (const [name, value] of metadata) {
-        bytes[at] = entryTag.metadata;
-        at = writeVarint(bytes, at + 1, pairSize(name, value));
+        at = writeField(bytes, at, entryTag.metadata, pairSize(name, value));
         at = writeAlways(bytes, at, entryTag.metadataName, name);
         at = writeAlways(bytes, at, entryTag.metadataValue, value);
     }
@@ -81,22 +76,22 @@ export function encodeErased({ sequence, appendedAtNs, lamport }, mark) {
     });
     const bytes = new Uint8Array(kept.length + bytesFieldSize(size));
     bytes.set(kept);
-    bytes[kept.length] = entryTag.erased;
-    let at = writeVarint(bytes, kept.length + 1, size);
-    bytes[at] = markTag.erasedAtNs;
-    at = writeVarint64(bytes, at + 1, mark.erasedAtNs);
+    let at = writeField(bytes, kept.length, entryTag.erased, size);
+    at = writeField64(bytes, at, markTag.erasedAtNs, mark.erasedAtNs);
     at = writeText(bytes, at, markTag.by, mark.by, byBytes);
     at = writeText(bytes, at, markTag.reason, mark.reason, reasonBytes);
-    bytes[at] = markTag.recordSequence;
-    at = writeVarint64(bytes, at + 1, mark.recordSequence);
+    at = writeField64(bytes, at, markTag.recordSequence, mark.recordSequence);
     at = writeBytes(bytes, at, markTag.retryHash, mark.retryHash);
     writeBytes(bytes, at, markTag.checksum, mark.checksum);
     return bytes;
 }
 export function writeContentHashField(target, offset, contentHash) {
-    target[offset] = contentHashTag;
+    return writeHashField(target, offset, contentHashTag, contentHash);
+}
+export function writeHashField(target, offset, tag, hash) {
+    target[offset] = tag;
     target[offset + 1] = 32;
-    target.set(contentHash, offset + 2);
+    target.set(hash, offset + 2);
     return offset + contentHashFieldBytes;
 }
 export function decodeEntry(bytes) {
@@ -172,7 +167,7 @@ function decodeMark(reader) {
     }
     return mark;
 }
-function decodePair(reader) {
+export function decodePair(reader) {
     let name = "";
     let value = "";
     while (!reader.done) {
@@ -187,31 +182,34 @@ function decodePair(reader) {
     return [name, value];
 }
 function pairSize(name, value) {
-    return 1 + lengthPrefixed(utf8Length(name)) + 1 + lengthPrefixed(utf8Length(value));
+    return fieldSize(utf8Length(name)) + fieldSize(utf8Length(value));
 }
 function bytesFieldSize(length) {
-    return length === 0 ? 0 : 1 + lengthPrefixed(length);
+    return length === 0 ? 0 : fieldSize(length);
 }
-function lengthPrefixed(length) {
-    return varintSize(length) + length;
+export function fieldSize(length) {
+    return 1 + varintSize(length) + length;
 }
-function writeText(target, offset, fieldTag, text, length) {
-    if (length === 0)
-        return offset;
-    target[offset] = fieldTag;
-    return writeUtf8(target, writeVarint(target, offset + 1, length), text);
+function writeText(target, offset, tag, text, length) {
+    return length === 0 ? offset : writeUtf8(target, writeField(target, offset, tag, length), text);
 }
 function writeBytes(target, offset, fieldTag, bytes) {
     if (bytes.length === 0)
         return offset;
-    target[offset] = fieldTag;
-    const at = writeVarint(target, offset + 1, bytes.length);
+    const at = writeField(target, offset, fieldTag, bytes.length);
     target.set(bytes, at);
     return at + bytes.length;
 }
 function writeAlways(target, offset, fieldTag, text) {
-    target[offset] = fieldTag;
-    return writeUtf8(target, writeVarint(target, offset + 1, utf8Length(text)), text);
+    return writeUtf8(target, writeField(target, offset, fieldTag, utf8Length(text)), text);
+}
+export function writeField(target, offset, tag, value) {
+    target[offset] = tag;
+    return writeVarint(target, offset + 1, value);
+}
+export function writeField64(target, offset, tag, value) {
+    target[offset] = tag;
+    return writeVarint64(target, offset + 1, value);
 }
 export function varintSize(value) {
     return value < 128 ? 1 : varintHalvesSize(highHalf(value), value | 0);

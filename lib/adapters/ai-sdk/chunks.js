@@ -1,3 +1,4 @@
+import { parseObject } from "../json.js";
 export const doneEvent = "data: [DONE]\n\n";
 export function isStartEvent(chunk) {
     return typeof chunk !== "string" && chunk["type"] === "start";
@@ -8,11 +9,6 @@ export function textOf(chunk) {
 export function chunkOf(text) {
     if (!text.startsWith("data: {"))
         return text;
-    try {
-        const event = JSON.parse(text.slice("data: ".length));
-        return textOf(event) === text ? event : text;
-    }
-    catch {
-        return text;
-    }
+    const event = parseObject(text.slice("data: ".length));
+    return event !== undefined && textOf(event) === text ? event : text;
 }

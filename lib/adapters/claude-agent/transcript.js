@@ -1,10 +1,9 @@
 import { readFailure, } from "../../client/index.js";
-import { isObject } from "../json.js";
+import { parseObject } from "../json.js";
 import { nameOf } from "../names.js";
 const lineKeyPrefix = "line:";
 const uuidLengthMax = 96;
 const brokenParts = /^part \d+ of \d+ of entry |^the parts of entry |, but names no parts$/;
-const decoder = new TextDecoder("utf-8", { fatal: true });
 const retriedIds = new WeakMap();
 export function isLine({ key }) {
     return key.startsWith(lineKeyPrefix);
@@ -17,15 +16,6 @@ export async function readObject(ledger, contextId, entry) {
         if (error instanceof SyntaxError || brokenParts.test(readFailure(error).message))
             return undefined;
         throw error;
-    }
-}
-function parseObject(bytes) {
-    try {
-        const value = JSON.parse(decoder.decode(bytes));
-        return isObject(value) ? value : undefined;
-    }
-    catch {
-        return undefined;
     }
 }
 export async function readLine(ledger, contextId, entry) {

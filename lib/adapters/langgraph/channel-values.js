@@ -1,10 +1,9 @@
+import { decodeUtf8, encodeUtf8, textIfUtf8 } from "../../core/utf8.js";
 import { entryOf, keyOf, randomName, typeOf } from "./layout.js";
 import { growthOf, joinPieces } from "./pieces.js";
 import { Recent } from "./recent.js";
 const cachedCharactersMax = 32 * 1024 * 1024;
 const digestsMax = 50_000;
-const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 export class ChannelValues {
     #texts = new Recent(cachedCharactersMax, ({ length }) => length);
     #digests = new Recent(digestsMax);
@@ -32,16 +31,16 @@ export class ChannelValues {
             this.#texts.delete(cacheKey(namespace, replaced));
         if (added === undefined)
             return { keys: earlier.slice(0, kept) };
-        const payload = kept === 0 ? bytes : encoder.encode(added);
+        const payload = kept === 0 ? bytes : encodeUtf8(added);
         // A slice of the text would keep all of it in memory.
-        this.#texts.set(cacheKey(namespace, key), kept === 0 ? text : decoder.decode(payload));
+        this.#texts.set(cacheKey(namespace, key), kept === 0 ? text : decodeUtf8(payload));
         return { keys: [...earlier.slice(0, kept), key], entry: entryOf(key, [type, payload]) };
     }
     async read(thread, keys) {
         const pieces = await Promise.all(keys.map((key) => this.#piece(thread, key)));
         const opaque = pieces.find((piece) => typeof piece !== "string");
         const texts = pieces.filter((piece) => typeof piece === "string");
-        const serialized = opaque ?? ["json", encoder.encode(joinPieces(texts))];
+        const serialized = opaque ?? ["json", encodeUtf8(joinPieces(texts))];
         const key = digestKey(thread, keys);
         if (this.#digests.get(key) === undefined)
             this.#digests.set(key, await digestOf(serialized));
@@ -83,10 +82,5 @@ async function isRandomized({ serde }, value) {
     return first !== second;
 }
 function jsonText(type, bytes) {
-    try {
-        return type === "json" ? decoder.decode(bytes) : undefined;
-    }
-    catch {
-        return undefined;
-    }
+    return type === "json" ? textIfUtf8(bytes) : undefined;
 }

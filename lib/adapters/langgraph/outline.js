@@ -1,4 +1,5 @@
 import { partListOf } from "../../client/index.js";
+import { unlessThrown } from "../../core/unless-thrown.js";
 import { isErasureRecord } from "../erase.js";
 import { idOf } from "../names.js";
 import { greatestId, idOfEntry, window } from "./checkpoints.js";
@@ -43,7 +44,8 @@ export class Outline {
             this.entries.push(outlined);
             this.keys.add(entry.key);
             this.namespaceOf(outlined).add(outlined);
-            const partsKey = partsKeyOf(entry);
+            // A foreign entry can have the type of a list of parts and any payload.
+            const partsKey = unlessThrown(() => partListOf(entry))?.partsKey;
             if (partsKey !== undefined)
                 this.partOwners.set(partsKey, outlined);
         }
@@ -72,13 +74,4 @@ function kindOf({ key, metadata }) {
     if (first === "value" && rest.length === 3)
         return first;
     return first === "parts" && "part" in metadata ? first : "foreign";
-}
-function partsKeyOf(entry) {
-    try {
-        return partListOf(entry)?.partsKey;
-    }
-    catch {
-        // A foreign entry can have the type of a list of parts and any payload.
-        return undefined;
-    }
 }

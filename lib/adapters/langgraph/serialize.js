@@ -1,3 +1,4 @@
+import { sameBytes } from "../../core/same-bytes.js";
 const inlineBytesMax = 256;
 const unescapedAscii = /^[ !#-[\]-~]*$/;
 const placeholder = "[unable to serialize, circular reference is too complex to analyze]";
@@ -13,7 +14,7 @@ export async function serialize(serde, subject, value) {
         throw new TypeError(`${subject} cannot be serialized: ${String(cause)}`, { cause });
     }
     const [type, bytes] = serialized;
-    if (isPlaceholder(bytes) && value !== placeholder)
+    if (sameBytes(bytes, placeholderBytes) && value !== placeholder)
         throw new TypeError(`${subject} cannot be serialized: it has a BigInt, or a toJSON or getter that throws; convert that value, or give LedgerSaver a serde for it`);
     // JSON leaves out a function or a symbol, and an empty text could not be read.
     return type === "json" && bytes.length === 0 ? await serde.dumpsTyped(undefined) : serialized;
@@ -41,7 +42,4 @@ async function snapshotOf(serde, channel, value) {
         // This process cannot load the value. Like a large one, it gets an entry of its own.
         return { channel, value, serialized };
     }
-}
-function isPlaceholder(bytes) {
-    return bytes.length === placeholderBytes.length && bytes.every((byte, at) => byte === placeholderBytes[at]);
 }

@@ -1,14 +1,14 @@
 import { readBackwards } from "../backwards.js";
 import { isItem, isStaged, markerKey, markerOf, ownSdk } from "./layout.js";
 export class History {
-    #ledger;
-    #contextId;
+    ledger;
+    contextId;
     constructor(ledger, contextId) {
-        this.#ledger = ledger;
-        this.#contextId = contextId;
+        this.ledger = ledger;
+        this.contextId = contextId;
     }
     async head() {
-        for await (const entry of readBackwards(this.#ledger, this.#contextId, { key: markerKey }, 1)) {
+        for await (const entry of this.#backwards({ key: markerKey }, 1)) {
             const marker = markerOf(entry);
             if (marker !== undefined)
                 return { sequence: Number(entry.sequence), start: marker.start };
@@ -25,7 +25,7 @@ export class History {
         const collectAdded = async ({ adds }) => {
             for (const [from, to] of adds.toReversed())
                 if (entries.length < limit)
-                    for await (const entry of readBackwards(this.#ledger, this.#contextId, { after: from - 1, before: to + 1 }, limit)) {
+                    for await (const entry of this.#backwards({ after: from - 1, before: to + 1 }, limit)) {
                         collect(entry);
                         if (entries.length === limit)
                             break;
@@ -34,7 +34,7 @@ export class History {
         let { start } = head;
         let through = 0;
         let waiting;
-        for await (const entry of readBackwards(this.#ledger, this.#contextId, { after: start }, limit + 1)) {
+        for await (const entry of this.#backwards({ after: start }, limit + 1)) {
             through ||= Number(entry.sequence);
             const marker = markerOf(entry);
             if (waiting !== undefined && (entry.sequence <= waiting.through || marker !== undefined)) {
@@ -63,17 +63,20 @@ export class History {
         for (const entry of entries) {
             const sdk = entry.metadata["sdk"];
             if (sdk !== ownSdk)
-                throw new Error(`entry ${entry.sequence} of ${this.#contextId} is an item of the ${sdk} SDK, whose format the ${ownSdk} SDK cannot use: continue the session in that language, or use another session id`);
-            items.push(await this.#ledger.read(this.#contextId, entry).json());
+                throw new Error(`entry ${entry.sequence} of ${this.contextId} is an item of the ${sdk} SDK, whose format the ${ownSdk} SDK cannot use: continue the session in that language, or use another session id`);
+            items.push(await this.ledger.read(this.contextId, entry).json());
         }
         return items;
     }
     async operation({ start }, id) {
-        for await (const entry of readBackwards(this.#ledger, this.#contextId, { key: markerKey, after: start }, Infinity)) {
+        for await (const entry of this.#backwards({ key: markerKey, after: start }, Infinity)) {
             const operation = markerOf(entry)?.operation;
             if (operation?.id === id)
                 return operation;
         }
         return undefined;
+    }
+    #backwards(range, expected) {
+        return readBackwards(this.ledger, this.contextId, range, expected);
     }
 }

@@ -1,3 +1,4 @@
+import { unlessThrown } from "../../core/unless-thrown.js";
 import { encodeName } from "../names.js";
 export const markerKey = "marker";
 export const ownSdk = "javascript";
@@ -12,13 +13,7 @@ export function isStaged({ metadata }) {
 export function markerOf(entry) {
     if (entry.key !== markerKey)
         return undefined;
-    let marker;
-    try {
-        marker = entry.json() ?? {};
-    }
-    catch {
-        return undefined;
-    }
+    const marker = unlessThrown(() => entry.json()) ?? {};
     const { start, through, removes, adds } = marker;
     const areEarlier = (values) => Array.isArray(values) &&
         values.every((value) => Number.isInteger(value) && value >= 0 && value < entry.sequence);

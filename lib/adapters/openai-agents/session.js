@@ -1,11 +1,11 @@
 import { SerialQueue } from "../../tasks/serial.js";
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
-import { nameOf } from "../names.js";
+import { nameOf, requiredId } from "../names.js";
 import { History } from "./history.js";
 import { encodeItems } from "./layout.js";
 import { planMutations, planTransaction } from "./rewrites.js";
-import { Writer } from "./writer.js";
+import { addItems, changeAtEnd, changeHistory } from "./writer.js";
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
 export class LedgerSession {
     #ledger;
@@ -15,10 +15,8 @@ export class LedgerSession {
     constructor(options) {
         this.#ledger = connect(options);
         const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
-        if (typeof sessionId !== "string" || sessionId === "")
-            throw new TypeError(`sessionId is ${sessionId === "" ? "empty" : `of type ${typeof sessionId}`}: give text of at least one character`);
         this.#prefix = prefix;
-        this.#sessionId = sessionId;
+        this.#sessionId = requiredId("sessionId", sessionId);
     }
     getSessionId() {
         return Promise.resolve(this.#sessionId);
@@ -38,7 +36,7 @@ export class LedgerSession {
     }
     async addItems(items) {
         const encoded = encodeItems("items", items);
-        await this.#inOrder((_, writer) => writer.add(encoded));
+        await this.#inOrder((history) => addItems(history, encoded));
     }
     async popItem() {
         let item;
@@ -59,7 +57,7 @@ export class LedgerSession {
     }
     async replaceHistoryWithCompaction(items) {
         const adds = encodeItems("items", items);
-        await this.#inOrder((_, writer) => writer.changeAtEnd({ kind: "replace", removes: "all", adds }));
+        await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }));
     }
     async applyHistoryTransaction(args) {
         await this.#change(planTransaction(args));
@@ -68,16 +66,12 @@ export class LedgerSession {
         await this.#change(planMutations(mutations));
     }
     async erase() {
-        await this.#calls.run(async () => eraseContexts(this.#ledger, [await this.getContextId()], "session erased"));
+        await this.#inOrder(({ ledger, contextId }) => eraseContexts(ledger, [contextId], "session erased"));
     }
     #change(plan) {
-        return this.#inOrder((history, writer) => writer.change((head) => plan(history, head)));
+        return this.#inOrder((history) => changeHistory(history, plan));
     }
     #inOrder(call) {
-        return this.#calls.run(async () => {
-            const contextId = await this.getContextId();
-            const history = new History(this.#ledger, contextId);
-            return await call(history, new Writer(this.#ledger, contextId, history));
-        });
+        return this.#calls.run(async () => await call(new History(this.#ledger, await this.getContextId())));
     }
 }

@@ -16,39 +16,30 @@ export function verifyConsistency(proof, hasher) {
     const { first, second, hashes } = proof;
     if (!isSize(first.size) || !isSize(second.size) || first.size > second.size)
         return false;
-    if (first.root.length !== hashBytes || second.root.length !== hashBytes)
+    if ([first.root, second.root, ...hashes].some(({ length }) => length !== hashBytes))
         return false;
-    if (first.size === second.size && !sameBytes(first.root, second.root))
+    if (hashes.length !== consistencyPath(first.size, second.size).length)
         return false;
-    if (first.size === 0)
-        return hashes.length === 0 && sameBytes(first.root, emptyRoot(hasher));
+    if (first.size === 0 && !sameBytes(first.root, emptyRoot(hasher)))
+        return false;
     if (first.size === second.size)
-        return hashes.length === 0;
-    const { level, index } = lastComplete(first.size);
-    let used = index === 0 ? 0 : 1;
-    const start = index === 0 ? first.root : hashes[0];
-    if (start === undefined || start.length !== hashBytes)
-        return false;
-    let firstHash = start;
-    let secondHash = start;
-    let at = index;
-    for (let last = Math.floor((second.size - 1) / 2 ** level); last > 0; last = Math.floor(last / 2)) {
-        const isRight = at % 2 === 1;
-        if (isRight || at < last) {
-            const sibling = hashes[used];
-            if (sibling === undefined || sibling.length !== hashBytes)
-                return false;
-            used += 1;
-            // What is to the left is in both trees, what is to the right only in the second.
-            if (isRight)
-                firstHash = rfc6962.node(sibling, firstHash, hasher);
-            secondHash = isRight
-                ? rfc6962.node(sibling, secondHash, hasher)
-                : rfc6962.node(secondHash, sibling, hasher);
+        return sameBytes(first.root, second.root);
+    if (first.size === 0)
+        return true;
+    const last = lastComplete(first.size);
+    const [start = first.root, ...siblings] = last.index === 0 ? [first.root, ...hashes] : hashes;
+    let [firstHash, secondHash] = [start, start];
+    for (const [at, { index }] of siblingsAbove(last, second.size).entries()) {
+        const sibling = siblings[at];
+        // What is to the left is in both trees, what is to the right only in the second.
+        if (index % 2 === 0) {
+            firstHash = rfc6962.node(sibling, firstHash, hasher);
+            secondHash = rfc6962.node(sibling, secondHash, hasher);
         }
-        at = Math.floor(at / 2);
+        else
+            secondHash = rfc6962.node(secondHash, sibling, hasher);
     }
-    return used === hashes.length && sameBytes(firstHash, first.root) && sameBytes(secondHash, second.root);
+    return sameBytes(firstHash, first.root) && sameBytes(secondHash, second.root);
 }
 function lastComplete(size) {
     let level = 0;

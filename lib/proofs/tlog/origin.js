@@ -14,18 +14,14 @@ export function isLogName(name) {
 }
 export const firstGeneration = 1;
 export function contextOrigin(logName, contextId, generation) {
-    return inGeneration(`${logName}/${escapeContextId(contextId)}`, generation);
+    return nodeOrigin(`${logName}/${escapeContextId(contextId)}`, generation);
 }
 export function nodeOrigin(logName, generation) {
-    return inGeneration(logName, generation);
-}
-function inGeneration(log, generation) {
     assert(Number.isSafeInteger(generation) && generation >= firstGeneration, "generations begin with 1");
-    return generation === firstGeneration ? log : `${log}@${generation}`;
+    return generation === firstGeneration ? logName : `${logName}@${generation}`;
 }
 export function parseNodeOrigin(origin) {
-    const [logName = "", ...rest] = origin.split("@");
-    const generation = parseGeneration(rest);
+    const [logName, generation] = splitGeneration(origin);
     return generation === undefined || !isLogName(logName) ? undefined : { logName, generation };
 }
 export function isAboveItsLog(generation, origin) {
@@ -33,15 +29,12 @@ export function isAboveItsLog(generation, origin) {
 }
 const timesFrom = 1_000_000_000_000;
 export function generationsText(one, other) {
-    const [first, second] = [one, other].map((origin) => {
-        const [log = "", ...rest] = origin.split("@");
-        return { origin, log, generation: parseGeneration(rest) ?? 0 };
-    });
-    if (first.log !== second.log || first.generation === second.generation)
+    const [log, first = 0] = splitGeneration(one);
+    const [otherLog, second = 0] = splitGeneration(other);
+    if (log !== otherLog || first === second)
         return undefined;
-    const later = first.generation > second.generation ? first : second;
-    const why = later.generation >= timesFrom ? "a restore from a copy" : "a fork that superseded entries";
-    return `${later.origin} is named as a later generation of the same log, but a name proves nothing: this may be ${why}, or a forgery`;
+    const why = Math.max(first, second) >= timesFrom ? "a restore from a copy" : "a fork that superseded entries";
+    return `${first > second ? one : other} is named as a later generation of the same log, but a name proves nothing: this may be ${why}, or a forgery`;
 }
 export function parseContextOrigin(origin) {
     // Neither an escaped id nor a generation has a slash.
@@ -51,21 +44,21 @@ export function parseContextOrigin(origin) {
     return segment === undefined || !isLogName(logName) ? undefined : { logName, ...segment };
 }
 export function parseLogSegment(text) {
-    const [escaped = "", ...rest] = text.split("@");
+    const [escaped, generation] = splitGeneration(text);
     const contextId = unescapeContextId(escaped);
     if (contextId === undefined || contextId === "")
         return undefined;
     if (utf8Length(contextId) > limits.contextIdBytesMax)
         return undefined;
-    const generation = parseGeneration(rest);
     return generation === undefined ? undefined : { contextId, generation };
 }
-function parseGeneration([digits, ...more]) {
+function splitGeneration(text) {
+    const [name = "", digits, ...more] = text.split("@");
     if (digits === undefined)
-        return firstGeneration;
+        return [name, firstGeneration];
     const generation = Number(digits);
     const isWritten = /^[1-9][0-9]{0,15}$/.test(digits) && generation > firstGeneration;
-    return isWritten && Number.isSafeInteger(generation) && more.length === 0 ? generation : undefined;
+    return [name, isWritten && Number.isSafeInteger(generation) && more.length === 0 ? generation : undefined];
 }
 export function escapeContextId(id) {
     assert(id.isWellFormed(), "context ids are well-formed text");

@@ -25,14 +25,10 @@ export class RecordReader {
             throw this.malformed("does not begin like one of version 1");
     }
     u32(field) {
-        const at = this.#at;
-        this.#skip(4, field);
-        return this.#view.getUint32(at);
+        return this.#view.getUint32(this.#skip(4, field));
     }
     u64(field, bounds) {
-        const at = this.#at;
-        this.#skip(8, field);
-        const value = this.#view.getBigUint64(at);
+        const value = this.#view.getBigUint64(this.#skip(8, field));
         if (value < bounds.min || value > bounds.max)
             throw this.malformed(`has ${field} ${value}, not ${bounds.min} to ${bounds.max}`);
         return value;
@@ -50,9 +46,8 @@ export class RecordReader {
         }
     }
     raw(length, field) {
-        const at = this.#at;
-        this.#skip(length, field);
-        return this.#bytes.slice(at, this.#at);
+        const at = this.#skip(length, field);
+        return this.#bytes.slice(at, at + length);
     }
     end() {
         const rest = this.#bytes.length - this.#at;
@@ -68,6 +63,7 @@ export class RecordReader {
         if (bytes > this.#bytes.length - this.#at)
             throw this.malformed(`ends in ${field}`);
         this.#at += bytes;
+        return this.#at - bytes;
     }
 }
 const anyText = { min: 0, max: limits.recordBytesMax };

@@ -1,5 +1,5 @@
 import { partListOf, readFailure } from "../../../client/index.js";
-import { quote } from "../../text.js";
+import { quote } from "../../../core/errors.js";
 import { concurrently } from "../../concurrently.js";
 import { unconfirmedIn } from "../../erase.js";
 import { newestOf } from "./items.js";

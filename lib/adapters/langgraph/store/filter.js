@@ -1,4 +1,4 @@
-import { quote } from "../../text.js";
+import { quote } from "../../../core/errors.js";
 import { fieldFilters } from "./layout.js";
 const operators = new Map([
     ["$eq", isEqual],

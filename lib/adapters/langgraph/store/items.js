@@ -1,6 +1,6 @@
+import { quote } from "../../../core/errors.js";
 import { readBackwards } from "../../backwards.js";
-import { isObject } from "../../json.js";
-import { quote } from "../../text.js";
+import { parseObject } from "../../json.js";
 import { isExpired } from "./expiry.js";
 import { hasKind, itemKeyOf, itemKinds, stateKinds } from "./layout.js";
 import { createdNsOf } from "./version.js";
@@ -26,15 +26,8 @@ export async function hasItems(ledger, context) {
     return false;
 }
 export async function valueOf(ledger, { context, entry }) {
-    const text = await ledger.read(context, entry).text();
-    let value;
-    try {
-        value = JSON.parse(text);
-    }
-    catch {
-        value = undefined;
-    }
-    if (isObject(value))
+    const value = parseObject(await ledger.read(context, entry).text());
+    if (value !== undefined)
         return value;
     throw new TypeError(`the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`);
 }

@@ -1,7 +1,8 @@
 import { InvalidNamespaceError } from "@langchain/langgraph-checkpoint";
-import { limits } from "../../limits.js";
+import { quote } from "../../../core/errors.js";
+import { utf8Length } from "../../../core/utf8.js";
+import { limits } from "../../../core/limits.js";
 import { encodeName, idOf, nameOf } from "../../names.js";
-import { quote, utf8Length } from "../../text.js";
 export const kinds = {
     indexedItem: "indexeditem",
     plainItem: "plainitem",

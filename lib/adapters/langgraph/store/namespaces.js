@@ -1,4 +1,4 @@
-import { quote } from "../../text.js";
+import { quote } from "../../../core/errors.js";
 import { firstDefined } from "../../concurrently.js";
 import { hasItems } from "./items.js";
 import { contextOf, namespaceOf } from "./layout.js";

@@ -1,7 +1,7 @@
 import { readFailure, } from "../../../client/index.js";
-import { limits } from "../../limits.js";
-import { sleep } from "../../sleep.js";
-import { quote } from "../../text.js";
+import { quote } from "../../../core/errors.js";
+import { pause } from "../../../client/pause.js";
+import { limits } from "../../../core/limits.js";
 import { concurrently } from "../../concurrently.js";
 import { isExpired, refresh } from "./expiry.js";
 import { matchesFilter, requiredStrings, serverFilters } from "./filter.js";
@@ -147,7 +147,7 @@ class Search {
                 return page;
             if (performance.now() >= endMs)
                 throw new Error(`the search below ${quote(prefix)} would miss items (${page.gaps.join("; ")}): try again later, or check the server's --index`);
-            await sleep(indexPollMs);
+            await pause(indexPollMs, undefined);
         }
     }
     async #page(where, limit, pageToken) {

@@ -1,8 +1,8 @@
 import { BaseStore, validateNamespace, } from "@langchain/langgraph-checkpoint";
 import { readFailure } from "../../../client/index.js";
+import { quote } from "../../../core/errors.js";
 import { connect } from "../../connect.js";
 import { requireConfirmed } from "../../erase.js";
-import { quote } from "../../text.js";
 import { checkCount, checkMinutes, checkOperation, checkPaths } from "./check-operation.js";
 import { concurrently } from "../../concurrently.js";
 import { deleteItem } from "./deletion.js";

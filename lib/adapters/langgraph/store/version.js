@@ -1,5 +1,5 @@
 import { vectorMetadata } from "../../../client/index.js";
-import { quote } from "../../text.js";
+import { quote } from "../../../core/errors.js";
 import { ttlMetadata } from "./expiry.js";
 import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.js";
 import { textsAt } from "./paths.js";

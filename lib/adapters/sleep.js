@@ -1,5 +1,0 @@
-export async function sleep(delayMs) {
-    await new Promise((resolve) => {
-        setTimeout(resolve, delayMs);
-    });
-}
