@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { limits } from "../../core/limits.ts";
+import { throttle } from "../../core/throttle.ts";
 import type { CountsAsNode, PeerHandlers } from "./peers.ts";
 import type { Endpoint } from "../swim/endpoint.ts";
 import { formatIp } from "../membership/addresses.ts";
@@ -35,7 +36,7 @@ export class Acceptor {
   readonly #nodes = new Map<string, Asking>();
   #connections = 0;
   readonly #all = new Allowance({ count: Number.POSITIVE_INFINITY, bytes: limits.peerInboundBytesMax });
-  readonly #loggedMs = new Map<string, number>();
+  readonly #isLogDue = throttle(logMs);
   #isStopped = false;
 
   constructor(shared: Shared, options: AcceptorOptions) {
@@ -149,9 +150,7 @@ export class Acceptor {
   }
 
   #write({ problem, error }: HandshakeFailure, address: string): void {
-    const nowMs = this.#shared.clock.nowMs();
-    if (nowMs - (this.#loggedMs.get(problem) ?? Number.NEGATIVE_INFINITY) < logMs) return;
-    this.#loggedMs.set(problem, nowMs);
+    if (!this.#isLogDue(this.#shared.clock.nowMs(), problem)) return;
     this.#shared.log.warn("a connection of another node was refused", { address, problem, error });
   }
 }
