@@ -73,6 +73,9 @@ const longFiles = [
   "cli/evidence",
   "cli/executable",
   "cli/export/export",
+  "cli/hook/failures",
+  "cli/hook/settings",
+  "cli/hook/storing",
   "cli/import/chat-exports",
   "cli/import/erased",
   "cli/tail-contexts",
@@ -136,6 +139,8 @@ const longFiles = [
   "python/local",
   "python/manual",
   "python/move-sessions",
+  "python/move-store",
+  "python/move-threads",
   "python/openai-session",
   "python/pydantic-steps",
   "python/released",
@@ -192,6 +197,7 @@ const longFiles = [
   "store/wipe",
   "store/writer-death",
   "store/writer-upkeep",
+  "tracers/recordings",
   "witness/cosigned",
   "witness/cosigned-contexts",
   "witness/several-servers",
@@ -217,6 +223,10 @@ const releaseFiles = [
   // These repeat interop/memberlist/in-process, with real processes and their longer waits.
   "interop/memberlist/executable",
   "interop/serf",
+  // These install and run other vendors' programs. The long tier replays their recordings.
+  "coding-agents/claude-code",
+  "coding-agents/real-programs",
+  "tracers/real-sdks",
 ];
 
 /** Glob patterns from the project's root. A file that matches both tiers is in the release tier. */
