@@ -7,9 +7,9 @@
 import { cachedWord } from "./word-cache.ts";
 import { foldedCharacter, singleTerm, type Word } from "./word-forms.ts";
 
-/** Raise it with every change to the fields of an entry: indexes of another version are deleted, embeddings too. */
+/** Raise it when older segments would give wrong hits: indexes of another version are deleted, embeddings too. */
 export const tokenizerVersion: number = 4;
-/** Raise it with every change to the words of an entry: older segments answer until they are replaced. */
+/** Raise it when stored entries gain words or fields: older segments answer until they are replaced. */
 export const wordsRevision: number = 2;
 
 /** `start` and `end` are positions in the text as it was given. */
