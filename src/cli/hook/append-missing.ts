@@ -10,7 +10,7 @@ import { hex } from "../../core/hex.ts";
 import { ContextIndex } from "../import/context-index.ts";
 import type { ImportedEntry } from "../import/entry-maker.ts";
 import { StoredRecords } from "../import/stored-records.ts";
-import type { Position, Run, Transcript } from "./store-transcript.ts";
+import { mayRepeat, type Position, type Run, type Transcript } from "./store-transcript.ts";
 
 const beginning: Position = { offset: 0, place: 0 };
 
@@ -33,6 +33,7 @@ export async function appendMissing(
   for (;;) {
     const { entries, end } = await transcript.read({ offset, place });
     if (end === offset && offset > start.offset) break;
+    if (mayRepeat(start, entries)) return await appendMissing(run, transcript, beginning, isUnordered);
     let stored = rest;
     if (stored === undefined) {
       if (offset > start.offset && run.isLate()) return false;
@@ -61,11 +62,11 @@ export async function appendMissing(
     }
     offset = end;
     place += entries.length;
-    if (rest === undefined) transcript.save({ offset, place, anchor });
+    if (rest === undefined) transcript.save({ ...start, offset, place, anchor });
   }
   // Lines that the file has lost keep their places, and no place is above the sequence of its entry.
-  if (rest !== undefined)
-    transcript.save({ offset, place: Math.max(place, Number(anchor?.sequence ?? 0n)), anchor });
+  place = Math.max(place, Number(anchor?.sequence ?? 0n));
+  if (rest !== undefined) transcript.save({ offset, place, anchor, rewrittenAtMs: Date.now() });
   return true;
 }
 

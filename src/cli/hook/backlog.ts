@@ -58,6 +58,8 @@ async function storeConversation(run: Run, notes: Notes, note: Note): Promise<vo
     };
     const storing = { shape: agents[note.agent].shape, keepsSecrets, save };
     if (!(await storeTranscript(run, storing, path, positions[path] ?? undefined))) return;
+    // Each run gets to one subagent at least.
+    if (path !== transcript && run.isLate()) return;
   }
   if (existsSync(transcript)) notes.finish(note);
 }

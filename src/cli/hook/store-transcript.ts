@@ -24,6 +24,8 @@ export interface Position {
   readonly anchor?: Anchor | undefined;
   /** Of the file before `offset`. */
   readonly digest?: string;
+  /** When the file was found rewritten. A line from before that may have been stored and lost, and may come back. */
+  readonly rewrittenAtMs?: number;
 }
 
 export interface Run {
@@ -96,7 +98,7 @@ async function appendDirectly({ post }: Run, transcript: Transcript, start: Posi
     transcript.read(start),
   ]);
   const [newest] = (answer as { entries: [Stored] }).entries;
-  if (anchorOf(newest).hash !== start.anchor?.hash) return false;
+  if (anchorOf(newest).hash !== start.anchor?.hash || mayRepeat(start, entries)) return false;
   if (entries.length === 0) return true;
   const { receipts } = (await post("converge.ledger.v1.LedgerService/AppendBatch", {
     contextId,
@@ -104,10 +106,15 @@ async function appendDirectly({ post }: Run, transcript: Transcript, start: Posi
       return { key, payload: base64(payload), metadata, idempotencyKey };
     }),
   })) as { receipts: Stored[] };
-  transcript.save({
-    offset: end,
-    place: start.place + entries.length,
-    anchor: receipts.map(anchorOf).at(-1),
-  });
+  const anchor = receipts.map(anchorOf).at(-1);
+  transcript.save({ ...start, offset: end, place: start.place + entries.length, anchor });
   return true;
+}
+
+/** Tells if lines after a position may be among the entries before it. */
+export function mayRepeat(
+  { rewrittenAtMs = -Infinity }: Position,
+  entries: readonly ImportedEntry[],
+): boolean {
+  return entries.some(({ metadata }) => Date.parse(metadata["time"] ?? "") <= rewrittenAtMs);
 }

@@ -1,13 +1,13 @@
 /**
- * Keys and tokens of well-known forms in JSON text. No match has a quotation mark or half an escape, so the JSON stays valid.
+ * Keys and tokens of well-known forms in JSON text. It stays valid: a match has no half escape, and spans strings only in a list.
  * A pattern that can fail is bounded, or begins only once in a run of its characters, so the time is linear.
  *
  * @module
  */
 
 const keyLabel = "[A-Z ]{0,24}PRIVATE KEY(?: BLOCK)?-----";
-/** Also has the headers of an encrypted key, and the line numbers that agents add to a file. */
-const keyBody = String.raw`(?:[\w+/=:,.→ ]|-(?!----)|\\{1,8}[nrt]){48,16384}`;
+/** Also has the headers of an encrypted key, the line numbers that agents add to a file, and a diff as a list of lines. */
+const keyBody = String.raw`(?:[\w+/=:,.→ ]|-(?!----)|\\{1,8}[nrt]|","(?=[^"\\]{0,256}(?:\\r)?"[,\]])){48,16384}`;
 /** From a name to its string, also in JSON within a string. A bare quotation mark and colon must be followed by a string. */
 const assignment = String.raw`(?:": ?"|(?:\\{1,7}"|')? ?[=:] ?(?:\\{1,7}"|')?)`;
 
@@ -21,7 +21,7 @@ const forms: readonly (readonly [kind: string, secret: string, lead?: string])[]
   ["private-key", `-----BEGIN ${keyLabel}${keyBody}(?:-----END ${keyLabel})?`],
   ["api-key", String.raw`${word("sk-")}(?:(?:ant|proj|svcacct|admin|or|lf)-[\w-]{20,}|[A-Za-z\d]{20,})`],
   ["api-key", String.raw`${word("(?:[sr]k_live_|[sr]k_test_|whsec_|gsk_|xai-)")}[A-Za-z\d]{20,}`],
-  ["google-key", String.raw`${word("AIza")}[\w-]{35}(?![\w-])`],
+  ["google-key", String.raw`${word("AIza")}[\w-]{35}(?![\w-])|(?:ya29\.(?:c\.)?|GOCSPX-)[\w-]{20,}`],
   ["aws-key", String.raw`${word("A[KS]IA")}[A-Z\d]{16}(?![A-Za-z\d])`],
   ["github-token", String.raw`gh[pousr]_[A-Za-z\d]{30,}|github_pat_\w{30,}`],
   ["gitlab-token", String.raw`glpat-[\w-]{20,}`],
@@ -31,10 +31,10 @@ const forms: readonly (readonly [kind: string, secret: string, lead?: string])[]
   ["jwt", String.raw`eyJ(?<=(?:[^\w\\-]|\\[nrt]|\[[\d;]{0,12}m)eyJ)[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]{8,}`],
   [
     "aws-key",
-    String.raw`[\w+/]{40,}`,
-    `(?:secret_access_key|SECRET_ACCESS_KEY|SecretAccessKey)${assignment}`,
+    String.raw`[\w+/]{40,}=*`,
+    `(?:secret_access_key|SECRET_ACCESS_KEY|ecretAccessKey|session_token|SESSION_TOKEN|essionToken)${assignment}`,
   ],
-  ["credentials", String.raw`[\w.~+/-]{20,}=*`, "Bearer |uthorization: Basic "],
+  ["credentials", String.raw`[\w.~+/-]{20,}=*`, `[Bb]earer |Bearer%20|uthorization${assignment}Basic `],
   ["password", String.raw`[^\s"\\/@[\]]{1,256}(?=@)`, String.raw`://[\w.%+-]{0,64}:`],
 ];
 

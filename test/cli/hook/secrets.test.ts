@@ -13,6 +13,10 @@ const samples: [kind: string, secret: string, before?: string, after?: string][]
   ["api-key", `sk-proj-${random(40)}_${random(40)}`],
   ["api-key", `sk_live_${random(24)}`],
   ["google-key", `AIza${random(35)}`],
+  ["google-key", `ya29.${random(120)}`],
+  ["google-key", `GOCSPX-${random(28)}`],
+  ["aws-key", `${random(300)}==`, "AWS_SESSION_TOKEN="],
+  ["aws-key", random(40), "secretAccessKey: '", "'"],
   ["aws-key", `AKIA${random(16)}`],
   ["aws-key", `${random(20)}/${random(19)}`, "aws_secret_access_key = "],
   ["aws-key", random(40), '{"SecretAccessKey": "', '"}'],
@@ -26,12 +30,24 @@ const samples: [kind: string, secret: string, before?: string, after?: string][]
   ["ledger-token", `cvl_${random(40)}`],
   ["jwt", `eyJ${random(17)}.eyJ${random(30)}.${random(43)}`],
   ["credentials", random(32), "Authorization: Bearer "],
+  ["credentials", random(32), "authorization: bearer "],
+  ["credentials", random(32), "Authorization=Bearer%20"],
+  ["credentials", random(32), '{"Authorization": "Basic ', '"}'],
   ["password", random(9), "postgres://shop:", "@db/shop"],
 ];
 
 test.each(samples)("marks a %s (%#)", (kind, secret, before = "", after = "") => {
   const marked = withoutSecrets(JSON.stringify({ text: before + secret + after }));
   expect(JSON.parse(marked)).toEqual({ text: `${before}[redacted:${kind}]${after}` });
+});
+
+test.each(["+", "-", " "])("marks a private key in the lines of a diff that begin with %p", (sign) => {
+  const lines = [pem("BEGIN"), random(64), `${random(64)}\r`, random(8), pem("END")].map(
+    (line) => sign + line,
+  );
+  const marked = withoutSecrets(JSON.stringify({ structuredPatch: [{ lines, oldStart: 1 }] }));
+  expect(marked).not.toContain(random(4));
+  expect(JSON.parse(marked)).toMatchObject({ structuredPatch: [{ oldStart: 1 }] });
 });
 
 test.each([
@@ -73,11 +89,26 @@ test("keeps JSON valid, and changes nothing the second time", () => {
     anyText,
     fc.constantFrom(...whole),
     fc.tuple(fc.constantFrom(...whole), fc.nat(60)).map(([text, end]) => text.slice(0, end)),
-    fc.constantFrom("\\", '"', "\n", "\b", "\f", "\u001b", "@", ":", "=", random(40), "SecretAccessKey"),
+    fc.constantFrom(
+      "\\",
+      '"',
+      "\n",
+      "\b",
+      "\f",
+      "\u001b",
+      "@",
+      ":",
+      "=",
+      random(40),
+      "SecretAccessKey",
+      ",",
+      pem("BEGIN"),
+    ),
   );
   const text = fc.array(piece, { maxLength: 6 }).map((pieces) => pieces.join(""));
+  const member = fc.oneof(text, fc.nat(), fc.array(fc.oneof(text, fc.nat()), { maxLength: 3 }));
   fc.assert(
-    fc.property(fc.dictionary(text, fc.oneof(text, fc.nat()), { maxKeys: 3 }), fc.nat(2), (value, depth) => {
+    fc.property(fc.dictionary(text, member, { maxKeys: 3 }), fc.nat(2), (value, depth) => {
       const marked = withoutSecrets(nested(JSON.stringify(value), depth));
       expect(JSON.parse(marked)).toBeObject();
       expect(withoutSecrets(marked)).toBe(marked);

@@ -2,6 +2,8 @@
 
 import { appendFileSync, rmSync } from "node:fs";
 import { afterAll, expect, test } from "bun:test";
+import { storeAll } from "../../../src/cli/hook/backlog.ts";
+import { Notes } from "../../../src/cli/hook/notes.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { releaseTest } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
@@ -68,6 +70,49 @@ test("a rewritten transcript adds only the lines that are new", async () => {
   ] as const) {
     chat.rewrite(lines);
     expect((await afterHook(home, chat)).join("")).toBe(stored);
+  }
+});
+
+test("a line that a rewrite has dropped is not stored again when it comes back", async () => {
+  using home = new AgentHome(server.url);
+  const chat = home.chat();
+  const [a = "", b = "", c = ""] = chat.lines("a", "b", "c");
+  for (const lines of [
+    [a, b],
+    [a, c],
+  ]) {
+    chat.rewrite(lines);
+    await home.hook(chat);
+  }
+  await home.hook(chat.say("d"));
+  appendFileSync(chat.path, b);
+  expect((await afterHook(home, chat.say("e"))).join("")).toBe("abcde");
+});
+
+test("a run that is late leaves further subagents to the next", async () => {
+  using home = new AgentHome(server.url);
+  const chat = home.chat().say("one");
+  for (const name of ["a", "b"])
+    await Bun.write(chat.path.replace(".jsonl", `/subagents/agent-${name}.jsonl`), chat.lines(name).join(""));
+  const notes = new Notes(home.path, "local");
+  notes.save({
+    agent: "claude",
+    transcript: chat.path,
+    folders: [],
+    keepsSecrets: false,
+    notedAtMs: 0,
+    positions: {},
+  });
+  const run = {
+    post: () => Promise.reject(new Error("only the client is used")),
+    loadClient: async () => client,
+    signal: new AbortController().signal,
+    isLate: () => true,
+  };
+  for (const count of [1, 2]) {
+    expect(await storeAll(run, notes, notes.list("due"))).toEqual([]);
+    const stored = ["a", "b"].map((name) => storedTexts(client, `${chat.context}/subagents%2Fagent-${name}`));
+    expect((await Promise.all(stored)).flat()).toHaveLength(count);
   }
 });
 
