@@ -61,7 +61,8 @@ export async function withSession<Result>(
   work: (session: Session) => Promise<Result>,
   known?: Target,
 ): Promise<Result> {
-  const { url, timeoutMs, credentials } = known ?? (await loadTarget(io, options));
+  const target = known ?? (await loadTarget(io, options));
+  const { url, timeoutMs, credentials } = target;
   // Loaded here, and not at the start, because help, serve and version need none of it.
   const [{ createLedgerClient }, { readFailure }, schemas] = await Promise.all([
     import("../client/ledger-client.ts"),
@@ -69,6 +70,7 @@ export async function withSession<Result>(
     import("./schemas.ts"),
   ]);
   const controller = new AbortController();
+  const { signal } = controller;
   const forget = io.onInterrupt(() => {
     controller.abort(new Ended(interruptedExitCode));
     io.stdin.close();
@@ -86,19 +88,10 @@ export async function withSession<Result>(
     onRetry,
   });
   try {
-    return await work({
-      io,
-      url,
-      json,
-      signal: controller.signal,
-      client,
-      credentials,
-      schemas,
-      readFailure,
-    });
+    return await work({ io, url, json, signal, client, credentials, schemas, readFailure });
   } catch (error) {
-    controller.signal.throwIfAborted();
-    throw await explained(error, io, { url, timeoutMs, credentials });
+    signal.throwIfAborted();
+    throw await explained(error, io, target);
   } finally {
     forget();
     io.stdin.close();

@@ -18,6 +18,7 @@ import {
 import { plainBase64 } from "../../core/base64.ts";
 import { digitsOf } from "../../core/exact-json.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
+import { jsonIfValid } from "../../core/unless-thrown.ts";
 import { limits } from "../../core/limits.ts";
 
 interface MeantJson {
@@ -282,9 +283,5 @@ function endOfString(bytes: Buffer, start: number): number {
 function nameIn(bytes: Buffer): string {
   const text = bytes.toString();
   if (!text.includes("\\")) return text.slice(1, -1);
-  try {
-    return String(JSON.parse(text));
-  } catch {
-    return text;
-  }
+  return (jsonIfValid(text) as string | undefined) ?? text;
 }

@@ -1,6 +1,6 @@
-import { parseReference } from "../../core/causes.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
+import { readCause } from "../../json-lines/line-causes.ts";
 import type { Selection } from "../selection.ts";
 import { parseQueryText } from "../text/query-text.ts";
 import { documentLimits } from "./document-limits.ts";
@@ -27,7 +27,8 @@ export function checkSelection({ text, filters, timeField }: Selection): void {
     for (const { length } of values)
       if (length > valueLengthMax)
         throw tooMany("filters", `a value of ${subject}`, length, valueLengthMax, "characters");
-    if (field === "cause") for (const value of values) checkCauseValue(value);
+    // A misspelled cause would match nothing, as if no entry were built on it.
+    if (field === "cause") for (const value of values) readCause(value, "filters");
     if (isStepField(field)) for (const value of values) checkStepValue(field, value);
   }
   if (timeField !== "") checkFieldName(timeField, "time_field");
@@ -65,15 +66,6 @@ function checkStepValue(field: string, value: string): void {
     throw never("give a plain number, such as 1000");
   if (field === "step.time" && !/^\d{4}-\d\d(?:-\d\d(?:T.*)?)?$/.test(value))
     throw never("give a time in UTC such as 2026-12-24T18:30, or use since and until");
-}
-
-/** A misspelled cause would match nothing, as if no entry were built on it. */
-function checkCauseValue(value: string): void {
-  if (parseReference(value) !== undefined) return;
-  throw refused("CAUSE_INVALID", `the cause ${quote(value)} is not the name of an entry`, {
-    field: "filters",
-    value: value.slice(0, 128),
-  });
 }
 
 /** In a URL, `json.status!=ok` arrives as a filter on the field `json.status!`, which would match nothing. */
