@@ -21,6 +21,7 @@ import { Bell, streamed } from "../rpc/bell.ts";
 import { toConnectError } from "../rpc/connect-error.ts";
 import { passOf } from "../rpc/guard.ts";
 import { served, type Served } from "../rpc/router.ts";
+import { releaseOnAbort } from "../tasks/release-on-abort.ts";
 
 interface DiscoveryParts {
   readonly groups: Groups;
@@ -57,17 +58,10 @@ export function createDiscoveryService(parts: DiscoveryParts): ServiceImpl<typeo
       share.onCut(() => cut.abort(toConnectError(tooManyStreams())));
       const memberId = asked === "" ? newId() : asked;
       const either = AbortSignal.any([context.signal, draining, cut.signal]);
-      const release = (): void => share.close();
-      // A client that is gone may never ask again.
-      either.addEventListener("abort", release);
-      try {
-        const join = { contextId, memberId, name, metadata };
-        for await (const item of groupStream(groups, join, heartbeatMs, either))
-          yield { event: eventOf(item, memberId) };
-      } finally {
-        release();
-        either.removeEventListener("abort", release);
-      }
+      using _ = releaseOnAbort(either, () => share.close());
+      const join = { contextId, memberId, name, metadata };
+      for await (const item of groupStream(groups, join, heartbeatMs, either))
+        yield { event: eventOf(item, memberId) };
     },
 
     async members({ contextId }, { signal }) {

@@ -1,5 +1,6 @@
 import type { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { releaseOnAbort } from "../tasks/release-on-abort.ts";
 import { throwReason } from "./shutdown.ts";
 
 /** Wakes the one who waits for news. A ring that nobody hears is heard by the next one who waits. */
@@ -101,30 +102,23 @@ export async function* streamed<Event>(
 ): AsyncGenerator<Event, void> {
   const { bell } = source;
   let isOpen = true;
-  const close = (): void => {
+  using _ = releaseOnAbort(signal, () => {
     if (isOpen) source.close();
     isOpen = false;
     bell.ring();
-  };
-  // A consumer that is gone may never ask again.
-  signal.addEventListener("abort", close);
-  try {
-    while (!signal.aborted) {
-      let hasTaken = false;
-      for (const event of source.take()) {
-        if (signal.aborted) break;
-        yield event;
-        hasTaken = true;
-      }
-      if (hasTaken || signal.aborted) continue;
-      const failure = source.failure?.();
-      if (failure !== undefined) throw failure;
-      source.resume?.();
-      if ((await bell.heard(heartbeatMs)) === "silent" && heartbeat !== undefined) yield heartbeat;
+  });
+  while (!signal.aborted) {
+    let hasTaken = false;
+    for (const event of source.take()) {
+      if (signal.aborted) break;
+      yield event;
+      hasTaken = true;
     }
-    throwReason(signal);
-  } finally {
-    signal.removeEventListener("abort", close);
-    close();
+    if (hasTaken || signal.aborted) continue;
+    const failure = source.failure?.();
+    if (failure !== undefined) throw failure;
+    source.resume?.();
+    if ((await bell.heard(heartbeatMs)) === "silent" && heartbeat !== undefined) yield heartbeat;
   }
+  throwReason(signal);
 }

@@ -150,7 +150,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "access", "ledger", "own-contexts", "snapshots", "tasks/serial.ts"],
     packages: none,
   },
-  groups: { mayUse: ["core", "ledger", "rpc", "gen"], packages: connect },
+  groups: { mayUse: ["core", "ledger", "rpc", "gen", "tasks/release-on-abort.ts"], packages: connect },
   otel: {
     mayUse: [
       "core",
@@ -192,6 +192,7 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: [
       "otel/receive.ts",
       "system/libc.ts",
+      "tasks/release-on-abort.ts",
       "tasks/within.ts",
       "mcp/http.ts",
       "client/conversations.ts",

@@ -5,6 +5,7 @@ import { notExchanged } from "../replication/refusals.ts";
 import { GroupHome, notGroupHome, sessionOver } from "../rules/group-home.ts";
 import type { AnnounceRefusal, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
 import type { GroupMember, GroupMessage } from "../../groups/groups.ts";
+import { releaseOnAbort } from "../../tasks/release-on-abort.ts";
 
 /** Groups that are looked at between two turns of the event loop. */
 const checkedAtOnce = 256;
@@ -66,22 +67,16 @@ export class GroupHost {
     if (this.#stopped.signal.aborted) throw sessionOver("this node stops");
     const session = this.#home.open(nodeId, id);
     const { outbox } = session;
-    const close = (): void => this.#home.close(session);
-    signal.addEventListener("abort", close);
-    try {
-      if (signal.aborted) return;
-      yield [];
-      for (;;) {
-        if (outbox.failure !== undefined) throw outbox.failure;
-        if (outbox.isEmpty) {
-          await new Promise<void>((resolve) => (outbox.onChange = resolve));
-          continue;
-        }
-        yield outbox.take();
+    using _ = releaseOnAbort(signal, () => this.#home.close(session));
+    if (signal.aborted) return;
+    yield [];
+    for (;;) {
+      if (outbox.failure !== undefined) throw outbox.failure;
+      if (outbox.isEmpty) {
+        await new Promise<void>((resolve) => (outbox.onChange = resolve));
+        continue;
       }
-    } finally {
-      signal.removeEventListener("abort", close);
-      close();
+      yield outbox.take();
     }
   }
 

@@ -23,6 +23,7 @@ import {
 import { memberStateNumber } from "../../groups/discovery-service.ts";
 import { checkHeartbeat } from "../../ledger/request-checks.ts";
 import { Bell, streamed } from "../../rpc/bell.ts";
+import { releaseOnAbort } from "../../tasks/release-on-abort.ts";
 import { keyLengths } from "../swim/wire/keyring.ts";
 
 /** converge.ledger.v1.MembershipService over a cluster; errors are LedgerErrors. Watches end when `draining` fires. */
@@ -55,16 +56,10 @@ export function createMembershipService(
           remedy: "retry when others have ended",
         });
       const either = AbortSignal.any([signal, draining]);
-      const release = (): boolean => watchers.delete(either);
       watchers.add(either);
-      // A client that is gone may never ask again.
-      either.addEventListener("abort", release);
-      try {
-        for await (const event of memberStream(cluster, heartbeatMs, either))
-          yield create(WatchMembersResponseSchema, { event });
-      } finally {
-        release();
-      }
+      using _ = releaseOnAbort(either, () => watchers.delete(either));
+      for await (const event of memberStream(cluster, heartbeatMs, either))
+        yield create(WatchMembersResponseSchema, { event });
     },
 
     join: ({ addresses }, { signal }) =>
