@@ -10,9 +10,10 @@ from langgraph.store.base import PutOp
 
 from converge_ledger.move import main
 from move_store.sides import values_of
+from support.samples import seeds
 from support.waiting import until
 
-_ITEMS = 100
+_ITEMS = len(seeds(40, release=100, long=1000))
 
 
 def _arguments(sides, direction):
@@ -42,6 +43,13 @@ def test_a_database_with_only_threads_and_then_with_both(file, capsys):
     assert [line.partition(":")[0] for line in capsys.readouterr().out.splitlines()] == ["threads", "items"]
 
 
+def test_a_file_name_with_a_question_mark(file, tmp_path):
+    file.address = str(tmp_path / "which?.db")
+    file.ledger.put(("users", "7"), "k", {"n": 1})
+    assert main(_arguments(file, "back")) == 0
+    assert values_of(file.database) == values_of(file.ledger)
+
+
 @pytest.mark.parametrize(("flag", "value"), [("--store-prefix", "shop"), ("--vector-model", "")])
 def test_a_bad_option_is_refused(file, capsys, flag, value):
     file.database.put(("users", "7"), "k", {"n": 1})
@@ -49,7 +57,7 @@ def test_a_bad_option_is_refused(file, capsys, flag, value):
     assert f"error: {flag} is" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("direction", ["in", "back"])
+@pytest.mark.parametrize("direction", [("in", "back")[at] for at in seeds(1, release=2, long=2)])
 def test_a_second_run_finishes_a_killed_one(file, ledger, direction):
     source, target = file.ends(direction)
     source.batch([PutOp(("users", str(number % 5)), str(number), {"n": number}) for number in range(_ITEMS)])

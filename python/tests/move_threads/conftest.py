@@ -10,6 +10,7 @@ from langgraph.checkpoint.sqlite import SqliteSaver
 from converge_ledger.langgraph import LedgerSaver
 from move_threads.sides import Mover, Side
 from support.postgres import find_programs, running_postgres
+from support.samples import seeds
 
 
 @pytest.fixture(scope="session")
@@ -40,8 +41,9 @@ def new_database(request, tmp_path):
         yield create
 
 
-@pytest.fixture(params=["sqlite", "postgres"])
+@pytest.fixture(params=[("postgres", "sqlite")[at] for at in seeds(1, release=2, long=2)])
 def kind(request):
+    """The release tier repeats a test on SQLite."""
     return request.param
 
 

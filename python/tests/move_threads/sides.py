@@ -3,8 +3,12 @@
 import re
 from typing import Any, NamedTuple
 
+import pytest
+
 from converge_ledger.move import main
 from saver.graphs import on
+
+on_both_databases = pytest.mark.parametrize("kind", ["postgres", "sqlite"])
 
 
 class Side(NamedTuple):

@@ -4,11 +4,15 @@ import signal
 import subprocess
 import sys
 
+import pytest
 from langgraph.types import Command
+from pydantic import SecretStr
 
 from converge_ledger.langgraph._move import ledger_history, table_history
-from move_threads.sides import states_of
+from converge_ledger.langgraph._move.comparison import difference
+from move_threads.sides import on_both_databases, states_of
 from saver.graphs import asking, chat, delta, on, said
+from support.samples import seeds
 from support.waiting import until
 
 COPIED = {"copied": 1, "same": 1}
@@ -90,6 +94,7 @@ def test_a_thread_that_was_begun_again_is_not_mixed_with_the_earlier_one(in_ledg
     assert "an earlier thread" in move.errors
 
 
+@on_both_databases
 def test_another_database_deletes_nothing(new_database, kind, database, in_ledger, move):
     talk(database, "one")
     move(database, in_ledger)
@@ -111,6 +116,30 @@ def test_what_was_pruned_in_the_ledger_stays_away_and_the_rest_moves_back(databa
     assert talk(in_ledger, "four") == ["one", "two", "three", "four"]
 
 
+def test_a_prune_in_the_ledger_hides_nothing_that_was_never_copied(database, in_ledger, move):
+    talk(database, "one")
+    move(database, in_ledger)
+    talk(database, "two")
+    in_ledger.saver.prune(["t"])
+    assert move(database, in_ledger) == {"copied": 1, "deleted": 1}
+    assert talk(in_ledger, "three") == ["one", "two", "three"]
+    assert move(database, in_ledger, "--restore") == {"different": 1}
+    assert "it has gone on in the target, so" in move.errors
+
+
+def test_one_thread_is_restored_and_the_others_stay_deleted(sides, move):
+    source, target = sides
+    for thread in "t", "erased":
+        talk(source, "one", thread=thread)
+    move(source, target)
+    for thread in "t", "erased":
+        target.saver.delete_thread(thread)
+    assert move(source, target, "--restore", "--thread", "t", "--thread", "typo") == {**COPIED, "failed": 1}
+    assert "'typo': the source has no such thread" in move.errors
+    assert target.saver.get_tuple(on("erased")) is None
+    assert move(source, target, "--delete", "--thread", "t") == {}
+
+
 def test_a_pruned_postgres_moves_in(new_database, in_ledger, move):
     database = new_database("postgres")
     database.saver.setup()
@@ -130,6 +159,11 @@ def test_the_comparison_finds_a_changed_value(database, in_ledger, move):
     in_ledger.saver.put(last.parent_config, last.checkpoint, last.metadata, last.checkpoint["channel_versions"])
     assert move(database, in_ledger) == {"different": 1}
     assert move.errors.endswith("['channel_values']['messages'][0]['content'] differs\n")
+
+
+@pytest.mark.parametrize(("other", "is_found"), [(SecretStr("b"), True), (SecretStr("a"), False)])
+def test_the_comparison_looks_into_values_that_print_alike(other, is_found):
+    assert bool(difference([float("nan"), SecretStr("a")], [float("nan"), other], False)) == is_found
 
 
 def test_a_copy_that_breaks_off_within_a_thread_is_continued(sides, move, monkeypatch):
@@ -160,16 +194,17 @@ def test_a_copy_that_breaks_off_within_a_thread_is_continued(sides, move, monkey
 
 
 def test_a_killed_command_is_continued_and_doubles_nothing(new_database, in_ledger, ledger, prefix, move):
+    count = len(seeds(30, release=100, long=1000))
     database = new_database("sqlite")
     talk(database, "one", thread="0")
     with database.saver.cursor() as cursor:
         for table in ("checkpoints", "writes"):
             rows = cursor.execute(f"SELECT * FROM {table}").fetchall()
-            copies = [(str(thread), *row[1:]) for thread in range(1, 100) for row in rows]
+            copies = [(str(thread), *row[1:]) for thread in range(1, count) for row in rows]
             cursor.executemany(f"INSERT INTO {table} VALUES ({', '.join('?' * len(rows[0]))})", copies)
     command = ["-m", "converge_ledger.move", "langgraph", database.address, in_ledger.address, "--prefix", prefix]
     with subprocess.Popen([sys.executable, *command]) as process:
         until(lambda: list(ledger.list(prefix, limit=1)), "the first thread is copied")
         process.send_signal(signal.SIGKILL)
-    assert move(database, in_ledger)["same"] == 100
+    assert move(database, in_ledger)["same"] == count
     assert {len(list(ledger.get(each.context, key="checkpoint:"))) for each in ledger.list(prefix)} == {3}

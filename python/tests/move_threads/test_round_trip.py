@@ -4,13 +4,15 @@ import pytest
 from langgraph.graph import START, StateGraph
 from langgraph.types import Command, interrupt
 
-from move_threads.sides import states_of
+from move_threads.sides import on_both_databases, states_of
 from saver import graphs
 from saver.graphs import Log, agent, chat, on, said
+from support.samples import seeds
 
 COPIED = {"copied": 1, "same": 1}
 
 
+@on_both_databases
 def test_a_chat_moves_goes_on_and_moves_back(sides, move):
     first, second = sides
     agent(first.saver).invoke(said("Oslo"), on("t"))
@@ -38,6 +40,24 @@ def test_waiting_graphs_go_on_in_the_target_as_in_the_source(sides, move):
         assert there.get_state(on(name)).interrupts == here.get_state(on(name)).interrupts
         assert there.invoke(answer, on(name)) == here.invoke(answer, on(name))
         assert not there.get_state(on(name)).next
+
+
+def failing(saver, error):
+    def work(_):
+        if error:
+            raise error
+        return {"log": ["done"]}
+
+    return StateGraph(Log).add_node(work).add_edge(START, "work").compile(checkpointer=saver)
+
+
+def test_a_failed_node_runs_again_after_the_move(sides, move):
+    source, target = sides
+    with pytest.raises(KeyError):
+        failing(source.saver, KeyError("gone")).invoke({"log": []}, on("t"))
+    assert move(source, target) == COPIED
+    assert "gone" in str(failing(target.saver, None).get_state(on("t")).tasks[0].error)
+    assert failing(target.saver, None).invoke(None, on("t")) == {"log": ["done"]}
 
 
 def questions(saver):
@@ -99,14 +119,16 @@ def test_a_delta_channel_keeps_its_order_and_its_snapshots(sides, move):
 
 def test_odd_ids_and_large_values(sides, move):
     source, target = sides
-    texts = {"a/b:c %41 ü": "\0", "long" * 100: "hello", "large": "x" * 5_000_000}
+    texts = {"a/b:c %41 ü": "\0", "long" * 100: "hello"}
+    texts |= {f"large {at}": "x" * 5_000_000 for at in seeds(0, release=1, long=1)}
     for thread, text in texts.items():
         chat(source.saver).invoke(said(text), on(thread))
-    assert move(source, target) == {"copied": 3, "same": 3}
+    assert move(source, target) == {"copied": len(texts), "same": len(texts)}
     for thread, text in texts.items():
         assert chat(target.saver).get_state(on(thread)).values["messages"][0].content == text
 
 
+@on_both_databases
 def test_a_move_back_creates_the_tables(new_database, kind, in_ledger, move):
     old, new = new_database(kind), new_database(kind)
     old.saver.setup()

@@ -5,21 +5,26 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from decimal import Decimal
 from enum import Enum
+from fractions import Fraction
 from pathlib import Path
 from types import ModuleType
 from typing import Any
 from uuid import UUID
 
+import ormsgpack
 import pytest
 from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
+from langgraph.checkpoint.serde.jsonplus import EXT_CONSTRUCTOR_SINGLE_ARG, JsonPlusSerializer
 from langgraph.checkpoint.serde.types import TASKS
 from langgraph.graph import START, StateGraph
-from langgraph.types import Send
+from langgraph.types import Send, interrupt
 from pydantic import BaseModel
 from typing_extensions import TypedDict
 
 from converge_ledger.langgraph import LedgerSerializer
-from move_threads.sides import Side
+from converge_ledger.langgraph._move.serializers import StrictSerializer
+from converge_ledger.move import MoveError
+from move_threads.sides import Side, on_both_databases
 from saver.graphs import chat, checkpoint_with, on, said, sending
 
 COPIED = {"copied": 1, "same": 1}
@@ -99,6 +104,29 @@ def test_a_model_that_langgraph_flattens_is_reported(database, in_ledger, move):
     assert move(in_ledger, database, "--allow-plain") == {"same": 1}
 
 
+def test_a_flattened_model_in_a_waiting_question_is_reported(database, in_ledger, move):
+    graph = StateGraph(Held).add_node("ask", lambda _: interrupt(Order(lines=[], note=Line(size=Size.SMALL))))
+    graph.add_edge(START, "ask").compile(checkpointer=in_ledger.saver).invoke({"value": 1}, on("t"))
+    assert move(in_ledger, database) == {"copied": 1, "different": 1}
+    assert move(in_ledger, database, "--allow-plain") == {"same": 1}
+
+
+def test_stored_data_builds_no_class_that_holds_no_data():
+    named = ormsgpack.Ext(EXT_CONSTRUCTOR_SINGLE_ARG, ormsgpack.packb(["builtins", "range", 3]))
+    with pytest.raises(MoveError, match=r"the class builtins\.range is unknown"):
+        StrictSerializer(False).loads_typed(("msgpack", ormsgpack.packb(named)))
+
+
+def test_a_serializer_that_pickles_loses_no_class_either(database, in_ledger, move, monkeypatch):
+    monkeypatch.setitem(sys.modules, "keys", keys := ModuleType("keys"))
+    keys.serde = database.saver.serde = in_ledger.saver.serde = JsonPlusSerializer(pickle_fallback=True)
+    holding(database).invoke({"value": Fraction(1, 3)}, on("t"))
+    holding(database).invoke({"value": Order(lines=[])}, on("order"))
+    monkeypatch.delattr(sys.modules[__name__], "Order")
+    assert move(database, in_ledger, "--serde", "keys:serde") == {**COPIED, "failed": 1}
+    assert held(in_ledger) == Fraction(1, 3)
+
+
 class Reversing:
     def encrypt(self, plaintext):
         return "reversed", plaintext[::-1]
@@ -120,6 +148,7 @@ def test_an_encrypted_thread_stays_encrypted(sides, in_ledger, database, ledger,
     assert not any(b"secret" in entry.payload for entry in ledger.get(in_ledger.saver.context_of("t")))
 
 
+@on_both_databases
 def test_the_packets_of_an_old_checkpoint_are_sent_after_the_move(database, kind, in_ledger, move):
     packets = [Send("work", {"name": name}) for name in "ab"]
     first = {**checkpoint_with(log=[]), "v": 3, "pending_sends": [], "channel_versions": {"log": "1"}}
@@ -131,6 +160,7 @@ def test_the_packets_of_an_old_checkpoint_are_sent_after_the_move(database, kind
     assert sending(in_ledger.saver, "ledger").invoke(None, on("t")) == {"log": ["a by ledger", "b by ledger"]}
 
 
+@on_both_databases
 def test_a_source_without_task_paths_is_only_read(database, kind, in_ledger, move):
     chat(database.saver).invoke(said("one"), on("t"))
     table = "writes" if kind == "sqlite" else "checkpoint_writes"
@@ -143,6 +173,28 @@ def test_a_source_without_task_paths_is_only_read(database, kind, in_ledger, mov
     else:
         address = database.address.replace("options=", "options='-cdefault_transaction_read_only=on ") + "'"
         assert move(Side(address, None), in_ledger) == COPIED
+
+
+def test_a_comparison_misses_no_threads_in_a_database_without_tables(new_database, kind, in_ledger, move):
+    holding(in_ledger).invoke({"value": 1}, on("t"))
+    assert move(in_ledger, new_database(kind), "--compare") == {"different": 1}
+
+
+def test_an_empty_ledger_creates_no_database(in_ledger, move, tmp_path):
+    assert move(in_ledger, Side(str(tmp_path / "new"), None)) == {}
+    assert "name the source first" in move.errors
+    assert not (tmp_path / "new").exists()
+
+
+@on_both_databases
+def test_a_table_of_another_program_is_left_alone(new_database, kind, in_ledger, move):
+    holding(in_ledger).invoke({"value": 1}, on("t"))
+    other = new_database(kind)
+    other.saver.conn.execute("CREATE TABLE checkpoints (thread_id TEXT)")
+    assert move(in_ledger, other) == {}
+    assert "another layout" in move.errors
+    for table in "converge_ledger_moves", "checkpoint_blobs", "writes":
+        other.saver.conn.execute(f"CREATE TABLE {table} (id TEXT)")
 
 
 def test_a_bad_source_is_refused(new_database, kind, in_ledger, move, tmp_path):

@@ -6,16 +6,13 @@ import argparse
 import importlib
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
-from pathlib import Path
 from typing import Any
 
 from converge_ledger.move._address import Address
-from converge_ledger.move._job import Job, MoveError
+from converge_ledger.move._job import Job, MoveError, refuse_unanswered
 from converge_ledger.move._run import Options
-from converge_ledger.move._sessions.database import SqliteFile
-from converge_ledger.move._sessions.marks import Marks
 
-from .psycopg_database import PsycopgDatabase
+from .databases import open_database
 from .serializers import serializers_for
 from .store_job import add_store_arguments, open_store_job
 from .tables import PostgresTables, SqliteTables
@@ -32,6 +29,14 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         metavar="MODULE",
         help="a module with classes that the threads have; can be repeated",
     )
+    parser.add_argument(
+        "--thread",
+        dest="threads",
+        action="append",
+        default=[],
+        metavar="ID",
+        help="move only this thread, and not the store; can be repeated",
+    )
     parser.add_argument("--serde", metavar="MODULE:NAME", help="your checkpointer's serializer, as for encryption")
     parser.add_argument(
         "--allow-plain", action="store_true", help="accept plain data for an object that LangGraph cannot rebuild"
@@ -43,11 +48,19 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 async def open_jobs(
     source: Address, target: Address, options: Options, arguments: argparse.Namespace
 ) -> AsyncIterator[Sequence[Job[Any]]]:
+    if arguments.threads and options.delete:
+        raise MoveError("--delete concerns all threads: leave out --thread, or delete the thread in the target")
     async with AsyncExitStack() as stack:
         jobs: list[Job[Any] | None] = [
-            await stack.enter_async_context(_open_thread_job(source, target, options, arguments)),
-            await stack.enter_async_context(open_store_job(source, target, options, arguments)),
+            await stack.enter_async_context(_open_thread_job(source, target, options, arguments))
         ]
+        if not arguments.threads:
+            jobs.append(await stack.enter_async_context(open_store_job(source, target, options, arguments)))
+        if not any(jobs) and source.kind == "ledger":
+            raise MoveError(
+                f"the ledger has nothing below {arguments.prefix!r} or {arguments.store_prefix!r}: "
+                "name the source first, and check --prefix and --store-prefix"
+            )
         if not any(jobs):
             raise MoveError("the database has no tables of LangGraph: give the one that its checkpointer or store uses")
         yield [job for job in jobs if job]
@@ -57,48 +70,34 @@ async def open_jobs(
 async def _open_thread_job(
     source: Address, target: Address, options: Options, arguments: argparse.Namespace
 ) -> AsyncIterator[ThreadJob | None]:
-    """Yields None if the database has no checkpoints and is not written."""
+    """Yields None if the source has no threads, and never had any."""
     for module in arguments.modules:
         _imported(module)
     serdes = serializers_for(_serde_named(arguments.serde) if arguments.serde else None, arguments.allow_plain)
     is_back = source.kind == "ledger"
     is_written = is_back and not options.compare_only
     async with (source if is_back else target).ledger() as ledger:
-        # No database is created for a ledger that is away or refuses the token.
-        async for _ in ledger.list(arguments.prefix, limit=1):
-            pass
-        database = _open_database(target if is_back else source, is_written)
+        listed = ledger.list(arguments.prefix, limit=1, with_erased=True, on_unanswered=refuse_unanswered)
+        if not [info async for info in listed] and is_back:
+            yield None
+            return
+        database = open_database(target if is_back else source, is_written=is_written)
         try:
-            marks = Marks(database)
-            await marks.open("checkpoints", is_written=is_written)
-            if is_written and not database.is_postgres:
-                _set_up_sqlite(database.location)
             tables = (PostgresTables if database.is_postgres else SqliteTables)(database, serdes.database)
+            await tables.open(is_written=is_written)
             job = ThreadJob(
-                ledger, serdes.ledger, arguments.prefix, tables, marks, is_back, options.restore, arguments.allow_plain
+                ledger,
+                serdes.ledger,
+                arguments.prefix,
+                tables,
+                is_back,
+                options.restore,
+                arguments.allow_plain,
+                arguments.threads,
             )
-            yield job if await tables.find() else None
+            yield job if is_back or tables.exists else None
         finally:
             await database.close()
-
-
-def _open_database(address: Address, is_written: bool) -> PsycopgDatabase | SqliteFile:
-    if address.kind == "postgres":
-        return PsycopgDatabase(address.location, is_written=is_written)
-    if address.kind != "sqlite":
-        raise MoveError(f"the database is of the kind {address.text.partition(':')[0]}: give SQLite or PostgreSQL")
-    if not (is_written or Path(address.location).expanduser().is_file()):
-        raise MoveError(f"the SQLite file {address.location!r} is not found: give the file that has the threads")
-    return SqliteFile(address.location, is_written)
-
-
-def _set_up_sqlite(path: str) -> None:
-    try:
-        from langgraph.checkpoint.sqlite import SqliteSaver
-    except ImportError:
-        raise MoveError("SQLite needs another package: install langgraph-checkpoint-sqlite") from None
-    with SqliteSaver.from_conn_string(path) as saver:
-        saver.setup()
 
 
 def _imported(module: str) -> Any:

@@ -56,7 +56,7 @@ def difference(source: Any, target: Any, allows_plain: bool, path: str = "") -> 
         pairs = [(index, item, right[index]) for index, item in enumerate(left)]
     else:
         # NaN is unequal to itself.
-        return None if left == right or repr(left) == repr(right) else f"{path or 'the value'} differs"
+        return None if left == right or (left != left and right != right) else f"{path or 'the value'} differs"
     for key, one, other in pairs:
         if found := difference(one, other, allows_plain, f"{path}[{key!r:.50}]"):
             return found

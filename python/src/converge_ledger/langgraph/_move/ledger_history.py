@@ -47,6 +47,8 @@ class LedgerHistory(History):
         self._writes: dict[str, dict[Slot, Entry]] = {}
         self._newest_ids: defaultdict[str, str] = defaultdict(str)
         self._shared_sequence = 0
+        self._pruned_before = ""
+        self._deleted_at: float | None = None
         self._values = ChannelValues()
         self._added: dict[Place, Parent] = {}
         self._batch: list[NewEntry] = []
@@ -61,6 +63,10 @@ class LedgerHistory(History):
                 self._shared_sequence = entry.sequence
             if is_erasure_record(entry):
                 self.erasures.append(entry)
+                if _is_prune(entry):
+                    self._pruned_before = max(self._newest_ids.values(), default="")
+                else:
+                    self._deleted_at = entry.time.timestamp()
             elif entry.key.startswith("value:"):
                 self._value_entries[entry.key] = entry
             elif entry.key.startswith("write:"):
@@ -98,14 +104,14 @@ class LedgerHistory(History):
         return entry.sequence <= self._shared_sequence
 
     def has_lost(self, place: Place) -> bool:
-        # An erased entry has no key any more, so only the time tells.
-        return bool(self.erasures) and not place.is_after(self.erasures[-1].time.timestamp())
+        # An erased entry has no key any more. A prune keeps the newest checkpoint; of other erasures, the time tells.
+        is_deleted = self._deleted_at is not None and not place.is_after(self._deleted_at)
+        return is_deleted or place.checkpoint_id < self._pruned_before
 
     def has_lost_writes(self, place: Place) -> bool:
         is_newest = place.checkpoint_id == self._newest_ids[place.namespace]
         return any(
-            record.sequence > self._checkpoints[place].sequence
-            and not (is_newest and record.json().get("reason") == PRUNE_REASON)
+            record.sequence > self._checkpoints[place].sequence and not (is_newest and _is_prune(record))
             for record in self.erasures
         )
 
@@ -154,3 +160,7 @@ class LedgerHistory(History):
 
     def _namespace(self, place: Place) -> Namespace:
         return Namespace(self.thread.ledger, self.thread.serde, self.thread.context, place.namespace)
+
+
+def _is_prune(record: Entry) -> bool:
+    return bool(record.json().get("reason") == PRUNE_REASON)

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import dataclasses
 import re
 import sys
+from collections import deque
+from enum import Enum
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import ormsgpack
@@ -11,11 +15,17 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
 from langgraph.checkpoint.serde.jsonplus import EXT_DELTA_SNAPSHOT, EXT_NUMPY_ARRAY, JsonPlusSerializer
 from langgraph.checkpoint.serde.types import _DeltaSnapshot
+from langgraph.store.base import Item
+from langgraph.types import Send
 
 from converge_ledger.move._job import MoveError
 
-from .._serde.allowed import TypeNotAllowedError
+from .._serde.allowed import PARSING_CLASSES, TypeNotAllowedError
 from .._serde.serializer import LedgerSerializer
+
+# What LangGraph's serializer stores with the name of its class, besides dataclasses and arrays.
+_STORED_BASES = (Enum, Item, Path, Send, deque, frozenset, set, *PARSING_CLASSES)
+_STORED_METHODS = ("model_dump", "dict", "_asdict", "get_secret_value")
 
 
 class Serializers(NamedTuple):
@@ -37,7 +47,8 @@ def serializers_for(given: Any, allows_plain: bool) -> Serializers:
         return Serializers(StrictSerializer(allows_plain), given)
     if given is None or (type(given) is JsonPlusSerializer and not given.pickle_fallback):
         return Serializers(StrictSerializer(allows_plain), LedgerSerializer())
-    return Serializers(given, given)
+    both = StrictSerializer(allows_plain, given) if type(given) is JsonPlusSerializer else given
+    return Serializers(both, both)
 
 
 def with_remedy(error: Exception) -> Exception:
@@ -53,19 +64,21 @@ def with_remedy(error: Exception) -> Exception:
 class StrictSerializer:
     """Reads as LangGraph's serializer does, but raises where that would return plain data in place of an object."""
 
-    def __init__(self, allows_plain: bool) -> None:
-        self._allows_plain = allows_plain
+    def __init__(self, allows_plain: bool, pickling: JsonPlusSerializer | None = None) -> None:
+        self._allows_plain, self._pickling = allows_plain, pickling
         self._classes: dict[tuple[str, str], type] = {}
         self._langgraph = JsonPlusSerializer(allowed_msgpack_modules=None)
         self._javascript = LedgerSerializer()
 
     def dumps_typed(self, obj: Any) -> tuple[str, bytes]:
-        return self._langgraph.dumps_typed(obj)
+        return (self._pickling or self._langgraph).dumps_typed(obj)
 
     def loads_typed(self, data: tuple[str, bytes]) -> Any:
         kind, payload = data
         if kind == "msgpack":
             return self._unpack(payload)
+        if self._pickling:
+            return self._pickling.loads_typed(data)
         if kind == "json":
             return self._javascript.loads_typed((kind, payload.encode() if isinstance(payload, str) else payload))
         if kind in ("null", "bytes", "bytearray"):
@@ -111,16 +124,25 @@ class StrictSerializer:
         return value
 
     def _class_of(self, module: str, name: str) -> type | None:
-        """Stored data cannot name a module to import, or a function to call."""
+        """Stored data cannot name a module to import, a function to call, or a class that holds no data."""
         if (module, name) == ("re", "compile"):
             return re.Pattern
         if (module, name) not in self._classes:
             found = getattr(sys.modules.get(module), name, None)
-            if not isinstance(found, type):
+            if not (isinstance(found, type) and _is_stored(found)):
                 return None
             self._classes[module, name] = found
             self._langgraph = JsonPlusSerializer(allowed_msgpack_modules=list(self._classes))
         return self._classes[module, name]
+
+
+def _is_stored(cls: type) -> bool:
+    return (
+        issubclass(cls, _STORED_BASES)
+        or dataclasses.is_dataclass(cls)
+        or any(hasattr(cls, name) for name in _STORED_METHODS)
+        or (cls.__module__, cls.__name__) == ("numpy", "ndarray")
+    )
 
 
 def _other_serializer(side: str) -> MoveError:

@@ -12,10 +12,10 @@ from datetime import datetime, timedelta, timezone
 
 from converge_ledger.move._address import Address
 from converge_ledger.move._job import MoveError
-from converge_ledger.move._sessions.database import Database, Transaction, open_database
+from converge_ledger.move._sessions.database import Database, Transaction
 from converge_ledger.move._sessions.marks import Marks
 
-from .psycopg_database import PsycopgDatabase
+from .databases import open_database
 from .store_item import Item, ItemKey, Mark, whole_minutes
 from .store_keys import Change
 from .store_vectors import Vectors, indexed_texts, vectors_by_field
@@ -178,15 +178,11 @@ class StoreTables:
 @asynccontextmanager
 async def open_tables(address: Address, *, is_written: bool) -> AsyncIterator[StoreTables]:
     """Creates the store's tables if they are to be written."""
-    database: Database
-    if address.kind == "postgres":
-        database = PsycopgDatabase(address.location, is_written=False)
-        # The location ends with the checkpointer's table, which may come and go while the store stays the same.
-        [[schema]] = await database.rows("SELECT current_schema()")
-        database.location = f"{database.location.rpartition('/')[0]}/{schema}"
-    else:
-        database = open_database(address, is_written=is_written)
+    database = open_database(address, is_written=is_written)
     try:
+        if database.is_postgres:
+            [[schema]] = await database.rows("SELECT current_schema()")
+            database.location += f"/{schema}"
         tables = StoreTables(address, database)
         await tables.open(is_written=is_written)
         yield tables

@@ -9,7 +9,6 @@ from langgraph.checkpoint.serde.types import TASKS
 
 from converge_ledger._adapters.names import name_of
 from converge_ledger.move._sessions.database import Row
-from converge_ledger.move._sessions.marks import Marks
 
 from .._channel_forms import live_form
 from .._versions import with_text_versions
@@ -20,9 +19,9 @@ from .tables import Rows, Tables
 
 
 class TableHistory(History):
-    def __init__(self, tables: Tables, thread_id: str, marks: Marks, in_ledger: LedgerHistory) -> None:
+    def __init__(self, tables: Tables, thread_id: str, in_ledger: LedgerHistory) -> None:
         self.parents = {}
-        self._tables, self._thread_id, self._marks, self._in_ledger = tables, thread_id, marks, in_ledger
+        self._tables, self._thread_id, self._in_ledger = tables, thread_id, in_ledger
         self._namespaces: dict[str, str] = {}
         self._writes: defaultdict[Place, dict[Slot, Row]] = defaultdict(dict)
         self._stored_versions: set[tuple[str, ...]] = set()
@@ -82,4 +81,4 @@ class TableHistory(History):
     async def finish(self) -> None:
         async with self._tables.database.writing() as transaction:
             await self._tables.insert(transaction, self._batch)
-            await self._marks.note(transaction, self._in_ledger.thread.context, self._in_ledger.mark)
+            await self._tables.marks.note(transaction, self._in_ledger.thread.context, self._in_ledger.mark)

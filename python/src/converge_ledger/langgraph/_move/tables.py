@@ -17,16 +17,18 @@ from langgraph.checkpoint.serde.types import _DeltaSnapshot
 
 from converge_ledger.move._job import MoveError
 from converge_ledger.move._sessions.database import Row, SqliteFile, Transaction
+from converge_ledger.move._sessions.marks import Marks
 
 from .._writes import Write
+from .databases import PsycopgDatabase
 from .history import Saved
-from .psycopg_database import PsycopgDatabase
 
 Values = dict[str, Any]
 """A row to insert, by column."""
 Rows = list[tuple[str, Values]]
 """Each with its table."""
 _PAGE_THREADS = 1000
+_FOREIGN = "the table checkpoints has another layout: give a database of PostgresSaver or SqliteSaver"
 _CHECKPOINT = "c.thread_id = :thread AND c.checkpoint_ns = :ns AND c.checkpoint_id = :id"
 
 
@@ -38,23 +40,26 @@ class Tables(ABC):
     def __init__(self, database: PsycopgDatabase | SqliteFile, serde: SerializerProtocol) -> None:
         self.database = database
         self.serde = serde
+        self.marks = Marks(database)
+        self.exists = False
         self._path_column = "task_path"
 
-    async def find(self) -> bool:
-        """Returns False if the database has no checkpointer's tables."""
-        if not (columns := await self.database.columns("checkpoints")):
-            return False
+    async def open(self, *, is_written: bool) -> None:
+        """Creates the checkpointer's tables if they are to be written, unless another program has their name."""
+        if (columns := await self.database.columns("checkpoints")) and "checkpoint_id" not in columns:
+            raise MoveError(_FOREIGN)
+        await self._set_up(is_written)
+        self.exists = is_written or bool(columns)
         written = await self.database.columns(self._writes_table)
-        if "checkpoint_id" not in columns or not written:
-            raise MoveError("the table checkpoints has another layout: give a database of PostgresSaver or SqliteSaver")
+        if self.exists and not written:
+            raise MoveError(_FOREIGN)
         if "task_path" not in written:
             # As in tables of older versions, and of LangGraph for JavaScript.
             self._path_column = "''"
-        return True
 
     async def thread_ids(self) -> AsyncGenerator[str, None]:
         last: Values = {}
-        while True:
+        while self.exists:
             after = "WHERE thread_id > :thread" if last else ""
             statement = f"SELECT DISTINCT thread_id FROM checkpoints {after} ORDER BY thread_id LIMIT {_PAGE_THREADS}"
             page = await self.database.rows(statement, **last)
@@ -66,7 +71,7 @@ class Tables(ABC):
 
     async def outline(self, thread_id: str) -> Sequence[Row]:
         """Returns the namespace, the id and the parent's id of each checkpoint."""
-        if not _is_storable(thread_id) and self.database.is_postgres:
+        if not self.exists or (self.database.is_postgres and not _is_storable(thread_id)):
             return []
         statement = "SELECT checkpoint_ns, checkpoint_id, parent_checkpoint_id FROM checkpoints WHERE thread_id = :id"
         return await self.database.rows(statement, id=thread_id)
@@ -109,6 +114,10 @@ class Tables(ABC):
     def checkpoint_rows(self, key: Values, saved: Saved, stored_versions: set[tuple[str, ...]]) -> Rows:
         """`stored_versions` notes the values of the thread that earlier calls have returned."""
 
+    @abstractmethod
+    async def _set_up(self, is_written: bool) -> None:
+        """Also opens the marks. New tables at an old address are another origin: no thread was deleted from them."""
+
     async def _checkpoint_rows(self, statement: str, **parameters: str) -> Sequence[Row]:
         if rows := await self.database.rows(statement, **parameters):
             return rows
@@ -129,6 +138,14 @@ class SqliteTables(Tables):
         metadata = json.dumps(saved.metadata, ensure_ascii=False).encode(errors="backslashreplace")
         row = {"parent_checkpoint_id": saved.parent_id or None, "type": kind, "checkpoint": payload}
         return [("checkpoints", {**key, **row, "metadata": metadata})]
+
+    async def _set_up(self, is_written: bool) -> None:
+        await self.marks.open("checkpoints", is_written=is_written)
+        if is_written:
+            from langgraph.checkpoint.sqlite import SqliteSaver
+
+            with SqliteSaver.from_conn_string(self.database.location) as saver:
+                saver.setup()
 
 
 class PostgresTables(Tables):
@@ -173,6 +190,17 @@ class PostgresTables(Tables):
             "metadata": json.dumps(saved.metadata),
         }
         return [*rows, ("checkpoints", {**key, **row})]
+
+    async def _set_up(self, is_written: bool) -> None:
+        assert isinstance(self.database, PsycopgDatabase)
+        if is_written:
+            from langgraph.checkpoint.postgres import PostgresSaver
+
+            with PostgresSaver.from_conn_string(self.database.address) as saver:
+                saver.setup()
+        [[table]] = await self.database.rows("SELECT CAST(to_regclass('checkpoints') AS oid)")
+        self.database.location += f"/{table}"
+        await self.marks.open("checkpoints", is_written=is_written)
 
 
 def _is_storable(text: str) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncGenerator, AsyncIterator, Iterator
+from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Sequence
 from contextlib import aclosing, contextmanager
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -12,8 +12,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from converge_ledger import AsyncLedger, ContextInfo
 from converge_ledger._adapters.erase import erase_contexts
 from converge_ledger._adapters.names import id_of, name_of, required_name_of
-from converge_ledger.move._job import DifferenceError, Job, Outcome, refuse_unanswered
-from converge_ledger.move._sessions.marks import Marks
+from converge_ledger.move._job import DifferenceError, Job, MoveError, Outcome, refuse_unanswered
 
 from .._channel_values import ChannelValues
 from .._copy import check_histories
@@ -26,7 +25,7 @@ from .serializers import with_remedy
 from .table_history import TableHistory
 from .tables import Tables
 
-_TAKE_SOURCE = "to take the source's, delete the thread in the target and give --restore"
+_TAKE_SOURCE = "to take the source's, delete the thread in the target, and give --restore and --thread with its id"
 
 
 class LongId(NamedTuple):
@@ -42,7 +41,7 @@ class _Pair(NamedTuple):
     source: History
     target: History
     new: Changes
-    is_ahead: bool
+    ahead: Changes
 
 
 @dataclass
@@ -51,17 +50,21 @@ class ThreadJob(Job[Key]):
     ledger_serde: SerializerProtocol
     prefix: str
     tables: Tables
-    marks: Marks
     is_back: bool
     """True if the ledger is the source."""
     restores: bool
     allows_plain: bool
+    only: Sequence[str]
+    """The ids of the threads to move, or none for all."""
 
     noun = "threads"
     concurrency = 8
 
     async def keys(self) -> AsyncGenerator[Key, None]:
-        if self.is_back:
+        if self.only:
+            for thread_id in dict.fromkeys(self.only):
+                yield thread_id
+        elif self.is_back:
             async for _, key in self._contexts(with_erased=False):
                 yield key
         else:
@@ -87,17 +90,19 @@ class ThreadJob(Job[Key]):
         with _remedies():
             if (pair := await self._read(key)) is None:
                 return None
-            source, target, new, is_ahead = pair
+            source, target, new, ahead = pair
             for place in sorted(source.parents.keys() & target.parents.keys()):
-                if found := await self._difference(source, target, place):
+                if found := await self._difference(pair, place):
                     raise DifferenceError(f"in checkpoint {place.checkpoint_id}, {found}")
             if new:
                 # A class that is not imported is the likelier cause, and has another remedy.
                 await source.saved(max(source.parents))
                 raise DifferenceError("the target lacks checkpoints or writes of the source: run the move again")
-            return "ahead" if is_ahead else "deleted" if new.lost else "same"
+            return "ahead" if ahead else "deleted" if new.lost else "same"
 
     async def leftovers(self) -> AsyncGenerator[Key, None]:
+        if self.only:
+            return
         if self.is_back:
             async for erased in self._erased_in_ledger():
                 yield erased
@@ -105,8 +110,10 @@ class ThreadJob(Job[Key]):
         async for info, key in self._contexts(with_erased=False):
             thread_id = await self._readable_id(key)
             if thread_id is not None and not await self.tables.outline(thread_id):
-                noted = await self.marks.noted(info.context)
-                if any(self.marks.is_shared(last, noted) for last in await self.ledger.last(info.context, limit=1)):
+                noted = await self.tables.marks.noted(info.context)
+                if any(
+                    self.tables.marks.is_shared(last, noted) for last in await self.ledger.last(info.context, limit=1)
+                ):
                     yield thread_id
 
     async def delete(self, key: Key) -> None:
@@ -120,15 +127,19 @@ class ThreadJob(Job[Key]):
         """Raises DifferenceError if the target cannot take what is new."""
         if (thread_id := await self._id_of(key)) is None:
             return None
-        in_ledger = LedgerHistory(self._thread(self._context_of(thread_id)), thread_id, self.marks)
-        in_tables = TableHistory(self.tables, thread_id, self.marks, in_ledger)
+        in_ledger = LedgerHistory(self._thread(self._context_of(thread_id)), thread_id, self.tables.marks)
+        in_tables = TableHistory(self.tables, thread_id, in_ledger)
         await in_ledger.read()
         await in_tables.read()
         source, target = (in_ledger, in_tables) if self.is_back else (in_tables, in_ledger)
         if not source.parents:
+            if self.only:
+                raise MoveError("the source has no such thread: check --thread and --prefix")
             return None
         new, ahead = await changes_of(source, target, in_ledger, self.restores)
         if new and ahead:
+            if self.restores and not (await changes_of(source, target, in_ledger, False))[0]:
+                raise DifferenceError("it has gone on in the target, so what was deleted there is not restored")
             raise DifferenceError(f"it has gone on in both the source and the target: {_TAKE_SOURCE}")
         is_unrelated = new and target.parents and source.parents.keys().isdisjoint(target.parents)
         # A source that was pruned has no beginning.
@@ -137,15 +148,18 @@ class ThreadJob(Job[Key]):
         parents = {Place(source.parents[place], place.namespace) for place in new.checkpoints}
         if not parents.isdisjoint(new.lost):
             raise DifferenceError(
-                "it was deleted in the target and has gone on in the source: delete it there too, or give --restore"
+                "it was deleted in the target and has gone on in the source: "
+                "delete it there too, or give --restore and --thread with its id"
             )
-        return _Pair(source, target, new, bool(ahead))
+        return _Pair(source, target, new, ahead)
 
-    async def _difference(self, source: History, target: History, place: Place) -> str | None:
+    async def _difference(self, pair: _Pair, place: Place) -> str | None:
+        source, target, new, ahead = pair
+        replaced = {*new.writes.get(place, ()), *ahead.writes.get(place, ())}
         if found := checkpoint_difference(await source.saved(place), await target.saved(place), self.allows_plain):
             return found
         for slot in source.slots(place):
-            if slot[1] >= 0 and slot in target.slots(place):
+            if slot in target.slots(place) and slot not in replaced:
                 one, other = await source.write(place, slot), await target.write(place, slot)
                 if found := difference(one._asdict(), other._asdict(), self.allows_plain, "write"):
                     return found

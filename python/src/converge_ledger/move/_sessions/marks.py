@@ -14,7 +14,6 @@ from ... import Entry
 from ..._adapters.moved import MOVED
 from .database import Database, Transaction
 
-# The move of LangGraph has rows of other kinds in it.
 _TABLE = "converge_ledger_moves"
 _COLUMNS = "kind TEXT, key TEXT, mark TEXT, time BIGINT, PRIMARY KEY (kind, key)"
 

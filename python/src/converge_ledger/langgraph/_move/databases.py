@@ -1,4 +1,4 @@
-"""PostgreSQL through psycopg alone, which every user of `PostgresSaver` has."""
+"""The databases of LangGraph. PostgreSQL is reached through psycopg alone, which every user of `PostgresSaver` has."""
 
 from __future__ import annotations
 
@@ -6,9 +6,12 @@ import re
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import cache
+from importlib import import_module
+from pathlib import Path
 
+from converge_ledger.move._address import Address
 from converge_ledger.move._job import MoveError
-from converge_ledger.move._sessions.database import Database, Row, Transaction
+from converge_ledger.move._sessions.database import Database, Row, SqliteFile, Transaction
 
 
 class PsycopgDatabase(Database):
@@ -16,22 +19,13 @@ class PsycopgDatabase(Database):
 
     is_postgres = True
 
-    def __init__(self, address: str, *, is_written: bool) -> None:
-        try:
-            import psycopg
-            from langgraph.checkpoint.postgres import PostgresSaver
-        except ImportError:
-            raise MoveError(
-                'PostgreSQL needs more packages: install langgraph-checkpoint-postgres and "psycopg[binary]"'
-            ) from None
-        if is_written:
-            with PostgresSaver.from_conn_string(address) as saver:
-                saver.setup()
+    def __init__(self, address: str) -> None:
+        import psycopg
+
+        self.address = address
         self._connection = psycopg.connect(address, autocommit=True)
-        # Another schema, or new tables at an old address, are another origin: no thread was deleted from them.
-        [[table]] = self._connection.execute("SELECT to_regclass('checkpoints')::oid").fetchall()
         info = self._connection.info
-        self.location = f"{info.host}:{info.port}/{info.dbname}/{table}"
+        self.location = f"{info.host}:{info.port}/{info.dbname}"
 
     def reading(self) -> AbstractAsyncContextManager[Transaction]:
         return self._transaction("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
@@ -64,6 +58,26 @@ class PsycopgDatabase(Database):
             self._connection.rollback()
             raise
         self._connection.commit()
+
+
+def open_database(address: Address, *, is_written: bool) -> PsycopgDatabase | SqliteFile:
+    if address.kind == "postgres":
+        _require("postgres", 'langgraph-checkpoint-postgres and "psycopg[binary]"')
+        return PsycopgDatabase(address.location)
+    if address.kind != "sqlite":
+        raise MoveError(f"the database is of the kind {address.text.partition(':')[0]}: give SQLite or PostgreSQL")
+    if is_written:
+        _require("sqlite", "langgraph-checkpoint-sqlite")
+    elif not Path(address.location).expanduser().is_file():
+        raise MoveError(f"the SQLite file {address.location!r} is not found: give the file that LangGraph uses")
+    return SqliteFile(address.location, is_written)
+
+
+def _require(kind: str, packages: str) -> None:
+    try:
+        import_module(f"langgraph.checkpoint.{kind}")
+    except ImportError:
+        raise MoveError(f"the database needs more packages: install {packages}") from None
 
 
 @cache
