@@ -24,6 +24,7 @@ export interface WrittenSpan {
   readonly service?: string;
   readonly scope?: string;
   readonly error?: string;
+  readonly events?: readonly object[];
   readonly attributes?: Record<string, unknown>;
 }
 
@@ -35,7 +36,7 @@ export async function storedSpans(
   prefix = "otel/",
 ): Promise<Map<string, Entry[]>> {
   const resourceSpans = spans.map(
-    ({ trace = 1, id, end = id, parent, service = "shop", scope = "app", error, attributes }) => {
+    ({ trace = 1, id, end = id, parent, service = "shop", scope = "app", error, events, attributes }) => {
       const span = {
         traceId: hex(trace, 32),
         spanId: hex(id, 16),
@@ -44,6 +45,7 @@ export async function storedSpans(
         startTimeUnixNano: `${id}000000`,
         endTimeUnixNano: `${end}500000`,
         status: error && { code: 2, message: error },
+        events,
         attributes,
       };
       return {

@@ -83,6 +83,20 @@ test("a prompt template is no call of a model", async () => {
   expect(steps.map(({ kind }) => kind)).toEqual(["user", "model"]);
 });
 
+test.each([
+  ["GraphInterrupt((Interrupt(value={'approve': 30}, id='e6dd'),))", ['result "done"']],
+  ["ParentCommand(Command(goto='other'))", ['result "done"']],
+  ["TimeoutError('late')", ["error \"TimeoutError('late')\"", "call refund {}", 'result "done"']],
+])("a tool that ends with %s, and then runs again", async (thrown, lines) => {
+  const tool = { ...run({}, "done", "tool"), "gen_ai.tool.name": "refund" };
+  const events = [{ name: "exception", attributes: { "exception.message": thrown } }];
+  const contexts = await storedSpans([
+    { id: 1, error: thrown, events, attributes: { ...tool, "gen_ai.completion": undefined } },
+    { id: 2, trace: 2, attributes: tool },
+  ]);
+  expect(linesOf((await conversationIn(contexts, chat)).messages)).toEqual(["call refund {}", ...lines]);
+});
+
 test("any input, output and usage are read as a call", async () => {
   const names = fc.constantFrom(
     "messages",

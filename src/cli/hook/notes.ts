@@ -50,11 +50,9 @@ export class Notes {
   /** Saves a note as due. */
   save(note: Note): void {
     const written = join(this.#directory, `${process.pid}.new`);
-    const text = JSON.stringify(note, (name, value: unknown) =>
-      name === "sequence" ? String(value) : value,
-    );
+    const replace = (name: string, value: unknown): unknown => (name === "sequence" ? String(value) : value);
     unlessThrown(() => {
-      writeFileSync(written, text);
+      writeFileSync(written, JSON.stringify(note, replace));
       renameSync(written, this.#pathOf("due", note.transcript));
     });
   }

@@ -112,9 +112,6 @@ async function appendDirectly({ post }: Run, transcript: Transcript, start: Posi
 }
 
 /** Tells if lines after a position may be among the entries before it. */
-export function mayRepeat(
-  { rewrittenAtMs = -Infinity }: Position,
-  entries: readonly ImportedEntry[],
-): boolean {
-  return entries.some(({ metadata }) => Date.parse(metadata["time"] ?? "") <= rewrittenAtMs);
+export function mayRepeat(start: Position, entries: readonly ImportedEntry[]): boolean {
+  return entries.some(({ metadata }) => Date.parse(metadata["time"] ?? "") <= (start.rewrittenAtMs ?? -1));
 }

@@ -9,7 +9,7 @@ import type { Entry } from "../../core/entry.ts";
 import { lastResult } from "../../core/last-result.ts";
 import { conversationOf } from "../../core/span-conversation.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
-import { type JsonObject, objectAt, scalarText } from "./payload.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "./payload.ts";
 import { attributeText, nanosecondsOf, type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
 
 /** The name is that of `FieldFilter.field`. The value is a string as it is; a number, `true`, `false` and `null` as JSON writes them. */
@@ -82,11 +82,7 @@ const readers: Readonly<Record<string, (span: TelemetryRecord, kind: string) => 
   "span.service": ({ resourceAttributes }) => attributeText(resourceAttributes, ["service.name"]),
   "span.name": ({ record }) => scalarText(record["name"]),
   "span.kind": (_, kind) => kind,
-  "span.status": ({ record, attributes }) =>
-    objectAt(record, "status")["code"] === errorStatusCode ||
-    attributes["langfuse.observation.level"] === "ERROR"
-      ? "error"
-      : "ok",
+  "span.status": (span) => (hasFailed(span) ? "error" : "ok"),
   "span.tool": ({ record, attributes }, kind) =>
     kind === "tool" ? (attributeText(attributes, toolNames) ?? scalarText(record["name"])) : undefined,
   "span.model": ({ attributes }) => attributeText(attributes, modelNames),
@@ -123,6 +119,15 @@ export function spanKindOf(attributes: JsonObject): string {
     if (known !== undefined) return known[0];
   }
   return values.length === 0 && attributeText(attributes, modelNames) !== undefined ? "llm" : "other";
+}
+
+/** LangSmith records an exception when a graph waits for input, or hands over to its parent. */
+function hasFailed({ record, attributes }: TelemetryRecord): boolean {
+  if (attributes["langfuse.observation.level"] === "ERROR") return true;
+  if (objectAt(record, "status")["code"] !== errorStatusCode) return false;
+  const event = [record["events"]].flat().findLast(isJsonObject) ?? {};
+  const thrown = scalarText(objectAt(event, "attributes")["exception.message"]) ?? "";
+  return !/^(?:GraphInterrupt|ParentCommand)\(/.test(thrown);
 }
 
 function tokens(
