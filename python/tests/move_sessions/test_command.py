@@ -89,7 +89,7 @@ async def test_other_tables(file, url, prefix, capsys):
     await move("openai-agents", file, url, prefix)
     flags = ["--prefix", prefix, "--sessions-table", "chats", "--messages-table", "lines"]
     assert await asyncio.to_thread(main, ["openai-agents", url, file, *flags]) == 0
-    assert capsys.readouterr().out == "sessions: 1 copied, 1 the same, 0 different, 0 failed\n"
+    assert capsys.readouterr().out == "sessions: 1 copied. Comparison: 1 the same, 0 different, 0 failed\n"
     assert count_of(file, "lines") == 3
 
 

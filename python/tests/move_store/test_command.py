@@ -25,8 +25,10 @@ def test_a_database_with_only_a_store(sides, new_sides, capsys):
     sides.database.put(("users", "7"), "k", {"n": 1})
     assert main(_arguments(sides, "in")) == 0
     output = capsys.readouterr()
-    assert output.out == "items: 1 copied, 1 the same, 0 different, 0 failed\n"
-    assert "note: 1 of the items have the time of their copy as `updated_at`" in output.err
+    assert output.out == "items: 1 copied. Comparison: 1 the same, 0 different, 0 failed\n"
+    assert "note on 1 item: `updated_at` is the time of the copy" in output.err
+    assert main(_arguments(sides, "in")) == 0
+    assert "note" not in capsys.readouterr().err
     sides.ledger.put(("users", "7"), "k", {"n": 2})
     for target in sides, new_sides(sides.kind):
         assert main(_arguments(target, "back")) == 0

@@ -81,12 +81,12 @@ def test_deadlines_are_kept_and_expired_items_stay_hidden(sides, new_sides, caps
     sides.database.put(("cache",), "old", {"n": 2}, ttl=60)
     sides.sql("UPDATE store SET expires_at = '2020-01-01 00:00:00' WHERE key = 'old'")
     assert sides.move("in") == {"copied": 2, "same": 2}
-    assert "1 of the items have expired: the ledger has them" in capsys.readouterr().err
+    assert "1 item: expired, so stored in the ledger" in capsys.readouterr().err
     assert list(values_of(sides.ledger)) == [(("cache",), "live")]
 
     other = new_sides(sides.kind)
     assert other.move("back") == {"copied": 1, "same": 1}
-    assert "1 of the items have expired, and are left out" in capsys.readouterr().err
+    assert "1 item: expired, and left out" in capsys.readouterr().err
     assert other.sql("SELECT key, ttl_minutes FROM store") == [("live", 60)]
     assert abs(_deadline(other, "live") - _deadline(sides, "live")) < timedelta(milliseconds=1)
     assert other.database.sweep_ttl() == 0
@@ -104,7 +104,7 @@ def test_a_part_of_a_minute_is_rounded_up_for_postgres(new_sides, capsys):
     sides = new_sides("postgres")
     sides.ledger.put(("cache",), "k", {}, ttl=30.25)
     assert sides.move("back") == {"copied": 1, "same": 1}
-    assert "1 of the items have a TTL that PostgreSQL rounds up" in capsys.readouterr().err
+    assert "1 item: PostgreSQL rounds the TTL up" in capsys.readouterr().err
     assert sides.sql("SELECT ttl_minutes FROM store") == [(31,)]
 
 

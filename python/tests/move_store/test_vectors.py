@@ -1,4 +1,4 @@
-"""Searches by meaning after a move. The tests with PostgreSQL need pgvector."""
+"""Searches by meaning after a move. CONVERGE_LEDGER_TEST_LONG=1 repeats them on PostgreSQL, and needs pgvector."""
 
 import math
 import sqlite3
@@ -8,7 +8,9 @@ from functools import partial
 import pytest
 
 from converge_ledger.langgraph import LedgerStore
+from support.samples import seeds
 
+_KINDS = [("sqlite", "postgres")[at] for at in seeds(1, release=1, long=2)]
 _NOTES = ("notes",)
 _VALUES = {
     "a": {"text": "aaab", "more": {"tags": ["cc", "ccd"]}},
@@ -61,7 +63,7 @@ def _scores(store):
 
 
 @pytest.mark.parametrize("fields", [["$"], ["text", "more.tags[*]"]])
-@pytest.mark.parametrize("sides", ["sqlite", "postgres"], indirect=True)
+@pytest.mark.parametrize("sides", _KINDS, indirect=True)
 def test_vectors_go_in_and_back(sides, new_sides, fields, capsys):
     source = _indexed(sides, fields)
     for key, value in _VALUES.items():
@@ -69,15 +71,15 @@ def test_vectors_go_in_and_back(sides, new_sides, fields, capsys):
     source.put(_NOTES, "hidden", {"text": "ab"}, index=False)
     assert sides.move("in") == {"copied": 4, "same": 4}
     notes = capsys.readouterr().err
-    assert "3 of the items have vectors that the ledger has rounded" in notes
-    assert "1 of the items have no vector" in notes
+    assert "3 items: the ledger has rounded the vectors" in notes
+    assert "1 item: no vector" in notes
     scores = pytest.approx(_scores(source), abs=0.01)
     assert _scores(LedgerStore(sides.url, prefix=sides.prefix, index=_index(fields))) == scores
     assert sides.move("in") == sides.move("back") == {"same": 4}
 
     other = new_sides(sides.kind)
     assert other.move("back") == {"copied": 4, "same": 4}
-    assert "3 of the items lack their vectors: call setup()" in capsys.readouterr().err
+    assert "3 items: the vectors are missing: call setup()" in capsys.readouterr().err
     target = _indexed(other, fields)
     assert other.move("back") == {"copied": 3, "same": 4}
     assert _scores(target) == scores
@@ -91,13 +93,13 @@ def test_vectors_of_nested_fields_need_their_paths(file, capsys):
     for key, value in _VALUES.items():
         source.put(_NOTES, key, value)
     assert file.move("back") == {"copied": 3, "same": 3}
-    assert "2 of the items lack vectors of another model or of a nested field" in capsys.readouterr().err
+    assert "2 items: vectors of another model or of a nested field are missing" in capsys.readouterr().err
     assert file.move("back", "--index-fields", "more.tags[*]") == {"copied": 2, "same": 3}
-    assert "lack" not in capsys.readouterr().err
+    assert "missing" not in capsys.readouterr().err
     assert _scores(target) == pytest.approx(_scores(source), abs=0.01)
 
 
-@pytest.mark.parametrize("sides", ["sqlite", "postgres"], indirect=True)
+@pytest.mark.parametrize("sides", _KINDS, indirect=True)
 def test_vectors_of_an_earlier_version_are_left_behind(sides):
     source = _indexed(sides, ["text"])
     source.put(_NOTES, "a", {"text": "aaa"})

@@ -7,8 +7,13 @@ import pytest
 
 from converge_ledger.move import main
 from saver.graphs import on
+from support.samples import seeds
 
 on_both_databases = pytest.mark.parametrize("kind", ["postgres", "sqlite"])
+there_and_back = pytest.mark.parametrize(
+    "sides", [("in", "back")[at] for at in seeds(1, release=2, long=2)], indirect=True
+)
+"""For a test that moves in both directions. The release tier repeats it with the ledger as the first source."""
 
 
 class Side(NamedTuple):

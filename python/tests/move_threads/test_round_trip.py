@@ -4,7 +4,7 @@ import pytest
 from langgraph.graph import START, StateGraph
 from langgraph.types import Command, interrupt
 
-from move_threads.sides import on_both_databases, states_of
+from move_threads.sides import on_both_databases, states_of, there_and_back
 from saver import graphs
 from saver.graphs import Log, agent, chat, on, said
 from support.samples import seeds
@@ -13,6 +13,7 @@ COPIED = {"copied": 1, "same": 1}
 
 
 @on_both_databases
+@there_and_back
 def test_a_chat_moves_goes_on_and_moves_back(sides, move):
     first, second = sides
     agent(first.saver).invoke(said("Oslo"), on("t"))
@@ -67,6 +68,7 @@ def questions(saver):
     return StateGraph(Log).add_node(ask).add_edge(START, "ask").compile(checkpointer=saver)
 
 
+@there_and_back
 def test_the_questions_of_one_node_are_answered_on_alternating_sides(sides, move):
     here, there = sides
     questions(here.saver).invoke({"log": []}, on("t"))
@@ -105,6 +107,7 @@ def fanning(saver):
     return graph.compile(checkpointer=saver)
 
 
+@there_and_back
 def test_a_delta_channel_keeps_its_order_and_its_snapshots(sides, move):
     first, second = sides
     for _ in range(4):

@@ -205,3 +205,7 @@ def test_a_bad_source_is_refused(new_database, kind, in_ledger, move, tmp_path):
     assert "has no tables of LangGraph" in move.errors
     move(empty, in_ledger, "--serde", "json:loads")
     assert "is no serializer" in move.errors
+    move(empty, in_ledger, "--import", "app/models.py")
+    assert "give its module, such as app.models" in move.errors
+    move(empty, Side(f"{in_ledger.address}/console/", None))
+    assert "leave out /console" in move.errors

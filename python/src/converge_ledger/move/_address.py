@@ -13,6 +13,7 @@ from converge_ledger import AsyncLedger
 from ._job import MoveError
 
 _SCHEME = re.compile(r"([a-z][a-z0-9]*)(?:\+\w+)?://", re.IGNORECASE)
+_CONSOLE = re.compile(r"/console(?:[/?#]|$)")
 _POSTGRES_SETTING = re.compile(r"(?:^|\s)(?:host|hostaddr|dbname|user|service|password)\s*=")
 _USER_PASSWORD = re.compile(r"^(?:[^:@/]*://)?[^:@/]*:(?!//)(.*)@", re.DOTALL)
 _NAMED_PASSWORD = re.compile(r"(?:password|pwd|token)\s*=\s*(?:'((?:\\.|[^'\\])*)'|([^\s&]+))", re.IGNORECASE)
@@ -39,6 +40,8 @@ def parse_address(text: str) -> Address:
         return Address("postgres" if _POSTGRES_SETTING.search(text) else "sqlite", text, text)
     name, rest = scheme[1].lower(), text[scheme.end() :]
     if name in ("http", "https"):
+        if _CONSOLE.search(rest):
+            raise MoveError("the ledger's address is that of its console: leave out /console and what follows")
         return Address("ledger", text, text)
     if name in ("postgres", "postgresql"):
         return Address("postgres", text, f"postgresql://{rest}")

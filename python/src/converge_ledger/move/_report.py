@@ -41,19 +41,16 @@ class Report:
 
     def __str__(self) -> str:
         if self.phase == "copy":
-            return f"{self.noun}: {self.read:,} read, {self.copied:,} copied"
+            return f"{self.noun} so far: {self.read:,} read, {self.copied:,} copied"
         if self.phase == "compare":
-            return f"{self.noun}: {self.read:,} compared"
-        unusual = {
-            "removed from the target": self.removed,
-            "ahead in the target": self.ahead,
-            "deleted in the target and left out": self.deleted,
-        }
+            return f"{self.noun} so far: {self.read:,} compared"
+        removed = f", {self.removed:,} removed from the target" if self.removed else ""
+        unusual = {"ahead in the target": self.ahead, "deleted in the target and left out": self.deleted}
         counts = {
-            "copied": self.copied,
             "the same": self.same,
             **{label: count for label, count in unusual.items() if count},
             "different": self.different,
             "failed": self.failed,
         }
-        return f"{self.noun}: " + ", ".join(f"{count:,} {label}" for label, count in counts.items())
+        compared = ", ".join(f"{count:,} {label}" for label, count in counts.items())
+        return f"{self.noun}: {self.copied:,} copied{removed}. Comparison: {compared}"

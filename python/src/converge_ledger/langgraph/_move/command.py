@@ -101,6 +101,9 @@ async def _open_thread_job(
 
 
 def _imported(module: str) -> Any:
+    if module.endswith(".py") or "/" in module:
+        name = module.removesuffix(".py").strip("./").replace("/", ".")
+        raise MoveError(f"{module!r} is a file: give its module, such as {name}")
     try:
         return importlib.import_module(module)
     except (ImportError, ValueError, TypeError) as error:

@@ -22,14 +22,14 @@ from .store_log import Stored, StoreLog, hash_of
 from .store_tables import StoreTables, open_tables
 
 _FOREIGN = "the table `store` is not that of a PostgresStore or SqliteStore for Python"
-_TIMES = "have the time of their copy as `updated_at`; the way back restores the old one"
-_HIDDEN = "have expired: the ledger has them, but omits them from reads"
-_EXPIRED = "have expired, and are left out"
-_ROUNDED_TTL = "have a TTL that PostgreSQL rounds up to whole minutes; their deadlines are exact"
-_ROUNDED_VECTORS = "have vectors that the ledger has rounded to one byte for each dimension"
-_UNINDEXED = "have no vector in the database, so no query finds them in the ledger either"
-_NO_TABLE = "lack their vectors: call setup() of the store with its `index`, and run the move again"
-_NO_FIELD = "lack vectors of another model or of a nested field: give --vector-model or --index-fields"
+_TIMES = "`updated_at` is the time of the copy; the way back restores the old one"
+_HIDDEN = "expired, so stored in the ledger but omitted from reads"
+_EXPIRED = "expired, and left out"
+_ROUNDED_TTL = "PostgreSQL rounds the TTL up to whole minutes; the deadline is exact"
+_ROUNDED_VECTORS = "the ledger has rounded the vectors to one byte for each dimension"
+_UNINDEXED = "no vector in the database, so not found by a query in the ledger either"
+_NO_TABLE = "the vectors are missing: call setup() of the store with its `index`, and run the move again"
+_NO_FIELD = "vectors of another model or of a nested field are missing: give --vector-model or --index-fields"
 
 _Step = Literal["write", "extend"]
 
@@ -73,7 +73,7 @@ async def open_store_job(
                 job = _StoreJob(log, tables, keys, options, is_back=is_back, overwrite=arguments.overwrite)
                 yield job
             for note, count in job.notes.items():
-                print(f"note: {count:,} of the items {note}", file=sys.stderr)
+                print(f"note on {count:,} item{'' if count == 1 else 's'}: {note}", file=sys.stderr)
 
 
 @dataclass(frozen=True)
@@ -93,6 +93,7 @@ class _StoreJob(Job[ItemKey]):
         self._log, self._tables, self._keys = log, tables, keys
         self._is_back, self._overwrite, self._restore = is_back, overwrite, options.restore
         self._newest_turns: dict[tuple[str, ...], asyncio.Event] = {}
+        self._has_appended = False
         self.notes: Counter[str] = Counter()
 
     def name(self, key: ItemKey) -> str:
@@ -115,7 +116,7 @@ class _StoreJob(Job[ItemKey]):
                 await wait_for_turn()
                 tables = self._tables
                 written = await self._log.write(key, source, tables.origin, has_index=tables.has_vectors)
-                mark = self._mark_of(written, source)
+                mark, self._has_appended = self._mark_of(written, source), True
             elif entry is not None and step in ("write", "extend", "same"):
                 mark = self._mark_of(entry, source)
             else:
@@ -239,7 +240,7 @@ class _StoreJob(Job[ItemKey]):
             }
         else:
             applies = {
-                _TIMES: is_moved_in,
+                _TIMES: is_moved_in and self._has_appended,
                 _HIDDEN: source.ends_by(now_ms()),
                 _ROUNDED_VECTORS: source.vectors,
                 _UNINDEXED: self._tables.has_vectors and is_moved_in and not source.vectors,
