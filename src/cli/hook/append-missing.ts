@@ -73,9 +73,8 @@ export async function appendMissing(
 function missing(stored: StoredRecords, entries: readonly ImportedEntry[]): NewValue[] {
   return entries.flatMap((entry) => {
     const verdict = stored.judge(entry);
+    if (typeof verdict === "string") return [];
     const { key, payload, metadata } = entry;
-    return typeof verdict === "string"
-      ? []
-      : { key, payload, metadata, idempotencyKey: verdict.idempotencyKey };
+    return { key, payload, metadata, idempotencyKey: verdict.idempotencyKey };
   });
 }

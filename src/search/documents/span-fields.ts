@@ -86,8 +86,8 @@ const readers: Readonly<Record<string, (span: TelemetryRecord, kind: string) => 
   "span.tool": ({ record, attributes }, kind) =>
     kind === "tool" ? (attributeText(attributes, toolNames) ?? scalarText(record["name"])) : undefined,
   "span.model": ({ attributes }) => attributeText(attributes, modelNames),
-  "span.input_tokens": (span, kind) => tokens(span, kind, "input")?.toString(),
-  "span.output_tokens": (span, kind) => tokens(span, kind, "output")?.toString(),
+  "span.input_tokens": ({ attributes }, kind) => tokens(attributes, kind, "input")?.toString(),
+  "span.output_tokens": ({ attributes }, kind) => tokens(attributes, kind, "output")?.toString(),
   "span.total_tokens": (span, kind) => totalTokens(span, kind)?.toString(),
   "span.duration_ms": ({ record }) => durationMs(record)?.toString(),
 };
@@ -130,11 +130,7 @@ function hasFailed({ record, attributes }: TelemetryRecord): boolean {
   return !/^(?:GraphInterrupt|ParentCommand)\(/.test(thrown);
 }
 
-function tokens(
-  { attributes }: TelemetryRecord,
-  kind: string,
-  part: keyof typeof tokenNames,
-): number | undefined {
+function tokens(attributes: JsonObject, kind: string, part: keyof typeof tokenNames): number | undefined {
   if (enclosingKinds.has(kind)) return undefined;
   const count = [...tokenNames[part].map((name) => attributes[name]), langfuseSum(attributes, "usage", part)]
     .map((value) => scalarText(value) ?? "")
@@ -142,10 +138,10 @@ function tokens(
   return count === undefined ? undefined : Number(count);
 }
 
-function totalTokens(span: TelemetryRecord, kind: string): number | undefined {
-  const [input, output] = [tokens(span, kind, "input"), tokens(span, kind, "output")];
+function totalTokens({ attributes }: TelemetryRecord, kind: string): number | undefined {
+  const [input, output] = [tokens(attributes, kind, "input"), tokens(attributes, kind, "output")];
   const sum = input === undefined && output === undefined ? undefined : (input ?? 0) + (output ?? 0);
-  return tokens(span, kind, "total") ?? sum;
+  return tokens(attributes, kind, "total") ?? sum;
 }
 
 /** To the microsecond. */

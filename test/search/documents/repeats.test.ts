@@ -60,3 +60,12 @@ test("a prompt to Claude is one hit each time it is said", () => {
   expect(hitsOf("shop", said("u1"))).toEqual([]);
   expect(hitsOf("tests", said("u1").slice(-1))).toEqual([]);
 });
+
+test("Claude Code's instructions and copies of requests are no hits, but what the user adds is", () => {
+  const attachment = (type: string): Entry =>
+    entryWith({ sessionId: "s", uuid: type, attachment: { type, content: "tea" } }, "line:attachment");
+  const request = entryWith({ sessionId: "s", message: { content: "tea" } }, "line:api-request-blob");
+  const settings = ["skill_listing", "prompt_snapshot", "hook_additional_context"].map(attachment);
+  expect(hitsOf("tea", [request, ...settings])).toEqual([]);
+  expect(hitsOf("tea", ["queued_command", "file"].map(attachment))).toHaveLength(2);
+});

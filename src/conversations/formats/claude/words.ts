@@ -14,6 +14,8 @@ const bookkeeping: ReadonlySet<string> = new Set(
   `type subtype operation timestamp createdAt cwd version gitBranch userType entrypoint slug permissionMode level
   isSidechain isMeta`.split(/\s+/),
 );
+/** Other attachments, and the copies of requests, have the instructions and settings that every conversation has. */
+const usersAttachment = /^(?:queued_command|file|edited_text_file|selected_lines_in_ide|mcp_resource)$/;
 
 export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const { key } = entry;
@@ -22,6 +24,9 @@ export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undef
   const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);
   if (isSummary && hasOnlyMetadata(entry)) return { framework: "claude", contents: [], header: [] };
   if (!isLine) return undefined;
+  const attached = objectAt(json, "attachment")["type"];
+  const isSetting = typeof attached === "string" && !usersAttachment.test(attached);
+  if (isSetting || key.startsWith("line:api-request")) return { framework: "claude", contents: [] };
   const messageId = typeof json["uuid"] === "string" ? json["uuid"] : "";
   const message = objectAt(json, "message")["content"];
   if (message !== undefined) return { framework: "claude", contents: [{ value: message, messageId }] };
