@@ -144,12 +144,9 @@ async function identityOf(
     const { conversations, spans } = await readTrace(port, contextId);
     const [named] = conversations;
     const mayLackPointer = spans.find((span) => span.named !== undefined)?.isNamedByTracer === true;
-    if (
-      named === undefined ||
-      (mayLackPointer && !(await unlessDenied(lists(port, named, contextId, first))))
-    )
-      return { id: contextId, source: "otel" };
-    return { id: (await tracedMainOf(port, named)) ?? contextId, source: "otel" };
+    if (named === undefined) return { id: contextId, source: "otel" };
+    const isListed = !mayLackPointer || (await unlessDenied(lists(port, named, contextId, first)));
+    return { id: (isListed ? await tracedMainOf(port, named) : undefined) ?? contextId, source: "otel" };
   }
   const source = formatOf(sample);
   if (source !== undefined) return { id: contextId, source };

@@ -91,7 +91,7 @@ test.each([
   const tool = { ...run({}, "done", "tool"), "gen_ai.tool.name": "refund" };
   const events = [{ name: "exception", attributes: { "exception.message": thrown } }];
   const contexts = await storedSpans([
-    { id: 1, error: thrown, events, attributes: { ...tool, "gen_ai.completion": undefined } },
+    { id: 1, error: thrown, events, attributes: { ...tool, "gen_ai.completion": "{}" } },
     { id: 2, trace: 2, attributes: tool },
   ]);
   expect(linesOf((await conversationIn(contexts, chat)).messages)).toEqual(["call refund {}", ...lines]);

@@ -74,6 +74,9 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     value: decoded(names.map((name) => attributes[name]).find((value) => value !== undefined)),
   });
   const ofRun = (name: "input" | "output"): Side | undefined => {
+    // LangSmith gives an empty output to a run that an exception has ended.
+    const isEmpty = name === "output" && attributes["gen_ai.completion"] === "{}";
+    if (isEmpty && events.some((one) => one.name === "exception")) return { messages: [], value: undefined };
     const value = runValue(attributes, name);
     return value === undefined ? undefined : { messages: runMessages(attributes, name), value };
   };
