@@ -59,6 +59,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "GET /v1/contexts/c/watch": "read:c",
     "GET /v1/watch": "read:*",
   },
+  "ALL /api/public/otel/v1/*": { "POST /api/public/otel/v1/traces": "caller" },
   "GET /tlog/*": {
     "GET /tlog/contexts/c/checkpoint": "read:c",
     "GET /tlog/contexts/c/vkey": "read:c",
@@ -95,6 +96,11 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /v1/contexts/{context}/entries/{sequence}/effects": {
     "GET /v1/contexts/c/entries/1/effects": "read:c",
   },
+};
+
+const requestBodies: Readonly<Record<string, string>> = {
+  "/mcp": '{"jsonrpc":"2.0","id":1,"method":"ping"}',
+  "/api/public/otel/v1/traces": "{}",
 };
 
 const services: DescService[] = [];
@@ -228,11 +234,12 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         // The front page is not served to other pages.
         if (path === "/" && origin !== null) continue;
         const headers = { ...bearer(token), ...(origin && { origin }) };
-        const ping = path === "/mcp" && {
-          body: '{"jsonrpc":"2.0","id":1,"method":"ping"}',
+        const body = requestBodies[path ?? ""];
+        const content = body !== undefined && {
+          body,
           headers: { ...headers, ...mcpTypes },
         };
-        const answer = await fetch(`${server.url}${path}`, { method, headers, ...ping });
+        const answer = await fetch(`${server.url}${path}`, { method, headers, ...content });
         await answer.body?.cancel();
         // This server has no witnesses, is none, and has no conversation.
         const allowed = /add-checkpoint|witness|cosigned|conversations\/c/.test(request) ? 404 : 200;
