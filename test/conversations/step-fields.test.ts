@@ -1,6 +1,6 @@
 /** The fields of steps in counts, scans and searches, for what the frameworks and instrumentations have stored. */
 
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, expect, test } from "bun:test";
 import fc from "fast-check";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, type ScanOptions } from "../../src/client/index.ts";
@@ -17,10 +17,7 @@ import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { memoryIo } from "../support/memory-io.ts";
 import { sized } from "../support/sized.ts";
-import { patienceMs } from "../support/until.ts";
 import { readChat } from "./recorded-chats.ts";
-
-setDefaultTimeout(patienceMs);
 
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
 afterAll(() => server[Symbol.asyncDispose]());
