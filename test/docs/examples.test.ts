@@ -64,6 +64,7 @@ test("only these examples are not run", () => {
   expect(notRun).toEqual([
     "README.md: installs, builds and tests the project",
     "README.md: test/release and test/package install these files",
+    "README.md: python/tests runs it on a thread of LangGraph",
     "docs/adk.md: needs ADK",
     "docs/ai-sdk.md: needs React; test/adapters/ai-sdk/browser.test.ts runs this block in a browser",
     "docs/api.md: installs packages from PyPI",
