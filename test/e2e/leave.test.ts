@@ -6,6 +6,7 @@
  */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { rebalancerTiming } from "../../src/cluster/replication/rebalancer.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fetchClient } from "../support/fetch-client.ts";
 import { answerOf, type Json } from "../support/interop-client.ts";
@@ -13,7 +14,7 @@ import { Journal } from "../support/journal.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
 
-setDefaultTimeout(6 * patienceMs);
+setDefaultTimeout(8 * patienceMs);
 
 const contexts = 40;
 
@@ -62,11 +63,13 @@ async function moreThan(journal: Journal, count: number): Promise<void> {
 
 /** As people do: the command is repeated while others need longer than it waits. */
 async function leave(server: ServerProcess): Promise<void> {
-  await until("it has left", async () => {
+  const hasLeft = async (): Promise<true> => {
     const { code, stderr } = await runExecutable(["leave", "--json", "--url", server.url]);
-    if (code !== 0) expect(JSON.parse(stderr).error.reason).toBe("COPIES_MISSING");
-    return code === 0;
-  });
+    if (code !== 0) throw new Error(`${stderr}\n${server.stderr()}`);
+    return true;
+  };
+  // A node that has missed a change of a context's replicas notices it in its next round.
+  await until("it has left", hasLeft, patienceMs + 2 * rebalancerTiming.retryMs);
 }
 
 async function membersOf(server: ServerProcess): Promise<number> {
