@@ -227,6 +227,8 @@ const releaseFiles = [
   "coding-agents/claude-code",
   "coding-agents/real-programs",
   "tracers/real-sdks",
+  // These build the previous release from the git history.
+  "released/previous/*",
 ];
 
 /** Glob patterns from the project's root. A file that matches both tiers is in the release tier. */
