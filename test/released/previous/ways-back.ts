@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe } from "bun:test";
 import type { Target } from "../../../scripts/record-release/calls.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
@@ -16,6 +17,8 @@ export interface Storage {
   /** For `serve` and `restore`, beside `--data`. */
   readonly storeFlags: readonly string[];
   readonly verifyFlags: readonly string[];
+  /** Returns the values of `index_state.manifest`. */
+  manifests(): Promise<Uint8Array[]>;
 }
 
 export interface Suite<Written> {
@@ -39,6 +42,10 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
         keyFile: `${data}/node.key`,
         storeFlags: [],
         verifyFlags: ["--data", data],
+        async manifests() {
+          using db = new Database(`${data}/ledger.db`);
+          return db.query("SELECT manifest FROM index_state").values().flat() as Uint8Array[];
+        },
       }));
     });
     describePostgres("in a database", (server) => {
@@ -46,7 +53,9 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
         const [url, keyFile] = [await server().newDatabase(), `${folder}/node.key`];
         if (!(await Bun.file(keyFile).exists())) await current.run(["keygen", "--key-file", keyFile]);
         const verifyFlags = ["--store", url];
-        return { data, keyFile, storeFlags: [...verifyFlags, "--key-file", keyFile], verifyFlags };
+        const manifests = async (): Promise<Uint8Array[]> =>
+          (await server().sql("SELECT manifest FROM ledger.index_state", url)).flat() as Uint8Array[];
+        return { data, keyFile, storeFlags: [...verifyFlags, "--key-file", keyFile], verifyFlags, manifests };
       });
     });
   });
