@@ -50,7 +50,7 @@ export interface RunParts {
 
 /** Candidates that are read at the same time, which saves round trips to a database or to other nodes. */
 const lanesMax = 10;
-const sliceMs = 2;
+export const sliceMs = 2;
 /** Of the entry before a hit, and of its date, in the passage for the reranker. */
 const leadLengthMax = 200;
 const gapsMax = 8;
