@@ -64,7 +64,11 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | a repeated field | ${count(limits.fieldRepeatsMax)} items, or ${count(limits.positionsMax)} \`positions\` (MESSAGE_TOO_MANY_PARTS) |
 | a request in JSON | ${count(limits.jsonValuesMax)} values (MESSAGE_TOO_MANY_PARTS), and ${count(limits.jsonDepthMax)} levels (MESSAGE_MALFORMED) |
 | WalkCauses | see [Asking why](causes.md#asking-why) |
-| ListConversations, ReadConversation | see [Conversations](conversations.md#access-and-limits) |
+| ListConversations, ReadConversation | see [Limits of conversations](conversations-reference.md#limits) |
+| Search | see [Limits of search](search-reference.md#limits) |
+| [consumers](consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |
+| an [OpenTelemetry request](opentelemetry-reference.md#answers) | ${limits.otlpRequestMibDefault} MiB by default, ${count(limits.otlpRecordsMax)} spans or log records, and ${count(limits.otlpValuesMax)} values |
+| an [MCP message](mcp-reference.md#limitations) | ${size(limits.mcpMessageBytesMax)}, and ${count(limits.mcpValuesMax)} JSON values; an answer stays below ${size(limits.mcpAnswerBytesMax)} |
 | a \`skipped\` event of a watch with proofs | ${count(limits.skippedLeavesMax)} content hashes |
 | a page of ListContexts or ListRecentContexts | ${count(limits.listContextsMax)} contexts |
 | a page of ListForks | ${count(limits.listForksMax)} forks, with up to ${count(limits.forkHashesSentMax)} content hashes each |
@@ -117,8 +121,8 @@ These calls work in steps. Each row has a queue in which callers take turns, at 
 | FollowContexts, \`/v1/watch\` | ${usualPage.items} entries or ${size(usualPage.bytes)} | one page in memory |
 | Get, Watch and WatchContexts of ${largeRead.entries} entries or ${size(largeRead.bytes)} and more; snapshots; VerifyContext | a page of at most ${size(limits.readPageBytes)} | ${size(limits.answerBytesMax)} for Get; streams keep a few pages in memory |
 | lists of contexts and forks, bundles of \`/tlog/\`, previews | a page | ${count(limits.listContextsMax)} items; ${subtreeWidth} entries; ${size(decodedBytesMax)} of text |
-| Search, activity counts | ${time(searchSliceMs)} | [${count(limits.searchCandidatesMax)} entries, ${size(limits.searchReadBytesMax)} or ${time(limits.searchWorkMsMax)}](search.md), and ${time(limits.searchIndexMsMax)} for each question to the index |
-| ScanEntries, CountEntries, GetLatest, folders | ${time(scanSliceMs)} | a scan streams; [a page of a count](dump.md#count-and-add-up); ${defaultBounds.listsMax} lists |
+| Search, activity counts | ${time(searchSliceMs)} | [${count(limits.searchCandidatesMax)} entries, ${size(limits.searchReadBytesMax)} or ${time(limits.searchWorkMsMax)}](search-reference.md#limits), and ${time(limits.searchIndexMsMax)} for each question to the index |
+| ScanEntries, CountEntries, GetLatest, folders | ${time(scanSliceMs)} | a scan streams; [a page of a count](dump-reference.md#large-counts); ${defaultBounds.listsMax} lists |
 | ListConversations, ReadConversation | ${time(scanSliceMs)} | a page of ${time(silenceMs)} or ${count(limits.conversationsExaminedMax)} contexts; ${count(readLimits.entries)} entries or ${size(readLimits.bytes)} |
 | WalkCauses | ${time(walkSliceMs)} | [its depth and limit](causes.md#asking-why), and ${size(limits.walkReadBytesMax)} |
 | ListConsumers, GetConsumer | one lag | ${limits.listConsumersMax} consumers, and ${count(lagPagesMax * lagPageChanges)} commits for each |
