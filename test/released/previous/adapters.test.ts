@@ -1,5 +1,5 @@
 // The previous release serves what this checkout's adapters have stored, and its own adapters read and continue that.
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
 import { bun, projectRoot } from "../../../scripts/steps/project.ts";
@@ -12,6 +12,10 @@ import { readJson } from "../releases.ts";
 import { current, previous } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
 
+// The scenarios store and index values of several megabytes.
+const patienceMs = 300_000;
+setDefaultTimeout(patienceMs);
+
 /** Runs a step of the scenarios that the previous release has. */
 async function runStep(release: Release, step: string, { url }: Target, folder: string): Promise<Results> {
   const [script, output] = [
@@ -23,11 +27,11 @@ async function runStep(release: Release, step: string, { url }: Target, folder: 
 }
 
 async function untilSearchable(server: Target): Promise<void> {
-  await until("the index has every entry", async () =>
+  const isIndexed = async (): Promise<boolean> =>
     (await bodyOf<string>(server, { path: "/metrics" })).includes(
       "\nconverge_ledger_search_index_lag_entries 0\n",
-    ),
-  );
+    );
+  await until("the index has every entry", isIndexed, patienceMs);
 }
 
 /** Returns the size and root of every context but the server's own. */
