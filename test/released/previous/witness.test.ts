@@ -11,7 +11,8 @@ describe.skipIf(lacksPrevious)(`${previous.version} with a witness of this check
   test("it remembers what that has cosigned, and verifies the evidence", async () => {
     using directory = temporaryDirectory();
     const folder = directory.path;
-    await recordWitness(current, folder, folder);
+    using scratch = temporaryDirectory();
+    await recordWitness(current, folder, scratch.path);
 
     await using witness = await previous.serve(`${folder}/data`, ["--witness-logs", `${folder}/logs`]);
     await expectAnswers(witness, readJson(`${folder}/answers.json`) as Exchange[]);
