@@ -81,3 +81,8 @@ export function withoutControls(text: string): string {
 function unitEscape(unit: number): string {
   return `\\u${unit.toString(16).padStart(4, "0")}`;
 }
+
+/** Returns JSON in which stored text can neither act on a terminal nor pose as another value. */
+export function safeJson(value: unknown): string {
+  return withoutControls(JSON.stringify(value));
+}
