@@ -51,7 +51,7 @@ export const reasonTexts: {
     COSIGNING_AMBIGUOUS: "`unwitnessed` and `cosign_context` are both set",
     CURSOR_INVALID: "a cursor or resume token is malformed, or conflicts with another field",
     ERASURE_RANGE_INVALID: [
-      "the range to erase begins at 0, ends before it begins, or conflicts with `whole`",
+      "the range to erase is missing, begins at 0, ends before it begins, or conflicts with `whole`",
       "give either `whole` or a range of sequences from 1",
     ],
     ERASURE_REASON_TOO_LONG: "the reason of an erasure exceeds `limit` bytes",
