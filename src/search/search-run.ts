@@ -32,6 +32,7 @@ import type { FoundEntry, Hit, Match, ReadEntry, SearchRequest, SearchResult } f
 import type { ContextPart, FieldFilter } from "./selection.ts";
 import { failuresIn, withErrorFirst } from "./steps/failures.ts";
 import { StepMatcher } from "./steps/step-matcher.ts";
+import { TraceConversations } from "./trace-conversations.ts";
 import { WorkTime } from "./work-time.ts";
 
 export interface RunParts {
@@ -67,6 +68,7 @@ export class SearchRun {
   readonly #matcher: Matcher;
   readonly #steps: StepMatcher | undefined;
   readonly #repeats: Repeats;
+  readonly #traces: TraceConversations;
   readonly #reader: HitReader;
   readonly #versions: CurrentVersions | undefined;
   readonly #room = new AnswerRoom();
@@ -86,6 +88,12 @@ export class SearchRun {
     this.#signal = signal;
     this.#matcher = new Matcher(this.#request.selection);
     this.#repeats = new Repeats(this.#matcher.query);
+    this.#traces = new TraceConversations({
+      ...parts,
+      pause: () => this.#pause(),
+      hold: request.hold,
+      signal,
+    });
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     if (request.current === true)
       this.#versions = new CurrentVersions({ ...parts, reader: this.#reader, byKey: request.newest, signal });
@@ -283,8 +291,9 @@ export class SearchRun {
     // Words may be in the arguments of a tool call as well as in its result.
     const steps = await this.#steps?.stepsAt(contextId, value.entry.sequence, this.#isRanked);
     if (steps?.length === 0) return undefined;
+    const scope = this.#isRanked ? await this.#traces.of(contextId, entry) : contextId;
     const excerpt = this.#isRanked
-      ? this.#time.count(() => this.#repeats.take(contextId, entry, limits.searchExcerptLengthMax))
+      ? this.#time.count(() => this.#repeats.take(scope, entry, limits.searchExcerptLengthMax))
       : this.#beginningOf(read);
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);

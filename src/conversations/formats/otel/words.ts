@@ -5,7 +5,6 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { conversationOf } from "../../../core/span-conversation.ts";
 import {
   isJsonObject,
   type JsonObject,
@@ -43,7 +42,7 @@ const messageMember =
 export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   const found = telemetryRecordOf(entry);
   if (found === undefined) return undefined;
-  const { record, attributes, resourceAttributes } = found;
+  const { record, attributes } = found;
   const messageId = scalarText(record["traceId"]) ?? "";
   const isMessageEvent = (scalarText(record["eventName"] ?? attributes["event.name"]) ?? "").startsWith(
     "gen_ai.",
@@ -59,12 +58,7 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
     ...events.flatMap((event) => eventContents(event, messageId)),
     ...["traceId", "spanId"].map((name) => ({ value: { id: record[name] }, messageId, isUnique: true })),
   ];
-  return {
-    framework: "telemetry",
-    contents,
-    conversation: conversationOf(attributes, resourceAttributes),
-    isToolCall: kind === "tool",
-  };
+  return { framework: "telemetry", contents, isToolCall: kind === "tool" };
 }
 
 function eventContents(event: JsonObject, messageId: string): Content[] {

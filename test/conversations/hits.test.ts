@@ -1,0 +1,69 @@
+/** Which copy of a message is the hit of a search. */
+
+import { afterAll, expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { send, spanIdOf } from "../console/recorded-traces.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const ledger = createLedgerClient({ url: server.url });
+
+const answer = "Your kettle is in Leipzig.";
+let spanCount = 0;
+
+/** A call of a model that answers the others of `texts` with the last, below a span that names the conversation. */
+function turn(digit: string, conversation: string | undefined, texts: string[], more: object = {}) {
+  const messages = texts.map((content, at) => ({
+    role: at % 2 === 0 ? "user" : "assistant",
+    parts: [{ type: "text", content }],
+  }));
+  const [traceId, parentSpanId, spanId] = [digit.repeat(32), spanIdOf(++spanCount), spanIdOf(++spanCount)];
+  const attributes = {
+    "gen_ai.operation.name": "chat",
+    "gen_ai.input.messages": JSON.stringify(messages.slice(0, -1)),
+    "gen_ai.output.messages": JSON.stringify(messages.slice(-1)),
+  };
+  const named = conversation === undefined ? {} : { "gen_ai.conversation.id": conversation };
+  return [
+    { traceId, spanId, parentSpanId, name: "chat", attributes },
+    { traceId, spanId: parentSpanId, name: "turn", attributes: { ...named, ...more } },
+  ];
+}
+
+/** Each hit as the digit of its trace and its sequence. */
+async function tracedHits(prefix: string): Promise<string[]> {
+  const { hits, gaps } = await ledger.search("Leipzig", { prefix });
+  // Large entries take a moment to reach the index.
+  if (gaps.some((gap) => gap.includes("not in the index yet"))) return await tracedHits(prefix);
+  expect(gaps).toEqual([]);
+  return hits.map(({ context, entry }) => `${context.at(-1)}@${entry.sequence}`).toSorted();
+}
+
+const [first, second] = [
+  ["Where is it?", answer],
+  ["Where is it?", answer, "Thanks!", "Bye."],
+];
+
+test("each traced conversation has one hit for a message, also if its spans inherit their conversation", async () => {
+  const turns = [
+    turn("1", "ann", first),
+    turn("2", "ann", second),
+    turn("3", "bob", second),
+    turn("4", "bob", [...second, "Bye!", "Bye."]),
+    turn("5", undefined, second),
+    turn("6", undefined, second),
+    turn("7", "one", first),
+    turn("7", "other", first),
+  ];
+  await send(server.url, turns.flat(), "apart/");
+  const ofEach = [/^[12]@1/, /^[34]@1/, /^5@1/, /^6@1/, /^7@1/, /^7@3/];
+  expect(await tracedHits("apart/")).toEqual(ofEach.map((place) => expect.stringMatching(place)));
+});
+
+test("a trace that is too large to read keeps its hit", async () => {
+  await send(server.url, [...turn("1", "ann", first), ...turn("2", "ann", second)], "large/");
+  for (let count = 0; count < 9; count += 1)
+    await ledger.append(`large/traces/${"2".repeat(32)}`, "file", new Uint8Array(2 ** 20));
+  expect(await tracedHits("large/")).toEqual(["1@1", "2@1"]);
+});
