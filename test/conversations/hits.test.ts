@@ -2,6 +2,7 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { allRecordings } from "../console/recording.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 
@@ -66,4 +67,60 @@ test("a trace that is too large to read keeps its hit", async () => {
   for (let count = 0; count < 9; count += 1)
     await ledger.append(`large/traces/${"2".repeat(32)}`, "file", new Uint8Array(2 ** 20));
   expect(await tracedHits("large/")).toEqual(["1@1", "2@1"]);
+});
+
+test("the hit is the span that brought a message, though a later one ranks higher", async () => {
+  const padded = turn("1", "ann", ["Where is my kettle, which I ordered for my aunt in March?", answer]);
+  await send(server.url, [...padded, ...turn("2", "ann", second)], "first/");
+  expect(await tracedHits("first/")).toEqual(["1@1"]);
+  const { hits } = await ledger.search("Leipzig", { context: `first/traces/${"2".repeat(32)}` });
+  expect(hits.map(({ excerpt }) => excerpt)).toEqual([answer]);
+});
+
+test("the hit is the log record of a message's own turn", async () => {
+  const records = [first.slice(0, 1), second.slice(0, 3)].flatMap((texts, at) => {
+    const ids = { traceId: String(at + 1).repeat(32), spanId: spanIdOf(1) };
+    const logs = texts.map((content, place) => ({
+      ...ids,
+      eventName: `gen_ai.${place % 2 === 0 ? "user" : "assistant"}.message`,
+      body: { content },
+    }));
+    return [{ ...ids, name: "chat", attributes: { "gen_ai.conversation.id": "ann" } }, ...logs];
+  });
+  await send(server.url, records, "logged/");
+  const { hits } = await ledger.search('"Where is it"', { prefix: "logged/", near: false });
+  expect(hits.map(({ context }) => context.at(-1))).toEqual(["1"]);
+});
+
+test("the hit is a prompt to Claude, not a note that quotes it", async () => {
+  const line = { type: "user", sessionId: "s", uuid: "u", message: { role: "user", content: answer } };
+  await ledger.appendBatch("claude", [
+    { key: "line:user", payload: line },
+    { key: "line:last-prompt", payload: { type: "last-prompt", sessionId: "s", lastPrompt: answer } },
+  ]);
+  const { hits } = await ledger.search("Leipzig", { context: "claude", near: false });
+  expect(hits.map(({ entry }) => entry.key)).toEqual(["line:user"]);
+});
+
+test("the hits of a LangGraph thread are writes, on pages of any size", async () => {
+  const { entries = [] } = allRecordings().find(({ name }) => name === "langgraph") ?? {};
+  const own = entries.map(({ key, payload, metadata }) => ({
+    key,
+    payload,
+    metadata: Object.fromEntries(
+      Object.entries(metadata).filter(([name]) => !name.startsWith("converge-ledger/")),
+    ),
+  }));
+  await ledger.appendBatch("thread", own);
+  const [text, options] = ["water plants answer fern", { context: "thread" }];
+  const { hits } = await ledger.search(text, { ...options, limit: 100 });
+  // Only a checkpoint has the input of the subgraph.
+  const others = hits.filter(({ entry }) => !entry.key.startsWith("write:"));
+  expect(others.map(({ excerpt }) => excerpt)).toEqual(["Look up ferns"]);
+  let pageToken = "";
+  for (const { entry } of hits) {
+    const page = await ledger.search(text, { ...options, limit: 1, pageToken });
+    expect(page.hits[0]?.entry.sequence).toBe(entry.sequence);
+    pageToken = page.nextPageToken;
+  }
 });

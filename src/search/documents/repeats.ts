@@ -12,7 +12,6 @@ import { gistPassages } from "./gist.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
 import { ShownMessages } from "./shown-messages.ts";
 import { ShownStreams } from "./shown-streams.ts";
-import { isPart } from "./split-values.ts";
 
 interface Match {
   readonly passage: Passage;
@@ -21,7 +20,6 @@ interface Match {
 
 export class Repeats {
   readonly #query: QueryText;
-  readonly #splitValues = new Set<string>();
   readonly #messages = new ShownMessages();
   readonly #streams = new ShownStreams();
 
@@ -30,12 +28,7 @@ export class Repeats {
   }
 
   /** Returns the excerpt of a hit, or undefined if it only repeats earlier hits in its `scope`: its context or traced conversation. */
-  take(scope: string, entry: Entry, lengthMax: number): string | undefined {
-    if (isPart(entry)) {
-      const value = `${scope}\0${entry.key}`;
-      if (this.#splitValues.has(value)) return undefined;
-      this.#splitValues.add(value);
-    }
+  take(scope: string, entry: Entry, lengthMax: number, postpone?: () => void): string | undefined {
     const findings = findingsOf(entry, this.#query);
     const { passages, source } = findings.text;
     const matches =
@@ -54,6 +47,9 @@ export class Repeats {
     } else if (unseen.length === 0 && own.length === 0) return undefined;
 
     const message = bestMessage(unseen);
+    // The entry that brought the message is the better hit, since `why` explains an entry's own message.
+    if (postpone !== undefined && own.length === 0 && isCopy(entry, source.framework, message))
+      return void postpone();
     const shown = passages.filter((passage) => passage.message === message);
     if (source.stream === undefined) for (const passage of shown) this.#messages.add(scope, passage);
     if (own.length > 0 || source.isToolCall === true) return excerptOf(entry, this.#query, lengthMax);
@@ -76,6 +72,12 @@ export class Repeats {
     if (match === undefined || (this.#query.phrases.length > 0 && match.phraseStart < 0)) return undefined;
     return { passage, words: match.words };
   }
+}
+
+/** True for a message in LangGraph's saved state, in the history of a span, or in a note of Claude's. */
+function isCopy({ key }: Entry, framework: string, message: PassageMessage | undefined): boolean {
+  if (framework === "langgraph") return !key.startsWith("write:");
+  return (framework === "claude" || key === "span") && message?.id === "";
 }
 
 /** Returns the message with the most different query words; of equal ones the last, which the entry has added. */

@@ -15,6 +15,7 @@ import {
 import { spanKindOf } from "../../../search/documents/span-fields.ts";
 import { telemetryRecordOf } from "../../../search/documents/telemetry-record.ts";
 import type { Content, FrameworkEntry } from "../words.ts";
+import { eventOf } from "./span-contents.ts";
 
 /** Attributes of instrumentations that describe the call, not its subject. They can be filtered by. */
 const settings = new RegExp(
@@ -44,9 +45,7 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   if (found === undefined) return undefined;
   const { record, attributes } = found;
   const messageId = scalarText(record["traceId"]) ?? "";
-  const isMessageEvent = (scalarText(record["eventName"] ?? attributes["event.name"]) ?? "").startsWith(
-    "gen_ai.",
-  );
+  const isMessageEvent = eventOf(record).name.startsWith("gen_ai.");
   const events = Array.isArray(record["events"]) ? record["events"].filter(isJsonObject) : [];
   const kind = spanKindOf(attributes);
   const contents: Content[] = [
