@@ -23,7 +23,7 @@ and ignores the settings in the environment and in files.`,
 
 /** `demo`: serves a temporary ledger with made-up data. */
 export const demoCommand = defineCommand(grammar, async ({ io, tools }, { port = 0, live = true }) => {
-  if (io.stderr.isTerminal) await io.stderr.write("filling a temporary ledger; this takes a few seconds\n");
+  if (io.stderr.isTerminal) await io.stderr.write("filling a temporary ledger; allow half a minute\n");
   await tools.demo({ port, live, print: (text) => io.stdout.write(text) });
 });
 
