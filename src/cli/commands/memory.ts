@@ -21,7 +21,7 @@ export const memoryCommand = defineCommand(grammar, async ({ io, tools, runCli }
   await using memory = await tools.localMemory();
   const env = { ...io.env, CONVERGE_LEDGER_DATA: memory.directory };
   // A command that a hint names would call a server, unless it follows `memory` too.
-  const hint = /(?<=["` ]converge-ledger )(?=(?:append|conversations|import|key|ls|search|show|verify)\b)/g;
+  const hint = /(?<=["` ]converge-ledger )(?=[a-z])(?!memory|serve|help|keygen|removals)/g;
   const write: Sink["write"] = (data) =>
     io.stderr.write(typeof data === "string" ? data.replaceAll(hint, "memory ") : data);
   const exitCode = await (args.length === 0
