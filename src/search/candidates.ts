@@ -69,7 +69,7 @@ export class Candidates {
   }
 
   /** The candidate comes again with a lower score. */
-  postpone(candidate: Candidate): void {
+  postpone(candidate: Candidate): undefined {
     const later = { ...candidate, score: candidate.score * postponedShare, isPostponed: true };
     this.#waiting.splice(this.#waiting.findLastIndex(({ score }) => score >= later.score) + 1, 0, later);
   }

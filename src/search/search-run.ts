@@ -269,7 +269,7 @@ export class SearchRun {
   async #accept(
     { contextId, score, isByMeaning = false }: Candidate,
     read: ReadEntry,
-    postpone: (() => void) | undefined,
+    postpone: (() => undefined) | undefined,
   ): Promise<Match | undefined> {
     const { entry } = read;
     const needsWord = this.#hasWords && !isByMeaning;
@@ -291,7 +291,7 @@ export class SearchRun {
     const steps = await this.#steps?.stepsAt(contextId, value.entry.sequence, this.#isRanked);
     if (steps?.length === 0) return undefined;
     const traced = this.#isRanked ? (await this.#recordsIn(contextId)).get(entry.sequence) : undefined;
-    if (traced?.isHistory === true && postpone !== undefined) return void postpone();
+    if (traced?.isHistory === true && postpone !== undefined) return postpone();
     const scope = traced?.conversation ?? contextId;
     const excerpt = this.#isRanked
       ? this.#time.count(() => this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, postpone))

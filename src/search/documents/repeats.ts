@@ -28,7 +28,7 @@ export class Repeats {
   }
 
   /** Returns the excerpt of a hit, or undefined if it only repeats earlier hits in its `scope`: its context or traced conversation. */
-  take(scope: string, entry: Entry, lengthMax: number, postpone?: () => void): string | undefined {
+  take(scope: string, entry: Entry, lengthMax: number, postpone?: () => undefined): string | undefined {
     const findings = findingsOf(entry, this.#query);
     const { passages, source } = findings.text;
     const matches =
@@ -49,7 +49,7 @@ export class Repeats {
     const message = bestMessage(unseen);
     // The entry that brought the message is the better hit, since `why` explains an entry's own message.
     if (postpone !== undefined && own.length === 0 && isCopy(entry, source.framework, message))
-      return void postpone();
+      return postpone();
     const shown = passages.filter((passage) => passage.message === message);
     if (source.stream === undefined) for (const passage of shown) this.#messages.add(scope, passage);
     if (own.length > 0 || source.isToolCall === true) return excerptOf(entry, this.#query, lengthMax);
