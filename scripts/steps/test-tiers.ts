@@ -108,6 +108,7 @@ const longFiles = [
   "consumers/copy",
   "conversations/erase",
   "conversations/evidence",
+  "conversations/hits",
   "conversations/mcp",
   "conversations/odd-entries",
   "conversations/step-counts",
