@@ -1,5 +1,5 @@
 /**
- * Generates src/gen from proto/, and docs/commands.md from src/cli.
+ * Generates src/gen from proto/, and the manual's reference pages from src/.
  *
  *   bun scripts/gen.ts              lints the protos and generates
  *   bun scripts/gen.ts --release    also fixes them: from now on they may only grow
@@ -20,6 +20,6 @@ await mustRun([buf(), "lint"]);
 await mustRun(await generateCommand("src/gen"));
 if (values.release) await mustRun([buf(), "build", "--exclude-source-info", "-o", "proto/released.binpb"]);
 
-// The commands import the packages and src/gen, which may be missing until here.
-const { commandsPage, commandsPagePath } = await import("./steps/commands-page.ts");
-await Bun.write(`${projectRoot}/${commandsPagePath}`, await commandsPage());
+// The pages import the packages and src/gen, which may be missing until here.
+const { generatedPages } = await import("./manual/pages.ts");
+for (const [path, text] of await generatedPages()) await Bun.write(`${projectRoot}/${path}`, text);

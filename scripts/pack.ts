@@ -20,5 +20,6 @@ import { readStamp } from "./steps/stamp.ts";
 await removePackedServer();
 await installDependencies();
 await mustRun([bun, "scripts/wasm.ts"]);
-await bundle(await readStamp(), { ...packedBundleOptions, outdir: packedServer });
+// `npm pack` takes package.json as it is, so npm installs the server's libraries. Only a release bundles them.
+await bundle(await readStamp(), { ...packedBundleOptions, packages: "external", outdir: packedServer });
 for (const file of sourcesIgnored) await Bun.write(file, "*\n");

@@ -1,6 +1,6 @@
 /**
  * Tries the wheels of `npm run wheels` as a user would, with each given Python. In an empty folder it installs them with all
- * extras at their newest versions, runs the Python example of README.md, and runs python/tests against the installed package.
+ * extras at their newest versions, runs the example of python/README.md, and runs python/tests against the installed package.
  * Prints a line for each step, and ends with 1 if a step failed.
  *
  *   bun scripts/python-trial.ts PYTHON...
@@ -67,7 +67,7 @@ async function tryInterpreter(interpreter: string): Promise<void> {
     const failure = await complaintsOf([python, "-m", "pip", "install", ...wheels], { cwd: folder });
     report("pip installs the wheels", failure);
     if (failure !== "") return;
-    report("the example of README.md", await runExample(environment, `${folder}/example`));
+    report("the example of python/README.md", await runExample(environment, `${folder}/example`));
 
     for (const extra of registryExtras) {
       const failure = await install(python, [`${dist}/${clientWheelName}[${extra}]`]);
@@ -126,9 +126,9 @@ function activated(environment: string): Record<string, string> {
 
 /** Runs README's Python blocks in a new home folder, with the installed server in place of the one on port 8080. Returns complaints. */
 async function runExample(environment: string, home: string): Promise<string> {
-  const readme = await Bun.file(`${projectRoot}/README.md`).text();
+  const readme = await Bun.file(`${projectRoot}/python/README.md`).text();
   const blocks = [...readme.matchAll(/^```python\b.*\n([^]*?)^```/gm)].map(([, code = ""]) => code);
-  if (blocks.length === 0) return "README.md has no Python example";
+  if (blocks.length === 0) return "python/README.md has no Python example";
   await mkdir(home);
   const env = { ...activated(environment), HOME: home };
   const listeners = ["--http", "127.0.0.1:0", "--grpc", "127.0.0.1:0", "--log-level", "error"];

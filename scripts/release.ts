@@ -10,6 +10,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { chosenTargets, type Target } from "./build.ts";
 import { readCheckout } from "./release/checkout.ts";
+import { clientPackageFiles, clientPackageName } from "./release/client-package.ts";
 import { executableContents } from "./release/contents.ts";
 import { writeInstallScripts } from "./release/install-scripts.ts";
 import { mainPackageFiles, writeNpmTarball } from "./release/npm-package.ts";
@@ -87,8 +88,9 @@ async function release({ targets, folder, allowDirty }: Options): Promise<void> 
   const [contents, manual] = [await executableContents(), await manualFiles()];
 
   await emptyFolder(folder);
-  console.error("building the npm package and the client's wheel");
+  console.error("building the npm packages and the client's wheel");
   await writeNpmTarball({ name, files: await mainPackageFiles(stamp), modified, folder });
+  await writeNpmTarball({ name: clientPackageName, files: await clientPackageFiles(), modified, folder });
   await writeClientWheel(folder);
   for (const target of targets) {
     console.error(`building for ${target}`);

@@ -296,7 +296,7 @@ async function announce(
       ...(isNew ? [`├─ a new, empty ledger in        ${dataPaths(config.data).directory}`] : []),
       ...places,
       `└─ key for verifiers             ${await server.logKey()}`,
-      ...(process.stdout.isTTY && server.isOpen ? [tryText(`${scheme}://${http}`)] : []),
+      ...(process.stdout.isTTY && server.isOpen ? [`address for your agents: ${scheme}://${http}`] : []),
       `ready in ${Math.round(performance.now())} ms\n`,
     ].join("\n"),
   );
@@ -304,15 +304,6 @@ async function announce(
 
 function memoryText({ bytes, source }: MemoryLimit): string {
   return `${Math.floor(bytes / 2 ** 20)} MiB (${source})`;
-}
-
-/** What a newcomer can paste into another terminal. */
-function tryText(url: string): string {
-  // cmd.exe has no single quotes, and `curl` is another command in Windows PowerShell.
-  if (process.platform === "win32")
-    return `try: converge-ledger append demo facts hello --url ${url}\n     converge-ledger tail demo --url ${url}`;
-  const entries = `${url}/v1/contexts/demo/entries`;
-  return `try: curl -d '{"any":"json"}' '${entries}?key=facts'\n     curl '${entries}?last=10'`;
 }
 
 function createProcessLog({ logLevel, logFormat }: ServerConfig): Log {

@@ -104,7 +104,7 @@ jobs:
           name: release
           path: release
       - id: publish
-        name: Publish the platforms' packages, then the package that names them
+        name: Publish the client's and the platforms' packages, then the main package
         working-directory: release
         run: |
           sha256sum --check --strict SHA256SUMS

@@ -33,6 +33,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # The release tier builds the previous release from the history.
+          fetch-depth: 0
       - name: Let root use git in the runner's folder
         run: git config --system --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2

@@ -117,6 +117,12 @@ jobs:
           npm install ./release/converge-ledger-[0-9]*.tgz ./release/converge-ledger-linux-x64-[0-9]*.tgz
           npx --no-install converge-ledger version
           node --input-type=module --eval 'import { createLedgerClient } from "converge-ledger"'
+      - name: Install the client's npm package, and import it
+        run: |
+          mkdir client && cd client
+          npm init --yes
+          npm install ../release/converge-ledger-client-[0-9]*.tgz
+          node --input-type=module --eval 'import { createLedgerClient } from "@converge-ledger/client"'
       - name: Install the wheels, and append through them
         run: |
           python3 -m venv venv

@@ -20,16 +20,22 @@ const columns = [
   "Failures",
 ] as const;
 
+/** Adapters and tracers both end a context's id with that of the thread or session. */
+function nameOf({ id }: ConversationSummary): string {
+  return id.slice(id.lastIndexOf("/") + 1);
+}
+
+/** Tells whether two are probably one conversation, once stored and once traced. */
+export function areTwins(one: ConversationSummary, other: ConversationSummary): boolean {
+  return nameOf(one) === nameOf(other) && (one.source === "otel") !== (other.source === "otel");
+}
+
 export function ConversationTable({ of, query }: TableProps): JSX.Element {
-  // Adapters and tracers both end a context's id with that of the thread or session.
-  const nameOf = ({ id }: ConversationSummary): string => id.slice(id.lastIndexOf("/") + 1);
   const named = Map.groupBy(of, nameOf);
   const row = (summary: ConversationSummary): JSX.Element => {
     const { id, source, user, firstQuestion, turns, failures, updated, erasedEntries, problem } = summary;
     const tokens = summary.inputTokens + summary.outputTokens;
-    const twin = named
-      .get(nameOf(summary))
-      ?.find((other) => (other.source === "otel") !== (source === "otel"));
+    const twin = named.get(nameOf(summary))?.find((other) => areTwins(summary, other));
     return (
       <tr key={id} class={failures > 0 ? "failed-trace" : ""}>
         <th scope="row">

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useLoaded } from "../shell/loading.ts";
 import { conversationsLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
-import { ConversationTable } from "./conversation-table.tsx";
+import { areTwins, ConversationTable } from "./conversation-table.tsx";
 
 const shownMax = 3;
 const everyMs = 30_000;
@@ -10,17 +10,20 @@ const everyMs = 30_000;
 /** Shows nothing without conversations, and leaves it to the full list to report a failure. */
 export function NewestConversations({ prefix }: { readonly prefix: string }): JSX.Element | null {
   const { value } = useLoaded(
-    (signal) => ledger.conversations({ prefix, limit: shownMax, pagesMax: 3, signal }),
+    (signal) => ledger.conversations({ prefix, limit: 2 * shownMax, pagesMax: 3, signal }),
     [prefix],
     everyMs,
   );
-  return value?.conversations.length ? (
+  const shown = (value?.conversations ?? [])
+    .filter((each, at, all) => !all.slice(0, at).some((newer) => areTwins(each, newer)))
+    .slice(0, shownMax);
+  return shown.length > 0 ? (
     <section class="page newest-conversations">
       <div class="heading">
         <h2>Newest conversations</h2>
         <a href={conversationsLink({ prefix })}>All conversations</a>
       </div>
-      <ConversationTable of={value.conversations} query={{ prefix }} />
+      <ConversationTable of={shown} query={{ prefix }} />
     </section>
   ) : null;
 }

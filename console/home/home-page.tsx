@@ -9,7 +9,7 @@ import { listedPrefix } from "../../src/client/context-pattern.ts";
 import { ContextList, useContexts, wantedContexts } from "../contexts/context-list.tsx";
 import type { Shown, Wanted } from "../contexts/listing.ts";
 import { NewestConversations } from "../conversations/newest-conversations.tsx";
-import { Command } from "../shell/copy.tsx";
+import { Command, commandLine, Snippet } from "../shell/copy.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
 import { pageLink, parameter } from "../shell/router.ts";
@@ -74,9 +74,24 @@ function withoutTraceLists(shown: Shown, { prefix, filter, order }: Wanted): Sho
 
 function Beginning(): JSX.Element {
   if (caller.value?.id !== "") return <p class="card">There is no context that this token may read.</p>;
+  const python = [
+    "from converge_ledger.langgraph import LedgerSaver",
+    `graph = builder.compile(checkpointer=LedgerSaver(${JSON.stringify(serverUrl)}))`,
+  ];
+  const variables = Object.entries({
+    OTEL_EXPORTER_OTLP_ENDPOINT: serverUrl,
+    OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",
+    OTEL_METRICS_EXPORTER: "none",
+    OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true",
+  }).map(([name, value]) => commandLine(["export", `${name}=${value}`]));
   return (
     <div class="card page">
-      <p>There are no contexts yet. Append an entry, and it appears here:</p>
+      <p>There are no contexts yet. Connect an agent, and its conversations appear here.</p>
+      <p>With LangGraph, make the ledger the checkpointer:</p>
+      <Snippet name="the Python code" text={python.join("\n")} />
+      <p>For a program with OpenTelemetry, set these variables:</p>
+      <Snippet name="the variables" text={variables.join("\n")} />
+      <p>Or append an entry by hand:</p>
       <Command
         name="the command"
         words={[

@@ -21,7 +21,11 @@ export function Command({
   readonly words: readonly string[];
   readonly name: string;
 }): JSX.Element {
-  const text = commandLine(words);
+  return <Snippet text={commandLine(words)} name={name} />;
+}
+
+/** Shows lines of code with a button that copies them. */
+export function Snippet({ text, name }: { readonly text: string; readonly name: string }): JSX.Element {
   const code = useRef<HTMLElement>(null);
   const [said, say] = useState("");
   useEffect(() => say(""), [text]);

@@ -29,16 +29,13 @@ export function recordedErasure(entry) {
     const [, erasedAt, lastAt] = /^(\d{1,19}) (\d{1,19})$/.exec(times) ?? [];
     if (erasedAt === undefined || lastAt === undefined)
         return undefined;
-    const { from, to, whole, by, reason } = fieldsOf(payload);
+    const { from, to, whole, by, reason } = (jsonIfValid(payload) ?? {});
     if (!isSequence(from) || !isSequence(to) || from > to || to >= sequence)
         return undefined;
     if (!isText(by) || !isText(reason))
         return undefined;
     const [erasedAtNs, lastAtNs] = [BigInt(erasedAt), BigInt(lastAt)];
     return { sequence, from, to, lastAtNs, isWhole: whole === true, erasedAtNs, by, reason };
-}
-function fieldsOf(payload) {
-    return { ...jsonIfValid(payload) };
 }
 export function isSequence(value) {
     return typeof value === "number" && Number.isSafeInteger(value) && value >= 1;

@@ -55,8 +55,11 @@ function isLowSurrogate(text, index) {
 }
 const unsafe = /(?!\n)[\p{Cc}\u{AD}\u{61C}\u{180E}\u{200B}-\u{200F}\u{2028}-\u{202E}\u{2060}-\u{206F}\u{FEFF}\u{FFF9}-\u{FFFB}\u{E0000}-\u{E007F}]/gu;
 export function withoutControls(text) {
-    return text.replaceAll(unsafe, (char) => Array.from({ length: char.length }, (_, index) => unitEscape(char.charCodeAt(index))).join(""));
+    return text.replaceAll(unsafe, unicodeEscape);
 }
-function unitEscape(unit) {
-    return `\\u${unit.toString(16).padStart(4, "0")}`;
+export function unicodeEscape(text) {
+    return text.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+export function safeJson(value) {
+    return withoutControls(JSON.stringify(value));
 }

@@ -6,6 +6,7 @@ import { type Manifest, manifest } from "../steps/manifest.ts";
 import { packedBundleOptions } from "../steps/packed-server.ts";
 import { platformPackageName } from "../steps/platform-package.ts";
 import type { Stamp } from "../steps/stamp.ts";
+import { clientDependencies } from "./client-dependencies.ts";
 import { bundleContents } from "./contents.ts";
 import { repositoryField } from "./repository.ts";
 import { npmFiles } from "./shipped-files.ts";
@@ -15,7 +16,7 @@ import { thirdPartyLicenses } from "./third-party-licenses.ts";
 /** These fields describe a checkout. */
 const unpublishedFields = new Set(["scripts", "devDependencies", "config", "files"]);
 
-/** Returns the files of the main package: the client, the launcher, the server as a bundle, and the manual. */
+/** Returns the files of the main package: the client, the launcher, the server and its libraries as a bundle, and the manual. */
 export async function mainPackageFiles(stamp: Stamp): Promise<ArchiveMember[]> {
   const { outputs, inputs } = await bundle(stamp, packedBundleOptions);
   const server = await Promise.all(
@@ -39,6 +40,7 @@ export function publishedManifest(source: Manifest): object {
   return {
     ...Object.fromEntries(Object.entries(source).filter(([field]) => !unpublishedFields.has(field))),
     ...repositoryField(source),
+    dependencies: clientDependencies(source),
     optionalDependencies: {
       ...Object.fromEntries(platforms.map((name) => [name, source.version])),
       ...source.optionalDependencies,

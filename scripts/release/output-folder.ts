@@ -8,7 +8,7 @@ const version = String.raw`\d+\.\d+\.\d+`;
 const platform = "(?:linux|darwin|windows|win32)-(?:x64|arm64)(?:-musl)?";
 const packageNames = [
   String.raw`converge-ledger-${version}-${platform}\.(?:tar\.gz|zip)`,
-  String.raw`converge-ledger-(?:${platform}-)?${version}\.tgz`,
+  String.raw`converge-ledger-(?:${platform}-|client-)?${version}\.tgz`,
   String.raw`converge-ledger-${version}\.cdx\.json`,
   String.raw`converge_ledger(?:_server)?-${version}(?:\+local)?-py3-none-\w+\.whl`,
 ];

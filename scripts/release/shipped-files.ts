@@ -1,5 +1,6 @@
 /**
- * The files of the checkout that go into packages: those that `files` in package.json selects and git does not ignore.
+ * The files of the checkout that go into packages: those that `files` in package.json selects and git does not ignore,
+ * except the pages for contributors.
  *
  * @module
  */
@@ -10,6 +11,7 @@ import { type ArchiveMember, textMember } from "../steps/archive-member.ts";
 import { manifest } from "../steps/manifest.ts";
 import { projectRoot } from "../steps/project.ts";
 import { outputOf } from "../steps/run.ts";
+import { contributorsPages } from "./contributors-pages.ts";
 import { repositoryUrl } from "./repository.ts";
 import { withShippedLinks } from "./shipped-links.ts";
 
@@ -26,13 +28,19 @@ export async function npmFiles(): Promise<ArchiveMember[]> {
   return await shippedFiles(serverSources);
 }
 
+/** Returns LICENSE, and the JavaScript and types of the client. */
+export async function clientFiles(): Promise<ArchiveMember[]> {
+  return (await npmFiles()).filter(({ path }) => matchesAny(["LICENSE", "lib"], path));
+}
+
 async function shippedFiles(leftOut: readonly string[]): Promise<ArchiveMember[]> {
   const included = ["README.md", "LICENSE", ...manifest.files.filter((pattern) => !pattern.startsWith("!"))];
   const excluded = manifest.files.filter((pattern) => pattern.startsWith("!")).map((each) => each.slice(1));
+  const unshipped = [...excluded, ...leftOut, ...(await contributorsPages())];
   const listed = await outputOf(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
   const paths = listed
     .split("\0")
-    .filter((path) => matchesAny(included, path) && !matchesAny([...excluded, ...leftOut], path))
+    .filter((path) => matchesAny(included, path) && !matchesAny(unshipped, path))
     .filter((path) => existsSync(`${projectRoot}/${path}`));
   const repository = repositoryUrl(manifest);
   const sourceUrl = repository === undefined ? undefined : `${repository}/blob/v${manifest.version}`;

@@ -61,10 +61,25 @@ async function lint(): Promise<string> {
 }
 
 async function generatedDifferences(): Promise<string> {
+  const findings = await Promise.all([protoDifferences(), pageDifferences()]);
+  return findings.filter((text) => text !== "").join("\n");
+}
+
+async function protoDifferences(): Promise<string> {
   return await differences(`${projectRoot}/src/gen`, "gen", async (folder) => {
     const failure: Captured = await capture(await generateCommand(folder));
     if (failure.exitCode !== 0) throw new Error(failure.report);
   });
+}
+
+async function pageDifferences(): Promise<string> {
+  try {
+    // The pages import packages, which may be missing when this module is loaded.
+    const { stalePages } = await import("../manual/pages.ts");
+    return (await stalePages()).map((path) => `${path} is out of date; run the gen script`).join("\n");
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
 }
 
 async function libDifferences(): Promise<string> {

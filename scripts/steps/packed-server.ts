@@ -7,7 +7,6 @@ export const packedServer = `${projectRoot}/bin/server`;
 /** The program looks for its Workers under the names of their sources. */
 export const packedBundleOptions = {
   target: "bun",
-  packages: "external",
   naming: { entry: "[dir]/[name].ts" },
 } as const;
 

@@ -108,6 +108,7 @@ const longFiles = [
   "consumers/copy",
   "conversations/erase",
   "conversations/evidence",
+  "conversations/hits",
   "conversations/mcp",
   "conversations/odd-entries",
   "conversations/step-counts",
@@ -227,6 +228,8 @@ const releaseFiles = [
   "coding-agents/claude-code",
   "coding-agents/real-programs",
   "tracers/real-sdks",
+  // These build the previous release from the git history.
+  "released/previous/*",
 ];
 
 /** Glob patterns from the project's root. A file that matches both tiers is in the release tier. */

@@ -1,8 +1,8 @@
 import { compareCodePoints } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
-import { compareRecent } from "../core/recent-position.ts";
+import { compareRecent, positionOf } from "../core/recent-position.ts";
 import type { LedgerApi, RecentPage } from "../ledger/ledger-api.ts";
-import { checkRecentRange, mergeRecent, positionOf } from "../ledger/recent-lists.ts";
+import { checkRecentRange, mergeRecent } from "../ledger/recent-lists.ts";
 import type { ReadableContexts } from "../ledger/order/follow-port.ts";
 import { checkListLimit } from "../ledger/request-checks.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";

@@ -15,10 +15,10 @@ import {
 import type { BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
 import { nodeLogId } from "../ledger/store-port.ts";
 import { reusablePieceName } from "./file-names.ts";
-import { sha256Hex } from "./manifest.ts";
 import { describedPiece, fullness } from "./piece-size.ts";
 import { type Place, tidy } from "./places/place.ts";
 import { runBytes } from "./runs.ts";
+import { sha256Hex } from "../system/sha256.ts";
 
 const indexLogs = 10_000;
 

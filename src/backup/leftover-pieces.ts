@@ -14,12 +14,12 @@ import { type File, FileSchema, PieceSchema } from "../gen/converge/backup/v1/fi
 import type { BackupRun } from "../gen/converge/ledger/v1/backup_pb.ts";
 import { frontierRoot } from "../proofs/merkle/frontier.ts";
 import { type LogFetcher, type WantedLog, withPages } from "./log-fetcher.ts";
-import { sha256Hex } from "./manifest.ts";
 import { describedPiece } from "./piece-size.ts";
 import type { ListedFile } from "./places/place.ts";
 import { rowsOf } from "./runs.ts";
 import { unpack } from "./saved-backup.ts";
 import type { Update } from "./take-backup.ts";
+import { sha256Hex } from "../system/sha256.ts";
 
 /** Gives the fetcher each piece that continues the backup with entries of the server, and yields its file. */
 export async function* reuseLeftovers(

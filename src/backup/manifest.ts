@@ -5,7 +5,6 @@
  */
 
 import { fromJsonString } from "@bufbuild/protobuf";
-import { createHash } from "node:crypto";
 import type { Hasher } from "../core/hasher.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import { type File, type Manifest, ManifestSchema } from "../gen/converge/backup/v1/files_pb.ts";
@@ -17,6 +16,7 @@ import { parseNote } from "../proofs/tlog/signed-note.ts";
 import { parseVerifierKey } from "../proofs/tlog/verifier-key.ts";
 import { numberOf } from "./file-names.ts";
 import { sealText } from "./seal.ts";
+import { sha256Hex } from "../system/sha256.ts";
 
 const format = "converge-ledger-backup 1";
 
@@ -26,10 +26,6 @@ export interface SealedManifest extends Manifest {
   readonly checkpoint: Checkpoint & { readonly generation: number };
   /** The public keys that signed both the manifest and the checkpoint; at least one. */
   readonly signers: readonly Uint8Array[];
-}
-
-export function sha256Hex(data: Uint8Array | string): string {
-  return createHash("sha256").update(data).digest("hex");
 }
 
 export function formatManifest(json: string, seal: string): Uint8Array {

@@ -13,8 +13,9 @@ import { refused } from "../core/reasons.ts";
 import { type File, IndexSchema, type SavedLog } from "../gen/converge/backup/v1/files_pb.ts";
 import { frontierRoot } from "../proofs/merkle/frontier.ts";
 import { ofKind } from "./file-names.ts";
-import { filesOf, parseManifest, type SealedManifest, sha256Hex } from "./manifest.ts";
+import { filesOf, parseManifest, type SealedManifest } from "./manifest.ts";
 import type { ListedFile, Place } from "./places/place.ts";
+import { sha256Hex } from "../system/sha256.ts";
 
 export interface SavedBackup {
   readonly place: Place;

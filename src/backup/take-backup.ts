@@ -28,7 +28,7 @@ import { FileWriter } from "./file-writer.ts";
 import { reuseLeftovers } from "./leftover-pieces.ts";
 import { LogFetcher, otherHistory, type WantedLog } from "./log-fetcher.ts";
 import { LoggedHeads } from "./logged-heads.ts";
-import { checkpointOf, filesOf, formatManifest, hasSigned, parseManifest, sha256Hex } from "./manifest.ts";
+import { checkpointOf, filesOf, formatManifest, hasSigned, parseManifest } from "./manifest.ts";
 import { withoutErased } from "./piece-eraser.ts";
 import { withSmallMerged } from "./piece-merger.ts";
 import { lockPlace, type PlaceLock } from "./place-lock.ts";
@@ -36,6 +36,7 @@ import { type ListedFile, type Place, tidy } from "./places/place.ts";
 import { type BackupSummary, openBackup, type SavedBackup, summaryOf } from "./saved-backup.ts";
 import { sealText } from "./seal.ts";
 import { parseNote } from "../proofs/tlog/signed-note.ts";
+import { sha256Hex } from "../system/sha256.ts";
 
 export interface BackupRequest {
   readonly server: BackupServer;

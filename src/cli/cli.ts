@@ -78,74 +78,85 @@ function withSafeJson(io: CliIo): CliIo {
 const examples = `
 Examples:
   converge-ledger serve --data ./ledger
-  converge-ledger append demo facts "hello"
-  echo '{"a":1}' | converge-ledger append demo facts -
-  converge-ledger get demo --after 0 -n 10 --json
-  converge-ledger tail demo -f
-  converge-ledger snapshot demo -o demo.cls
-  converge-ledger load copy demo.cls --fail-if-exists
-  converge-ledger prove demo@1 -o demo-1.tlog-proof
-  converge-ledger verify demo-1.tlog-proof --key "$(converge-ledger key demo)"
+  converge-ledger conversations --failed --since today
+  converge-ledger search kettle
+  converge-ledger show langgraph/order-1
+  converge-ledger why langgraph/order-1@11
+  converge-ledger prove --conversation langgraph/order-1 -o chat.html
+  converge-ledger verify chat.html --key "$(converge-ledger key)"
+  converge-ledger erase --conversation langgraph/order-1
 
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failed, 2 wrong usage.
-"converge-ledger help COMMAND" shows the options of a command.`;
+"converge-ledger help COMMAND" shows the arguments and options of a command.`;
 
 /** What is shown without any argument. */
-const shortHelp = `converge-ledger stores what happened in append-only contexts. To begin:
+const shortHelp = `Converge Ledger keeps what your agents said and did. To begin:
 
-  converge-ledger serve
-  converge-ledger append demo facts "hello"
-  converge-ledger tail demo -f
+  converge-ledger demo             look at made-up conversations in a browser
+  converge-ledger serve            run a server for your framework's store or OTLP exporter
+  converge-ledger conversations    list what has arrived
 
-"converge-ledger demo" shows the console with made-up data. "converge-ledger help" shows all commands.
+"converge-ledger help" shows all commands.
 `;
 
-/** Every command, in the order of the help text. */
-const commands: Readonly<Record<string, () => Promise<CliCommand>>> = {
-  serve: async () => (await import("./commands/serve.ts")).serveCommand,
-  demo: async () => (await import("./commands/demo.ts")).demoCommand,
-  append: async () => (await import("./commands/append.ts")).appendCommand,
-  import: async () => (await import("./commands/import.ts")).importCommand,
-  get: async () => (await import("./commands/get.ts")).getCommand,
-  tail: async () => (await import("./commands/tail.ts")).tailCommand,
-  ls: async () => (await import("./commands/ls.ts")).lsCommand,
-  conversations: async () => (await import("./commands/conversations.ts")).conversationsCommand,
-  show: async () => (await import("./commands/show.ts")).showCommand,
-  search: async () => (await import("./commands/search.ts")).searchCommand,
-  why: async () => (await import("./commands/why.ts")).whyCommand,
-  dump: async () => (await import("./commands/dump.ts")).dumpCommand,
-  latest: async () => (await import("./commands/latest.ts")).latestCommand,
-  count: async () => (await import("./commands/count.ts")).countCommand,
-  consumers: async () => (await import("./commands/consumers.ts")).consumersCommand,
-  snapshot: async () => (await import("./commands/snapshot.ts")).snapshotCommand,
-  load: async () => (await import("./commands/load.ts")).loadCommand,
-  erase: async () => (await import("./commands/erase.ts")).eraseCommand,
-  compact: async () => (await import("./commands/compact.ts")).compactCommand,
-  backup: async () => (await import("./commands/backup.ts")).backupCommand,
-  restore: async () => (await import("./commands/restore.ts")).restoreCommand,
-  removals: async () => (await import("./commands/removals.ts")).removalsCommand,
-  copy: async () => (await import("./commands/copy.ts")).copyCommand,
-  prove: async () => (await import("./commands/prove.ts")).proveCommand,
-  verify: async () => (await import("./commands/verify.ts")).verifyCommand,
-  export: async () => (await import("./commands/export.ts")).exportCommand,
-  checkpoint: async () => (await import("./commands/checkpoint.ts")).checkpointCommand,
-  key: async () => (await import("./commands/key.ts")).keyCommand,
-  keygen: async () => (await import("./commands/keygen.ts")).keygenCommand,
-  status: async () => (await import("./commands/status.ts")).statusCommand,
-  forks: async () => (await import("./commands/forks.ts")).forksCommand,
-  groups: async () => (await import("./commands/groups.ts")).groupsCommand,
-  members: async () => (await import("./commands/members.ts")).membersCommand,
-  join: async () => (await import("./commands/join.ts")).joinCommand,
-  leave: async () => (await import("./commands/leave.ts")).leaveCommand,
-  keyring: async () => (await import("./commands/keyring.ts")).keyringCommand,
-  token: async () => (await import("./commands/token.ts")).tokenCommand,
-  mcp: async () => (await import("./commands/mcp.ts")).mcpCommand,
-  hook: async () => (await import("./commands/hook.ts")).hookCommand,
-  memory: async () => (await import("./commands/memory.ts")).memoryCommand,
-  config: async () => (await import("./commands/config.ts")).configCommand,
-  proto: async () => (await import("./commands/proto.ts")).protoCommand,
-  completion: async () => (await import("./commands/completion.ts")).completionCommand,
-  version: async () => (await import("./commands/version.ts")).versionCommand,
+/** Every command, under its heading and in the order of the help text. */
+const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliCommand>>>>> = {
+  "Everyday commands:": {
+    serve: async () => (await import("./commands/serve.ts")).serveCommand,
+    demo: async () => (await import("./commands/demo.ts")).demoCommand,
+    conversations: async () => (await import("./commands/conversations.ts")).conversationsCommand,
+    show: async () => (await import("./commands/show.ts")).showCommand,
+    search: async () => (await import("./commands/search.ts")).searchCommand,
+    why: async () => (await import("./commands/why.ts")).whyCommand,
+    prove: async () => (await import("./commands/prove.ts")).proveCommand,
+    verify: async () => (await import("./commands/verify.ts")).verifyCommand,
+    key: async () => (await import("./commands/key.ts")).keyCommand,
+    erase: async () => (await import("./commands/erase.ts")).eraseCommand,
+  },
+  "Ways in:": {
+    hook: async () => (await import("./commands/hook.ts")).hookCommand,
+    mcp: async () => (await import("./commands/mcp.ts")).mcpCommand,
+    memory: async () => (await import("./commands/memory.ts")).memoryCommand,
+    import: async () => (await import("./commands/import.ts")).importCommand,
+    append: async () => (await import("./commands/append.ts")).appendCommand,
+  },
+  "Entries and contexts:": {
+    get: async () => (await import("./commands/get.ts")).getCommand,
+    tail: async () => (await import("./commands/tail.ts")).tailCommand,
+    ls: async () => (await import("./commands/ls.ts")).lsCommand,
+    dump: async () => (await import("./commands/dump.ts")).dumpCommand,
+    latest: async () => (await import("./commands/latest.ts")).latestCommand,
+    count: async () => (await import("./commands/count.ts")).countCommand,
+    consumers: async () => (await import("./commands/consumers.ts")).consumersCommand,
+    snapshot: async () => (await import("./commands/snapshot.ts")).snapshotCommand,
+    load: async () => (await import("./commands/load.ts")).loadCommand,
+    export: async () => (await import("./commands/export.ts")).exportCommand,
+    checkpoint: async () => (await import("./commands/checkpoint.ts")).checkpointCommand,
+  },
+  "Running a server:": {
+    status: async () => (await import("./commands/status.ts")).statusCommand,
+    config: async () => (await import("./commands/config.ts")).configCommand,
+    token: async () => (await import("./commands/token.ts")).tokenCommand,
+    backup: async () => (await import("./commands/backup.ts")).backupCommand,
+    restore: async () => (await import("./commands/restore.ts")).restoreCommand,
+    removals: async () => (await import("./commands/removals.ts")).removalsCommand,
+    copy: async () => (await import("./commands/copy.ts")).copyCommand,
+    compact: async () => (await import("./commands/compact.ts")).compactCommand,
+    keygen: async () => (await import("./commands/keygen.ts")).keygenCommand,
+  },
+  "Running a cluster:": {
+    members: async () => (await import("./commands/members.ts")).membersCommand,
+    join: async () => (await import("./commands/join.ts")).joinCommand,
+    leave: async () => (await import("./commands/leave.ts")).leaveCommand,
+    keyring: async () => (await import("./commands/keyring.ts")).keyringCommand,
+    forks: async () => (await import("./commands/forks.ts")).forksCommand,
+    groups: async () => (await import("./commands/groups.ts")).groupsCommand,
+  },
+  "Other commands:": {
+    proto: async () => (await import("./commands/proto.ts")).protoCommand,
+    completion: async () => (await import("./commands/completion.ts")).completionCommand,
+    version: async () => (await import("./commands/version.ts")).versionCommand,
+  },
 };
 
 /** Returns the grammar of the command that `name` names, or of all if it names none, or one that is about the others. */
@@ -156,20 +167,22 @@ export async function createProgram(
   name: string,
 ): Promise<Command> {
   const program = new Command("converge-ledger")
-    .description("The memory of agentic systems: append-only contexts, readable, watchable and verifiable.")
+    .description("The memory of agentic systems: keep, find, explain, prove and erase conversations.")
     .version(versionText, "-V, --version", "print the version")
+    .commandsGroup("Other commands:")
+    .helpCommand(true)
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .addHelpText("after", examples);
-  const isEnough = Object.hasOwn(commands, name) && name !== "completion";
-
-  const loading = Object.entries(commands).map(async ([key, load]) => {
-    if (isEnough && key !== name) return [];
+  const commands = Object.entries(groups).flatMap(([heading, group]) =>
+    Object.entries(group).map(([key, load]) => ({ heading, key, load })),
+  );
+  const named = commands.filter(({ key }) => key === name && name !== "completion");
+  const loading = (named.length > 0 ? named : commands).map(async ({ heading, key, load }) => {
     const { grammar, run } = await load();
-    const parser = parserOf(key, grammar);
-    return [
-      parser.action(() => run({ io, tools, program, runCli }, [...parser.processedArgs, parser.opts()])),
-    ];
+    const parser = parserOf(key, grammar).helpGroup(heading);
+    return parser.action(() => run({ io, tools, program, runCli }, [...parser.processedArgs, parser.opts()]));
   });
-  for (const parser of (await Promise.all(loading)).flat()) program.addCommand(parser);
+  for (const parser of await Promise.all(loading)) program.addCommand(parser);
   for (const command of [program, ...program.commands]) command.exitOverride().configureOutput(output);
   // What follows `memory` belongs to the command that it runs.
   if (name === "memory") program.enablePositionalOptions().commands[0]?.passThroughOptions();

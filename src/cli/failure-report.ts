@@ -75,7 +75,8 @@ function systemCode(error: unknown): string | undefined {
 
 function textOf(error: ReportedError, json: boolean): string {
   if (json) return `${JSON.stringify({ error })}\n`;
-  return error.message
+  const hint = error.reason === "CONVERSATION_NOT_FOUND" ? '; see "converge-ledger conversations"' : "";
+  return (error.message + hint)
     .split("\n")
     .map((line) => `error: ${escapePaths(line)}\n`)
     .join("");

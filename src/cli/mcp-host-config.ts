@@ -56,10 +56,19 @@ export async function printHostConfig(io: CliIo, flags: Flags, isLocal: boolean)
   const { words, env } = await hostCommand(io, "mcp", flags, isLocal);
   const [command, ...args] = words;
   await io.stdout.write(`${JSON.stringify({ mcpServers: { ledger: { command, args, env } } }, null, 2)}\n`);
+  const variables = Object.entries(env ?? {}).map(([name, value]) => ` -e ${name}=${quoted(value)}`);
+  await io.stderr.write(
+    `add this to your host's MCP settings (see docs/mcp.md); for Claude Code, run:\n  claude mcp add --scope user ledger${variables.join("")} -- ${words.map(quoted).join(" ")}\n`,
+  );
   if (env?.[tokenVariable] !== undefined)
     await io.stderr.write(
       `the value of ${tokenVariable} is not printed: fill it in, or name a file with --token-file\n`,
     );
+}
+
+/** Quotes a word for a shell. */
+export function quoted(word: string): string {
+  return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 /** Values of the settings file stay there, but for relative paths. */

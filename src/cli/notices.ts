@@ -25,6 +25,9 @@ export async function notify(
 export const unlinkedText =
   "entries that were read from a ledger are appended without their causes, which name the originals; snapshot and load keep causes";
 
+export const notRecordedText =
+  '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program (see docs/opentelemetry.md)';
+
 /** Returns what says once that a command waits for a rate limit. */
 export function tellRateLimit(listener: Listener): (failure: Failure) => void {
   let isTold = false;

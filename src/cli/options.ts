@@ -118,7 +118,7 @@ export function entryReference(text: string): EntryReference {
   const reference = parseReference(text);
   if (reference !== undefined) return reference;
   throw new UsageError(
-    `${quote(text)} is not CTX@SEQ: name an entry by its context and sequence, such as facts@5`,
+    `${quote(text)} is not CTX@SEQ: name an entry by its context and sequence, such as facts@5; "converge-ledger show CTX" names the entry of each message`,
   );
 }
 

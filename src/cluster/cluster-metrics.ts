@@ -5,6 +5,7 @@ import type { Replication } from "./replication/replication.ts";
 import { limits } from "../core/limits.ts";
 import { by, metricLines, type Sample } from "../rpc/exposition.ts";
 import type { Check } from "../rpc/health-service.ts";
+import { counted } from "../core/counted.ts";
 
 /** What a scrape reads of the cluster. */
 export type ClusterReading = Pick<Cluster, "status" | "counts" | "members" | "hasExchanged" | "waitsFor">;
@@ -184,8 +185,4 @@ export function replicationTrouble(reading: ReplicationReading): Pick<Check, "de
   if (archivesPending > 0)
     found.push(`${counted(archivesPending, "fork")} with superseded entries that are not re-appended yet`);
   return found.length === 0 ? {} : { degraded: true, detail: found.join("; ") };
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
 }

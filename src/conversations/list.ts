@@ -8,14 +8,13 @@ import { create } from "@bufbuild/protobuf";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
-import { formatPageToken, parsePageToken, type RecentPosition } from "../core/recent-position.ts";
+import { formatPageToken, parsePageToken, positionOf, type RecentPosition } from "../core/recent-position.ts";
 import {
   type ListConversationsRequest,
   type ListConversationsResponse,
   ListConversationsResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ContextInfo, LedgerApi, RecentPage } from "../ledger/ledger-api.ts";
-import { positionOf } from "../ledger/recent-lists.ts";
 import { checkListLimit } from "../ledger/request-checks.ts";
 import { frameworks } from "./formats/formats.ts";
 import { examineAll } from "./list-candidate.ts";

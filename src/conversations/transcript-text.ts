@@ -7,6 +7,7 @@
 
 import type { Transcript, TranscriptMessage, TranscriptPart } from "../client/conversations.ts";
 import { shortened } from "../core/json-view.ts";
+import { counted } from "../core/counted.ts";
 
 /** Controls but the tab, separators of lines, overrides of the direction, and invisible tags. */
 const unsafe = /(?!\t)[\p{Cc}\p{Cs}\u{2028}-\u{202E}\u{2066}-\u{2069}\u{E0000}-\u{E007F}]/gu;
@@ -22,9 +23,7 @@ export function transcriptText(transcript: Transcript): string {
 
 function summaryLine(summary: Transcript): string {
   const { id, source, user, turns, toolCalls, failures, cost, problem } = summary;
-  const counts = Object.entries({ turn: turns, "tool call": toolCalls, failure: failures }).map(
-    ([name, count]) => `${count} ${name}${count === 1 ? "" : "s"}`,
-  );
+  const counts = [counted(turns, "turn"), counted(toolCalls, "tool call"), counted(failures, "failure")];
   const costText = cost === undefined ? "" : `cost ${Number(cost.toPrecision(6))}`;
   const facts = [user && `user ${user}`, counts.join(", "), tokensText(summary), costText];
   return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);

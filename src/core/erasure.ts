@@ -72,15 +72,11 @@ export function recordedErasure(
   const times = metadata.find(([name]) => name === erasesMetadataName)?.[1] ?? "";
   const [, erasedAt, lastAt] = /^(\d{1,19}) (\d{1,19})$/.exec(times) ?? [];
   if (erasedAt === undefined || lastAt === undefined) return undefined;
-  const { from, to, whole, by, reason } = fieldsOf(payload);
+  const { from, to, whole, by, reason } = (jsonIfValid(payload) ?? {}) as Record<string, unknown>;
   if (!isSequence(from) || !isSequence(to) || from > to || to >= sequence) return undefined;
   if (!isText(by) || !isText(reason)) return undefined;
   const [erasedAtNs, lastAtNs] = [BigInt(erasedAt), BigInt(lastAt)];
   return { sequence, from, to, lastAtNs, isWhole: whole === true, erasedAtNs, by, reason };
-}
-
-function fieldsOf(payload: Uint8Array): Readonly<Record<string, unknown>> {
-  return { ...(jsonIfValid(payload) as object) };
 }
 
 export function isSequence(value: unknown): value is number {

@@ -1,6 +1,6 @@
 /**
- * Every maximum of the ledger, by name, with its unit. Anything that can grow is bounded by one
- * of these.
+ * Maxima of the ledger, by name, with their units. Anything that can grow is bounded by one of
+ * these, or by a constant in the module that enforces it.
  *
  * @module
  */

@@ -13,7 +13,7 @@ export const memoryBytesMin = 244 * MiB;
 /** Up to here every pool has its smallest size, in which the largest batch still fits. */
 const smallestBytes = 256 * MiB;
 /** From here on every pool has its full size. A machine with 1 GB reports a little more. */
-const fullBytes = 896 * MiB;
+export const fullBytes = 896 * MiB;
 /** From here on the process does not measure its memory. */
 export const ampleMemoryBytes = 4096 * MiB;
 

@@ -1,5 +1,5 @@
 /**
- * Every reason that an error can have, by its code. docs/errors.md describes them; a test compares.
+ * Every reason that an error can have, by its code. scripts/manual/reason-texts.ts describes them.
  *
  * @module
  */

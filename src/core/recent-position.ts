@@ -16,6 +16,10 @@ export interface RecentPosition {
   readonly contextId: string;
 }
 
+export function positionOf(context: { contextId: string; head: { appendedAtNs: bigint } }): RecentPosition {
+  return { appendedAtNs: context.head.appendedAtNs, contextId: context.contextId };
+}
+
 /** Sorts by time and then by id, both descending. */
 export function compareRecent(a: RecentPosition, b: RecentPosition): number {
   return Number(b.appendedAtNs - a.appendedAtNs) || compareCodePoints(b.contextId, a.contextId);

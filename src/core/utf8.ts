@@ -73,11 +73,15 @@ const unsafe =
 
 /** Returns lines, which may be JSON, that say the same and do nothing else on a terminal: `\uXXXX` stands for what was replaced. */
 export function withoutControls(text: string): string {
-  return text.replaceAll(unsafe, (char) =>
-    Array.from({ length: char.length }, (_, index) => unitEscape(char.charCodeAt(index))).join(""),
-  );
+  return text.replaceAll(unsafe, unicodeEscape);
 }
 
-function unitEscape(unit: number): string {
-  return `\\u${unit.toString(16).padStart(4, "0")}`;
+/** Returns `\uXXXX` for each UTF-16 unit. */
+export function unicodeEscape(text: string): string {
+  return text.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+/** Returns JSON in which stored text can neither act on a terminal nor pose as another value. */
+export function safeJson(value: unknown): string {
+  return withoutControls(JSON.stringify(value));
 }

@@ -34,7 +34,7 @@ function ownSettings(): Uint8Array {
 /** A request may keep the bytes that were read with it in memory if they are no more than this. */
 const sharedBytesMax = 64 * 1024;
 /** Clients measure the bandwidth with a ping for each answer, so every frame that does work allows some that do none. */
-const idleFramesPerUseful = 4;
+export const idleFramesPerUseful = 4;
 const wakingPing = new Uint8Array(8);
 const goAwayPing = Buffer.from("stopping");
 

@@ -16,8 +16,8 @@ export interface Frame {
 const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 const priorityBytes = 5;
 /** Up to twice the limit of headers only the call is refused, and its connection stays. */
-const blockBytesMax = 2 * limits.grpcHeaderBytesMax;
-const blockFramesMax = 64;
+export const blockBytesMax = 2 * limits.grpcHeaderBytesMax;
+export const blockFramesMax = 64;
 
 /** Cuts what a client sends into frames, checks their form, and joins HEADERS with its CONTINUATION frames. */
 export class FrameReader {

@@ -4,10 +4,10 @@ import type { Sender } from "./sender.ts";
 /** The time between two calls of {@link Keepalive.check}. TCP alone takes minutes to notice a dead client. */
 export const keepaliveMs = 15_000;
 /** A client with a backlog may take no bytes for this long, after the time for those that it has taken. */
-const stalledMs = 120_000;
+export const stalledMs = 120_000;
 /** A proxy reads megabytes at once, and then nothing until its own client has worked through them. This is the time for that. */
 const readingMsPerByte = 1;
-const readingMsMax = 3_600_000;
+export const readingMsMax = 3_600_000;
 /** From this many unconfirmed bytes on, a ping may be waiting behind them. It is the size of nginx's buffer. */
 const backlogBytesMin = 4096;
 

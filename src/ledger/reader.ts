@@ -57,7 +57,7 @@ export interface GetResult {
 }
 
 /** A read of so many entries, or of about so many bytes, waits for a turn. */
-const largeRead = { entries: limits.readPageEntries, bytes: 64 * 1024 };
+export const largeRead = { entries: limits.readPageEntries, bytes: 64 * 1024 };
 
 export class Reader {
   /** For the pages of long reads. */

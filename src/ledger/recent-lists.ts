@@ -5,7 +5,7 @@
  */
 
 import { limits } from "../core/limits.ts";
-import { compareRecent, type RecentPosition } from "../core/recent-position.ts";
+import { compareRecent, positionOf, type RecentPosition } from "../core/recent-position.ts";
 import { checkText } from "../core/validate.ts";
 import { endsWithWholeErasure, pendingRecords } from "../erasure/pending-records.ts";
 import { afterErasures } from "./context-lists.ts";
@@ -80,10 +80,6 @@ function firstPage(
 ): RecentPage {
   const last = contexts.length > limit ? contexts[limit - 1] : undefined;
   return { contexts: contexts.slice(0, limit), next: last === undefined ? end : positionOf(last) };
-}
-
-export function positionOf({ contextId, head }: ContextInfo): RecentPosition {
-  return { appendedAtNs: head.appendedAtNs, contextId };
 }
 
 /** Returns each context of several nodes' pages once, as the node with the most entries has it. */

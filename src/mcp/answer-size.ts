@@ -5,19 +5,14 @@
  */
 
 import { limits } from "../core/limits.ts";
-import { utf8Length, withoutControls } from "../core/utf8.ts";
+import { safeJson, utf8Length } from "../core/utf8.ts";
 
 /** Leaves room for a cursor, a note, the address of a resource and the envelope of the protocol. */
 export const contentBytesMax = limits.mcpAnswerBytesMax - 8000;
 
-/** Stored text is always inside a string of JSON, so it cannot pose as another entry. */
-export function answerText(value: unknown): string {
-  return withoutControls(JSON.stringify(value));
-}
-
 /** Returns what a value adds to a message, in which it is escaped a second time. */
 export function sentBytes(value: unknown): number {
-  return utf8Length(JSON.stringify(answerText(value)));
+  return utf8Length(JSON.stringify(safeJson(value)));
 }
 
 /** The items of one answer. */

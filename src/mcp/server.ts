@@ -13,8 +13,7 @@ import {
 } from "@modelcontextprotocol/server";
 import { readFailure } from "../client/index.ts";
 import { quote } from "../core/errors.ts";
-import { withoutControls } from "../core/utf8.ts";
-import { answerText } from "./answer-size.ts";
+import { safeJson, withoutControls } from "../core/utf8.ts";
 import { listContexts } from "./list-contexts.ts";
 import { type Call, dataNotice } from "./tool.ts";
 import { recall, tools } from "./tools.ts";
@@ -53,7 +52,7 @@ export function createMcpServer({ version, projectPrefixes, ...parts }: McpParts
       throw new ProtocolError(ProtocolErrorCode.InvalidParams, `there is no tool ${quote(params.name)}`);
     try {
       const answer = await tool.run(params.arguments ?? {}, callOf(context));
-      return { content: [{ type: "text", text: answerText(answer) }] };
+      return { content: [{ type: "text", text: safeJson(answer) }] };
     } catch (error) {
       return { content: [{ type: "text", text: failureText(error) }], isError: true };
     }
@@ -82,7 +81,7 @@ async function readResource(call: Call, uri: string): Promise<string | undefined
     const context = decodeURIComponent(uri.slice(uriPrefix.length));
     await call.client.describe(context, { signal: call.signal });
     // A model sees a resource without the description of any tool.
-    return answerText({ notice: dataNotice, ...(await recall.run({ context, limit: 50 }, call)) });
+    return safeJson({ notice: dataNotice, ...(await recall.run({ context, limit: 50 }, call)) });
   } catch (error) {
     if (error instanceof URIError || readFailure(error).code === "NOT_FOUND") return undefined;
     throw error;

@@ -17,6 +17,7 @@ export interface CandidateSource {
 
 const firstCountMin = 32;
 const growth = 8;
+const postponedShare = 0.25;
 
 /** The candidates of one ranking. `wanted` is the number of hits that the searcher needs. */
 export function rankingSource(
@@ -57,8 +58,8 @@ export class Candidates {
 
   /** Returns at most `count`; none at the end or at the bound. */
   async next(count: number, signal: AbortSignal): Promise<readonly Candidate[]> {
-    while (this.#waiting.length === 0 && !this.#hasAll && this.#asked < limits.searchCandidatesMax)
-      await this.#ask(signal);
+    const isUsedUp = (): boolean => this.#waiting.every(({ isPostponed }) => isPostponed);
+    while (isUsedUp() && !this.#hasAll && this.#asked < limits.searchCandidatesMax) await this.#ask(signal);
     return this.#waiting.slice(0, count);
   }
 
@@ -67,11 +68,18 @@ export class Candidates {
     this.last = this.#waiting.shift() ?? this.last;
   }
 
+  /** The candidate comes again with a lower score. */
+  postpone(candidate: Candidate): undefined {
+    const later = { ...candidate, score: candidate.score * postponedShare, isPostponed: true };
+    this.#waiting.splice(this.#waiting.findLastIndex(({ score }) => score >= later.score) + 1, 0, later);
+  }
+
   async #ask(signal: AbortSignal): Promise<void> {
     const limit = Math.min(growth * this.#asked || this.#source.firstCount, limits.searchCandidatesMax);
     const { candidates, gaps, hasAll } = await this.#source.find(limit, signal);
     for (const gap of gaps) this.gaps.add(gap);
-    this.#waiting = candidates.filter((candidate) => this.#isNew(candidate));
+    const added = candidates.filter((candidate) => this.#isNew(candidate));
+    this.#waiting = [...added, ...this.#waiting].sort((a, b) => b.score - a.score);
     this.#hasAll = hasAll;
     this.#asked = limit;
   }

@@ -48,6 +48,7 @@ export interface Candidate extends EntryPlace {
   readonly score: number;
   /** After a fusion: true if only the ranking by meaning has the entry, which then needs no word of the query. */
   readonly isByMeaning?: boolean;
+  readonly isPostponed?: boolean;
 }
 
 /** Equal scores are ordered by place, the newest first. */

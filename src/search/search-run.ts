@@ -32,6 +32,7 @@ import type { FoundEntry, Hit, Match, ReadEntry, SearchRequest, SearchResult } f
 import type { ContextPart, FieldFilter } from "./selection.ts";
 import { failuresIn, withErrorFirst } from "./steps/failures.ts";
 import { StepMatcher } from "./steps/step-matcher.ts";
+import { tracedRecords } from "./traced-records.ts";
 import { WorkTime } from "./work-time.ts";
 
 export interface RunParts {
@@ -50,7 +51,7 @@ export interface RunParts {
 
 /** Candidates that are read at the same time, which saves round trips to a database or to other nodes. */
 const lanesMax = 10;
-const sliceMs = 2;
+export const sliceMs = 2;
 /** Of the entry before a hit, and of its date, in the passage for the reranker. */
 const leadLengthMax = 200;
 const gapsMax = 8;
@@ -67,6 +68,7 @@ export class SearchRun {
   readonly #matcher: Matcher;
   readonly #steps: StepMatcher | undefined;
   readonly #repeats: Repeats;
+  readonly #recordsIn: ReturnType<typeof tracedRecords>;
   readonly #reader: HitReader;
   readonly #versions: CurrentVersions | undefined;
   readonly #room = new AnswerRoom();
@@ -86,6 +88,7 @@ export class SearchRun {
     this.#signal = signal;
     this.#matcher = new Matcher(this.#request.selection);
     this.#repeats = new Repeats(this.#matcher.query);
+    this.#recordsIn = tracedRecords({ ...parts, pause: () => this.#pause(), hold: request.hold, signal });
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     if (request.current === true)
       this.#versions = new CurrentVersions({ ...parts, reader: this.#reader, byKey: request.newest, signal });
@@ -246,11 +249,14 @@ export class SearchRun {
       const reads = await Promise.all(batch.map((each) => this.#reader.at(each.contextId, each.sequence)));
       for (const [at, candidate] of batch.entries()) {
         if (this.#time.isSpent || (this.#steps !== undefined && this.#isSpent)) break;
+        // A postponed candidate may have come between.
+        if ((await candidates.next(1, this.#signal))[0] !== candidate) break;
         candidates.pass();
+        const postpone = candidate.isPostponed ? undefined : () => candidates.postpone(candidate);
         const read = reads[at];
         if (read !== undefined && needsSteps(this.#matcher, read.entry))
           await findInSteps(this.#matcher, read.entry, checking);
-        const match = read && (await this.#accept(candidate, read));
+        const match = read && (await this.#accept(candidate, read, postpone));
         await this.#pause();
         if (match !== undefined) matches.push(match);
       }
@@ -263,6 +269,7 @@ export class SearchRun {
   async #accept(
     { contextId, score, isByMeaning = false }: Candidate,
     read: ReadEntry,
+    postpone: (() => undefined) | undefined,
   ): Promise<Match | undefined> {
     const { entry } = read;
     const needsWord = this.#hasWords && !isByMeaning;
@@ -283,8 +290,11 @@ export class SearchRun {
     // Words may be in the arguments of a tool call as well as in its result.
     const steps = await this.#steps?.stepsAt(contextId, value.entry.sequence, this.#isRanked);
     if (steps?.length === 0) return undefined;
+    const traced = this.#isRanked ? (await this.#recordsIn(contextId)).get(entry.sequence) : undefined;
+    if (traced?.isHistory === true && postpone !== undefined) return postpone();
+    const scope = traced?.conversation ?? contextId;
     const excerpt = this.#isRanked
-      ? this.#time.count(() => this.#repeats.take(contextId, entry, limits.searchExcerptLengthMax))
+      ? this.#time.count(() => this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, postpone))
       : this.#beginningOf(read);
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);

@@ -31,7 +31,7 @@ export function quotasFeature(server: Foundation): TenantLimits {
   return {
     writesOf: (caller, ledger) => limitedWrites(quotas, caller, ledger),
     charges: quotas,
-    metrics: () => metricsOf(quotas),
+    metrics: () => quotaLines(quotas),
     // Gives back the amounts that were claimed ahead for tokens.
     close: () => accounts.close(),
   };
@@ -49,7 +49,7 @@ function adviseOverhead(log: Log, rules: readonly QuotaRule[]): void {
   });
 }
 
-function metricsOf({ accounts, refusals, warnings }: Quotas): string {
+export function quotaLines({ accounts, refusals, warnings }: Quotas): string {
   const prefixes = [...accounts.prefixes];
   const counted = prefixes.filter(([, { hasTotal, total }]) => hasTotal && total.isKnown);
   for (const [, account] of counted) warnings.checkUsage(account);

@@ -1,6 +1,7 @@
 import { limits } from "../core/limits.ts";
 import type { Log, LogFields, LogLevel } from "../core/log.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
+import { unicodeEscape } from "../core/utf8.ts";
 
 export interface LogOptions {
   readonly level: LogLevel;
@@ -49,7 +50,7 @@ export interface LogLine {
 /** Returns one JSON object: time, level, message, then the fields, which cannot replace the first three. */
 export function jsonLine(line: LogLine, options: { readonly withStack: boolean }): string {
   const { timeMs, level, message, fields } = line;
-  const head = { time: rfc3339(timeMs), level, message: cut(message) };
+  const head = { time: new Date(timeMs).toISOString(), level, message: cut(message) };
   return `${JSON.stringify({ ...head, ...plainFields(fields, options.withStack), ...head })}\n`;
 }
 
@@ -61,7 +62,7 @@ export function textLine(
   const { timeMs, level, message, fields } = line;
   const paint = (code: number, text: string) => (options.colour ? `\x1b[${code}m${text}\x1b[0m` : text);
   const parts = [
-    paint(dim, rfc3339(timeMs)),
+    paint(dim, new Date(timeMs).toISOString()),
     paint(levelColour[level], level.padEnd(5)),
     visible(cut(message)),
   ];
@@ -86,10 +87,6 @@ interface PlainError {
   readonly name: string;
   readonly message: string;
   readonly stack?: string;
-}
-
-function rfc3339(timeMs: number): string {
-  return new Date(timeMs).toISOString();
 }
 
 function plainFields(fields: LogFields, withStack: boolean): Record<string, Plain> {
@@ -151,9 +148,7 @@ function cut(text: string): string {
 
 /** Writes control characters and line separators as escapes, so that no value can steer a terminal. */
 function visible(text: string, allowed = ""): string {
-  return text.replace(/[\p{Cc}\u2028\u2029]/gu, (unit) =>
-    unit === allowed ? unit : `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  return text.replace(/[\p{Cc}\u2028\u2029]/gu, (unit) => (unit === allowed ? unit : unicodeEscape(unit)));
 }
 
 /** The part of Bun's FileSink that is needed. A flush that cannot end at once answers with a promise. */

@@ -4,7 +4,7 @@ import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import type { BackupServer, Progress } from "../../src/backup/backup-tools.ts";
 import { leftoverPieces, ofKind } from "../../src/backup/file-names.ts";
 import { fillStore } from "../../src/backup/fill-store.ts";
-import { formatManifest, sha256Hex } from "../../src/backup/manifest.ts";
+import { formatManifest } from "../../src/backup/manifest.ts";
 import type { Place } from "../../src/backup/places/place.ts";
 import { ManifestSchema } from "../../src/gen/converge/backup/v1/files_pb.ts";
 import { erase, shape } from "../erasure/erasing.ts";
@@ -13,6 +13,7 @@ import { append, appendMany, hasher, ledgerWorld } from "../support/ledger-world
 import { createMemoryStore } from "../support/memory-store.ts";
 import { unpacked } from "./backup-world.ts";
 import { failureText, fileNames, type MemoryServer, memoryServer, quiet } from "./memory-server.ts";
+import { sha256Hex } from "../../src/system/sha256.ts";
 
 /** Restores and verifies the backup, and returns the shape of context `c`. */
 async function restored(server: MemoryServer, progress: Progress = quiet): Promise<string> {

@@ -1,12 +1,13 @@
 import { expect, spyOn, test } from "bun:test";
 import { FileWriter } from "../../src/backup/file-writer.ts";
-import { formatManifest, parseManifest, sha256Hex } from "../../src/backup/manifest.ts";
+import { formatManifest, parseManifest } from "../../src/backup/manifest.ts";
 import { openBackup, readPacked } from "../../src/backup/saved-backup.ts";
 import { limits } from "../../src/core/limits.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { PieceSchema } from "../../src/gen/converge/backup/v1/files_pb.ts";
 import { append, factsOf, hasher } from "../support/ledger-world.ts";
 import { failureText, fileNames, type MemoryServer, memoryServer } from "./memory-server.ts";
+import { sha256Hex } from "../../src/system/sha256.ts";
 
 /** Takes a backup, and returns the name of a file of one kind. */
 async function savedFile(server: MemoryServer, kind: string): Promise<string> {

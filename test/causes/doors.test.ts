@@ -99,6 +99,7 @@ describe("the command line", () => {
 
   test.each([
     [["why", "t/acts"], 2, "is not CTX@SEQ"],
+    [["why", "t/acts"], 2, "converge-ledger show CTX"],
     [["why", "t/acts@1", "--depth", "0"], 2, "from 1 to 10000"],
     [["why", "t/acts@1", "--limit", "10001"], 2, "from 1 to 10000"],
     [["why", "t/acts@9"], 1, "there is no entry"],

@@ -48,6 +48,16 @@ describe("runCli()", () => {
     expect(io.written.out()).toContain("Examples:");
   });
 
+  test("help has groups, the everyday commands first, and examples of only those", async () => {
+    const help = (await run(["help"])).io.written.out();
+    const [, , , everyday = "", ...rest] = help.split("\n\n");
+    expect(everyday).toStartWith("Everyday commands:");
+    expect(rest.filter((group) => group.startsWith("Commands:"))).toEqual([]);
+    const shown = [...help.matchAll(/^ {2}converge-ledger (\w+)/gm)].map(([, name]) => name);
+    expect(shown).toContain("conversations");
+    expect(shown.filter((name) => !everyday.includes(`\n  ${name} `))).toEqual([]);
+  });
+
   test.each(commands.map((command) => [command]))(
     "%s --help has its usage on standard output",
     async (command) => {

@@ -150,6 +150,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await using tab = await open(`${server.url}/console/?prefix=listed/`);
     const { page } = tab;
     const questions = page.locator(".conversation-table th > a");
+    await questions.first().waitFor();
+    expect(await questions.count()).toBe(3);
+    expect(await page.locator(".conversation-table").textContent()).not.toContain("listed/ai7/chat-7");
     await press(page, "All conversations");
     await shows(page, "The newest 25 conversations.");
     expect(await questions.first().textContent()).toBe("<b>26?");

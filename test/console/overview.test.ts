@@ -14,6 +14,8 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     const { page } = tab;
     await page.getByText("There are no contexts yet").waitFor();
     await page.getByText("converge-ledger demo").waitFor();
+    await page.getByText(`LedgerSaver("${server.url}")`).waitFor();
+    await page.getByText(`export OTEL_EXPORTER_OTLP_ENDPOINT=${server.url}`).waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await page.getByRole("button", { name: "Copy the command" }).press("Enter");
     await page.getByText("Copied").waitFor();

@@ -36,6 +36,18 @@ test.each(withRepeats(["plain-imported"], ["pydantic-ai", "langgraph", "openai-a
   },
 );
 
+test("a trace without a conversation, and a coding agent's chat, are erased with a warning", async () => {
+  await send(url, turnOf({ trace: "lone", conversation: "", word: "loneword" }));
+  await send(url, turnOf({ trace: "named", conversation: "named", word: "namedword" }));
+  await store(client, "claude-python", "claude/p/warned", "warnedword");
+  for (const [id, err] of [
+    [traceContext("lone"), expect.stringMatching(/^a trace that .*search.*gen_ai\.conversation\.id.*\n$/)],
+    ["claude/p/warned", expect.stringContaining("agent's own transcript")],
+    ["otel/shop/named", ""],
+  ])
+    expect(await erase(id)).toMatchObject({ code: 0, err });
+});
+
 test("the plan comes first, and nothing is erased without consent", async () => {
   await send(url, turnOf({ trace: "asked 2", conversation: "asked", word: "askedword" }));
   await store(client, "langgraph", "langgraph/asked", "threadword");

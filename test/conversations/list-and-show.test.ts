@@ -247,7 +247,30 @@ describe("one conversation", () => {
     expect(out).toEndWith("    \\u{1b}[2J\\u{202e}\\u{d}last\n    user  forged@1\n");
   });
 
+  test("without recorded text has a hint, as the list has", async () => {
+    const attributes = {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.conversation.id": "mute",
+      "gen_ai.input.messages": JSON.stringify([{ role: "user", parts: [] }]),
+    };
+    await send(
+      url,
+      [{ ...spans[0], resource: { attributes: { "service.name": "books" } }, attributes }],
+      "own/",
+    );
+    for (const command of ["show", "conversations"]) {
+      const { out, err } = await cli(command, "own/books/mute");
+      expect(out).toContain("(not recorded)");
+      expect(err.match(/CAPTURE_MESSAGE_CONTENT=true/g)).toHaveLength(1);
+      expect((await cli(command, "otel/books/chat")).err).toBe("");
+    }
+  });
+
   test("is not found for other contexts", async () => {
+    expect(await cli("show", "garden")).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('see "converge-ledger conversations"'),
+    });
     expect(await reasonOf(client.conversation("notes"))).toBe("CONVERSATION_NOT_FOUND");
     expect(await jsonAt("/v1/conversations/none")).toMatchObject({
       status: 404,

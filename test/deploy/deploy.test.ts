@@ -19,7 +19,7 @@ setDefaultTimeout(60_000);
 
 const promtool = Bun.which("promtool");
 const systemdAnalyze = Bun.which("systemd-analyze");
-const [alerts, dashboard, unit, dockerfile, ignored, operations, monitoring, limits] = (await Promise.all(
+const [alerts, dashboard, unit, dockerfile, ignored, operations, metrics] = (await Promise.all(
   [
     "deploy/prometheus-alerts.yaml",
     "deploy/grafana-dashboard.json",
@@ -27,10 +27,9 @@ const [alerts, dashboard, unit, dockerfile, ignored, operations, monitoring, lim
     "deploy/Dockerfile",
     "deploy/Dockerfile.dockerignore",
     "docs/operations.md",
-    "docs/monitoring.md",
-    "docs/limits.md",
+    "docs/metrics.md",
   ].map((path) => Bun.file(`${projectRoot}/${path}`).text()),
-)) as [string, string, string, string, string, string, string, string];
+)) as [string, string, string, string, string, string, string];
 
 interface Dashboard {
   readonly panels: readonly {
@@ -42,8 +41,8 @@ interface Dashboard {
 const { panels } = JSON.parse(dashboard) as Dashboard;
 
 describe("metrics", () => {
-  // Other tests keep these tables equal to what the server answers.
-  const rows = (monitoring + limits).matchAll(/^\| `(\w+)` +\| (counter|gauge|histogram) +\|/gm);
+  // That page is generated from what the server answers.
+  const rows = metrics.matchAll(/^\| `(\w+)` +\| (counter|gauge|histogram) +\|/gm);
   const known = new Set(
     [...rows].flatMap(([, name = "", type]) =>
       type === "histogram" ? ["bucket", "sum", "count"].map((part) => `${name}_${part}`) : [name],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { chosenTargets } from "../../scripts/build.ts";
 import { condaProgram } from "../../scripts/steps/conda-peers.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
@@ -76,6 +76,7 @@ test.skipIf(Bun.which("sha256sum") === null)(
     using work = temporaryDirectory();
     const packages = {
       "converge-ledger-1.2.3.tgz": "converge-ledger",
+      "converge-ledger-client-1.2.3.tgz": "@converge-ledger/client",
       "converge-ledger-linux-x64-1.2.3.tgz": "@converge-ledger/linux-x64",
       "converge-ledger-win32-x64-1.2.3.tgz": "@converge-ledger/win32-x64",
     };
@@ -104,11 +105,12 @@ test.skipIf(Bun.which("sha256sum") === null)(
       });
 
     expect(await publish("0123")).toContain("@converge-ledger/linux-x64@1.2.3 is on npm with other contents");
-    expect(existsSync(`${work.path}/calls`)).toBe(false);
+    expect(readFileSync(`${work.path}/calls`, "utf8")).toBe("publish ./converge-ledger-client-1.2.3.tgz\n");
+    rmSync(`${work.path}/calls`);
     const linux = readFileSync(`${work.path}/converge-ledger-linux-x64-1.2.3.tgz`);
     expect(await publish(Bun.CryptoHasher.hash("sha1", linux, "hex"))).toBe("");
     expect(readFileSync(`${work.path}/calls`, "utf8")).toBe(
-      "publish ./converge-ledger-win32-x64-1.2.3.tgz\npublish ./converge-ledger-1.2.3.tgz\n",
+      ["client-", "win32-x64-", ""].map((kind) => `publish ./converge-ledger-${kind}1.2.3.tgz\n`).join(""),
     );
   },
 );

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, symlinkSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { cp, utimes } from "node:fs/promises";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { wasmModules } from "../../scripts/wasm.ts";
@@ -54,6 +54,13 @@ export async function install(...packages: readonly string[]): Promise<Installed
     directory[Symbol.dispose]();
     throw error;
   }
+}
+
+/** Returns the size of all files that npm has installed. */
+export function installedBytes({ folder }: Installed): number {
+  return readdirSync(`${folder}/node_modules`, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .reduce((sum, { parentPath, name }) => sum + lstatSync(`${parentPath}/${name}`).size, 0);
 }
 
 async function onlyNode(folder: string): Promise<Environment> {

@@ -1,11 +1,12 @@
 /**
- * The package as users have it: packed, installed from that file with Node alone, and used from there.
+ * The packages as users have them: packed, installed from their files with Node alone, and used from there.
  *
  * @module
  */
 
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { chmod, cp, mkdir, rename, rm } from "node:fs/promises";
+import { cp, readdir, rename, rm, symlink } from "node:fs/promises";
+import { clientPackageFiles, clientPackageName } from "../../scripts/release/client-package.ts";
 import { mainPackageFiles, writeNpmTarball } from "../../scripts/release/npm-package.ts";
 import { writePlatformPackage } from "../../scripts/steps/platform-package.ts";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
@@ -18,7 +19,7 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { toolMessage } from "../support/mcp-call.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { isReleaseTier, releaseTest, withRepeats } from "../support/release-tier.ts";
-import { copyProject, install, type Installed, packProject } from "./installed.ts";
+import { copyProject, install, type Installed, installedBytes, packProject } from "./installed.ts";
 import { type Program, start } from "./programs.ts";
 
 setDefaultTimeout(600_000);
@@ -78,8 +79,9 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     directory[Symbol.dispose]();
   });
 
-  test("is below 3 MB, with its manual", () => {
+  test("is below 3 MB with its manual, and installs at most 125 MB with Bun", () => {
     expect(Bun.file(file).size).toBeLessThan(3_000_000);
+    expect(installedBytes(installed)).toBeLessThanOrEqual(125_000_000);
   });
 
   test("is there for import and require, by its names of today and by its paths in a checkout", async () => {
@@ -231,22 +233,103 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     },
   );
 
-  /** Its dependencies are the same, so it takes the place of the one that was installed. */
-  releaseTest("what npm takes from a git address serves, too", async () => {
-    const place = `${installed.folder}/node_modules/converge-ledger`;
-    await rm(place, { recursive: true });
-    await mkdir(place);
-    await copyProject(copy);
-    await capture(["tar", "-xzf", await packProject(copy, "git"), "-C", place, "--strip-components=1"]);
-    // As npm does with commands.
-    await chmod(`${place}/bin/converge-ledger.js`, 0o755);
-    expect(await Bun.file(`${place}/src/main.ts`).exists()).toBeTrue();
-    await using _ = await serve(installed);
+  describe("the client's package", () => {
+    let clientFile = "";
+    /** Has it under the name of the main package, as the manual says. */
+    let aliased: Installed;
+
+    beforeAll(async () => {
+      clientFile = await writeNpmTarball({
+        name: clientPackageName,
+        files: await clientPackageFiles(),
+        modified: new Date(0),
+        folder: directory.path,
+      });
+      aliased = await install(`converge-ledger@file:${clientFile}`);
+      await cp(`${projectRoot}/examples`, aliased.folder, { recursive: true });
+    });
+    afterAll(() => aliased[Symbol.dispose]());
+
+    test("installs at most 15 MB, without Bun, the server or a command", async () => {
+      expect(installedBytes(aliased)).toBeLessThanOrEqual(15_000_000);
+      const modules = `${aliased.folder}/node_modules`;
+      expect(await readdir(modules)).not.toContainAnyValues(["bun", "@oven", ".bin"]);
+      expect((await readdir(`${modules}/converge-ledger`)).toSorted()).toEqual([
+        "LICENSE",
+        "README.md",
+        "lib",
+        "package.json",
+      ]);
+    });
+
+    test("has the exports and the optional frameworks of the main package", async () => {
+      const [main, client] = await Promise.all(
+        [installed, aliased].map(async ({ folder }) => {
+          const path = `${folder}/node_modules/converge-ledger/package.json`;
+          return (await Bun.file(path).json()) as Record<string, unknown>;
+        }),
+      );
+      for (const field of ["version", "exports", "peerDependencies", "peerDependenciesMeta", "engines"])
+        expect(client).toHaveProperty([field], main?.[field]);
+    });
+
+    test("runs an example of the manual unchanged", async () => {
+      await using _ = await serve(installed);
+      await using agent = start(aliased, ["node", "agent.mjs"], { LEDGER_URL: url });
+      await agent.next(/^step \d+:/);
+    });
+
+    test("has clean types", async () => {
+      const options = { module: "nodenext", lib: ["es2022", "dom"], types: [] };
+      expect(await typeErrors(aliased, compilers["of this project"], options)).toEqual([]);
+    });
+
+    test("under its own name, verifies what it appends, and loads every adapter", async () => {
+      using named = await install(clientFile);
+      // The adapter for LangGraph extends classes of its framework.
+      await symlink(`${projectRoot}/node_modules/@langchain`, `${named.folder}/node_modules/@langchain`);
+      await using _ = await serve(installed);
+      const command = ["node", "node_modules/converge-ledger/bin/converge-ledger.js"];
+      await installed.run(...command, "append", "small", "notes", "first", "--url", url);
+      const keys = await installed.run(...command, "key", "small", "--url", url);
+      expect(await named.run("node", "--input-type=module", "--eval", byOwnName, keys)).toBe(
+        "notes\nfacts\n",
+      );
+    });
+  });
+
+  releaseTest.each([
+    ["what npm takes from a git address", "git"],
+    ["what npm pack makes", "packed"],
+  ] as const)("%s serves, too", async (_name, kind) => {
+    await copyProject(`${copy}-${kind}`);
+    using other = await install(await packProject(`${copy}-${kind}`, kind));
+    const sources = Bun.file(`${other.folder}/node_modules/converge-ledger/src/main.ts`);
+    expect(await sources.exists()).toBe(kind === "git");
+    await cp(`${projectRoot}/examples`, other.folder, { recursive: true });
+    await using _ = await serve(other);
     expect(await (await fetch(`${url}/console/verify`)).text()).toContain("Verify evidence");
-    await using agent = start(installed, ["node", "agent.mjs"], { LEDGER_URL: url });
+    await using agent = start(other, ["node", "agent.mjs"], { LEDGER_URL: url });
     await agent.next(/^step \d+:/);
   });
 });
+
+/** Takes the server's public keys as its argument. */
+const byOwnName = `
+import { createLedgerClient } from "@converge-ledger/client";
+import { createVerifiedClient, loadPortableHasher } from "@converge-ledger/client/verified";
+import "@converge-ledger/client/ai-sdk";
+import "@converge-ledger/client/claude-agent";
+import "@converge-ledger/client/langgraph";
+import "@converge-ledger/client/openai-agents";
+import "@converge-ledger/client/src/client/backoff.ts";
+
+const ledger = createLedgerClient({ url: "${url}" });
+await ledger.append("small", "facts", "second");
+const keys = process.argv[1].trim().split("\\n");
+const verified = createVerifiedClient(ledger, { keys, hasher: await loadPortableHasher() });
+for await (const entry of verified.read("small")) console.log(entry.key);
+`;
 
 /** What a visitor of the page does, and tells of what it shows. */
 const visitor = `<script type="module">

@@ -8,13 +8,13 @@ import { expect, test } from "bun:test";
 import { manifest } from "../../scripts/steps/manifest.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 
-const name = String.raw`@?converge-ledger(?![\w.-])`;
+const name = String.raw`@?converge-ledger(?![\w.-]|@file:)`;
 const flags = String.raw`(?: +-(?!-no-install\b)[\w=-]*)`;
 const downloads = [
   String.raw`\bnpx +${name}`,
   String.raw`\bnpx${flags}+ +${name}`,
   String.raw`\b(?:bunx|bun x|npm exec|npm x|pnpx|(?:pnpm|yarn) dlx)${flags}* +${name}`,
-  String.raw`\b(?:npm|pnpm|yarn|bun|deno) +(?:install|i|add)(?: +[\w@/{},=.-]+)*? +${name}`,
+  String.raw`\b(?:npm|pnpm|yarn|bun|deno) +(?:install|i|add)(?: +[\w@/{},=.-]+)*? +["']?${name}`,
   String.raw`["']?command["']?\s*[:=]\s*["'](?:npx|bunx)["'][^}]*?["']${name}`,
   String.raw`(?:\bnpm:|\besm\.sh/|\bunpkg\.com/|\bjsdelivr\.net/npm/)${name}`,
 ];
@@ -29,6 +29,8 @@ test.each([
   "npm install converge-ledger",
   "npm i -g ai converge-ledger",
   "npm install @converge-ledger/linux-x64",
+  'npm install "converge-ledger@latest"',
+  "npm install converge-ledger@npm:@converge-ledger/client",
   '{ "command": "npx",\n  "args": ["converge-ledger", "mcp"] }',
   'import "npm:converge-ledger";',
 ])("%j counts as a download", (text) => {
@@ -39,6 +41,7 @@ test.each([
   "npx --no-install converge-ledger serve",
   "npm install git+file:///path/to/converge-ledger ai",
   "npm install converge-ledger-0.1.0.tgz",
+  'npm install "converge-ledger@file:converge-ledger-client-0.4.0.tgz"',
 ])("%j does not", (text) => {
   expect(text).not.toMatch(download);
 });

@@ -1,15 +1,10 @@
 import { expect, test } from "bun:test";
-import { commandsPage, commandsPagePath } from "../../scripts/steps/commands-page.ts";
-import { projectRoot } from "../../scripts/steps/project.ts";
+import { commandsPage } from "../../scripts/steps/commands-page.ts";
 import { runCli } from "../../src/cli/cli.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { memoryIo } from "../support/memory-io.ts";
 
 const page = await commandsPage();
-
-test("docs/commands.md is current; if it is not, run `npm run gen`", async () => {
-  expect(await Bun.file(`${projectRoot}/${commandsPagePath}`).text()).toBe(page);
-});
 
 test("every option in the help of a command is in its section, or in a section that it links to", async () => {
   const names = captures(await help(), /^ {2}([a-z]+) (?:\[options\]|<)/gm);

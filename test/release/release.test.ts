@@ -1,5 +1,5 @@
 /**
- * A real release for this machine. test/package installs and uses the npm package, and test/python/wheels.test.ts the wheels.
+ * A real release for this machine. test/package installs and uses the npm packages, and test/python/wheels.test.ts the wheels.
  *
  * @module
  */
@@ -36,6 +36,7 @@ describe.skipIf(!hasTools)(`a release (${needsPython}, git, tar and unzip)`, () 
   const folders = {
     archive: `${unpacked}/archive/${top}`,
     npm: `${unpacked}/npm/package`,
+    npmClient: `${unpacked}/npm-client/package`,
     platform: `${unpacked}/platform/package`,
     client: `${unpacked}/client/converge_ledger-${version}.dist-info`,
     server: `${unpacked}/server/${serverWheel}.dist-info`,
@@ -53,22 +54,28 @@ describe.skipIf(!hasTools)(`a release (${needsPython}, git, tar and unzip)`, () 
     await outputOf([bun, "scripts/release.ts", "--target", target, "--out", out, "--allow-dirty"]);
     await unpack("archive", `${top}.tar.gz`);
     await unpack("npm", `converge-ledger-${version}.tgz`);
+    await unpack("npm-client", `converge-ledger-client-${version}.tgz`);
     await unpack("platform", `converge-ledger-${target}-${version}.tgz`);
     await unpack("client", `converge_ledger-${version}-py3-none-any.whl`);
     await unpack("server", "converge_ledger_server-*.whl");
   });
   afterAll(() => directory[Symbol.dispose]());
 
-  test("has five packages, a bill of materials and two install scripts, all in SHA256SUMS", async () => {
+  test("has six packages, a bill of materials and two install scripts, all in SHA256SUMS", async () => {
     const tool = Bun.which("sha256sum") === null ? ["shasum", "-a", "256"] : ["sha256sum"];
     const checked = await outputOf([...tool, "--check", "SHA256SUMS"], { cwd: out, env: { LC_ALL: "C" } });
     const names = readdirSync(out).filter((name) => name !== "SHA256SUMS");
-    expect(names).toHaveLength(8);
+    expect(names).toHaveLength(9);
     expect(checked.trim().split("\n")).toEqual(names.toSorted().map((name) => `${name}: OK`));
   });
 
+  test("the patterns that the manual gives for npm's files each find one package", () => {
+    expect(filesIn(out, "converge-ledger-[0-9]*.tgz")).toEqual([`${out}/converge-ledger-${version}.tgz`]);
+    expect(filesIn(out, "converge-ledger-client-*.tgz")).toHaveLength(1);
+  });
+
   test("has one version in all its files", async () => {
-    for (const folder of [folders.npm, folders.platform])
+    for (const folder of [folders.npm, folders.npmClient, folders.platform])
       expect(await Bun.file(`${folder}/package.json`).json()).toMatchObject({ version });
     const client = await Bun.file(`${folders.client}/METADATA`).text();
     expect(client).toContain(`\nVersion: ${version}\n`);
@@ -95,6 +102,12 @@ describe.skipIf(!hasTools)(`a release (${needsPython}, git, tar and unzip)`, () 
     );
     expect(links.length).toBeGreaterThan(100);
     expect(links.filter(({ to }) => !to.startsWith(folders[kind]) || !existsSync(to))).toEqual([]);
+  });
+
+  test.each(["archive", "npm", "serverManual"] as const)("no page for contributors is in: %s", (kind) => {
+    const pages = readdirSync(`${folders[kind]}/docs`);
+    expect(pages).toContainValues(["start.md", "storage.md"]);
+    expect(pages).not.toContainAnyValues(["contributing.md", "releasing.md", "storage-postgres.md"]);
   });
 
   test("the wheels' descriptions have no relative links, and the client names only pages that the server's wheel has", () => {
@@ -128,9 +141,10 @@ describe.skipIf(!hasTools)(`a release (${needsPython}, git, tar and unzip)`, () 
       expect(licenses).toContain(text);
   });
 
-  test("the npm package has the licences of its console, which is bundled", async () => {
+  test("the npm package has the licences of the libraries in its server and its console", async () => {
     const licenses = await Bun.file(`${folders.npm}/THIRD-PARTY-LICENSES`).text();
-    expect(licenses).toContain("\npreact ");
+    for (const name of [...Object.keys(manifest.dependencies), "zod", "ajv"])
+      expect(licenses).toContain(`\n${name} `);
     expect(licenses).not.toContain("JavaScriptCore");
   });
 

@@ -98,6 +98,7 @@ test("the output folder is emptied of every kind of file that a release has", as
     "converge-ledger-0.0.1-linux-arm64-musl.tar.gz",
     "converge-ledger-0.0.1-windows-x64.zip",
     "converge-ledger-0.0.1.cdx.json",
+    "converge-ledger-client-0.0.1.tgz",
     "converge-ledger-win32-x64-0.0.1.tgz",
     "converge_ledger-0.0.1-py3-none-any.whl",
     "converge_ledger_server-0.0.1+local-py3-none-macosx_13_0_arm64.whl",

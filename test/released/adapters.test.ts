@@ -45,7 +45,8 @@ for (const version of versionsSince("0.2.0")) {
       expect([...gaps, ...conversations.filter(({ problem }) => problem.includes("decoded"))]).toEqual([]);
       const asked = conversations.filter(({ turns }) => turns > 0).map(({ source }) => source);
       const later = version === "0.2.0" ? [] : ["adk", "openai-agents", "plain", "pydantic-ai"];
-      expect(new Set<string>(asked)).toEqual(new Set(["claude", "langgraph", ...later]));
+      const hooked = Bun.semver.order(version, "0.4.0") < 0 ? [] : ["codex", "gemini"];
+      expect(new Set<string>(asked)).toEqual(new Set(["claude", "langgraph", ...later, ...hooked]));
     });
 
     for (const writer of ["javascript", "python"] as const)

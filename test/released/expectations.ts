@@ -22,7 +22,7 @@ export async function expectAnswers(server: Target, exchanges: readonly Exchange
 }
 
 /** On a busy machine a search may give up waiting for the embedding of its question. */
-async function completeAnswer(server: Target, call: Call): Promise<Answer> {
+export async function completeAnswer(server: Target, call: Call): Promise<Answer> {
   if (!call.path.includes("meaning=true")) return await send(server, call);
   return await until("a search by meaning is complete", async () => {
     const answer = await send(server, call);

@@ -29,7 +29,7 @@ const firstWith: Partial<Record<Topic, string>> = {
 };
 
 /** A restored ledger signs under new names, and has a commit order of its own. */
-const lostInRestore: readonly Topic[] = ["checkpoints", "order cursors", "consumers"];
+export const lostInRestore: readonly Topic[] = ["checkpoints", "order cursors", "consumers"];
 
 export interface Source {
   /** The ledger's folder among the release's files. */

@@ -111,3 +111,24 @@ class CheckpointValues(Scenario):
         await saver.aput_writes(_config_of("5"), [("bytes", b"repeated"), ("__error__", "second")], "task")
         await self._put(saver, "6", "5", _VALUES)
         await self._put(saver, "2", "1", {})
+
+
+class UnlistedClasses(Scenario):
+    """A saver without `types`."""
+
+    since = "0.4.0"
+
+    async def _put(self, id_: str, row: int) -> None:
+        checkpoint = checkpoint_with(plant=Plant(light=Light.SHADE, pot=Pot(Place(row)))) | {"id": id_}
+        config = on("python unlisted", checkpoint_ns="")
+        await LedgerSaver(self.ledger).aput(config, checkpoint, {"step": 0}, checkpoint["channel_versions"])
+
+    async def write(self) -> None:
+        await self._put("1", row=3)
+
+    async def read(self) -> object:
+        newest = await LedgerSaver(self.ledger).aget_tuple(on("python unlisted"))
+        return repr(newest.checkpoint["channel_values"])
+
+    async def resume(self) -> None:
+        await self._put("2", row=4)

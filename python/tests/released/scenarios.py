@@ -6,7 +6,7 @@ from released.adk_sessions import AdkMemories, AdkSessions
 from released.claude_transcripts import ClaudeTranscripts
 from released.langgraph_store import StoreItems
 from released.langgraph_threads import PrunedThreads, Threads, UnfinishedSteps
-from released.langgraph_values import CheckpointValues
+from released.langgraph_values import CheckpointValues, UnlistedClasses
 from released.openai_sessions import OpenAiSessions
 from released.pydantic_runs import PydanticSteps
 from released.scenario import Scenario
@@ -20,6 +20,7 @@ SCENARIOS: dict[str, type[Scenario]] = {
     "split values": SplitValues,
     "unfinished LangGraph steps in Python": UnfinishedSteps,
     "LangGraph values in Python": CheckpointValues,
+    "unlisted classes in Python": UnlistedClasses,
     "OpenAI sessions in Python": OpenAiSessions,
     "ADK sessions": AdkSessions,
     "ADK memories": AdkMemories,

@@ -1,7 +1,7 @@
 /**
  * Runs one step of every JavaScript scenario with the adapters of a release, and writes the results as JSON.
  *
- *   bun run-step.ts CHECKOUT EXECUTABLE write|resume VERSION URL OUTPUT
+ *   bun run-step.ts CHECKOUT EXECUTABLE write|read|resume VERSION URL OUTPUT
  *
  * @module
  */
@@ -16,10 +16,9 @@ const setup: Setup = { checkout, executable, url, client, writer: "javascript" }
 const results: Record<string, object> = {};
 for (const [name, scenario] of Object.entries(scenarios)) {
   if (Bun.semver.order(scenario.since, version) > 0) continue;
-  if (step === "write") {
-    await scenario.write(setup);
-    results[name] = { read: await observeRead(scenario, setup) };
-  } else results[name] = await observeResume(scenario, setup);
+  if (step === "write") await scenario.write(setup);
+  results[name] =
+    step === "resume" ? await observeResume(scenario, setup) : { read: await observeRead(scenario, setup) };
 }
 await Bun.write(output, JSON.stringify(results));
 // The producers of the unfinished streams are still waiting.

@@ -18,7 +18,11 @@ const lineLengthMax = 1024 * 1024;
 export async function* formatList(
   source: Pick<RemovalSource, "memberIds" | "knownUntilMs" | "removals">,
 ): AsyncGenerator<string, void> {
-  yield lineOf({ format, memberIds: source.memberIds, knownUntil: timeText(source.knownUntilMs) });
+  yield lineOf({
+    format,
+    memberIds: source.memberIds,
+    knownUntil: new Date(source.knownUntilMs).toISOString(),
+  });
   let count = 0;
   for await (const removal of source.removals) {
     count += 1;
@@ -54,15 +58,11 @@ function lineOf(fields: Fields): string {
   return `${JSON.stringify(fields)}\n`;
 }
 
-function timeText(ms: number): string {
-  return new Date(ms).toISOString();
-}
-
 function fieldsOf(removal: Removal): Fields {
   if (removal.kind === "unreadable") return { ...removal };
   if (removal.kind !== "revoked") return { ...removal, erasedAtNs: String(removal.erasedAtNs) };
   const { atMs, ...rest } = removal;
-  return { ...rest, ...defined({ at: atMs === undefined ? undefined : timeText(atMs) }) };
+  return { ...rest, ...defined({ at: atMs === undefined ? undefined : new Date(atMs).toISOString() }) };
 }
 
 class Line {

@@ -2,7 +2,7 @@ import type { ConversationSummary } from "../../client/conversations.ts";
 import { limits } from "../../core/limits.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import { notify } from "../notices.ts";
+import { notify, notRecordedText } from "../notices.ts";
 import { countUpTo } from "../options.ts";
 import { BarLine } from "../progress.ts";
 import { pointInTime } from "../selection-options.ts";
@@ -64,6 +64,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;
+  let lacksText = false;
   await using progress = new BarLine(io.stderr);
   const onProgress = (examined: number): Promise<void> =>
     progress.draw(() => `looked at ${examined} contexts`);
@@ -76,10 +77,13 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     else if (conversations.length > 0) await io.stdout.write(table([heading, ...conversations.map(cellsOf)]));
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
     isEmpty &&= conversations.length === 0;
+    lacksText ||= conversations.some(({ firstQuestion }) => firstQuestion === "(not recorded)");
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
-  if (isEmpty)
-    await notify(session, "empty", 'no conversation matches; "converge-ledger ls" lists all contexts');
+  const isFiltered = [given, user, source, since, until, failed, flags.pageToken].some(Boolean);
+  const none = isFiltered ? "no conversation matches" : "there is no conversation yet";
+  if (isEmpty) await notify(session, "empty", `${none}; "converge-ledger ls" lists all contexts`);
+  if (lacksText) await notify(session, "not-recorded", notRecordedText);
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
 });

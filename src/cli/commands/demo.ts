@@ -1,14 +1,14 @@
-import { InvalidArgumentError } from "commander";
 import { defineCommand, type Grammar } from "../command.ts";
+import { wholeNumber } from "../options.ts";
 
-const portMax = 65_535;
+const portMax = 65_535n;
 
 const grammar = {
   description: "try the console on a temporary ledger with a month of made-up agents' work",
   options: {
     "--port <number>": {
       help: "the port of the console and of HTTP [default: any free port]",
-      parse: parsePort,
+      parse: wholeNumber(portMax),
     },
     "--no-live": "add no new work while the demo runs",
   },
@@ -22,13 +22,7 @@ and ignores the settings in the environment and in files.`,
 } as const satisfies Grammar;
 
 /** `demo`: serves a temporary ledger with made-up data. */
-export const demoCommand = defineCommand(grammar, async ({ io, tools }, { port = 0, live = true }) => {
-  if (io.stderr.isTerminal) await io.stderr.write("filling a temporary ledger; this takes a few seconds\n");
-  await tools.demo({ port, live, print: (text) => io.stdout.write(text) });
+export const demoCommand = defineCommand(grammar, async ({ io, tools }, { port = 0n, live = true }) => {
+  if (io.stderr.isTerminal) await io.stderr.write("filling a temporary ledger; allow half a minute\n");
+  await tools.demo({ port: Number(port), live, print: (text) => io.stdout.write(text) });
 });
-
-function parsePort(text: string): number {
-  if (!/^\d+$/.test(text) || Number(text) > portMax)
-    throw new InvalidArgumentError(`Give a whole number from 0 to ${portMax}.`);
-  return Number(text);
-}

@@ -1,5 +1,5 @@
 import type { LocalMemory } from "../../mcp/local-memory.ts";
-import type { CliIo } from "../cli-io.ts";
+import type { CliIo, Sink } from "../cli-io.ts";
 import { defineCommand, type Grammar } from "../command.ts";
 import { Ended, interruptedExitCode } from "../errors.ts";
 
@@ -20,9 +20,13 @@ Without a command it prints the address of the console, and keeps the memory ope
 export const memoryCommand = defineCommand(grammar, async ({ io, tools, runCli }, args, flags) => {
   await using memory = await tools.localMemory();
   const env = { ...io.env, CONVERGE_LEDGER_DATA: memory.directory };
+  // A command that a hint names would call a server, unless it follows `memory` too.
+  const hint = /(?<=["` ]converge-ledger )(?=[a-z])(?!memory|serve|help|keygen|removals)/g;
+  const write: Sink["write"] = (data) =>
+    io.stderr.write(typeof data === "string" ? data.replaceAll(hint, "memory ") : data);
   const exitCode = await (args.length === 0
     ? keepOpen(io, memory, flags.untilInputEnds ?? false)
-    : runCli(args, { ...io, env, memory }, tools));
+    : runCli(args, { ...io, env, memory, stderr: { ...io.stderr, write } }, tools));
   if (exitCode !== 0) throw new Ended(exitCode);
 });
 

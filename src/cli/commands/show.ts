@@ -1,6 +1,6 @@
 import { parseReference } from "../../core/causes.ts";
 import { type Grammar, serverCommand } from "../command.ts";
-import { latestSequence } from "../notices.ts";
+import { latestSequence, notify, notRecordedText } from "../notices.ts";
 
 const grammar = {
   description: "print the messages of a conversation, with tool calls beside their results",
@@ -26,4 +26,6 @@ export const showCommand = serverCommand(grammar, async (session, given) => {
   const transcript = await client.conversation(isEntry ? named : given, { signal });
   const { transcriptText } = await import("../../conversations/transcript-text.ts");
   await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
+  if (transcript.messages.some(({ parts }) => parts.some(({ text }) => text === "(not recorded)")))
+    await notify(session, "not-recorded", notRecordedText);
 });

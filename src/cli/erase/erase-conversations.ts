@@ -11,6 +11,7 @@ import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { EraseOptions } from "../commands/erase.ts";
 import { Ended, UsageError } from "../errors.ts";
+import { agents } from "../hook/agents.ts";
 import { notify } from "../notices.ts";
 import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
@@ -24,6 +25,9 @@ import { relatedContexts } from "./related.ts";
 
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
+
+const loneTraceText =
+  'a trace that names no conversation is erased alone, and the other traces of its chat may repeat its text: find them with "converge-ledger search WORDS", and set gen_ai.conversation.id from now on';
 
 export async function eraseConversations(session: Session, options: EraseOptions): Promise<void> {
   const { client, signal, io, json } = session;
@@ -44,6 +48,10 @@ export async function eraseConversations(session: Session, options: EraseOptions
         "limited",
         `conversations that name no user${readable} stay; search for the person`,
       );
+    if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))
+      await notify(session, "limited", loneTraceText);
+    if (plans.some(({ source = "" }) => source in agents))
+      await notify(session, "limited", "the coding agent's own transcript still has the text; delete it too");
     if (stays.length > 0) await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
   };

@@ -13,6 +13,7 @@ import type { PlacedRecord, Span, Trace } from "../../conversations/formats/otel
 import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { nameIn, type Reader, type State } from "./reads.ts";
+import { unicodeEscape } from "../../core/utf8.ts";
 
 interface Range {
   from: bigint;
@@ -113,8 +114,7 @@ async function selected(reader: Reader, role: Part["role"], selection: Selection
 
 /** As the memory service computes it, from Python's JSON. */
 async function sessionDigestOf(sessionId: string): Promise<string> {
-  const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return (await sha256Of(JSON.stringify([sessionId]).replaceAll(/[^ -~]/g, escape))).slice(0, 32);
+  return (await sha256Of(JSON.stringify([sessionId]).replaceAll(/[^ -~]/g, unicodeEscape))).slice(0, 32);
 }
 
 /** Joins each range with an adjacent one before it, and keeps the order. */

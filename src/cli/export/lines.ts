@@ -7,7 +7,7 @@
 import { isUtf8 } from "node:buffer";
 import { sortMetadata } from "../../core/entry.ts";
 import { hex } from "../../core/hex.ts";
-import { decodeUtf8, withoutControls } from "../../core/utf8.ts";
+import { decodeUtf8, safeJson, withoutControls } from "../../core/utf8.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { HeadRecord } from "../../proofs/tlog/records.ts";
 import { timeText } from "../text.ts";
@@ -32,26 +32,22 @@ export function entryLines(entry: Entry): { readonly json: string; readonly csv:
       ? ["text", "text", decodeUtf8(payload)]
       : ["payload", "base64", payload.toBase64()];
   const pairs = sortMetadata(Object.entries(entry.metadata));
-  const metadata = `{${pairs.map(([name, value]) => `${quoted(name)}:${quoted(value)}`).join(",")}}`;
+  const metadata = `{${pairs.map(([name, value]) => `${safeJson(name)}:${safeJson(value)}`).join(",")}}`;
   const time = timeText(entry.appendedAtNs);
   return {
-    json: `{"sequence":${sequence},"time":"${time}","lamport":"${lamport}","id":${quoted(id)},"key":${quoted(key)},"${field}":${quoted(content)},"metadata":${metadata},"hash":"${hash}"}\n`,
+    json: `{"sequence":${sequence},"time":"${time}","lamport":"${lamport}","id":${safeJson(id)},"key":${safeJson(key)},"${field}":${safeJson(content)},"metadata":${metadata},"hash":"${hash}"}\n`,
     csv: `${sequence},${time},${cell(String(lamport))},${cell(id)},${cell(key)},${form},${cell(content)},${cell(metadata)},${cell(hash)}\r\n`,
   };
 }
 
 export function headLine({ contextId, generation, size, root }: HeadRecord): string {
-  return `{"context":${quoted(contextId)},"generation":${generation},"size":${size},"root":"${hex(root)}"}\n`;
+  return `{"context":${safeJson(contextId)},"generation":${generation},"size":${size},"root":"${hex(root)}"}\n`;
 }
 
 export function parseHeadLine(line: string): HeadRecord {
   const { context, generation, size, root } = JSON.parse(line) as Record<"context" | "root", string> &
     Record<"generation" | "size", number>;
   return { contextId: context, generation, size, root: Uint8Array.fromHex(root) };
-}
-
-function quoted(text: string): string {
-  return withoutControls(JSON.stringify(text));
 }
 
 /** An apostrophe keeps text from being a formula, a number or a date; also where a spreadsheet splits at semicolons. */

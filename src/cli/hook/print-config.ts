@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { tokenVariable } from "../../config.ts";
-import { hostCommand } from "../mcp-host-config.ts";
+import { hostCommand, quoted } from "../mcp-host-config.ts";
 import { agents, type CodingAgent } from "./agents.ts";
 import type { Hook } from "./run-hook.ts";
 
@@ -25,9 +25,4 @@ export async function printHookConfig({ io, agent, options, url }: Hook): Promis
   await io.stdout.write(`${JSON.stringify({ hooks }, null, 2)}\n`);
   const token = tokenVariable in env ? `; start the agent with ${tokenVariable}, or give --token-file` : "";
   await io.stderr.write(`add this to ${settingsFile}${token}\n`);
-}
-
-/** Agents give the command to a shell. */
-function quoted(word: string): string {
-  return /^[\w./:-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -11,6 +11,7 @@ import type { MemberRole } from "../formats/format.ts";
 import { type Child, element, htmlOf, type Markup } from "./markup.ts";
 import type { ProvenContext, ProvenConversation } from "./open.ts";
 import { quoted, timeOf, transcriptOf } from "./transcript.ts";
+import { counted } from "../../core/counted.ts";
 
 /** Raise it after each release: any change here or in a reader may change a page, and earlier files must stay valid. */
 export const pageVersion = 1;
@@ -169,8 +170,4 @@ function headingOf(title: string, contextId: string): Markup {
 
 function lastTimeOf({ entries }: ProvenContext): bigint {
   return entries.at(-1)?.appendedAtNs ?? 0n;
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -26,8 +26,6 @@ export interface FrameworkEntry {
   readonly header?: readonly string[];
   /** True if the contents have no bookkeeping left, so that a member such as `role` is the user's. */
   readonly isVerbatim?: boolean;
-  /** Of a span or log record. Copies in different conversations are different messages. */
-  readonly conversation?: string | undefined;
   /** True for the span of a tool, whose name, arguments and result are shown together. */
   readonly isToolCall?: boolean;
   /** Of chunks of the AI SDK: the sequence at which their producer began. */

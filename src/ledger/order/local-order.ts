@@ -32,8 +32,8 @@ export interface LocalOrderParts extends PageParts {
 }
 
 /** A lag is counted in so many pages of so many changes, at most. */
-const lagPagesMax = 16;
-const lagPageChanges = 4096;
+export const lagPagesMax = 16;
+export const lagPageChanges = 4096;
 
 /** The commit order of this node's store, as followers read it. Methods reject with StoreError. */
 export class LocalOrder {

@@ -9,7 +9,7 @@ export interface PageSize {
   readonly bytes: number;
 }
 
-const usualPage: PageSize = { items: 512, bytes: limits.watcherBufferBytes };
+export const usualPage: PageSize = { items: 512, bytes: limits.watcherBufferBytes };
 export const shortPage: PageSize = { items: 32, bytes: 16 * 1024 };
 /** The objects of an event and of its message. */
 const eventBytes = 1024;

@@ -5,7 +5,6 @@
  */
 
 import {
-  createHash,
   createPrivateKey,
   createPublicKey,
   generateKeyPairSync,
@@ -25,6 +24,7 @@ import type { NodeKeys } from "./node-keys.ts";
 import { checkLogName } from "../tlog/origin.ts";
 import { formatNote, parseNote } from "../tlog/signed-note.ts";
 import { formatVerifierKey, keyIdOf } from "../tlog/verifier-key.ts";
+import { sha256Hex } from "../../system/sha256.ts";
 
 const keyBytes = 32;
 const signatureBytes = 64;
@@ -90,7 +90,7 @@ export function formatKeyText({ active, retired }: NodeKeySet): string {
   const privates = active.map(({ privateKey }) => privateKey.export({ format: "pem", type: "pkcs8" }));
   const publics = retired.map((key) => publicKeyObject(key).export({ format: "pem", type: "spki" }));
   const blocks = [...privates, ...publics].join("");
-  return `# sha256 ${sha256(blocks)}\n${blocks}`;
+  return `# sha256 ${sha256Hex(blocks)}\n${blocks}`;
 }
 
 /** Throws KeyTextError unless a text holds keys, each once, and nothing else. Blanks and line ends may have been changed. */
@@ -101,7 +101,7 @@ export function parseKeyText(received: string): NodeKeySet {
   if (text.trim() === "") throw new KeyTextError("it is empty");
   const line = checksum.exec(text);
   const blocks = text.slice(line?.[0].length ?? 0);
-  if (line !== null && sha256(blocks) !== line[1])
+  if (line !== null && sha256Hex(blocks) !== line[1])
     throw new KeyTextError("its first line is not the checksum of the rest");
   const keys = parseBlocks(blocks);
   const active = keys.filter(({ type }) => type === "private").map(signingKey);
@@ -140,10 +140,6 @@ function parseBlock(pem: string, isPrivate: boolean, ordinal: number): KeyObject
   }
   if (key.asymmetricKeyType === "ed25519") return key;
   throw new KeyTextError(`key ${ordinal} is of type ${key.asymmetricKeyType}, not Ed25519`);
-}
-
-function sha256(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
 }
 
 export type KeySigner = Omit<CheckpointSigner, "contradicted">;

@@ -15,6 +15,7 @@ import { WireReader } from "../../core/wire-reader.ts";
 import type { GetRequest } from "../../ledger/ledger-api.ts";
 import type { AppendCall } from "../acknowledged.ts";
 import { namedCause } from "../messages.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 
 /** Bodies over this many bytes are left to the general path: it reads them piece by piece. */
 export const plainBytesMax = 1024 * 1024;
@@ -211,12 +212,8 @@ export function readGet(bytes: Uint8Array): GetRequest | undefined {
 
 /** Reads a converge.context.v1.WatchRequest without proofs. */
 export function readWatch(bytes: Uint8Array): WatchRequest | undefined {
-  try {
-    const request = fromBinary(WatchRequestSchema, bytes, { readUnknownFields: false });
-    return request.proofs ? undefined : request;
-  } catch {
-    return undefined;
-  }
+  const request = unlessThrown(() => fromBinary(WatchRequestSchema, bytes, { readUnknownFields: false }));
+  return request?.proofs === false ? request : undefined;
 }
 
 /** More pairs than any request needs are not plain. */

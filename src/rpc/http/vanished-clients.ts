@@ -20,7 +20,7 @@ const lookMs = 2000;
 /** Streams are resumed where they ended, so their clients are given up soon: a heartbeat later. */
 const streamSilenceMs = 8000;
 /** A call would have to be made again; its client may be a laptop that sleeps for a moment. */
-const callSilenceMs = 120_000;
+export const callSilenceMs = 120_000;
 /** Looking takes at most this part of the time. */
 const lookShare = 1 / 50;
 

@@ -11,7 +11,6 @@ import {
   type DescEnum,
   type DescField,
   type DescMessage,
-  type JsonObject,
   type JsonValue,
   ScalarType,
 } from "@bufbuild/protobuf";
@@ -44,7 +43,8 @@ export function meantJson(value: JsonValue, desc: DescMessage): MeantJson {
 
 function meantMessage(desc: DescMessage, value: JsonValue, { path, ignored }: Place): JsonValue {
   // The types that protobuf brings have forms of their own in JSON.
-  if (!isObject(value) || desc.typeName.startsWith("google.protobuf.")) return value;
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  if (!isObject || desc.typeName.startsWith("google.protobuf.")) return value;
   const names = fieldNames.getOrInsertComputed(desc, namesOf);
   const fields = new Map<DescField, { readonly name: string; readonly value: JsonValue }>();
   const take = (field: DescField, name: string, given: JsonValue): void => {
@@ -112,10 +112,6 @@ function meantEnum(desc: DescEnum, value: string, { path, ignored }: Place): str
 
 function note(ignored: string[], what: string): void {
   if (ignored.length < ignoredMax) ignored.push(what);
-}
-
-function isObject(value: JsonValue): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Payloads up to this length are shown as they are to be sent. */

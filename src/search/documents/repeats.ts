@@ -8,12 +8,10 @@ import type { Entry } from "../../core/entry.ts";
 import type { QueryText } from "../text/query-text.ts";
 import { excerptOf, excerptOfPassages } from "./excerpt.ts";
 import { type Findings, findingsOf } from "./findings.ts";
-import type { FrameworkEntry } from "../../conversations/formats/words.ts";
 import { gistPassages } from "./gist.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
 import { ShownMessages } from "./shown-messages.ts";
 import { ShownStreams } from "./shown-streams.ts";
-import { isPart } from "./split-values.ts";
 
 interface Match {
   readonly passage: Passage;
@@ -22,7 +20,6 @@ interface Match {
 
 export class Repeats {
   readonly #query: QueryText;
-  readonly #splitValues = new Set<string>();
   readonly #messages = new ShownMessages();
   readonly #streams = new ShownStreams();
 
@@ -30,55 +27,43 @@ export class Repeats {
     this.#query = query;
   }
 
-  /** Returns the excerpt of a hit, or undefined if it only repeats messages of hits that were taken before. */
-  take(contextId: string, entry: Entry, lengthMax: number): string | undefined {
-    if (isPart(entry)) {
-      const value = `${contextId}\0${entry.key}`;
-      if (this.#splitValues.has(value)) return undefined;
-      this.#splitValues.add(value);
-    }
+  /** Returns the excerpt of a hit, or undefined if it only repeats earlier hits in its `scope`: its context or traced conversation. */
+  take(scope: string, entry: Entry, lengthMax: number, postpone?: () => undefined): string | undefined {
     const findings = findingsOf(entry, this.#query);
     const { passages, source } = findings.text;
     const matches =
       source === undefined ? [] : passages.flatMap((passage) => this.#matchOf(findings, passage) ?? []);
-    if (source !== undefined && matches.length === 0)
-      return this.#takeGist(contextId, findings, source, lengthMax);
+    if (source !== undefined && matches.length === 0) return this.#takeGist(scope, findings, lengthMax);
     const inMessages = matches.filter(({ passage }) => passage.message.mayRepeat);
     if (source === undefined || inMessages.length === 0) return excerptOf(entry, this.#query, lengthMax);
 
-    const scope = scopeOf(contextId, source);
     const unseen = inMessages.filter(
-      ({ passage }) =>
-        source.stream !== undefined || !this.#messages.has(scope, passage, source.conversation),
+      ({ passage }) => source.stream !== undefined || !this.#messages.has(scope, passage),
     );
     const own = matches.filter(({ passage }) => !passage.message.mayRepeat && passage.kind !== "header");
     if (source.framework === "ai-sdk") {
       const texts = unseen.map(({ passage }) => passage.text);
-      if (!this.#streams.take(contextId, entry.sequence, source.stream, texts)) return undefined;
+      if (!this.#streams.take(scope, entry.sequence, source.stream, texts)) return undefined;
     } else if (unseen.length === 0 && own.length === 0) return undefined;
 
     const message = bestMessage(unseen);
+    // The entry that brought the message is the better hit, since `why` explains an entry's own message.
+    if (postpone !== undefined && own.length === 0 && isCopy(entry, source.framework, message))
+      return postpone();
     const shown = passages.filter((passage) => passage.message === message);
-    if (source.stream === undefined)
-      for (const passage of shown) this.#messages.add(scope, passage, source.conversation);
+    if (source.stream === undefined) for (const passage of shown) this.#messages.add(scope, passage);
     if (own.length > 0 || source.isToolCall === true) return excerptOf(entry, this.#query, lengthMax);
     return excerptOfPassages(shown, findings, lengthMax);
   }
 
   /** An entry that was found by meaning stands for the messages of its gist. */
-  #takeGist(
-    contextId: string,
-    findings: Findings,
-    source: FrameworkEntry,
-    lengthMax: number,
-  ): string | undefined {
-    const scope = scopeOf(contextId, source);
+  #takeGist(scope: string, findings: Findings, lengthMax: number): string | undefined {
     const gist = gistPassages(findings.text);
     const texts = gist.filter(({ text }) => text !== "");
     const isShown = (passage: Passage): boolean =>
-      passage.message.mayRepeat && this.#messages.has(scope, passage, source.conversation);
+      passage.message.mayRepeat && this.#messages.has(scope, passage);
     if (texts.length > 0 && texts.every(isShown)) return undefined;
-    for (const passage of texts) this.#messages.add(scope, passage, source.conversation);
+    for (const passage of texts) this.#messages.add(scope, passage);
     return excerptOfPassages(gist, undefined, lengthMax);
   }
 
@@ -89,9 +74,10 @@ export class Repeats {
   }
 }
 
-/** Each trace is a context of its own, so copies are looked for in all traces with the same prefix. */
-function scopeOf(contextId: string, { framework }: FrameworkEntry): string {
-  return framework === "telemetry" ? contextId.replace(/(?<=traces\/)[\da-f]{32}$/, "") : contextId;
+/** True for a message in LangGraph's saved state, in the history of a span, or in a note of Claude's. */
+function isCopy({ key }: Entry, framework: string, message: PassageMessage | undefined): boolean {
+  if (framework === "langgraph") return !key.startsWith("write:");
+  return (framework === "claude" || key === "span") && message?.id === "";
 }
 
 /** Returns the message with the most different query words; of equal ones the last, which the entry has added. */

@@ -1,34 +1,24 @@
 import type { Passage } from "./passage-writer.ts";
 
-interface Showing {
-  messageId: string;
-  conversation: string | undefined;
-}
-
-/** The passages that hits have shown. Equal texts are one message, unless their ids or conversations differ. */
+/** The passages that hits have shown. Equal texts are one message, unless their ids or scopes differ. */
 export class ShownMessages {
-  readonly #showings = new Map<string, Showing[]>();
+  readonly #showings = new Map<string, { messageId: string }[]>();
 
   /** A passage that was shown without an id takes the first id that it is seen with, and is then no copy of other messages. */
-  has(scope: string, passage: Passage, conversation: string | undefined): boolean {
+  has(scope: string, passage: Passage): boolean {
     const { id } = passage.message;
-    const showings = (this.#showings.get(keyOf(scope, passage)) ?? []).filter(
-      (showing) => conversation === undefined || (showing.conversation ?? conversation) === conversation,
-    );
+    const showings = this.#showings.get(keyOf(scope, passage)) ?? [];
     const same =
       showings.find(({ messageId }) => id === "" || messageId === id) ??
       showings.find(({ messageId }) => messageId === "");
     if (same === undefined) return false;
     same.messageId ||= id;
-    same.conversation ??= conversation;
     return true;
   }
 
-  add(scope: string, passage: Passage, conversation: string | undefined): void {
-    if (this.has(scope, passage, conversation)) return;
-    this.#showings
-      .getOrInsert(keyOf(scope, passage), [])
-      .push({ messageId: passage.message.id, conversation });
+  add(scope: string, passage: Passage): void {
+    if (this.has(scope, passage)) return;
+    this.#showings.getOrInsert(keyOf(scope, passage), []).push({ messageId: passage.message.id });
   }
 }
 

@@ -18,7 +18,7 @@ const lengthMax = 200;
 /** The newest entry is read alone, because it usually has text. */
 const readSizes = [1, 15] as const;
 /** Payloads that one preview decodes. A larger entry is passed over. */
-const decodedBytesMax = 512 * 1024;
+export const decodedBytesMax = 512 * 1024;
 
 /** Returns the text of the newest entry that has any; else the newest key; else nothing. Rejects with LedgerError. */
 export async function previewOf(reader: Pick<HitReader, "beside">, contextId: string): Promise<string> {

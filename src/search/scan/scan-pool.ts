@@ -41,8 +41,8 @@ export interface ScanSlot extends Disposable {
 }
 
 /** An append needs several turns of the event loop, and waits for one slice in each. */
-const sliceMs = 1;
-const silenceMs = 1000;
+export const sliceMs = 1;
+export const silenceMs = 1000;
 
 export class ScanPool {
   readonly #clock: ScanClock;

@@ -1,7 +1,7 @@
 import {
   entryTag,
+  fieldSize,
   varintHalvesSize,
-  varintSize,
   writeVarint,
   writeVarintHalves,
 } from "../../core/entry-wire.ts";
@@ -37,7 +37,7 @@ export function writeWire(wire: Uint8Array, id: Uint8Array, block: Uint8Array, p
     const valueAt = pairAt + 4 + nameBytes;
     const valueBytes = readU32(block, valueAt);
     wire[at] = entryTag.metadata;
-    at = writeVarint(wire, at + 1, textFieldBytes(nameBytes) + textFieldBytes(valueBytes));
+    at = writeVarint(wire, at + 1, fieldSize(nameBytes) + fieldSize(valueBytes));
     at = writeField(wire, at, entryTag.metadataName, block, pairAt + 4, nameBytes);
     at = writeField(wire, at, entryTag.metadataValue, block, valueAt + 4, valueBytes);
     pairAt = valueAt + 4 + valueBytes;
@@ -48,14 +48,14 @@ export function writeWire(wire: Uint8Array, id: Uint8Array, block: Uint8Array, p
 export function wireBytes(idBytes: number, block: Uint8Array, places: EntryPlaces): number {
   const { keyBytes, numbersAt, metadataAt, metadataCount, payload } = places;
   let bytes =
-    textFieldBytes(idBytes) + numberFieldBytes(block, numbersAt) + numberFieldBytes(block, numbersAt + 8);
-  if (keyBytes > 0) bytes += textFieldBytes(keyBytes);
-  if (payload.length > 0) bytes += textFieldBytes(payload.length);
+    fieldSize(idBytes) + numberFieldBytes(block, numbersAt) + numberFieldBytes(block, numbersAt + 8);
+  if (keyBytes > 0) bytes += fieldSize(keyBytes);
+  if (payload.length > 0) bytes += fieldSize(payload.length);
   let pairAt = metadataAt;
   for (let pair = 0; pair < metadataCount; pair += 1) {
     const nameBytes = readU32(block, pairAt);
     const valueBytes = readU32(block, pairAt + 4 + nameBytes);
-    bytes += textFieldBytes(textFieldBytes(nameBytes) + textFieldBytes(valueBytes));
+    bytes += fieldSize(fieldSize(nameBytes) + fieldSize(valueBytes));
     pairAt += 8 + nameBytes + valueBytes;
   }
   return isZero(block, numbersAt + 16) ? bytes : bytes + numberFieldBytes(block, numbersAt + 16);
@@ -63,11 +63,6 @@ export function wireBytes(idBytes: number, block: Uint8Array, places: EntryPlace
 
 function isZero(block: Uint8Array, numberAt: number): boolean {
   return readU32(block, numberAt) === 0 && readI32(block, numberAt + 4) === 0;
-}
-
-/** Tag, length and content. */
-function textFieldBytes(bytes: number): number {
-  return 1 + varintSize(bytes) + bytes;
 }
 
 function numberFieldBytes(block: Uint8Array, numberAt: number): number {

@@ -5,7 +5,7 @@
  */
 
 import type { Database, Statement } from "bun:sqlite";
-import { compareRecent, type RecentPosition } from "../../core/recent-position.ts";
+import { compareRecent, positionOf } from "../../core/recent-position.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import { type LastChangedRange, nodeLogId, type StoredContext } from "../../ledger/store-port.ts";
 import { endOfPrefix } from "../end-of-prefix.ts";
@@ -102,15 +102,11 @@ export class LastChanged {
 function newest(contexts: readonly StoredContext[], range: LastChangedRange): StoredContext[] {
   const byId = new Map(contexts.map((context) => [context.contextId, context]));
   const inRange = [...byId.values()].filter((context) => isInRange(context, range));
-  return inRange.sort((a, b) => compareRecent(placeOf(a), placeOf(b))).slice(0, range.limit);
+  return inRange.sort((a, b) => compareRecent(positionOf(a), positionOf(b))).slice(0, range.limit);
 }
 
 function isInRange(context: StoredContext, { prefix, before }: LastChangedRange): boolean {
   const { contextId } = context;
   if (contextId === nodeLogId || !contextId.startsWith(prefix)) return false;
-  return before === undefined || compareRecent(placeOf(context), before) > 0;
-}
-
-function placeOf({ contextId, head }: StoredContext): RecentPosition {
-  return { appendedAtNs: head.appendedAtNs, contextId };
+  return before === undefined || compareRecent(positionOf(context), before) > 0;
 }

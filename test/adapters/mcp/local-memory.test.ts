@@ -130,6 +130,20 @@ test("bad lines are refused, all is answered before the end, and commands and th
   expect(await callTool({ url: user.url(), token: await user.token() }, "recall")).toContain("piped");
 });
 
+test("hints name commands that run on the memory too", async () => {
+  await using user = newUser();
+  const said = async (...args: string[]): Promise<string> =>
+    (await runExecutable(["memory", ...args], user)).stderr;
+  expect(await said("conversations")).toContain(
+    'there is no conversation yet; "converge-ledger memory ls" lists',
+  );
+  expect(await said("conversations", "--failed", "--json")).toContain(
+    'no conversation matches; \\"converge-ledger memory ls',
+  );
+  expect(await said("append", "notes")).toContain("converge-ledger memory append CTX KEY");
+  expect(await said("show", "t1")).toContain('"converge-ledger memory conversations"');
+});
+
 test("memory.toml gives the memory an embedding endpoint, also for a host that takes over", async () => {
   await using user = newUser();
   using mock = startMockEndpoint();

@@ -26,7 +26,10 @@ async function expectMemory(host: Host): Promise<void> {
 test("the executable prints its own path, and creates nothing", async () => {
   using home = temporaryDirectory();
   const { stdout, stderr, code } = await print(home.path, []);
-  expect({ stderr, code, files: readdirSync(home.path) }).toEqual({ stderr: "", code: 0, files: [] });
+  expect({ code, files: readdirSync(home.path) }).toEqual({ code: 0, files: [] });
+  expect(stderr).toMatch(
+    /docs\/mcp\.md.*\n {2}claude mcp add --scope user ledger -- .*converge-ledger'? mcp\n$/,
+  );
   expect(serverOf(stdout)).toEqual({ command: realpathSync(await builtExecutable()), args: ["mcp"] });
   await using host = await connectAsPrinted(stdout, home.path);
   await expectMemory(host);
@@ -87,7 +90,7 @@ describe("with a shared server", () => {
         flags,
         source === "the environment" ? variables : {},
       );
-      expect(stderr).toBe("");
+      expect(stderr).toMatch(/^add this .*\n {2}claude mcp add .*\n$/);
       const path = realpathSync(folder.path);
       const kept =
         source === "a file"

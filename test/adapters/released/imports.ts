@@ -25,7 +25,7 @@ const dumped = (sequence: number): object => ({
 const jsonLines = (...records: object[]): string[] => records.map((record) => JSON.stringify(record));
 
 /** The lines of a file of each shape, by its name. The last line is added later. */
-const files = {
+const firstFiles = {
   "imported-records.jsonl": jsonLines(
     { id: "a", time: 1_700_000_000 },
     { id: "a", time: 1_700_000_000 },
@@ -47,12 +47,38 @@ const files = {
   "imported-dump.jsonl": jsonLines(dumped(1), dumped(2)),
 };
 
-async function importFiles({ executable, url }: Setup, { isGrown }: { isGrown: boolean }): Promise<void> {
+const chatGptNode = (id: string, parent: string | null, role: string): [string, object] => [
+  id,
+  { id, parent, message: { id, author: { role }, content: { content_type: "text", parts: [id] } } },
+];
+const chatGptChat = (updated: number, ...nodes: [string, object][]): object => ({
+  id: "exported",
+  update_time: updated,
+  mapping: Object.fromEntries(nodes),
+  current_node: nodes.at(-1)?.[0],
+});
+const [question, answer] = [chatGptNode("Hi", null, "user"), chatGptNode("Hello", "Hi", "assistant")];
+const shareGptChat = (id: string): object => ({ id, conversations: [{ from: "human", value: "Hi" }] });
+
+const chatExports = {
+  "exported-chatgpt.jsonl": jsonLines(
+    chatGptChat(1_700_000_000, question, answer),
+    chatGptChat(1_700_000_001, question, answer, chatGptNode("Welcome", "Hi", "assistant")),
+  ),
+  "exported-sharegpt.jsonl": jsonLines(shareGptChat("shared-1"), shareGptChat("shared-2")),
+};
+
+type Files = Readonly<Record<string, readonly string[]>>;
+
+async function importFiles(
+  { executable, url }: Setup,
+  { isGrown, files = firstFiles, flags = [] }: { isGrown: boolean; files?: Files; flags?: readonly string[] },
+): Promise<void> {
   using folder = temporaryDirectory();
   for (const [name, lines] of Object.entries(files)) {
     const path = `${folder.path}/${name}`;
     await Bun.write(path, `${(isGrown ? lines : lines.slice(0, -1)).join("\n")}\n`);
-    await outputOf([executable, "import", path, "--source", name, "--url", url]);
+    await outputOf([executable, "import", path, "--source", name, "--url", url, ...flags]);
   }
 }
 
@@ -63,4 +89,14 @@ export const importedFiles: Scenario = {
     Promise.all(["imported", "chats/", "claude/-garden/"].map((prefix) => storedEntries(client, prefix))),
   retry: (setup) => importFiles(setup, { isGrown: false }),
   resume: (setup) => importFiles(setup, { isGrown: true }),
+};
+
+const exported = { files: chatExports, flags: ["--prefix", "exported/"] };
+
+export const importedChats: Scenario = {
+  since: "0.4.0",
+  write: (setup) => importFiles(setup, { ...exported, isGrown: false }),
+  read: ({ client }) => storedEntries(client, "exported/"),
+  retry: (setup) => importFiles(setup, { ...exported, isGrown: false }),
+  resume: (setup) => importFiles(setup, { ...exported, isGrown: true }),
 };

@@ -68,3 +68,23 @@ export const storeItems: Scenario = {
     await byMeaning.put([setup.writer, "meaning"], "hhhg", { text: "cccd" });
   },
 };
+
+const centuryMinutes = 100 * 365 * 24 * 60;
+
+export const expiringItems: Scenario = {
+  since: "0.4.0",
+  async write(setup) {
+    const { byWords } = await storesOf(setup);
+    await byWords.put(["expiring"], "brief", { text: "is wet" }, undefined, { ttl: 0.0001 });
+    await byWords.put(["expiring"], "lasting", { text: "is green" }, undefined, { ttl: centuryMinutes });
+    await Bun.sleep(20);
+  },
+  async read(setup) {
+    const { byWords } = await storesOf(setup);
+    return (await byWords.search(["expiring"])).map(summaryOf);
+  },
+  async resume(setup) {
+    const { byWords } = await storesOf(setup);
+    await byWords.put(["expiring"], "brief", { text: "is dry" }, undefined, { ttl: centuryMinutes });
+  },
+};

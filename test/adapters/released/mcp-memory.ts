@@ -18,3 +18,30 @@ export const mcpMemory: Scenario = {
     await callTool(setup, "remember", { text: "Moss likes rain" });
   },
 };
+
+const context = "corrected";
+
+async function correct(setup: Setup): Promise<void> {
+  const notes = [
+    { text: "The fern is in the hall" },
+    { text: "The fern is in the shed", replaces: [`${context}@1`] },
+    { text: "The moss is in a pot" },
+    { text: "The moss is gone", replaces: [`${context}@3`], retire: true },
+  ];
+  for (const [at, note] of notes.entries())
+    await callTool(setup, "remember", { context, ...note, idempotency_key: String(at) });
+}
+
+export const correctedMemory: Scenario = {
+  since: "0.4.0",
+  write: correct,
+  async read(setup) {
+    const answer = await callTool(setup, "recall", { context });
+    const { entries } = JSON.parse(answer) as { entries: Record<string, unknown>[] };
+    return entries.map((entry) => ["ref", "text", "replaced_by", "retired_by"].map((field) => entry[field]));
+  },
+  retry: correct,
+  async resume(setup) {
+    await callTool(setup, "remember", { context, text: "The fern is outside", replaces: [`${context}@2`] });
+  },
+};

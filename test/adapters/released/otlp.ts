@@ -54,3 +54,25 @@ export const otlpRecords: Scenario = {
     }
   },
 };
+
+const tracersPrefix = "tracers/";
+
+/** Each span names its thread only in the way of its tracer. */
+async function exportThreads(setup: Setup, digits: readonly [string, string]): Promise<void> {
+  const named = [
+    { "langsmith.span.kind": "chain", "langsmith.metadata.thread_id": "smith" },
+    { "langfuse.observation.type": "span", "langfuse.observation.metadata.thread_id": "fuse" },
+  ];
+  const spans = named.map((each, at) =>
+    span((digits[at] ?? "").repeat(32), "turn", { spanId: "b7ad6b7169203331", ...attributes(each) }),
+  );
+  await send(setup, "traces", spansOf("gardener", spans), { "ledger-prefix": tracersPrefix });
+}
+
+export const tracersThreads: Scenario = {
+  since: "0.4.0",
+  write: (setup) => exportThreads(setup, ["2", "3"]),
+  read: ({ client }) => storedEntries(client, tracersPrefix),
+  retry: (setup) => exportThreads(setup, ["2", "3"]),
+  resume: (setup) => exportThreads(setup, ["4", "5"]),
+};

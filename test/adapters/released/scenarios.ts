@@ -1,12 +1,13 @@
 import { answerStreams, continuedMessages } from "./ai-sdk.ts";
 import { claudeTranscripts } from "./claude-agent.ts";
-import { importedFiles } from "./imports.ts";
-import { storeItems } from "./langgraph-store.ts";
+import { hookedTranscripts } from "./hook.ts";
+import { importedChats, importedFiles } from "./imports.ts";
+import { expiringItems, storeItems } from "./langgraph-store.ts";
 import { prunedThreads, threads, unfinishedSteps } from "./langgraph-threads.ts";
 import { checkpointValues } from "./langgraph-values.ts";
-import { mcpMemory } from "./mcp-memory.ts";
+import { correctedMemory, mcpMemory } from "./mcp-memory.ts";
 import { openaiSessions } from "./openai-agents.ts";
-import { otlpRecords } from "./otlp.ts";
+import { otlpRecords, tracersThreads } from "./otlp.ts";
 import type { Scenario } from "./scenario.ts";
 import { splitValues } from "./split-values.ts";
 
@@ -25,4 +26,9 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   "OTLP records": otlpRecords,
   "MCP memory": mcpMemory,
   "imported files": importedFiles,
+  "imported exports of chats": importedChats,
+  "transcripts of coding agents": hookedTranscripts,
+  "threads of LangSmith and Langfuse": tracersThreads,
+  "corrected memories": correctedMemory,
+  "LangGraph store with TTLs": expiringItems,
 };

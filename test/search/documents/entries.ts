@@ -31,14 +31,10 @@ export function selectionOf(given: Partial<Selection>): Selection {
 }
 
 /** Returns the excerpts of a search whose candidates come in this order. */
-export function hitsOf(
-  text: string,
-  entries: readonly Entry[],
-  contextOf: (entry: Entry) => string = () => "context",
-): string[] {
+export function hitsOf(text: string, entries: readonly Entry[]): string[] {
   const matcher = new Matcher(selectionOf({ text }));
   const repeats = new Repeats(matcher.query);
   return entries.flatMap((entry) =>
-    matcher.matches(entry) ? (repeats.take(contextOf(entry), entry, 200) ?? []) : [],
+    matcher.matches(entry) ? (repeats.take("context", entry, 200) ?? []) : [],
   );
 }

@@ -5,11 +5,9 @@ import { entryWith, hitsOf } from "./entries.ts";
 const inBothOrders = (text: string, entries: readonly Entry[]): number[] =>
   [entries, entries.toReversed()].map((order) => hitsOf(text, order).length);
 
-test("equal plain entries stay apart, and the parts of a value are one hit", () => {
+test("equal plain entries stay apart", () => {
   const plain = entryWith({ role: "user", content: "tea" }, "message");
   expect(hitsOf("tea", [plain, plain])).toHaveLength(2);
-  const parts = ["parts:a", "parts:a", "parts:b"].map((key) => entryWith("tea", key, { part: "1" }));
-  expect(hitsOf("tea", parts)).toHaveLength(2);
 });
 
 test("an answer of the AI SDK is one hit, though its words are cut into deltas", () => {

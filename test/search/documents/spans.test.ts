@@ -9,8 +9,6 @@ import { fieldValues } from "../../../src/search/documents/matcher.ts";
 import { entryWith, hitsOf } from "./entries.ts";
 import recorded from "./recorded-spans.json";
 
-const traceOf = (entry: Entry): string => `otel/traces/${fieldValues(entry, "json.traceId").join("")}`;
-
 describe.each(Object.entries<readonly object[]>(recorded))("%s", (name, spans) => {
   const entries = spans.map((span) => entryWith(span, "span"));
   const values = (field: string, among = entries): string[] =>
@@ -39,12 +37,12 @@ describe.each(Object.entries<readonly object[]>(recorded))("%s", (name, spans) =
 
   test("each message is found once, and the resource not at all", () => {
     for (const order of [entries, entries.toReversed()]) {
-      expect(hitsOf("overdue paid zoe", order, traceOf).toSorted()).toEqual(
+      expect(hitsOf("overdue paid zoe", order).toSorted()).toEqual(
         ["Is invoice 4711 paid?", "It is overdue since March.", "Then send a reminder to Zoë"].map((text) =>
           expect.stringContaining(text),
         ),
       );
-      expect(hitsOf("bookkeeper", order, traceOf)).toHaveLength(1);
+      expect(hitsOf("bookkeeper", order)).toHaveLength(1);
     }
     expect(hitsOf("service tokens assistant", entries)).toEqual([]);
   });
@@ -54,7 +52,7 @@ test("equal questions in two traces, and equal spans of other work, stay apart",
   const span = (digit: string, attributes: object): Entry =>
     entryWith({ traceId: digit.repeat(32), name: "work", attributes, resource: {}, scope: {} }, "span");
   const asked = ["1", "2"].map((digit) => span(digit, { "input.value": "a refund please" }));
-  expect(hitsOf("refund", asked, traceOf)).toHaveLength(2);
+  expect(hitsOf("refund", asked)).toHaveLength(2);
   const fetched = ["1", "1"].map((digit) => span(digit, { "url.path": "/refund" }));
-  expect(hitsOf("refund", fetched, traceOf)).toHaveLength(2);
+  expect(hitsOf("refund", fetched)).toHaveLength(2);
 });

@@ -1,4 +1,4 @@
-"""Entries that record an erasure. docs/erasure.md describes them."""
+"""Entries that record an erasure. docs/erasure-reference.md describes them."""
 
 import json
 import re

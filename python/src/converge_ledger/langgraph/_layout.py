@@ -1,4 +1,4 @@
-"""The keys of a thread's context, and how a serialized value becomes an entry. See docs/langgraph.md."""
+"""The keys of a thread's context, and how a serialized value becomes an entry. See docs/adapter-layouts.md."""
 
 from __future__ import annotations
 

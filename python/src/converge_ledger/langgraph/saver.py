@@ -44,7 +44,7 @@ ThreadId = str | int | UUID
 
 class LedgerSaver(BaseCheckpointSaver[Any]):
     """
-    Stores each thread of a graph in one context, for `invoke` and `ainvoke` alike. See docs/langgraph-python.md.
+    Stores each thread of a graph in one context, for `invoke` and `ainvoke` alike. See docs/langgraph.md.
 
     `types` are the classes whose own code, such as `__post_init__`, may run on stored data. The classes of their
     fields count too. Other Pydantic models, dataclasses and enums are restored without running their code.

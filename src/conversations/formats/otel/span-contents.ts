@@ -87,7 +87,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   };
 }
 
-function eventOf(event: JsonObject): SpanEvent {
+export function eventOf(event: JsonObject): SpanEvent {
   const attributes = objectAt(event, "attributes");
   const name = scalarText(event["name"] ?? event["eventName"] ?? attributes["event.name"]) ?? "";
   return { name, attributes, body: event["body"] };

@@ -5,7 +5,6 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { conversationOf } from "../../../core/span-conversation.ts";
 import {
   isJsonObject,
   type JsonObject,
@@ -16,6 +15,7 @@ import {
 import { spanKindOf } from "../../../search/documents/span-fields.ts";
 import { telemetryRecordOf } from "../../../search/documents/telemetry-record.ts";
 import type { Content, FrameworkEntry } from "../words.ts";
+import { eventOf } from "./span-contents.ts";
 
 /** Attributes of instrumentations that describe the call, not its subject. They can be filtered by. */
 const settings = new RegExp(
@@ -43,11 +43,9 @@ const messageMember =
 export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   const found = telemetryRecordOf(entry);
   if (found === undefined) return undefined;
-  const { record, attributes, resourceAttributes } = found;
+  const { record, attributes } = found;
   const messageId = scalarText(record["traceId"]) ?? "";
-  const isMessageEvent = (scalarText(record["eventName"] ?? attributes["event.name"]) ?? "").startsWith(
-    "gen_ai.",
-  );
+  const isMessageEvent = eventOf(record).name.startsWith("gen_ai.");
   const events = Array.isArray(record["events"]) ? record["events"].filter(isJsonObject) : [];
   const kind = spanKindOf(attributes);
   const contents: Content[] = [
@@ -59,12 +57,7 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
     ...events.flatMap((event) => eventContents(event, messageId)),
     ...["traceId", "spanId"].map((name) => ({ value: { id: record[name] }, messageId, isUnique: true })),
   ];
-  return {
-    framework: "telemetry",
-    contents,
-    conversation: conversationOf(attributes, resourceAttributes),
-    isToolCall: kind === "tool",
-  };
+  return { framework: "telemetry", contents, isToolCall: kind === "tool" };
 }
 
 function eventContents(event: JsonObject, messageId: string): Content[] {

@@ -1,6 +1,6 @@
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
 import { LedgerError } from "../../../core/errors.ts";
-import { withoutControls } from "../../../core/utf8.ts";
+import { safeJson, withoutControls } from "../../../core/utf8.ts";
 import { readableLine } from "../../../json-lines/readable-line.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
 import type { StoredEntry } from "../../../ledger/store-port.ts";
@@ -53,10 +53,6 @@ export function problem(thrown: unknown): Response {
   return new Response(`${withoutControls(text)}\n`, { status, headers });
 }
 
-export function jsonText(value: unknown): string {
-  return withoutControls(JSON.stringify(value));
-}
-
 /** `next` is the path of the next page. */
 export function jsonHeaders(next?: string): Record<string, string> {
   const headers = { "content-type": "application/json", "cache-control": "no-store" };
@@ -65,7 +61,7 @@ export function jsonHeaders(next?: string): Record<string, string> {
 
 /** Answers with JSON that ends a line of a terminal too. */
 export function jsonAnswer(body: unknown, status = 200): Response {
-  return new Response(`${jsonText(body)}\n`, { status, headers: jsonHeaders() });
+  return new Response(`${safeJson(body)}\n`, { status, headers: jsonHeaders() });
 }
 
 /** Describes a route's answer in JSON. */

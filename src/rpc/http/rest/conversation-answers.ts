@@ -2,11 +2,11 @@ import { readable, readableTranscript } from "../../../client/conversations.ts";
 import { listConversations } from "../../../conversations/list.ts";
 import { streamConversation } from "../../../conversations/scan-reader.ts";
 import { parsePageToken } from "../../../core/recent-position.ts";
-import { encodeUtf8 } from "../../../core/utf8.ts";
+import { encodeUtf8, safeJson } from "../../../core/utf8.ts";
 import type { ReadConversationResponse } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
-import { jsonAnswer, jsonHeaders, jsonText } from "./answers.ts";
+import { jsonAnswer, jsonHeaders } from "./answers.ts";
 import { wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
@@ -56,8 +56,8 @@ async function* pieces(
 ): AsyncGenerator<Uint8Array, void> {
   try {
     // The messages are the last field.
-    yield encodeUtf8(jsonText(readableTranscript([first])).slice(0, -"]}".length));
-    for await (const { messages } of rest) yield encodeUtf8(`,${jsonText(readable(messages)).slice(1, -1)}`);
+    yield encodeUtf8(safeJson(readableTranscript([first])).slice(0, -"]}".length));
+    for await (const { messages } of rest) yield encodeUtf8(`,${safeJson(readable(messages)).slice(1, -1)}`);
     yield encodeUtf8("]}\n");
   } finally {
     await rest.return();

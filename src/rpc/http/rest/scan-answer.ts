@@ -1,5 +1,5 @@
 import { countsJson, countsOf } from "../../../core/counts.ts";
-import { encodeUtf8, withoutControls } from "../../../core/utf8.ts";
+import { encodeUtf8, safeJson, withoutControls } from "../../../core/utf8.ts";
 import { readableLine } from "../../../json-lines/readable-line.ts";
 import { latestEntries } from "../../../latest/latest.ts";
 import { filtersForColumns } from "../../../search/documents/step-fields.ts";
@@ -9,7 +9,7 @@ import { csvFormat, type EntryFormat, jsonLinesFormat } from "../../../search/sc
 import { type ScanBatch, scanEntries } from "../../../search/scan/scan.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import { streamOf } from "../../large/in-pieces.ts";
-import { jsonHeaders, jsonText } from "./answers.ts";
+import { jsonHeaders } from "./answers.ts";
 import { listValues, nextPathOf, wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { readSelection } from "./selection-parameters.ts";
@@ -34,7 +34,7 @@ export async function answerLatest({ query, ledger, scanCall, path }: Asked): Pr
   const lines = entries.map(({ contextId, entry, contentHash }) =>
     readableLine(entry, contentHash, contextId, !withoutPayloads),
   );
-  const body = `{"entries":[${lines.join(",")}],${jsonText({ gaps, next }).slice(1)}\n`;
+  const body = `{"entries":[${lines.join(",")}],${safeJson({ gaps, next }).slice(1)}\n`;
   return new Response(body, { headers: jsonHeaders(next) });
 }
 

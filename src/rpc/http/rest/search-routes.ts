@@ -8,12 +8,13 @@ import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
 import type { FoundEntry, Hit } from "../../../search/search-port.ts";
-import { answersJson, entryJson, jsonHeaders, jsonText } from "./answers.ts";
+import { answersJson, entryJson, jsonHeaders } from "./answers.ts";
 import { readBodyParameters } from "./body-parameters.ts";
 import { flag, type QueryParameter, type QueryValues, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
 import { readSelection, selectionParameters } from "./selection-parameters.ts";
 import { readVector, vectorParameters, withShortVector } from "./vector-parameters.ts";
+import { safeJson } from "../../../core/utf8.ts";
 
 const searchParameters: readonly QueryParameter[] = [
   ...selectionParameters,
@@ -123,5 +124,5 @@ function foundMembers({ entry, stored, excerpt, isShortened }: FoundEntry): stri
 
 /** Returns the JSON of an object without its braces. */
 function membersOf(value: object): string {
-  return jsonText(value).slice(1, -1);
+  return safeJson(value).slice(1, -1);
 }

@@ -9,9 +9,10 @@ import { readableMark } from "../../../core/erasure.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
-import { answersJson, jsonHeaders, jsonText } from "./answers.ts";
+import { answersJson, jsonHeaders } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
+import { safeJson } from "../../../core/utf8.ts";
 
 const parameters: readonly QueryParameter[] = [
   {
@@ -76,8 +77,8 @@ async function walk(asked: Asked, effects: boolean): Promise<Response> {
     },
     request.signal,
   );
-  const lines = entries.map((entry) => jsonText(readableEntry(entry))).join(",\n");
-  const rest = jsonText({ complete: gaps.length === 0, gaps, depth, limit });
+  const lines = entries.map((entry) => safeJson(readableEntry(entry))).join(",\n");
+  const rest = safeJson({ complete: gaps.length === 0, gaps, depth, limit });
   return new Response(`{"entries":[\n${lines}\n],${rest.slice(1)}\n`, { headers: jsonHeaders() });
 }
 
