@@ -95,8 +95,9 @@ export class EntryEmbedder {
   async #piecesOf(entries: readonly LedgerEntry[]): Promise<string[][]> {
     const pause = timeSlices(this.#parts.clock);
     const pieces: string[][] = [];
-    for (const entry of entries) {
-      pieces.push(piecesOf(textOf(entry)));
+    for (const { wire } of entries) {
+      // A damaged entry that cannot be decoded has no text.
+      pieces.push(piecesOf(unlessThrown(() => gistOf(decodeEntry(wire), piecesLengthMax)) ?? ""));
       await pause();
     }
     return pieces;
@@ -176,9 +177,4 @@ export class EntryEmbedder {
 
 function isRateLimit(error: unknown): error is EndpointError {
   return error instanceof EndpointError && error.failure === "rate-limit";
-}
-
-/** A damaged entry that cannot be decoded has no text. */
-function textOf({ wire }: LedgerEntry): string {
-  return unlessThrown(() => gistOf(decodeEntry(wire), piecesLengthMax)) ?? "";
 }

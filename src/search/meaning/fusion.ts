@@ -5,6 +5,7 @@
  * @module
  */
 
+import { referenceText } from "../../core/causes.ts";
 import { type Candidate, compareCandidates } from "../index-port.ts";
 
 /** Of the best similarity, where the best score by words has 1. */
@@ -27,20 +28,21 @@ export function fused(
   near: boolean,
 ): Candidate[] {
   // A long entry is ranked once for each piece, and its best piece counts.
-  const similar = [...new Map(byMeaning.toReversed().map((each) => [nameOf(each), each])).values()];
+  const similar = [...new Map(byMeaning.toReversed().map((each) => [referenceText(each), each])).values()];
   // Squared, so that the many entries that are a little similar add little.
-  const own = new Map(similar.map((each) => [nameOf(each), (each.score - floor) ** 2]));
-  const similarityOf = (candidate: Candidate): number =>
+  const own = new Map(similar.map((each) => [referenceText(each), (each.score - floor) ** 2]));
+  const similarityOf = ({ contextId, sequence }: Candidate): number =>
     (near ? neighbourShares : []).reduce(
-      (sum, [distance, share]) => sum + share * (own.get(nameOf(candidate, distance)) ?? 0),
-      own.get(nameOf(candidate)) ?? 0,
+      (sum, [distance, share]) =>
+        sum + share * (own.get(referenceText({ contextId, sequence: sequence + distance })) ?? 0),
+      own.get(referenceText({ contextId, sequence })) ?? 0,
     );
   const bestWords = byWords[0]?.score ?? 1;
-  const named = new Set(byWords.map((each) => nameOf(each)));
+  const named = new Set(byWords.map((each) => referenceText(each)));
   const all: Candidate[] = [
     ...byWords.map((each) => ({ ...each, score: each.score / bestWords })),
     ...similar
-      .filter((each) => !named.has(nameOf(each)))
+      .filter((each) => !named.has(referenceText(each)))
       .map((each) => ({ ...each, score: 0, isByMeaning: true })),
   ];
   const similarities = all.map(similarityOf);
@@ -51,8 +53,4 @@ export function fused(
       score: each.score + meaningWeight * ((similarities[at] ?? 0) / bestSimilarity),
     }))
     .sort(compareCandidates);
-}
-
-function nameOf({ contextId, sequence }: Candidate, distance: number = 0): string {
-  return `${sequence + distance} ${contextId}`;
 }

@@ -24,8 +24,6 @@ import { changedContexts } from "./changed-contexts.ts";
 import { Gaps, gapsRemedy } from "./gaps.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 
-export type { ReadEntry };
-
 export type ScannedLedger = Pick<LedgerApi, "get" | "list" | "listRecent" | "describe">;
 
 /** The unread entries of a context. */

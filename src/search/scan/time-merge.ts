@@ -8,13 +8,13 @@
 
 import type { Entry } from "../../core/entry.ts";
 import { RowHeap } from "../../core/row-heap.ts";
+import type { ReadEntry } from "../search-port.ts";
 import type { CursorTable } from "./cursor-table.ts";
 import {
   lanes,
   type Page,
   pageBytesMax,
   pageEntriesMax,
-  type ReadEntry,
   type SelectionReader,
   type Unread,
 } from "./selection-reader.ts";
