@@ -18,6 +18,12 @@ export interface CandidateSource {
 const firstCountMin = 32;
 const growth = 8;
 const postponedShare = 0.25;
+/** After so many bytes of postponed entries, all are due. An entry counts as at least `postponedBytesMin`. */
+const postponedBytesMax = 2 ** 20;
+const postponedBytesMin = 2048;
+/** Of equal scores a postponed candidate is first, however many others the index has named so far. */
+const byRank = (a: Candidate, b: Candidate): number =>
+  b.score - a.score || Number(b.isPostponed ?? false) - Number(a.isPostponed ?? false);
 
 /** The candidates of one ranking. `wanted` is the number of hits that the searcher needs. */
 export function rankingSource(
@@ -46,6 +52,7 @@ export class Candidates {
   #waiting: Candidate[] = [];
   #asked = 0;
   #hasAll = false;
+  #postponedBytes = 0;
 
   constructor(source: CandidateSource) {
     this.#source = source;
@@ -68,10 +75,14 @@ export class Candidates {
     this.last = this.#waiting.shift() ?? this.last;
   }
 
-  /** The candidate comes again with a lower score. */
-  postpone(candidate: Candidate): undefined {
-    const later = { ...candidate, score: candidate.score * postponedShare, isPostponed: true };
-    this.#waiting.splice(this.#waiting.findLastIndex(({ score }) => score >= later.score) + 1, 0, later);
+  /** The candidate comes again with a lower score. Now and then all are due, or a search among copies would end without a hit. */
+  postpone({ score, ...place }: Candidate, bytes: number): undefined {
+    this.#waiting.push({ ...place, score: score * postponedShare, isPostponed: true });
+    if ((this.#postponedBytes += Math.max(bytes, postponedBytesMin)) > postponedBytesMax) {
+      this.#waiting = this.#waiting.map((each) => (each.isPostponed ? { ...each, score } : each));
+      this.#postponedBytes = 0;
+    }
+    this.#waiting.sort(byRank);
   }
 
   async #ask(signal: AbortSignal): Promise<void> {
@@ -79,7 +90,7 @@ export class Candidates {
     const { candidates, gaps, hasAll } = await this.#source.find(limit, signal);
     for (const gap of gaps) this.gaps.add(gap);
     const added = candidates.filter((candidate) => this.#isNew(candidate));
-    this.#waiting = [...added, ...this.#waiting].sort((a, b) => b.score - a.score);
+    this.#waiting = [...added, ...this.#waiting].sort(byRank);
     this.#hasAll = hasAll;
     this.#asked = limit;
   }

@@ -6,6 +6,7 @@
 
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
+import { conversationOf } from "../core/span-conversation.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { AnswerRoom } from "./answer-room.ts";
@@ -19,6 +20,7 @@ import { isSearchable } from "./documents/searchable.ts";
 import { Repeats } from "./documents/repeats.ts";
 import { isPart } from "./documents/split-values.ts";
 import { isAboutSteps } from "./documents/step-fields.ts";
+import { telemetryRecordOf } from "./documents/telemetry-record.ts";
 import { filterGroups } from "./documents/terms.ts";
 import { isNegated } from "./documents/value-test.ts";
 import { HitReader } from "./hit-reader.ts";
@@ -142,7 +144,7 @@ export class SearchRun {
     if (vector === undefined || !this.#hasWords) return rankingSource(index, query, wanted);
     const ranking: Ranking = { kind: "vector", vector };
     const byMeaning = embeds
-      ? { ...query, ranking, inEmbeddings: true, required: this.#filterGroups() }
+      ? { ...query, ranking, inEmbeddings: true, required: selection.filters.flatMap(filterGroups) }
       : { ...query, ranking };
     const needsWords = this.#matcher.query.phrases.length > 0;
     return fusedSource(index, { byWords: query, byMeaning, near, needsWords });
@@ -155,10 +157,6 @@ export class SearchRun {
     return { kind: "newest", before: parsePlaceToken(pageToken) };
   }
 
-  #filterGroups(): IndexQuery["required"] {
-    return this.#request.selection.filters.flatMap(filterGroups);
-  }
-
   #indexQuery(): Omit<IndexQuery, "limit"> {
     const { selection } = this.#request;
     const { phraseWords } = this.#matcher.query;
@@ -168,7 +166,7 @@ export class SearchRun {
     return {
       contexts: this.#parts.contexts,
       holder: this.#parts.holder,
-      required: [...phraseWords.map((word) => [word]), ...this.#filterGroups()],
+      required: [...phraseWords.map((word) => [word]), ...selection.filters.flatMap(filterGroups)],
       fromMs: inMs(selection.sinceNs),
       throughMs: inMs(selection.untilNs),
       ranking: this.#ranking(),
@@ -252,11 +250,10 @@ export class SearchRun {
         // A postponed candidate may have come between.
         if ((await candidates.next(1, this.#signal))[0] !== candidate) break;
         candidates.pass();
-        const postpone = candidate.isPostponed ? undefined : () => candidates.postpone(candidate);
         const read = reads[at];
         if (read !== undefined && needsSteps(this.#matcher, read.entry))
           await findInSteps(this.#matcher, read.entry, checking);
-        const match = read && (await this.#accept(candidate, read, postpone));
+        const match = read && (await this.#accept(candidate, read, candidates));
         await this.#pause();
         if (match !== undefined) matches.push(match);
       }
@@ -266,12 +263,9 @@ export class SearchRun {
   }
 
   /** Returns undefined if the candidate is no hit. */
-  async #accept(
-    { contextId, score, isByMeaning = false }: Candidate,
-    read: ReadEntry,
-    postpone: (() => undefined) | undefined,
-  ): Promise<Match | undefined> {
-    const { entry } = read;
+  async #accept(candidate: Candidate, read: ReadEntry, candidates: Candidates): Promise<Match | undefined> {
+    const { contextId, score, isByMeaning = false, isPostponed } = candidate;
+    const { entry, stored } = read;
     const needsWord = this.#hasWords && !isByMeaning;
     const matches = (): boolean =>
       needsWord ? this.#matcher.matches(entry) : this.#matcher.passesFilters(entry);
@@ -291,8 +285,11 @@ export class SearchRun {
     const steps = await this.#steps?.stepsAt(contextId, value.entry.sequence, this.#isRanked);
     if (steps?.length === 0) return undefined;
     const traced = this.#isRanked ? (await this.#recordsIn(contextId)).get(entry.sequence) : undefined;
+    const postpone = isPostponed ? undefined : () => candidates.postpone(candidate, stored.wire.length);
     if (traced?.isHistory === true && postpone !== undefined) return postpone();
-    const scope = traced?.conversation ?? contextId;
+    // Log records without a trace share one context, whatever session they name.
+    const { attributes, resourceAttributes } = telemetryRecordOf(entry) ?? {};
+    const scope = traced?.conversation ?? `${contextId}\0${conversationOf(attributes, resourceAttributes)}`;
     const excerpt = this.#isRanked
       ? this.#time.count(() => this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, postpone))
       : this.#beginningOf(read);
