@@ -3,6 +3,7 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { utf8Length } from "../core/utf8.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { sha256Hex } from "../system/sha256.ts";
 import { anonymous, type Caller } from "./caller.ts";
 import { type LimitFields, limitFields } from "./makers.ts";
 import type { Pass } from "./pass.ts";
@@ -11,7 +12,7 @@ import { appendRecord, serverAuthor } from "./records.ts";
 import type { Register } from "./register.ts";
 import { allScopes, covers, parseScopes, type Scopes, scopeText } from "./scopes.ts";
 import { ticketKey } from "./ticket-text.ts";
-import { newToken, secretHash, tokenIdPattern, type TokenText } from "./token-text.ts";
+import { newToken, tokenIdPattern, type TokenText } from "./token-text.ts";
 import type { Token } from "./token.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 
@@ -171,7 +172,7 @@ export class Issuer {
     if (value !== "")
       throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
     const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs), ...limited };
-    const issued = { ...record, sha256: secretHash(secret), ticketKey: ticketKey(secret) };
+    const issued = { ...record, sha256: sha256Hex(secret), ticketKey: ticketKey(secret) };
     await charges.spendOnRecord(payer, jsonBytes(issued), () =>
       appendRecord(ledger, "issued", issued, author),
     );

@@ -1,10 +1,11 @@
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
+import { sha256Hex } from "../system/sha256.ts";
 import type { Caller } from "./caller.ts";
 import type { Register } from "./register.ts";
 import { covers, onContext } from "./scopes.ts";
 import { parseTicket, ticketPrefix } from "./ticket-text.ts";
-import { parseToken, secretHash } from "./token-text.ts";
+import { parseToken } from "./token-text.ts";
 import type { Token } from "./token.ts";
 
 /** Returns what finds the caller of a token or ticket: at once from its second call on. Rejects with LedgerError. */
@@ -33,7 +34,7 @@ export function tokenCallers(register: Register): (text: string) => Caller | Pro
   async function ofToken(text: string): Promise<Caller> {
     const { id, secret } = parseToken(text);
     // The time that the comparison takes tells of the hash, which is no secret.
-    return await find(id, ({ issued }) => issued.sha256 === secretHash(secret));
+    return await find(id, ({ issued }) => issued.sha256 === sha256Hex(secret));
   }
 
   async function ofTicket(text: string): Promise<Caller> {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { refused } from "../core/reasons.ts";
 
@@ -37,11 +37,6 @@ export function tokenText(id: string, secret: string): string {
   const checksum = Buffer.alloc(4);
   checksum.writeUInt32BE(crc32(body));
   return body + base32(checksum);
-}
-
-/** Returns what is stored of a secret. */
-export function secretHash(secret: string): string {
-  return createHash("sha256").update(secret).digest("hex");
 }
 
 /** [RFC 4648, section 6](https://www.rfc-editor.org/rfc/rfc4648#section-6), without padding. */

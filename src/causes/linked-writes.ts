@@ -35,11 +35,9 @@ export function linkedWrites(parts: LinkParts, writes: Writes): Writes {
       passed.resolve();
       if (waiting.get(contextId) === passed.promise) waiting.delete(contextId);
     }
-    try {
-      return await appending;
-    } catch (error) {
+    return await appending.catch((error: unknown) => {
       throw linking.explained(error);
-    }
+    });
   }
 
   const isFree = (contextId: string): boolean => waiting.size === 0 || !waiting.has(contextId);

@@ -4,17 +4,13 @@
  * @module
  */
 
+import type { ConsumedEntry } from "../client/consume.ts";
 import type { LedgerEntry } from "../client/entry.ts";
 import { readFailure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
 import { limits } from "../core/limits.ts";
 import { RowHeap } from "../core/row-heap.ts";
 import type { ContextInfo } from "../gen/converge/ledger/v1/ledger_pb.ts";
-
-export interface ContextEntry {
-  readonly contextId: string;
-  readonly entry: LedgerEntry;
-}
 
 interface Wanted {
   readonly prefix: string;
@@ -42,8 +38,8 @@ const lanes = 16;
 export async function findLastOfContexts(
   client: LedgerClient,
   { prefix, key, limit, signal }: Wanted,
-): Promise<{ readonly last: ContextEntry[]; readonly hasContexts: boolean }> {
-  const newest: ContextEntry[] = [];
+): Promise<{ readonly last: ConsumedEntry[]; readonly hasContexts: boolean }> {
+  const newest: ConsumedEntry[] = [];
   const sources: Source[] = [];
   const timeOf = (row: number | undefined): bigint => sources[row ?? -1]?.entries.at(-1)?.appendedAtNs ?? -1n;
   const heap = new RowHeap((a, b) => Number(timeOf(b) - timeOf(a)) || a - b);

@@ -1,6 +1,7 @@
 import { asError } from "../core/errors.ts";
 import { canonicalHost, isHttpUrl, isProtectedUrl } from "../core/hosts.ts";
 import { limits } from "../core/limits.ts";
+import type { PeerAddress } from "../core/peer-address.ts";
 import { parsePeerAddress, peerAddressForm, peerAddressRemedy } from "../core/peer-address.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import { parseQuotaRule } from "../core/quota.ts";
@@ -296,13 +297,8 @@ function single<T>(read: (text: string) => Reading<T>): (texts: readonly string[
     first === undefined || more.length > 0 ? { remedy: "give it once" } : read(first);
 }
 
-/** Where to listen. */
-export interface HostPort {
-  /** A name, an IPv4 address, or an IPv6 address without brackets. */
-  readonly host: string;
-  /** 0 lets the system choose. */
-  readonly port: number;
-}
+/** Where to listen. Port 0 lets the system choose. */
+export type HostPort = PeerAddress;
 
 /** Reads `HOST:PORT`, an IPv6 host in brackets. Returns undefined if `text` is anything else. */
 export function parseHostPort(text: string): HostPort | undefined {

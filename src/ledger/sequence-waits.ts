@@ -23,8 +23,7 @@ export class SequenceWaits {
   until(state: ContextState, sequence: bigint, signal: AbortSignal | undefined): Promise<void> {
     if (BigInt(state.head?.latest ?? 0) >= sequence) return Promise.resolve();
     return new Promise((resolve, reject) => {
-      const waits = this.#waits.get(state) ?? new Set();
-      this.#waits.set(state, waits);
+      const waits = this.#waits.getOrInsertComputed(state, () => new Set());
       state.pins += 1;
       const settle = (outcome: () => void): void => {
         if (!waits.delete(wait)) return;

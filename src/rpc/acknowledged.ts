@@ -70,12 +70,9 @@ async function withProofs<Entry extends Receipt>(
   { contextId }: AppendCall,
   appended: readonly Entry[],
 ): Promise<Acknowledged<Entry>[]> {
-  let inclusions: readonly Inclusion[];
-  try {
-    inclusions = await ledger.prove(contextId, appended);
-  } catch (error) {
+  const inclusions = await Promise.try(() => ledger.prove(contextId, appended)).catch((error: unknown) => {
     throw afterAppend(error);
-  }
+  });
   return appended.map((one, index) => {
     const inclusion = inclusions[index];
     assert(inclusion?.size === one.sequence, "an acknowledged entry is proved in the tree that ends with it");

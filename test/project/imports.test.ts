@@ -66,7 +66,7 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["bun:sqlite", "node:"],
   },
   access: {
-    mayUse: ["core", "ledger", "own-contexts", "proofs", "snapshots", "tasks/turns.ts"],
+    mayUse: ["core", "ledger", "own-contexts", "proofs", "snapshots", "system/sha256.ts", "tasks/turns.ts"],
     packages: ["node:"],
   },
   backup: {

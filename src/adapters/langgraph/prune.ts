@@ -20,7 +20,7 @@ const abandonedMs = 3_600_000;
 const attemptsMax = 3;
 
 /** Both ends are inclusive. */
-interface Range {
+export interface Range {
   from: bigint;
   to: bigint;
 }

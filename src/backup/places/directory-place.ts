@@ -9,11 +9,9 @@ import type { Place } from "./place.ts";
 export function directoryPlace(directory: string): Place {
   const at = async <T>(action: string, name: string, work: (path: string) => Promise<T>): Promise<T> => {
     const path = join(directory, name);
-    try {
-      return await work(path);
-    } catch (cause) {
+    return await Promise.try(work, path).catch((cause: unknown) => {
       throw new Error(`cannot ${action} ${path}: ${systemErrorText(cause)}`, { cause });
-    }
+    });
   };
   return {
     name: directory,

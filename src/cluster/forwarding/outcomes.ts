@@ -147,11 +147,9 @@ export async function asHome<Output>(
   isCurrent: boolean,
   local: () => Output | Promise<Output>,
 ): Promise<Output> {
-  try {
-    return await local();
-  } catch (error) {
+  return await Promise.try(local).catch((error: unknown) => {
     throw hasReason(error, "SEQUENCE_ABOVE_HEAD") && !isCurrent ? notCurrent(error) : error;
-  }
+  });
 }
 
 /** Returns UNAVAILABLE: an entry that this node does not show may have been acknowledged. */

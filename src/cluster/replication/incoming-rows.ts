@@ -12,17 +12,13 @@ import { isFromDamage } from "../../damage/verification-page.ts";
 import { judgeRows } from "../../damage/verification-rows.ts";
 import type { ContextState } from "../../ledger/context-state.ts";
 import type { LedgerInside } from "../../ledger/ledger.ts";
-import { fromStoreError, headMoved } from "../../ledger/store-failure.ts";
+import { fromStoreError, headMoved, rethrowForClient } from "../../ledger/store-failure.ts";
 import type { CommitExtras, Head, NewRow, Store, StoredEntry } from "../../ledger/store-port.ts";
 import { publish, type StagedEntry, Staging } from "../../snapshots/staging.ts";
 
 /** Resolves as a question to the store does. Rejects with what a client is told of its failures. */
 export async function asked<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
-  try {
-    return await ask();
-  } catch (error) {
-    throw fromStoreError(error);
-  }
+  return await Promise.try(ask).catch(rethrowForClient);
 }
 
 /** Returns the hashes of entries, packed. */

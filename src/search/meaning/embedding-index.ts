@@ -7,7 +7,7 @@
 import type { Vector } from "../../core/vector.ts";
 import type { BatchBuilder } from "../../derived/indexer.ts";
 import type { IndexDefinition } from "../../derived/manifest.ts";
-import { fromStoreError } from "../../ledger/store-failure.ts";
+import { rethrowForClient } from "../../ledger/store-failure.ts";
 import { gistVersion } from "../documents/gist.ts";
 import type { EntryIndex } from "../index-port.ts";
 import type { IndexEngine } from "../index/engine-port.ts";
@@ -99,9 +99,5 @@ async function isOfStoredModel(
   const hasOtherLength = (): boolean =>
     (endpoint.fingerprint ?? question).values.length !== question.values.length;
   if (!endpoint.isFingerprintRecent || hasOtherLength()) await questions.probe(signal);
-  try {
-    return !hasOtherLength() && (await admits(endpoint.fingerprint));
-  } catch (error) {
-    throw fromStoreError(error);
-  }
+  return await Promise.try(() => !hasOtherLength() && admits(endpoint.fingerprint)).catch(rethrowForClient);
 }

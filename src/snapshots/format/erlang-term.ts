@@ -1,5 +1,4 @@
-import type { LedgerError } from "../../core/errors.ts";
-import { quote } from "../../core/errors.ts";
+import { type LedgerError, quote } from "../../core/errors.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { damagedSnapshot } from "./snapshot-error.ts";
 

@@ -75,12 +75,8 @@ export class BlockReader {
 
   #page(isOfKey: boolean, newestFirst: boolean, lengthsOnly: boolean): Statement {
     const kind = (isOfKey ? 4 : 0) + (newestFirst ? 2 : 0) + (lengthsOnly ? 1 : 0);
-    let statement = this.#pages.get(kind);
-    if (statement === undefined) {
-      statement = this.#prepare(pageSql(isOfKey, newestFirst ? "DESC" : "ASC", lengthsOnly));
-      this.#pages.set(kind, statement);
-    }
-    return statement;
+    const order = newestFirst ? "DESC" : "ASC";
+    return this.#pages.getOrInsertComputed(kind, () => this.#prepare(pageSql(isOfKey, order, lengthsOnly)));
   }
 
   #prepare(sql: string): Statement {

@@ -9,13 +9,9 @@ import { type LedgerClient, type LedgerEntry, partListOf, readFailure } from "..
 import { quote } from "../../../core/errors.ts";
 import { concurrently } from "../../concurrently.ts";
 import { unconfirmedIn } from "../../erase.ts";
+import type { Range } from "../prune.ts";
 import { newestOf } from "./items.ts";
 import { allKinds, hasKind, kinds, type Located } from "./layout.ts";
-
-interface Range {
-  readonly from: bigint;
-  to: bigint;
-}
 
 const deleted = { reason: "the item was deleted from a LangGraph store" };
 const expired = { reason: "the item expired in a LangGraph store" };
