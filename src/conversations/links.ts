@@ -34,6 +34,8 @@ interface Thread {
   /** The latest results of `recall`. */
   recalls: LinkNode[];
   last: LinkNode | undefined;
+  /** The latest question to a person, or its answer, since the last message of the model or the user. */
+  pause?: LinkNode | undefined;
 }
 
 /** An answer that is further from its request also links to it directly. */
@@ -141,8 +143,8 @@ export class ConversationLinks {
     if (part.kind === "call") this.#calls.set(part.id || part.name, node);
     if (part.kind === "result") {
       const call = this.#calls.get(part.callId || (part.name ?? ""));
-      for (const cause of [call, ...(this.#delegates.get(call) ?? []).map((each) => each.last)])
-        link(node, cause);
+      const delegated = (this.#delegates.get(call) ?? []).map((each) => each.last);
+      for (const cause of [call, ...delegated, thread.pause]) link(node, cause);
       this.#delegates.delete(call);
       node.recalled.push(...recalledIn(part.value));
       if (node.recalled.length > 0 && !thread.recalls.includes(node))
@@ -187,31 +189,34 @@ export class ConversationLinks {
   }
 }
 
-/** Instructions and the events of a healthy run have no links. */
+/** Instructions, and events other than failures and pauses, have no links. */
 function roleOf({ role, parts }: PlacedMessage, part: Part): Role | undefined {
   if (part.kind === "call") return "assistant";
   if (part.kind === "result" || role === "tool") return "tool";
-  if (role === "system") return part.kind === "notice" && part.isError === true ? "notice" : undefined;
+  if (role === "system")
+    return part.kind === "notice" && (part.isError || part.isPause) ? "notice" : undefined;
   if (part.kind === "file" && parts[0]?.kind === "result") return "tool";
   return role === "user" ? "user" : "assistant";
 }
 
 function causesIn(
-  { request, distance, inputs, recalls, last }: Thread,
+  { request, distance, inputs, recalls, last, pause }: Thread,
   node: LinkNode,
 ): (LinkNode | undefined)[] {
   // Only a subagent has a request before its first message: the call that started it.
   if (last === undefined) return [request];
   if (node.role === "user") return [];
-  if (node.role !== "assistant") return [last];
+  if (node.role !== "assistant") return [pause ?? last];
   // Traces without contents have no requests, and must not become one long chain.
   if (inputs.length === 0 && request === undefined && last.contextId !== node.contextId) return [];
-  if (distance === 0) return [...inputs, ...recalls];
-  return [...(inputs.length > 0 ? inputs : [last]), distance > distanceMax ? request : undefined];
+  if (distance === 0) return [...inputs, ...recalls, pause];
+  return [...(inputs.length > 0 ? inputs : [last]), distance > distanceMax ? request : undefined, pause];
 }
 
 function advance(thread: Thread, node: LinkNode): void {
+  if (node.parts.some((part) => part.kind === "notice" && part.isPause)) thread.pause = node;
   if (node.role === "notice") return;
+  if (node.role !== "tool") thread.pause = undefined;
   if (node.role === "assistant") thread.inputs = [];
   else thread.inputs.push(node);
   if (node.role === "user") thread.request = node;

@@ -63,7 +63,7 @@ export interface ToolCall {
   readonly arguments: Json;
 }
 
-/** Shown beside the latest earlier call with this id, or alone if there is none. */
+/** Shown beside the latest earlier call with this id, or alone if there is none or a pause lies between them. */
 export interface ToolResult {
   readonly kind: "result";
   readonly callId: string;
@@ -94,6 +94,8 @@ export interface Notice {
   readonly kind: "notice";
   readonly text: string;
   readonly isError?: boolean | undefined;
+  /** The run waits for a person, or goes on with the answer. */
+  readonly isPause?: boolean | undefined;
 }
 
 /** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */
@@ -106,8 +108,8 @@ export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: So
   return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
 }
 
-export function noticeOf(text: string, isError = false): Message {
-  return { role: "system", parts: [{ kind: "notice", text, isError }] };
+export function noticeOf(text: string, isError = false, isPause = false): Message {
+  return { role: "system", parts: [{ kind: "notice", text, isError, ...(isPause && { isPause }) }] };
 }
 
 export function dataPart(label: string, value: unknown): Part {

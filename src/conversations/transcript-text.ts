@@ -49,7 +49,7 @@ function partText({ kind, text, name, failed, result }: TranscriptPart): string 
   const label = `  ${safe(`${failed && kind !== "call" ? "FAILED" : kind} ${name}`).trimEnd()}\n`;
   const own = label + indented(kind === "file" && text.startsWith("data:") ? shortened(text) : text);
   if (kind !== "call") return own;
-  if (result === undefined) return `${own}  no result\n`;
+  if (result === undefined) return `${own}  no result here\n`;
   return `${own}  ${failed ? "FAILED" : "result"}  ${safe(result.context)}@${result.sequence}\n${indented(result.text)}`;
 }
 

@@ -87,7 +87,7 @@ function partOf({ kind, name, text, failed, result }: MessagePart, placeOf: Plac
   if (kind !== "call" && kind !== "result") return own;
   const outcome = result
     ? [labelOf("result", failed, `(${placeOf(result)})`), element("pre.value", result.text)]
-    : element("p.label", "No result is recorded.");
+    : element("p.label", "No result is recorded at this point.");
   return element(failed ? "div.tool failed" : "div.tool", own, kind === "call" && outcome);
 }
 

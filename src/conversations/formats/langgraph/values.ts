@@ -43,16 +43,15 @@ export function itemsIn(channel: string, stored: unknown): ChannelItem[] {
 /** Returns the notice for the write of an error, an interrupt or its answer. */
 export function noticeIn(channel: string, task: string, value: unknown): Message | undefined {
   const textOf = (detail: unknown): string => firstText(detail) ?? JSON.stringify(detail);
+  const pauseOf = (text: string): Message => noticeOf(text, false, true);
   if (channel === "__error__")
     return noticeOf(`The run failed: ${textOf(asObject(value)["message"] ?? value)}`, true);
   // A task writes all the answers that it has got. The graph's own task, whose id is zero, writes the new one.
-  if (channel === "__resume__")
-    return noticeOf(
-      `The run is resumed with: ${textOf(/^[0-]+$/.test(task) ? value : (asList(value).at(-1) ?? value))}`,
-    );
+  const answer = /^[0-]+$/.test(task) ? value : (asList(value).at(-1) ?? value);
+  if (channel === "__resume__") return pauseOf(`The run is resumed with: ${textOf(answer)}`);
   if (channel !== "__interrupt__") return undefined;
   const questions = [value].flat().map((interrupt) => textOf(asObject(interrupt)["value"] ?? null));
-  return noticeOf(`The run waits for input: ${questions.join(", ")}`);
+  return pauseOf(`The run waits for input: ${questions.join(", ")}`);
 }
 
 /** The reducer of messages also takes a text, or a pair of a role and a text. */
