@@ -39,6 +39,25 @@ function readNamed(spans: readonly WrittenSpan[]) {
   return read(spans.map((span) => ({ ...span, attributes: { ...named(), ...span.attributes } })));
 }
 
+test("the question of a failed call of Pydantic AI comes from its run", async () => {
+  const history = [user("Hello"), assistant("Hi"), user("Get me a manager")];
+  const run = {
+    "gen_ai.operation.name": "invoke_agent",
+    "pydantic_ai.all_messages": JSON.stringify(history),
+  };
+  const { messages } = await readNamed([
+    { id: 1, attributes: chat([user("Hello")], assistant("Hi")) },
+    { trace: 2, id: 2, end: 4, error: "overloaded", attributes: run },
+    { trace: 2, id: 3, parent: 2, error: "overloaded", attributes: { "gen_ai.operation.name": "chat" } },
+  ]);
+  expect(linesOf(messages)).toEqual([
+    "user: Hello",
+    "assistant: Hi",
+    "user: Get me a manager",
+    "notice: overloaded",
+  ]);
+});
+
 describe("pointers", () => {
   const pointer = (context: string, traceId = context.slice(-32)) => ({
     key: "trace",

@@ -109,7 +109,10 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
     message.role === "user" && message.parts.length === 0
       ? { role: "user", parts: [{ kind: "text", text: notRecorded }] }
       : message;
-  transcript.addInput(fullest("input").map(shown), place);
+  // Pydantic AI records no input of a failed call, but the run that it ends has the history.
+  const run = span.isError && span.parent?.isError ? span.parent.attributes : {};
+  const input = fullest("input").map(shown);
+  transcript.addInput(input.length > 0 ? input : messagesOf(run["pydantic_ai.all_messages"], "user"), place);
   const parts: Part[] = [...fullest("output").flatMap((message) => message.parts), ...failure];
   transcript.addAnswer(
     { role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts },
