@@ -3,7 +3,7 @@ import type { ConversationSource } from "../../src/conversations/conversation.ts
 export const sourceNames: Readonly<Record<string, string>> = {
   langgraph: "LangGraph",
   "openai-agents": "OpenAI Agents",
-  claude: "Claude Agent SDK",
+  claude: "Claude Code or Agent SDK",
   "pydantic-ai": "Pydantic AI",
   adk: "Google ADK",
   "ai-sdk": "AI SDK",

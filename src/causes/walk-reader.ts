@@ -58,7 +58,7 @@ export class WalkReader {
   async first(reference: EntryReference): Promise<ReadEntry> {
     const read = await this.#read(reference);
     if (read !== undefined) return read;
-    throw refused("ENTRY_UNKNOWN", `there is no entry ${quote(referenceText(reference))}`, {
+    throw refused("ENTRY_UNKNOWN", `there is no entry ${JSON.stringify(referenceText(reference))}`, {
       field: "sequence",
       value: reference.sequence,
       remedy: "check the context id and the sequence",

@@ -75,8 +75,7 @@ function systemCode(error: unknown): string | undefined {
 
 function textOf(error: ReportedError, json: boolean): string {
   if (json) return `${JSON.stringify({ error })}\n`;
-  const hint = error.reason === "CONVERSATION_NOT_FOUND" ? '; see "converge-ledger conversations"' : "";
-  return (error.message + hint)
+  return error.message
     .split("\n")
     .map((line) => `error: ${escapePaths(line)}\n`)
     .join("");
@@ -104,6 +103,7 @@ const habits: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     "--input FILE": ["--file"],
     "tail CTX -n N": ["--last"],
     "--limit N": ["--count"],
+    "show CTX to read a conversation, or show CTX | grep WORD to search it": ["--conversation"],
   },
 };
 

@@ -84,7 +84,8 @@ export async function sayWhyEmpty(session: Session, asked: Asked): Promise<void>
 }
 
 export function noEntriesText(contextId: string): string {
-  return escapeText(`context ${contextId} has no entries${patternHint(contextId)}`);
+  const hint = /@\d+$/.test(contextId) ? "; give the context without @SEQ" : patternHint(contextId);
+  return escapeText(`context ${contextId} has no entries${hint}`);
 }
 
 export function noContextsText(prefix: string): string {

@@ -69,6 +69,7 @@ export async function sayWhyNone(
     message = context.endsWith("*")
       ? noContextsText(context.slice(0, -1))
       : escapeText(`context ${context} has no entries${hint}`);
-  }
+  } else if ((await session.client.last(context, { key: "trace", limit: 1 })).length > 0)
+    message += `; this context only lists traces: try "converge-ledger show CTX | grep WORD"`;
   await notify(session, "empty", message);
 }

@@ -87,9 +87,13 @@ export async function withSession<Result>(
     waitForRateLimits: true,
     onRetry,
   });
+  const session = { io, url, json, signal, client, credentials, schemas, readFailure };
   try {
-    return await work({ io, url, json, signal, client, credentials, schemas, readFailure });
+    return await work(session);
   } catch (error) {
+    const { reason, value } = readFailure(error);
+    if (reason === "CONVERSATION_NOT_FOUND" && value !== undefined)
+      await (await import("./similar-ids.ts")).suggestIds(session, value).catch(() => {});
     signal.throwIfAborted();
     throw await explained(error, io, target);
   } finally {

@@ -9,6 +9,8 @@ import { sha256Of } from "../adapters/text.ts";
 import { readFailure } from "../client/failure.ts";
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
+import type { LedgerError } from "../core/errors.ts";
+import { refused } from "../core/reasons.ts";
 import { conversationOf, releasedConversationOf } from "../core/span-conversation.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
@@ -265,4 +267,9 @@ export async function unlessDenied<Result>(
     if (isTolerated && readFailure(error).code === "PERMISSION_DENIED") return undefined;
     throw error;
   }
+}
+
+export function noConversation(contextId: string): LedgerError {
+  const message = `no conversation has the context ${JSON.stringify(contextId)}, or it is erased`;
+  return refused("CONVERSATION_NOT_FOUND", message, { field: "context_id", value: contextId });
 }

@@ -4,15 +4,13 @@
  * @module
  */
 
-import { quote } from "../core/errors.ts";
-import { refused } from "../core/reasons.ts";
 import { checkContextId } from "../core/validate.ts";
 import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import type { ScanCall } from "../search/scan/scan.ts";
 import { LedgerPort } from "./ledger-port.ts";
-import { conversationIdOf } from "./members.ts";
+import { conversationIdOf, noConversation } from "./members.ts";
 import { readResponses } from "./transcript.ts";
 
 export interface ConversationCall extends ScanCall {
@@ -49,10 +47,7 @@ export async function* streamConversation(
   using reader = new ScanReader(call);
   const id = await conversationIdOf(reader, contextId);
   const responses = id === undefined ? undefined : await readResponses(reader, id, reader.options);
-  if (responses === undefined) {
-    const message = `no conversation has the context ${quote(contextId)}, or it is erased`;
-    throw refused("CONVERSATION_NOT_FOUND", message, { field: "context_id" });
-  }
+  if (responses === undefined) throw noConversation(contextId);
   reader.slot.onEndWhileWaiting(() => {
     responses.return();
     reader[Symbol.dispose]();

@@ -239,18 +239,55 @@ test("--user names the contexts that the layouts keep for the person", async () 
   expect([code, await left("adkword")]).toEqual([0, 0]);
 });
 
+test("a conversation that has recalled the erased one is named", async () => {
+  await store(client, "langgraph", "langgraph/recalled", "recalledword");
+  const { hits } = await client.search("recalledword");
+  const found = hits.map(({ context, entry, excerpt }) => ({ ref: `${context}@${entry.sequence}`, excerpt }));
+  const content = JSON.stringify({ found });
+  await client.append("chats/later", "message", { role: "tool", tool_call_id: "1", content });
+  const { out } = await erase("langgraph/recalled");
+  expect(out.match(/^stays: .*/gm)).toEqual(["stays: chats/later (may quote its entries)"]);
+});
+
+test.each(["erase --conversation", "prove --conversation", "show"])(
+  "%s names the context of an application's own id, and leaves it alone",
+  async (words) => {
+    const command = words.split(" ");
+    const [own, id] = [
+      `user:${command[0]}@example.com/chat 1`,
+      `langgraph/user%3A${command[0]}%40example.com%2Fchat%201`,
+    ];
+    await store(client, "langgraph", id, "ownword");
+    for (const given of [own, `langgraph/${own}`])
+      expect(await cli(url, [...command, given])).toMatchObject({
+        code: 1,
+        err: expect.stringContaining(
+          `did you mean ${id}?\nerror: no conversation has the context "${given}"`,
+        ),
+      });
+    expect(await listed(id)).toEqual([id]);
+  },
+);
+
+test("an entry in place of a context, and a page in place of an entry's evidence, get a hint", async () => {
+  await store(client, "langgraph", "langgraph/hinted", "hintedword");
+  expect((await cli(url, ["get", "langgraph/hinted@4"])).err).toContain("give the context without @SEQ");
+  using folder = temporaryDirectory();
+  const proven = await cli(url, ["prove", "langgraph/hinted", "-o", `${folder.path}/chat.html`]);
+  expect(proven).toMatchObject({ code: 0, err: expect.stringContaining("give --conversation CTX") });
+});
+
 test("mistakes are refused", async () => {
   await send(url, turnOf({ trace: "whole 1", conversation: "whole", word: "wholeword" }));
   await client.append("by-hand", "note", "text");
   for (const [args, message] of [
     [[], "name what to erase"],
     [["by-hand", "--user", "7"], "name what to erase"],
-    [["by-hand", "--dry-run"], "need --conversation"],
+    [["by-hand", "--dry-run"], "--dry-run needs --conversation"],
     [["--user", ""], "--user is empty"],
     [["--conversation", "by-hand", "--to", "1"], "cannot be used with"],
     [["--conversation", "by-hand"], "is no conversation"],
     [["--conversation", "otel/shop"], "is no conversation"],
-    [["--conversation", "nowhere"], "there is no context"],
     [["--conversation", traceContext("whole 1")], 'part of the conversation "otel/shop/whole"'],
   ] as const)
     expect(await cli(url, ["erase", ...args])).toMatchObject({

@@ -281,8 +281,8 @@ test("a forged pointer discloses nothing, and makes the file incomplete", async 
 });
 
 test.each([
-  [["facts"], 1, "is not a conversation"],
-  [["nothing"], 1, "is not a conversation"],
+  [["facts"], 1, "no conversation has the context"],
+  [["nothing"], 1, "no conversation has the context"],
   [[""], 2, "is empty"],
   [["chat", "chat@1"], 2, "exclude each other"],
   [["chat", "--with-causes"], 2, "cannot be used with"],

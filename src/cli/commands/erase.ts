@@ -55,7 +55,7 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
     });
   }
   if (options.dryRun || options.wholeTraces)
-    throw new UsageError("--dry-run and --whole-traces need --conversation or --user");
+    throw new UsageError(`${options.dryRun ? "--dry-run" : "--whole-traces"} needs --conversation or --user`);
   const [contextId, entries] = chosen(name, options);
   if (contextId !== name) await refuseAmbiguous(session, name);
   const ranges = await withParts(session, contextId, entries);

@@ -4,7 +4,7 @@ import { defineCommand, type Grammar } from "../command.ts";
 import { Ended, interruptedExitCode } from "../errors.ts";
 
 const grammar = {
-  description: "run a command on the local memory of mcp, or open its console",
+  description: "run a command on the local memory of hook and mcp, or open its console",
   arguments: [["[COMMAND...]", "a command that talks to a server, with its arguments"]],
   options: { "--until-input-ends": "without a command: keep the memory open only until standard input ends" },
   examples: `

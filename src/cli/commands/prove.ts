@@ -1,6 +1,6 @@
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import { tellWitnessWait } from "../notices.ts";
+import { notify, tellWitnessWait } from "../notices.ts";
 import { outputOptions, sequence, serverOptions } from "../options.ts";
 import { writeOutput } from "../output.ts";
 import { withSession } from "../session.ts";
@@ -72,6 +72,8 @@ export const proveCommand = defineCommand(grammar, async ({ io, tools }, name, o
     // Without a file there is nothing to say beside a proof of growth, which is JSON already.
     if (choice.kind === "growth" && options.output === undefined) await io.stdout.write(proof.text);
     else await writeOutput(session, options, proof);
+    if (choice.kind === "entry" && /\.html?$/i.test(options.output ?? ""))
+      await notify(session, "one-entry", "this file is no page: for a whole chat, give --conversation CTX");
     if (!json) for (const note of proof.notes ?? []) await io.stderr.write(`${note}\n`);
   });
 });

@@ -5,7 +5,7 @@
  */
 
 import { covers, onAll, onContext, parseScopes, type Scopes } from "../../access/scopes.ts";
-import { identify } from "../../conversations/members.ts";
+import { identify, noConversation } from "../../conversations/members.ts";
 import { readConversation } from "../../conversations/read-conversation.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
@@ -90,8 +90,7 @@ async function planOfGiven(reader: Reader, id: string): Promise<Plan> {
   const plan = await planOf(reader, { id, source });
   if (source !== undefined || plan.parts.some(({ role, isErased }) => role !== "main" || isErased))
     return plan;
-  if (plan.parts.length === 0)
-    throw new UsageError(`there is no context ${given}; "conversations" lists them`);
+  if (plan.parts.length === 0) throw noConversation(id);
   throw new UsageError(`${given} is no conversation; to erase the context, leave out --conversation`);
 }
 

@@ -10,13 +10,12 @@ import type { MadeEvidence } from "../../client/make-evidence.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.ts";
 import { recordOf, sortMetadata } from "../../core/entry.ts";
-import { quote } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { clientPort } from "../client-port.ts";
 import type { ConversationPort } from "../conversation.ts";
 import { sizeOf } from "../entry-size.ts";
-import { conversationIdOf, membersOf } from "../members.ts";
+import { conversationIdOf, membersOf, noConversation } from "../members.ts";
 import { checkFileLimit, type EntryLine, formatConversationFile } from "./file.ts";
 import { erasuresOf, openConversation, type ProvenConversation, type SignedContext } from "./open.ts";
 import { pageOf, pageVersion } from "./page.ts";
@@ -58,10 +57,7 @@ export async function proveConversation(
     },
   };
   const id = await conversationIdOf(port, contextId);
-  if (id === undefined)
-    throw new Error(
-      `${quote(contextId)} is not a conversation, or all of it is erased; "converge-ledger conversations" lists them`,
-    );
+  if (id === undefined) throw noConversation(contextId);
   const signed = new Map<string, SignedContext & MadeEvidence>();
   const sign = async (member: string): Promise<void> => {
     const last = { contextId: member, sequence: held.get(member)?.at(-1)?.sequence ?? 0n };
