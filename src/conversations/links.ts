@@ -34,8 +34,8 @@ interface Thread {
   /** The latest results of `recall`. */
   recalls: LinkNode[];
   last: LinkNode | undefined;
-  /** The latest question to a person, or its answer, since the last message of the model or the user. */
-  pause?: LinkNode | undefined;
+  /** A person's latest answer to an interrupt, since the last message of the model or the user. */
+  approval?: LinkNode | undefined;
 }
 
 /** An answer that is further from its request also links to it directly. */
@@ -50,7 +50,7 @@ export class ConversationLinks {
   /** By context, and then by sequence. */
   readonly #nodes = new Map<string, Map<number, LinkNode[]>>();
   readonly #threads = new Map<string, Thread>();
-  /** By id, or by name if there is none. */
+  /** The calls by id, or by name if there is none, and the interrupts by their question. */
   readonly #calls = new Map<string, LinkNode>();
   /** The subagents that a call has started. */
   readonly #delegates = new Map<LinkNode | undefined, Thread[]>();
@@ -141,10 +141,12 @@ export class ConversationLinks {
     const node = continues && last === this.messages.at(-1) ? last : newNode(contextId, sequence, role);
     node.parts.push(part);
     if (part.kind === "call") this.#calls.set(part.id || part.name, node);
+    if (part.kind === "notice" && part.pause?.isAnswer) link(node, this.#calls.get(part.pause.question));
+    else if (part.kind === "notice" && part.pause) this.#calls.set(part.pause.question, node);
     if (part.kind === "result") {
       const call = this.#calls.get(part.callId || (part.name ?? ""));
       const delegated = (this.#delegates.get(call) ?? []).map((each) => each.last);
-      for (const cause of [call, ...delegated, thread.pause]) link(node, cause);
+      for (const cause of [call, ...delegated, thread.approval]) link(node, cause);
       this.#delegates.delete(call);
       node.recalled.push(...recalledIn(part.value));
       if (node.recalled.length > 0 && !thread.recalls.includes(node))
@@ -193,30 +195,29 @@ export class ConversationLinks {
 function roleOf({ role, parts }: PlacedMessage, part: Part): Role | undefined {
   if (part.kind === "call") return "assistant";
   if (part.kind === "result" || role === "tool") return "tool";
-  if (role === "system")
-    return part.kind === "notice" && (part.isError || part.isPause) ? "notice" : undefined;
+  if (role === "system") return part.kind === "notice" && (part.isError || part.pause) ? "notice" : undefined;
   if (part.kind === "file" && parts[0]?.kind === "result") return "tool";
   return role === "user" ? "user" : "assistant";
 }
 
 function causesIn(
-  { request, distance, inputs, recalls, last, pause }: Thread,
+  { request, distance, inputs, recalls, last, approval }: Thread,
   node: LinkNode,
 ): (LinkNode | undefined)[] {
   // Only a subagent has a request before its first message: the call that started it.
   if (last === undefined) return [request];
-  if (node.role === "user") return [];
-  if (node.role !== "assistant") return [pause ?? last];
+  if (node.role === "user") return [approval];
+  if (node.role !== "assistant") return [approval ?? last];
   // Traces without contents have no requests, and must not become one long chain.
   if (inputs.length === 0 && request === undefined && last.contextId !== node.contextId) return [];
-  if (distance === 0) return [...inputs, ...recalls, pause];
-  return [...(inputs.length > 0 ? inputs : [last]), distance > distanceMax ? request : undefined, pause];
+  if (distance === 0) return [...inputs, ...recalls, approval];
+  return [...(inputs.length > 0 ? inputs : [last]), distance > distanceMax ? request : undefined, approval];
 }
 
 function advance(thread: Thread, node: LinkNode): void {
-  if (node.parts.some((part) => part.kind === "notice" && part.isPause)) thread.pause = node;
+  if (node.parts.some((part) => part.kind === "notice" && part.pause?.isAnswer)) thread.approval = node;
   if (node.role === "notice") return;
-  if (node.role !== "tool") thread.pause = undefined;
+  if (node.role !== "tool") thread.approval = undefined;
   if (node.role === "assistant") thread.inputs = [];
   else thread.inputs.push(node);
   if (node.role === "user") thread.request = node;

@@ -94,8 +94,8 @@ export interface Notice {
   readonly kind: "notice";
   readonly text: string;
   readonly isError?: boolean | undefined;
-  /** The run waits for a person, or goes on with the answer. */
-  readonly isPause?: boolean | undefined;
+  /** The run waits for a person, or goes on with the answer. `question` is the same for both. */
+  readonly pause?: { readonly question: string; readonly isAnswer: boolean };
 }
 
 /** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */
@@ -108,8 +108,8 @@ export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: So
   return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
 }
 
-export function noticeOf(text: string, isError = false, isPause = false): Message {
-  return { role: "system", parts: [{ kind: "notice", text, isError, ...(isPause && { isPause }) }] };
+export function noticeOf(text: string, isError = false, pause?: Notice["pause"]): Message {
+  return { role: "system", parts: [{ kind: "notice", text, isError, ...(pause && { pause }) }] };
 }
 
 export function dataPart(label: string, value: unknown): Part {

@@ -39,7 +39,7 @@ export function turnsOf(messages: readonly Message[]): Turn[] {
     const parts = message.parts.filter((part) => {
       if (part.kind === "call" && part.id !== "") waiting.set(keyOf(part.id), { call: part, answers });
       // A result must not stand above the approval that it waited for.
-      if (part.kind === "notice" && part.isPause === true) waiting.clear();
+      if (part.kind === "notice" && part.pause !== undefined) waiting.clear();
       if (part.kind !== "result") return true;
       const caller = waiting.get(keyOf(part.callId));
       caller?.answers.set(caller.call, { result: part, message });

@@ -1,6 +1,6 @@
-/** A tool that waited for a person, as LangGraph 1.3.6 for Python has stored it. */
+/** Tools that waited for a person, as LangGraph 1.3.6 for Python has stored them. */
 
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { type EntryLine, entryOf } from "../console/recording.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
@@ -10,38 +10,58 @@ const server = await startInProcessServer(new URL("../../src/server/store-writer
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const client = createLedgerClient({ url });
-const id = "langgraph/order-6";
 
-beforeAll(async () => {
-  const lines = Bun.JSONL.parse(await Bun.file(`${import.meta.dir}/approved-refund.jsonl`).text());
+async function store(name: string): Promise<string> {
+  const lines = Bun.JSONL.parse(await Bun.file(`${import.meta.dir}/approvals/${name}.jsonl`).text());
   const entries = (lines as EntryLine[]).map(entryOf).map(({ key, payload, metadata }) => ({
     key,
     payload,
     metadata: Object.fromEntries(
-      Object.entries(metadata).filter(([name]) => !name.startsWith("converge-ledger/")),
+      Object.entries(metadata).filter(([field]) => !field.startsWith("converge-ledger/")),
     ),
   }));
-  await client.appendBatch(id, entries);
-});
+  await client.appendBatch(`langgraph/${name}`, entries);
+  return `langgraph/${name}`;
+}
 
-test("the result leads back through the answer and the question to the call", async () => {
-  const { entries } = await client.why(`${id}@15`, { inferred: true });
-  const [result, answer, question] = ["refund returned", "The run is resumed with: yes", "The run waits"].map(
-    (start) => entries.findIndex(({ text }) => text?.startsWith(start)),
-  );
-  const call = entries.findIndex(({ text }) => text === "Called refund (order: 6)");
-  expect([result, answer, question].map((at) => entries[at ?? -1]?.inferred)).toEqual([
-    [call, answer ?? -1],
-    [question ?? -1],
-    [call],
-  ]);
-});
+/** For each thread, the texts in their order, with the sequences of their entries and of their causes. */
+const threads: Record<string, [text: string, sequence: number, causes: number[]][]> = {
+  "one-of-two": [
+    ["Approve refund 0?", 14, [7]],
+    ["shipped 1", 15, [7]],
+    ["resumed with: yes", 17, [14]],
+    ["refund 0 yes", 19, [7, 17]],
+  ],
+  "two-at-once": [
+    ["Approve refund 1?", 13, [7]],
+    ["Approve refund 0?", 14, [7]],
+    ["resumed with: yes", 16, [13]],
+    ["refund 1 yes", 17, [7, 16]],
+    ["resumed with: no", 19, [14]],
+    ["refund 0 no", 20, [7, 19]],
+  ],
+  "two-in-turn": [
+    ["Approve refund 0?", 9, [5]],
+    ["resumed with: yes", 13, [9]],
+    ["Approve refund 1?", 14, [13]],
+    ["resumed with: yes", 16, [14]],
+    ["refund 0 yes", 19, [5, 16]],
+  ],
+};
 
-test("the transcript and the evidence have the result below the approval", async () => {
-  const order = /refund.*waits for input.*resumed with: yes.*Refunded 6.*Result: Refunded 6/s;
-  for (const args of [
-    ["show", id],
-    ["prove", "--conversation", id],
-  ])
-    expect((await cli(url, args)).out).toMatch(order);
-});
+test.each(Object.entries(threads))(
+  "%s: a result follows its approval, and leads back to it",
+  async (name, steps) => {
+    const id = await store(name);
+    const texts = new RegExp(steps.map(([text]) => RegExp.escape(text)).join("|"), "g");
+    for (const command of [["show"], ["prove", "--conversation"]]) {
+      const { out } = await cli(url, [...command, id]);
+      const [beforeAnswer = ""] = out.split("Done:");
+      expect(Array.from(beforeAnswer.match(texts) ?? [])).toEqual(steps.map(([text]) => text));
+    }
+    for (const [, sequence, causes] of steps) {
+      const { entries } = await client.why(`${id}@${sequence}`, { inferred: true });
+      expect(entries[0]?.inferred?.map((at) => Number(entries[at]?.sequence))).toEqual(causes);
+    }
+  },
+);

@@ -51,6 +51,8 @@ class LangGraphReader implements FormatReader {
   readonly #checkpoints = new Map<string, Checkpoint>();
   /** The root graph's, by checkpoint, and then by task and index. */
   readonly #writes = new Map<string, Map<string, Write>>();
+  /** The interrupts of each task, and the latest one of each checkpoint. */
+  readonly #asked = new Map<string, string[]>();
   #newestId = "";
   /** The root graph's channel `messages`, or else its first channel with messages. */
   #channel: string | undefined;
@@ -80,7 +82,11 @@ class LangGraphReader implements FormatReader {
     const origins = this.#slots.origins();
     /** The innermost subgraph that has each notice. The graphs around it repeat the notice. */
     const noticed = new Map<string, string | undefined>();
-    const messages = interleaved(origins.keys(), new Set(current.keys())).flatMap((slot) => {
+    // The state has results in the order of their calls. Around an interrupt, the order in time counts.
+    const ordered = [...current.keys()].filter(
+      (slot) => !this.#asked.has(origins.get(slot)?.rootCheckpointId ?? ""),
+    );
+    const messages = interleaved(origins.keys(), new Set(ordered)).flatMap((slot) => {
       const version = current.get(slot) ?? slot.latest;
       if (version === undefined) return [];
       const { rootCheckpointId: rootId = "", subgraph } = origins.get(slot) ?? {};
@@ -188,7 +194,7 @@ class LangGraphReader implements FormatReader {
 
   #addWrite(namespace: string, checkpointId: string, content: unknown, value: StoredValue): void {
     const { channel = "", task = "", idx = "" } = value.metadata;
-    const notice = noticeIn(channel, task, content);
+    const notice = noticeIn(value.metadata, checkpointId, content, this.#asked);
     if (notice !== undefined) {
       // Both the graph and its task write an answer.
       const key = contentKeyOf(notice);

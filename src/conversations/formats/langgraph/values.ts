@@ -40,18 +40,27 @@ export function itemsIn(channel: string, stored: unknown): ChannelItem[] {
   return channel === mainChannel ? itemOf(expanded(value)) : "lc" in asObject(value) ? itemOf(value) : [];
 }
 
-/** Returns the notice for the write of an error, an interrupt or its answer. */
-export function noticeIn(channel: string, task: string, value: unknown): Message | undefined {
+/** Returns the notice for the write of an error, an interrupt or its answer. Adds an interrupt to `asked`. */
+export function noticeIn(
+  { channel = "", task = "" }: StoredValue["metadata"],
+  checkpointId: string,
+  value: unknown,
+  asked: Map<string, string[]>,
+): Message | undefined {
   const textOf = (detail: unknown): string => firstText(detail) ?? JSON.stringify(detail);
-  const pauseOf = (text: string): Message => noticeOf(text, false, true);
   if (channel === "__error__")
     return noticeOf(`The run failed: ${textOf(asObject(value)["message"] ?? value)}`, true);
-  // A task writes all the answers that it has got. The graph's own task, whose id is zero, writes the new one.
-  const answer = /^[0-]+$/.test(task) ? value : (asList(value).at(-1) ?? value);
-  if (channel === "__resume__") return pauseOf(`The run is resumed with: ${textOf(answer)}`);
+  if (channel === "__resume__") {
+    // A task writes all the answers that it has got. The graph's own task, whose id is zero, writes the new one.
+    const [asker, answers] = /^[0-]+$/.test(task) ? [checkpointId, [value]] : [task, asList(value)];
+    const pause = { question: asked.get(asker)?.slice(0, answers.length).at(-1) ?? "", isAnswer: true };
+    return noticeOf(`The run is resumed with: ${textOf(answers.at(-1) ?? value)}`, false, pause);
+  }
   if (channel !== "__interrupt__") return undefined;
-  const questions = [value].flat().map((interrupt) => textOf(asObject(interrupt)["value"] ?? null));
-  return pauseOf(`The run waits for input: ${questions.join(", ")}`);
+  const question = JSON.stringify([value].flat());
+  asked.set(checkpointId, [question]).set(task, [...new Set(asked.get(task)).add(question)]);
+  const texts = [value].flat().map((interrupt) => textOf(asObject(interrupt)["value"] ?? null));
+  return noticeOf(`The run waits for input: ${texts.join(", ")}`, false, { question, isAnswer: false });
 }
 
 /** The reducer of messages also takes a text, or a pair of a role and a text. */
