@@ -245,8 +245,13 @@ test("a conversation that has recalled the erased one is named", async () => {
   const found = hits.map(({ context, entry, excerpt }) => ({ ref: `${context}@${entry.sequence}`, excerpt }));
   const content = JSON.stringify({ found });
   await client.append("chats/later", "message", { role: "tool", tool_call_id: "1", content });
-  const { out } = await erase("langgraph/recalled");
+  await client.append("chats/other", "note", "see old-langgraph/recalled@3");
+  const { out, err } = await erase("langgraph/recalled", {}, "--dry-run");
   expect(out.match(/^stays: .*/gm)).toEqual(["stays: chats/later (may quote its entries)"]);
+  expect(err).not.toContain("incomplete");
+  const mentions = Array.from({ length: 101 }, () => ({ key: "note", payload: "opened langgraph/recalled" }));
+  await client.appendBatch("mentions", mentions);
+  expect((await erase("langgraph/recalled")).err).toContain("the search for quotes is incomplete");
 });
 
 test.each(["erase --conversation", "prove --conversation", "show"])(
@@ -257,12 +262,13 @@ test.each(["erase --conversation", "prove --conversation", "show"])(
       `user:${command[0]}@example.com/chat 1`,
       `langgraph/user%3A${command[0]}%40example.com%2Fchat%201`,
     ];
+    await store(client, "langgraph", "langgraph/chat%201", "ownword");
     await store(client, "langgraph", id, "ownword");
     for (const given of [own, `langgraph/${own}`])
       expect(await cli(url, [...command, given])).toMatchObject({
         code: 1,
-        err: expect.stringContaining(
-          `did you mean ${id}?\nerror: no conversation has the context "${given}"`,
+        err: expect.stringMatching(
+          `^did you mean ${id}\\?\nerror: no conversation has the context "${given}"`,
         ),
       });
     expect(await listed(id)).toEqual([id]);

@@ -15,7 +15,7 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { EraseOptions } from "../commands/erase.ts";
 import type { Session } from "../session.ts";
 
-export interface Reader extends Pick<Session, "client" | "signal" | "io"> {
+export interface Reader extends Pick<Session, "client" | "signal" | "io" | "json"> {
   readonly port: ConversationPort;
   readonly options: EraseOptions;
   /** Called with each reason why something was not read. */
@@ -28,14 +28,14 @@ export interface State {
 }
 
 export function readerOf(
-  { client, signal, io }: Session,
+  { client, signal, io, json }: Session,
   onGap: Reader["onGap"],
   options: EraseOptions = {},
 ): Reader {
   const onUnanswered = (nodes: readonly string[]): void => {
     for (const node of nodes) onGap(`the node ${node} did not answer; repeat the command when it is back`);
   };
-  return { client, signal, io, onGap, options, port: clientPort(client, { signal, onUnanswered }) };
+  return { client, signal, io, json, onGap, options, port: clientPort(client, { signal, onUnanswered }) };
 }
 
 /** Returns undefined if the context has no entries. */

@@ -1,4 +1,5 @@
 import { nameOf } from "../../adapters/names.ts";
+import { notify } from "../notices.ts";
 import { adkUserPrefixOf } from "./parts.ts";
 import type { Plan } from "./plan.ts";
 import { nameIn, type Reader } from "./reads.ts";
@@ -16,15 +17,16 @@ export async function relatedContexts(reader: Reader, plans: readonly Plan[]): P
   const names = new Set(plans.map(({ id }) => nameIn(id)));
   const adkUsers = new Set(plans.map(({ id }) => adkUserPrefixOf(id)));
   const segment = options.user && (await nameOf(options.user));
-  // A result of `recall` names the entries that it quotes. The server may have no index.
+  // A result of `recall` names the entries that it quotes.
   const quoting = new Set<string>();
   for (const id of erased) {
-    const found = await client
-      .search(`"${id}"`, { limit: 100, meaning: false, signal })
-      .catch(() => undefined);
-    if (found === undefined) break;
-    for (const { context, entry, shortened } of found.hits)
-      if (shortened || Buffer.from(entry.payload).includes(`${id}@`)) quoting.add(context);
+    const found = await client.search(`"${id}"`, { limit: 100, meaning: false, signal }).catch(() => {});
+    const reference = new RegExp(String.raw`(?<![\w/-])${RegExp.escape(id)}@\d`);
+    for (const { context, entry, excerpt } of found?.hits ?? [])
+      if (reference.test(`${excerpt} ${Buffer.from(entry.payload).toString()}`)) quoting.add(context);
+    if (found?.gaps.length === 0 && found.nextPageToken === "") continue;
+    await notify(reader, "limited", 'the search for quotes is incomplete; "dump --text WORDS" finds all');
+    break;
   }
   const related: Related[] = [];
   for await (const contextId of port.contexts("")) {
