@@ -31,7 +31,6 @@ import { asError, quote } from "./core/errors.ts";
 
 export {
   type ClientConfig,
-  type Config,
   configFileField,
   type Field,
   fields,

@@ -5,16 +5,15 @@
  */
 
 import type { Client } from "@connectrpc/connect";
-import type { Access } from "../copy/places.ts";
 import type { BackupService } from "../gen/converge/ledger/v1/backup_pb.ts";
-import type { Waiting } from "./places/place.ts";
 
+export type { Access } from "../copy/places.ts";
 export { openPlace } from "./places/open-place.ts";
+export type { Waiting } from "./places/place.ts";
 export { listRemovals } from "./removals/list-removals.ts";
 export { restoreBackup, type RestoreResult, verifyBackup, type VerifyResult } from "./restore-backup.ts";
 export type { BackupSummary } from "./saved-backup.ts";
 export { takeBackup } from "./take-backup.ts";
-export type { Access, Waiting };
 
 export type BackupServer = Client<typeof BackupService>;
 

@@ -9,7 +9,6 @@ import { sha256Of } from "../adapters/text.ts";
 import { readFailure } from "../client/failure.ts";
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
-import type { LedgerError } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { conversationOf, releasedConversationOf } from "../core/span-conversation.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../core/trace-contexts.ts";
@@ -269,7 +268,7 @@ export async function unlessDenied<Result>(
   }
 }
 
-export function noConversation(contextId: string): LedgerError {
+export function noConversation(contextId: string): Error {
   const message = `no conversation has the context ${JSON.stringify(contextId)}, or it is erased`;
   return refused("CONVERSATION_NOT_FOUND", message, { field: "context_id", value: contextId });
 }

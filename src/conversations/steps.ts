@@ -55,8 +55,7 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
     for (const part of message.parts) {
       if (part.kind !== "call" && part.kind !== "result") continue;
       const key = (part.kind === "call" ? part.id : part.callId) || `name ${part.name}`;
-      const positions = waiting.get(key) ?? [];
-      waiting.set(key, positions);
+      const positions = waiting.getOrInsert(key, []);
       if (part.kind === "call") {
         const call = { tool: part.name, id: part.id || undefined, message, request: message };
         positions.push(steps.push({ kind: "tool", status: "pending", ...call }) - 1);

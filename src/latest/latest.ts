@@ -10,7 +10,7 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { type Holder, noHolder } from "../core/shared-pool.ts";
 import type { ContextInfo } from "../ledger/ledger-api.ts";
-import { checkSelection } from "../search/documents/matcher.ts";
+import { checkSelection } from "../search/documents/check-selection.ts";
 import { isAboutSteps } from "../search/documents/step-fields.ts";
 import { mayBeSplit, ValueJoiner } from "../search/scan/joined-values.ts";
 import type { ScanPool, ScanSlot } from "../search/scan/scan-pool.ts";

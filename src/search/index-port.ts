@@ -8,7 +8,7 @@
 import { compareCodePoints } from "../core/entry.ts";
 import type { Holder } from "../core/shared-pool.ts";
 import type { ContextPart } from "./selection.ts";
-import type { Vector } from "./vectors/vector.ts";
+import type { Vector } from "../core/vector.ts";
 
 /** The contexts for which one node of a cluster answers. */
 export interface ContextShare {

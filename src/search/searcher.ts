@@ -11,7 +11,7 @@ import { refused } from "../core/reasons.ts";
 import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
 import { Turns } from "../tasks/turns.ts";
-import { checkSelection } from "./documents/matcher.ts";
+import { checkSelection } from "./documents/check-selection.ts";
 import type { Histogram, Periods } from "./index-port.ts";
 import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";

@@ -2,5 +2,4 @@ import { joinCluster } from "../cluster/join-cluster.ts";
 import type { JoinServer } from "./extension.ts";
 
 /** What plugs into the server; it runs without. */
-export const plugged: JoinServer[] = [];
-plugged.push(joinCluster);
+export const plugged: JoinServer[] = [joinCluster];

@@ -3,7 +3,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { excerptOf } from "../../src/search/documents/excerpt.ts";
-import { fieldValues, Matcher } from "../../src/search/documents/matcher.ts";
+import { fieldValues } from "../../src/search/documents/fields.ts";
+import { Matcher } from "../../src/search/documents/matcher.ts";
 import { Repeats } from "../../src/search/documents/repeats.ts";
 import { spanFieldNames } from "../../src/search/documents/span-fields.ts";
 import { filterGroups } from "../../src/search/documents/terms.ts";

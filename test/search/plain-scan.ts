@@ -16,7 +16,8 @@ import type {
 } from "../../src/search/index-port.ts";
 import type { SourceEntry } from "../../src/search/index/engine-port.ts";
 import { defaultPreselection, type Preselection } from "../../src/search/segments/query/preselection.ts";
-import { type Vector, vectorOf } from "../../src/search/vectors/vector.ts";
+import type { Vector } from "../../src/core/vector.ts";
+import { vectorOf } from "../../src/search/vectors/vector.ts";
 
 interface Scanned extends EntryPlace, DocumentTerms {
   readonly vector: Vector | undefined;

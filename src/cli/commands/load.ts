@@ -76,11 +76,10 @@ async function send(
     interceptors: [sendToken(credentials.token)],
   });
   const requests = loadRequests(options, readInput(io, file), progress);
-  try {
-    return await createClient(schemas.LedgerService, transport).loadStream(requests, { signal });
-  } catch (error) {
+  const service = createClient(schemas.LedgerService, transport);
+  return await service.loadStream(requests, { signal }).catch((error: unknown) => {
     throw error instanceof Error && error.cause instanceof InputError ? error.cause : error;
-  }
+  });
 }
 
 /** Returns the number of bytes to be read, if it is known. Throws {@link InputError} if there is no such file. */

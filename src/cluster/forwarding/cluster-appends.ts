@@ -136,11 +136,9 @@ export class ClusterAppends {
   /** Makes this node the writer. Rejects with nothing written, also if there can never be so many copies. */
   async #prepare(contextId: string, minCopies: number): Promise<void> {
     const { routing } = this.#parts;
-    try {
-      await routing.lead(contextId);
-    } catch (error) {
+    await Promise.try(() => routing.lead(contextId)).catch((error: unknown) => {
       throw beforeAppend(contextId, error);
-    }
+    });
     if (minCopies <= 1) return;
     const { length } = await routing.locate(contextId);
     if (minCopies > length) throw tooFewHolders(contextId, minCopies, length);

@@ -176,11 +176,9 @@ export class ClusterLoads {
       answerMs: this.#parts.timing.forwardMs,
       mayRepeat: (error) => mayAppendAgain(error, false, this.#parts),
       here: async () => {
-        try {
-          await this.#parts.routing.lead(contextId);
-        } catch (error) {
+        await Promise.try(() => this.#parts.routing.lead(contextId)).catch((error: unknown) => {
           throw beforeAppend(contextId, error);
-        }
+        });
         return { load: begin(), nodeId: this.#parts.view.selfId, result: undefined };
       },
     });
@@ -245,11 +243,9 @@ export class ClusterLoads {
 
   async #step(nodeId: string, step: LoadStep, timeoutMs: number): Promise<LoadStepAnswer> {
     const { peers, view } = this.#parts;
-    try {
-      return await askNode(peers, nodeId, forwardedLoad, step, { timeoutMs });
-    } catch (error) {
+    return await askNode(peers, nodeId, forwardedLoad, step, { timeoutMs }).catch((error: unknown) => {
       throw callFailure(error, { node: view.nameOf(nodeId), writes: step.last === true });
-    }
+    });
   }
 }
 

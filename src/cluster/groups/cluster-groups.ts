@@ -272,11 +272,10 @@ export class ClusterGroups implements Groups {
     const answers = await Promise.all(
       nodeIds.map(async (nodeId): Promise<GroupView["watchers"][number]> => {
         const node = { nodeId, name: view.nameOf(nodeId), error: undefined };
-        try {
-          return { ...node, ...(await this.#ask(nodeId, "watchers", { contextId }, signal, options)) };
-        } catch (error) {
-          return { ...node, watchers: 0, error: asError(error).message };
-        }
+        return await Promise.try(() => this.#ask(nodeId, "watchers", { contextId }, signal, options)).then(
+          (answer) => ({ ...node, ...answer }),
+          (error: unknown) => ({ ...node, watchers: 0, error: asError(error).message }),
+        );
       }),
     );
     return answers.filter(({ watchers, error }) => watchers > 0 || error !== undefined);

@@ -12,9 +12,6 @@ import { fieldTest, fieldValues } from "./fields.ts";
 import { findingsOf } from "./findings.ts";
 import { isSearchable } from "./searchable.ts";
 
-export { checkFieldName, checkSelection } from "./check-selection.ts";
-export { fieldValues } from "./fields.ts";
-
 type EntryTest = (entry: Entry) => boolean;
 
 /** It does not look at `Selection.contexts`. */

@@ -13,7 +13,7 @@ import type {
   SourceEntry as StoredEntry,
 } from "../../derived/segments.ts";
 import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
-import type { Vector } from "../vectors/vector.ts";
+import type { Vector } from "../../core/vector.ts";
 
 export interface SourceEntry extends StoredEntry {
   /** An operator's embedding. The entry is then indexed with this vector and its field terms, but without words. */

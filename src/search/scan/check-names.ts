@@ -1,6 +1,6 @@
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
-import { checkFieldName } from "../documents/matcher.ts";
+import { checkFieldName } from "../documents/check-selection.ts";
 
 /** Throws INVALID_ARGUMENT if there are too many names, or one is there twice. */
 export function checkNames(field: string, names: readonly string[], limit: number): void {

@@ -11,7 +11,7 @@ import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
-import { checkSelection } from "../documents/matcher.ts";
+import { checkSelection } from "../documents/check-selection.ts";
 import type { StepFields } from "../documents/step-fields.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";

@@ -7,7 +7,7 @@
 
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
-import { fieldValues } from "../documents/matcher.ts";
+import { fieldValues } from "../documents/fields.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import type { CountRequest } from "./count.ts";

@@ -11,8 +11,6 @@ import { stopWords } from "./stop-words.ts";
 import { shortIdTerm, wordOf } from "./word-forms.ts";
 import { visitWords, wordsOf } from "./words.ts";
 
-export type { Phrase } from "./phrase.ts";
-
 export interface QueryText {
   /** Distinct scored terms. */
   readonly words: readonly string[];

@@ -8,8 +8,6 @@ import { plainBase64 } from "../../core/base64.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type Vector, vectorFromBytes, vectorProblem } from "../../core/vector.ts";
 
-export type { Vector } from "../../core/vector.ts";
-
 /** Returns the vector in the metadata `vector` and `vector-model`; undefined if either is missing or malformed. */
 export function vectorOf(entry: Entry): Vector | undefined {
   const text = entry.metadata.find(([name]) => name === "vector")?.[1];

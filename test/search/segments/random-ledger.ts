@@ -4,7 +4,7 @@ import { filterGroups } from "../../../src/search/documents/terms.ts";
 import type { ContextShare, IndexQuery, Ranking } from "../../../src/search/index-port.ts";
 import type { SourceEntry } from "../../../src/search/index/engine-port.ts";
 import type { ContextPart } from "../../../src/search/selection.ts";
-import type { Vector } from "../../../src/search/vectors/vector.ts";
+import type { Vector } from "../../../src/core/vector.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { sourceEntry, vectorMetadata } from "./stored-segments.ts";
 

@@ -7,7 +7,7 @@ import { createEngine } from "../../../src/search/segments/engine.ts";
 import { rowNumber, sections } from "../../../src/search/segments/format.ts";
 import { runsOfPage, VectorPagesWriter } from "../../../src/search/segments/format/vector-pages.ts";
 import { VectorKernel } from "../../../src/search/segments/query/vector-kernel.ts";
-import type { Vector } from "../../../src/search/vectors/vector.ts";
+import type { Vector } from "../../../src/core/vector.ts";
 import { everything, IndexWorld, never } from "../../derived/index-world.ts";
 import { erase } from "../../erasure/erasing.ts";
 import { append } from "../../support/ledger-world.ts";

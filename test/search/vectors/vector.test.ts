@@ -3,7 +3,8 @@ import fc from "fast-check";
 import { decodeEntry } from "../../../src/core/entry-wire.ts";
 import type { Metadata } from "../../../src/core/entry.ts";
 import { quantized } from "../../../src/core/vector.ts";
-import { type Vector, vectorOf } from "../../../src/search/vectors/vector.ts";
+import type { Vector } from "../../../src/core/vector.ts";
+import { vectorOf } from "../../../src/search/vectors/vector.ts";
 import { sourceEntry, vectorMetadata } from "../segments/stored-segments.ts";
 
 function vectorIn(metadata: Metadata): Vector | undefined {

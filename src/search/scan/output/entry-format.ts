@@ -10,7 +10,7 @@ import { limits } from "../../../core/limits.ts";
 import { readPayload, typeOf } from "../../../core/readable-payload.ts";
 import { splitCauses } from "../../../json-lines/line-causes.ts";
 import { readableLine, timeText } from "../../../json-lines/readable-line.ts";
-import { fieldValues } from "../../documents/matcher.ts";
+import { fieldValues } from "../../documents/fields.ts";
 import { isStepField, type StepFields } from "../../documents/step-fields.ts";
 import { checkIsField, checkNames } from "../check-names.ts";
 import type { ScannedEntry } from "../scan.ts";

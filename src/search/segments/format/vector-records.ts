@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Vector } from "../../vectors/vector.ts";
+import type { Vector } from "../../../core/vector.ts";
 import { sections } from "../format.ts";
 import { termHash } from "./hashes.ts";
 

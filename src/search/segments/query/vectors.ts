@@ -1,4 +1,4 @@
-import type { Vector } from "../../vectors/vector.ts";
+import type { Vector } from "../../../core/vector.ts";
 import { sections } from "../format.ts";
 import { entryPageShift } from "../format/entry-pages.ts";
 import { spaceOf } from "../format/vector-records.ts";
