@@ -268,7 +268,7 @@ test.each(["erase --conversation", "prove --conversation", "show"])(
       expect(await cli(url, [...command, given])).toMatchObject({
         code: 1,
         err: expect.stringMatching(
-          `^did you mean ${id}\\?\nerror: no conversation has the context "${given}"`,
+          new RegExp(`^did you mean ${id}\\?\nerror: no conversation has the context "${given}"`),
         ),
       });
     expect(await listed(id)).toEqual([id]);
