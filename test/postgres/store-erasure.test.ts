@@ -46,8 +46,9 @@ describePostgres("erasure in the store in PostgreSQL", (server) => {
     expect(await postgres.olderServers()).toEqual(["older"]);
     await store.erase([{ log: 99, tombstones: [], done: 1 }]);
     expect(await stepsThatOlderOnesSee()).toHaveLength(5);
-    const { log } = await append(store, "c", 2, { id: "x" });
-    await store.erase([{ log, tombstones: [sampleTombstone(log, 1, "x")] }]);
+    // A sample's wire repeats one byte, which could be an id of one letter.
+    const { log } = await append(store, "c", 2, { id: "xy" });
+    await store.erase([{ log, tombstones: [sampleTombstone(log, 1, "xy")] }]);
     expect(await stepsThatOlderOnesSee()).toHaveLength(6);
     await using again = await openAt(url);
     expect(await again.store.misplacedIds(log)).toEqual([2]);

@@ -7,7 +7,7 @@ import { memoryIo } from "../support/memory-io.ts";
 const page = await commandsPage();
 
 test("every option in the help of a command is in its section, or in a section that it links to", async () => {
-  const names = captures(await help(), /^ {2}([a-z]+) (?:\[options\]|<)/gm);
+  const names = captures(await help(), /^ {2}(?!help )([a-z]+) {2}/gm);
   expect(names).toEqual(expect.arrayContaining(["serve", "config", "version"]));
   for (const name of names) {
     const own = section(name);
