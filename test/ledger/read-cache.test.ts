@@ -111,7 +111,7 @@ test.each(
     const sequence = Math.max(1, model.length - random.below(6));
     if (random.chance(0.1) && ["a", "b"].includes(model[sequence - 1]?.key ?? "")) {
       // The time tells one erasure from another.
-      for (const { clock } of worlds) await clock.advance(1);
+      for (const { clock } of worlds) clock.wallNs += 1_000_000n;
       await erase(writer, "c", sequence);
       model[sequence - 1] = { key: "", text: "-" };
       model.push({ key: erasureKey, text: "R" });
