@@ -86,7 +86,7 @@ export const reasons = {
     NOT_FOUND: {
         CONSUMER_NOT_FOUND: "list the consumers",
         CONTEXT_NOT_FOUND: "check the id, or append its first entry",
-        CONVERSATION_NOT_FOUND: 'list the ids with "conversations", or read this context with "get"',
+        CONVERSATION_NOT_FOUND: 'list the ids with "converge-ledger conversations", or get this context',
         ENTRY_UNKNOWN: "read /entries to see which entries there are",
         GENERATION_GONE: null,
         GENERATION_NOT_FOUND: "use the origin of the newest checkpoint",

@@ -269,7 +269,7 @@ describe("one conversation", () => {
   test("is not found for other contexts", async () => {
     expect(await cli("show", "garden")).toMatchObject({
       code: 1,
-      err: expect.stringContaining('list the ids with "conversations"'),
+      err: expect.stringContaining('list the ids with "converge-ledger conversations"'),
     });
     expect(await reasonOf(client.conversation("notes"))).toBe("CONVERSATION_NOT_FOUND");
     expect(await jsonAt("/v1/conversations/none")).toMatchObject({
