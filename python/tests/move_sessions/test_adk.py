@@ -63,9 +63,18 @@ def runner_of(service, agent, **options):
     return Runner(app=App(name="app", root_agent=agent, **options), session_service=service, auto_create_session=True)
 
 
+class Seconds(float):
+    """A time that a database may have rounded to microseconds."""
+
+    __hash__ = None
+
+    def __eq__(self, other):
+        return abs(self - other) < 2e-6
+
+
 async def view(service, **ids):
     session = await load(service, **ids)
-    return session.state, [each.model_dump() for each in session.events], round(session.last_update_time, 4)
+    return session.state, [each.model_dump() for each in session.events], Seconds(session.last_update_time)
 
 
 async def add(service, session_id="session", text="hello", **state):
