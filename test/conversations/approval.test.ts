@@ -47,6 +47,11 @@ const threads: Record<string, [text: string, sequence: number, causes: number[]]
     ["resumed with: yes", 16, [14]],
     ["refund 0 yes", 19, [5, 16]],
   ],
+  "in-a-node": [
+    ["Send draft?", 12, [7]],
+    ["resumed with: go", 13, [12]],
+    ["Sent: go", 15, [7, 13]],
+  ],
 };
 
 test.each(Object.entries(threads))(
@@ -65,3 +70,13 @@ test.each(Object.entries(threads))(
     }
   },
 );
+
+test("an answer that becomes the user's message leads back to the interrupt", async () => {
+  const { entries } = await client.why(`${await store("answer-as-message")}@10`, { inferred: true });
+  expect(entries.map(({ text }) => text)).toEqual([
+    "Ann",
+    "The run is resumed with: Ann",
+    "The run waits for input: Name?",
+    "hi",
+  ]);
+});

@@ -275,6 +275,19 @@ test.each(["erase --conversation", "prove --conversation", "show"])(
   },
 );
 
+test("at most five contexts are suggested", async () => {
+  for (const folder of "abcdef") await client.append(`many-${folder}/shared-id`, "note", "text");
+  expect((await cli(url, ["show", "shared-id"])).err.match(/^did you mean/gm)).toHaveLength(5);
+});
+
+test("a search in one traced conversation points to show", async () => {
+  await send(url, turnOf({ trace: "pointed", conversation: "pointed", word: "pointedword" }));
+  for (const flag of ["--context", "--conversation"]) {
+    const { err } = await cli(url, ["search", "pointedword", flag, "otel/shop/pointed"]);
+    expect(err).toContain("show CTX | grep WORD");
+  }
+});
+
 test("an entry in place of a context, and a page in place of an entry's evidence, get a hint", async () => {
   await store(client, "langgraph", "langgraph/hinted", "hintedword");
   expect((await cli(url, ["get", "langgraph/hinted@4"])).err).toContain("give the context without @SEQ");
