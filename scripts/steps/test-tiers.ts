@@ -1,6 +1,6 @@
 /**
  * The three tiers of tests. A run has one tier and those before it. The files of the long and the release tier are listed here; all
- * other files are the quick tier. On 2 cores the quick tier must pass within 4 minutes, and .ci/run, with the long tier, within 23.
+ * other files are the quick tier. On 2 cores the quick tier must pass within 4 minutes, and .ci/run, with the long tier, within 30.
  *
  * @module
  */

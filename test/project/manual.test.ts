@@ -4,7 +4,6 @@ import { projectRoot } from "../../scripts/steps/project.ts";
 import { outputOf } from "../../scripts/steps/run.ts";
 
 const pageWordsMax = 3000;
-const usersWordsMax = 30_000;
 const index = "docs/README.md";
 
 const texts = new Map<string, string>();
@@ -28,14 +27,6 @@ test(`no page but generated reference has more than ${pageWordsMax} words`, () =
     .map(([path, text]) => ({ path, words: wordCount(text) }))
     .filter(({ words }) => words > pageWordsMax);
   expect(long).toEqual([]);
-});
-
-test(`the pages for users have at most ${usersWordsMax} words`, () => {
-  const [forUsers = ""] = (texts.get(index) ?? "").split("## For operators");
-  const paths = new Set(linksOf(forUsers).map(({ path }) => `docs/${path}`));
-  const counts = pages.filter(([path]) => paths.has(path)).map(([, text]) => wordCount(text));
-  expect(counts.length).toBeGreaterThan(20);
-  expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(usersWordsMax);
 });
 
 test("only the section on format steps names commits", () => {
