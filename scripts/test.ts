@@ -5,6 +5,8 @@
  *   npm test -- --all              the quick and the long tier
  *   npm test -- --release          those and the release tier
  *   npm test -- rpc/proofs         the files of all tiers with that in their paths; their repeats need --release
+ *   npm test -- --changed[=REF]    the files of all tiers, with their repeats, that test what differs from main or REF
+ *   npm test -- --changed --list   prints those files, and runs nothing
  *   npm test -- --forbid-skips     fails if a test is skipped that test/allowed-skips.json does not list
  *   npm test -- --without-peers    with only Node, git and basic commands on the PATH; unless a pattern is given,
  *                                  the tier's files that can use a peer, and the manual's examples
@@ -15,6 +17,7 @@
  */
 
 import { barePath } from "./steps/bare-path.ts";
+import { chooseChangedTests } from "./steps/changed-tests.ts";
 import { executable } from "./steps/executable.ts";
 import { isFresh } from "./steps/fresh.ts";
 import { buildGoPrograms, goCache } from "./steps/go-programs.ts";
@@ -36,8 +39,11 @@ const ownFlags = ["--all", "--release", "--forbid-skips", "--without-peers"];
 const given = Bun.argv.slice(2);
 const tier: Tier = given.includes("--release") ? "release" : given.includes("--all") ? "long" : "quick";
 const hidesPeers = given.includes("--without-peers");
-const options = given.filter((option) => !ownFlags.includes(option));
-const hasPattern = options.some((option) => !option.startsWith("-"));
+// The flag of that name in `bun test` follows imports alone: it misses every test that drives the executable.
+const changedFlag = given.findLast(isChangedFlag);
+const options = given.filter((option) => !ownFlags.includes(option) && !isChangedFlag(option));
+const changedTests = changedFlag === undefined ? undefined : await testsOfChanges(changedFlag);
+const hasPattern = changedTests !== undefined || options.some((option) => !option.startsWith("-"));
 
 // Nothing is built within the time limit of a test.
 await installDependencies();
@@ -57,12 +63,33 @@ const env = {
   ...goCache,
   ...(await bundleTestWorkers()),
   ...(path && { PATH: path.PATH }),
-  ...(tier === "release" && { CONVERGE_LEDGER_TEST_RELEASE: "1" }),
+  ...((tier === "release" || changedTests !== undefined) && { CONVERGE_LEDGER_TEST_RELEASE: "1" }),
 };
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});
 const runTests = given.includes("--forbid-skips") ? runWithoutSkips : run;
 process.exitCode = await runTests([bun, "test", ...settings, ...selection(), ...options], { env });
+
+function isChangedFlag(option: string): boolean {
+  return /^--changed(?:=|$)/.test(option);
+}
+
+/** Prints and returns the test files for `--changed`. Ends the process if there is nothing to run. */
+async function testsOfChanges(flag: string): Promise<string[]> {
+  try {
+    const next = given[given.lastIndexOf(flag) + 1];
+    if (flag === "--changed" && next?.startsWith("-") === false)
+      throw new Error(`to compare with ${next}, write --changed=${next}`);
+    const { files, report } = await chooseChangedTests(/=(.*)/s.exec(flag)?.[1]);
+    const isListing = given.includes("--list");
+    console.error(report);
+    if (isListing) for (const file of files) console.log(file);
+    return isListing || files.length === 0 ? process.exit(0) : files;
+  } catch (error) {
+    console.error(`--changed: ${(error as Error).message}`);
+    return process.exit(2);
+  }
+}
 
 /** A second run on the same sources and commit uses the executable of the first. */
 async function buildUnlessCurrent(): Promise<void> {
@@ -79,6 +106,7 @@ async function installPythonPackages(): Promise<void> {
 
 /** Returns the arguments of `bun test` that choose the files. */
 function selection(): string[] {
+  if (changedTests !== undefined) return changedTests.map((file) => `./${file}`);
   if (hasPattern) return [];
   if (!hidesPeers) return patternsBeyond(tier).map((pattern) => `--path-ignore-patterns=${pattern}`);
   const files = peerDependent(testFiles().filter((file) => runsIn(tier, file)));

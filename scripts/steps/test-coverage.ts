@@ -1,0 +1,108 @@
+/**
+ * The tests of the files and folders that test/ does not mirror, or not fully.
+ *
+ * @module
+ */
+
+const sourceRules = ["project/conventions", "project/imports"];
+const manual = ["docs", "project/{manual,generated-pages,commands-page,benchmarks-page}", "*/registry-name"];
+const packaging = ["package", "release", "project/{conventions,start,version}"];
+
+/**
+ * A key is a glob from the project's root, and stands for a file or a folder. A value is a glob from test/, and stands for a folder,
+ * or for a file without `.test.ts`. Every row that matches applies.
+ */
+export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
+  ".ci": ["install/workflows"],
+  ".github": ["install/workflows"],
+  "{.gitattributes,.gitignore,LICENSE,bin,bun.lock,bunfig.toml,package.json}": packaging,
+  "{.oxlintrc.json,.prettierignore,buf.*,tsconfig*.json}": ["project/check"],
+  "{CHANGELOG.md,README.md,docs}": manual,
+  console: ["console", ...sourceRules],
+  deploy: ["deploy"],
+  "deploy/postgres": ["postgres/servers"],
+  examples: ["examples", "docs", "adapters/langgraph/example"],
+  lib: ["package/package"],
+  "{proto,src/gen}": ["project/{proto-numbers,generated-pages}", "cli/proto", "rpc", "python/client"],
+  wasm: ["hash", "search/vectors", "search/segments"],
+
+  "python/{LICENSE,README.md,hatch_build.py,pyproject.toml}": [
+    "python/{project,wheels,manual,registry-name}",
+  ],
+  "python/{requirements,tests/conftest.py,tests/support}": ["python"],
+  "python/src": ["python/checks"],
+  "python/src/converge_ledger/{*.py,py.typed,_adapters,_client,_wire}": ["python"],
+  "python/src/converge_ledger/{_tlog,verify}": ["python/{client,vectors,verify}"],
+  "python/src/converge_ledger/adk": ["python/{adk-services,move-sessions,released}"],
+  "python/src/converge_ledger/claude_agent": ["python/{claude-store,released}"],
+  "python/src/converge_ledger/langgraph": ["python/{saver,store,move-store,move-threads,released}"],
+  "python/src/converge_ledger/move": ["python/move-*"],
+  "python/src/converge_ledger/openai_agents": ["python/{openai-session,move-sessions,released}"],
+  "python/src/converge_ledger/pydantic_ai": ["python/{pydantic-steps,released}"],
+
+  scripts: ["project/conventions"],
+  "scripts/{backup-trials,backup-trials.ts}": ["backup"],
+  "scripts/{bench,bench.ts}": ["bench", "project/benchmarks-page"],
+  "scripts/{build,lib,pack,packed}.ts": ["package", "project/version"],
+  "scripts/check.ts": ["project/check"],
+  "scripts/{demo-cluster.ts,trials,trials.ts}": ["trials"],
+  "scripts/{gen.ts,manual}": ["project/{generated-pages,commands-page,error-reasons}"],
+  "scripts/install": ["install"],
+  "scripts/{platform-trial,platform-trial.ts}": ["project/platform-trial"],
+  "scripts/{postgres-trials,postgres-trials.ts}": ["postgres/trials*"],
+  "scripts/{python-lock,python-trial,wheels}.ts": ["python/{environment,project,wheels}"],
+  "scripts/{record-conversations.ts,record_recalls.py,recorders}": ["conversations/recorded-chats"],
+  "scripts/{record-release,record-release.ts}": ["released"],
+  "scripts/{record-traces.ts,trace-recorders}": ["conversations/recorded-traces", "tracers"],
+  "scripts/{release,release.ts}": ["release"],
+  "scripts/{restarts,restarts.ts}": ["client/restarts"],
+  "scripts/simulate.ts": ["sim/ledger"],
+  "scripts/start.ts": ["project/start"],
+  "scripts/steps/pytest_cases.py": ["python/runner"],
+  "scripts/test.ts": ["project/{changed-tests,skipped-tests,tiers}"],
+  "scripts/wasm.ts": ["hash", "search/vectors"],
+
+  src: sourceRules,
+  "src/{adapters,client}": ["package/package"],
+  "src/adapters": ["released/adapters"],
+  "src/causes": ["{e2e,examples,adapters/mcp}/causes", "conversations/why*"],
+  "src/cli/commands": ["project/commands-page"],
+  "src/cli/commands/{backup,restore}*": ["backup"],
+  "src/cli/{erase,commands/erase*}": ["conversations/**/erase*", "erasure/executable", "cli/import/erased"],
+  "src/cli/commands/mcp.ts": ["adapters/mcp"],
+  "src/cli/commands/serve.ts": ["config", "server"],
+  "src/cli/commands/why*": ["causes", "conversations/why*"],
+  "src/cli/{*-conversation.ts,commands/conversation*}": ["conversations"],
+  "src/cli/{verify-*,proofs.ts,commands/prove*,commands/verify*}": ["**/evidence*", "chains"],
+  "src/cli/export": ["released/export"],
+  "src/cli/{hook,import}": ["coding-agents"],
+  "src/cluster": ["sim", "e2e/{cluster*,groups,leave,lost-majority,membership-part,minority-dead,repair}"],
+  "src/cluster/{membership,swim}": ["interop/{membership,memberlist,serf}", "fuzz/gossip"],
+  "src/{config,config.ts}": ["config", "project/generated-pages"],
+  "src/conversations/evidence": ["**/evidence*"],
+  "src/copy": ["{consumers,postgres}/copy*", "postgres/offline-commands"],
+  "src/core/reasons.ts": ["project/error-reasons"],
+  "src/groups": ["cluster/groups", "e2e/groups"],
+  "src/main.ts": ["cli/executable", "e2e/{defaults,hang-up,start-refused,stop}"],
+  "src/mcp": ["adapters/mcp", "{conversations,fuzz}/mcp"],
+  "src/otel": ["adapters/otel", "fuzz/otlp", "tracers"],
+  "src/{http2,rpc}": ["interop/*.test.ts"],
+  "src/server": ["e2e"],
+  "src/store/{migrations,migrations.ts}": ["released"],
+  "src/store/postgres": ["postgres"],
+
+  "test/{allowed-skips,timings}.json": ["project/tiers"],
+  "test/**/*.test.ts": ["project/{conventions,tiers}"],
+  "test/adapters/released": ["released/**/adapters"],
+  "test/support/{*.py,node-grpc-client.mjs}": ["interop/*.test.ts"],
+  "test/support/{bundled-workers,seeded-properties}.ts": ["server"],
+  "test/support/power-loss": ["store/{merge-crashes,power-loss}"],
+  "test/vectors": [
+    "**/*{vector,first-implementation}*",
+    "{chains,core,proofs}",
+    "adapters/{langgraph/store,openai-agents/session}",
+    "cli/{evidence,files}",
+    "cluster/{peers/codec,swim/wire}",
+    "python/{openai-session,saver,store,verify}",
+  ],
+};
