@@ -2,6 +2,7 @@ import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createHash } from "node:crypto";
 import { ClosedPipeError } from "../../src/cli/cli-io.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
+import { limits } from "../../src/core/limits.ts";
 import { send } from "../console/recorded-traces.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
@@ -142,6 +143,23 @@ test("the plan of --user names the other users of a conversation", async () => {
   const { out, err } = await cli(url, ["erase", "--user", "first", "--dry-run"]);
   expect(out).toContain("conversation otel/shop/group, also of the user second");
   expect(err).toContain("conversations that name no user stay");
+});
+
+test("a span that the server has split leaves no part in a shared trace", async () => {
+  const turn = turnOf({ trace: "large", conversation: "large", word: "largeword" });
+  const text = "largeword ".repeat(Math.ceil(limits.payloadBytesMax / 10));
+  await send(
+    url,
+    turn.map((record) => (record["name"] === "turn" ? { ...record, status: { message: text } } : record)),
+  );
+  await send(url, turnOf({ trace: "large", conversation: "small", word: "smallword" }));
+  const parts = async (): Promise<number> =>
+    (await Array.fromAsync(client.get(traceContext("large")))).filter(({ key }) => key.startsWith("parts:"))
+      .length;
+  const neighbours = await left("smallword");
+  expect(await parts()).toBeGreaterThan(1);
+  expect(await erase("otel/shop/large")).toMatchObject({ code: 0 });
+  expect([await parts(), await left("largeword"), await left("smallword")]).toEqual([0, 0, neighbours]);
 });
 
 test("--whole-traces erases a neighbour's records in a shared trace", async () => {
