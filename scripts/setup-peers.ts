@@ -5,7 +5,7 @@
  * @module
  */
 
-import { installCondaPeers } from "./steps/conda-peers.ts";
+import { installCondaPeers, installPgvector } from "./steps/conda-peers.ts";
 import { hasEmbeddingPeer, hasRerankPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
 import { buildGoPrograms } from "./steps/go-programs.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
@@ -69,6 +69,7 @@ if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== n
 }
 const goBuilt = buildGoPrograms();
 for (const name of await installCondaPeers()) missing.push(`${name} (from conda-forge, by micromamba)`);
+if (!(await installPgvector())) missing.push("pgvector (from conda-forge, by micromamba)");
 if (!hasEmbeddingPeer() || !hasRerankPeer()) await installEmbeddingPeer();
 if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
 if (!hasRerankPeer()) missing.push("ms-marco-MiniLM-L6-v2 (from Hugging Face)");

@@ -3,7 +3,7 @@
  *
  *   npm test                       the quick tier
  *   npm test -- --all              the quick and the long tier
- *   npm test -- --release          those and the release tier
+ *   npm test -- --release          those and the release tier, with large samples and a new seed
  *   npm test -- rpc/proofs         the files of all tiers with that in their paths; their repeats need --release
  *   npm test -- --changed[=REF]    the files of all tiers, with their repeats, that test what differs from main or REF
  *   npm test -- --changed --list   prints those files, and runs nothing
@@ -29,6 +29,7 @@ import { capture, mustRun, run } from "./steps/run.ts";
 import { runWithoutSkips } from "./steps/skipped-tests.ts";
 import { readStamp } from "./steps/stamp.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
+import { samplesOf } from "./steps/test-samples.ts";
 import { patternsBeyond, runsIn, testFiles, type Tier, timingsFile } from "./steps/test-tiers.ts";
 import { bundleTestWorkers } from "./steps/test-workers.ts";
 
@@ -54,8 +55,9 @@ await Promise.all([
 ]);
 await installFrameworks();
 
+const samples = samplesOf(tier, process.env);
 // Every file gets its own process state: files that share one have been seen to leak into each other.
-const settings = [`--parallel=${workers}`, "--timeout=120000", `--timings=${timingsFile}`];
+const settings = [`--parallel=${workers}`, `--timeout=${samples.timeoutMs}`, `--timings=${timingsFile}`];
 using environment = testEnvironment();
 using path = hidesPeers ? barePath() : undefined;
 const env = {
@@ -63,12 +65,15 @@ const env = {
   ...goCache,
   ...(await bundleTestWorkers()),
   ...(path && { PATH: path.PATH }),
-  ...((tier === "release" || changedTests !== undefined) && { CONVERGE_LEDGER_TEST_RELEASE: "1" }),
+  ...samples.env,
+  ...(changedTests !== undefined && { CONVERGE_LEDGER_TEST_RELEASE: "1" }),
 };
 // Ctrl-C reaches the tests too; this process outlives them to remove their files.
 process.once("SIGINT", () => {});
+if (samples.note !== undefined) console.error(samples.note);
 const runTests = given.includes("--forbid-skips") ? runWithoutSkips : run;
 process.exitCode = await runTests([bun, "test", ...settings, ...selection(), ...options], { env });
+if (samples.note !== undefined && process.exitCode !== 0) console.error(samples.note);
 
 function isChangedFlag(option: string): boolean {
   return /^--changed(?:=|$)/.test(option);

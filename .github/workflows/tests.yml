@@ -22,7 +22,8 @@ jobs:
       matrix:
         shard: [1, 2, 3]
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    # The release tier has large samples.
+    timeout-minutes: ${{ (github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 45 }}
     # `npm run setup:peers` needs Debian and root.
     container:
       image: node:22-bookworm

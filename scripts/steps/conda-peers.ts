@@ -6,6 +6,10 @@ import { run } from "./run.ts";
 /** Where programs from conda-forge are installed. */
 const condaPrefix = join(homedir(), ".cache", "converge-ledger", "peers");
 
+/** A PostgreSQL with pgvector, which Debian 12 lacks. Root's tests start it as another user, who cannot enter root's home. */
+const pgvectorPrefix =
+  process.getuid?.() === 0 ? "/var/cache/converge-ledger/pgvector" : join(condaPrefix, "..", "pgvector");
+
 /** It serves S3, which Debian's version is too old for. */
 export const rclone: string = join(condaPrefix, "bin", "rclone");
 
@@ -21,6 +25,19 @@ const packages = {
 export function condaProgram(name: keyof typeof packages): string | null {
   const path = join(condaPrefix, "bin", name);
   return existsSync(path) ? path : null;
+}
+
+/** Returns the folder of the programs of a PostgreSQL that has pgvector, or null if it is not installed. */
+export function pgvectorPrograms(): string | null {
+  const files = ["bin/initdb", "lib/vector.so"];
+  return files.every((file) => existsSync(join(pgvectorPrefix, file))) ? join(pgvectorPrefix, "bin") : null;
+}
+
+/** Installs PostgreSQL with pgvector if micromamba is there. Tells whether it is installed. */
+export async function installPgvector(): Promise<boolean> {
+  if (pgvectorPrograms() === null && Bun.which("micromamba") !== null)
+    await install(["postgresql", "pgvector"], pgvectorPrefix);
+  return pgvectorPrograms() !== null;
 }
 
 /** Installs the missing programs if micromamba is there. Returns the packages that are still missing. */
@@ -39,8 +56,8 @@ function missingPackages(): string[] {
     .map(([, name]) => name);
 }
 
-async function install(names: readonly string[]): Promise<boolean> {
-  const action = existsSync(join(condaPrefix, "conda-meta")) ? "install" : "create";
-  const options = ["--yes", "--quiet", "--prefix", condaPrefix, "--channel", "conda-forge"];
+async function install(names: readonly string[], prefix = condaPrefix): Promise<boolean> {
+  const action = existsSync(join(prefix, "conda-meta")) ? "install" : "create";
+  const options = ["--yes", "--quiet", "--prefix", prefix, "--channel", "conda-forge"];
   return (await run(["micromamba", action, ...options, ...names])) === 0;
 }

@@ -5,10 +5,11 @@ import { describePostgres } from "../postgres/with-postgres.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
+import { sizedLimitMs } from "../support/sized.ts";
 import { patienceMs, until } from "../support/until.ts";
 import { expectWalksAgreeWithGraphs } from "./graph-checks.ts";
 
-setDefaultTimeout(4 * patienceMs);
+setDefaultTimeout(sizedLimitMs(4 * patienceMs));
 
 function clientOf({ url }: InProcessServer): LedgerClient {
   return createLedgerClient({ url });

@@ -17,6 +17,7 @@ import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { memoryIo } from "../support/memory-io.ts";
 import { sized } from "../support/sized.ts";
+import { testSeed } from "../support/test-seed.ts";
 import { readChat } from "./recorded-chats.ts";
 
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
@@ -111,7 +112,7 @@ test("counts and scans equal a plain sum over the steps of all conversations", a
       const scanned = await Array.fromAsync(client.scan({ prefix: "all/", where }));
       expect(scanned.flatMap((each) => each.steps ?? []).length).toBe(wanted.length);
     }),
-    { numRuns: sized(4, 100), seed: 45 },
+    { numRuns: sized(4, 100), seed: testSeed(45) },
   );
 });
 

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { describe, expect, test } from "bun:test";
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";
 import { utf8Length } from "../../src/core/utf8.ts";
@@ -43,9 +43,12 @@ import { codecOf, compressed } from "../cluster/swim/wire/codec.ts";
 import { golden, pattern } from "../cluster/swim/wire/golden.ts";
 import { encodeStreamMessage } from "../cluster/swim/wire/stream-messages.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
-import { sized } from "../support/sized.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
+import { testSeed } from "../support/test-seed.ts";
 
-const seed = Number(Bun.env["FUZZ_SEED"] ?? 20_251_123);
+setDefaultTimeout(sizedLimitMs(60_000));
+
+const seed = Number(Bun.env["FUZZ_SEED"] ?? testSeed(20_251_123));
 const times = Bun.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 10 : 1;
 const packetCount = sized(40_000, 1_000_000);
 const streamCount = 10_000 * times;
@@ -311,7 +314,7 @@ describe("gossip of noise", () => {
     const expected = refusals.filter((refusal) => refusal !== "too-large");
     expect(expected.filter((refusal) => !seen.has(refusal))).toEqual([]);
     expect(seen.get("messages")).toBeGreaterThan(packetCount / 10);
-  }, 60_000);
+  });
 
   test(`${streamCount} damaged streams are read, refused, or want more`, () => {
     const fuzz = fuzzOf(seed + 1);
@@ -334,7 +337,7 @@ describe("gossip of noise", () => {
     const expected = ["label", "plain", "key", "type", "malformed", "compression", "more"];
     expect(expected.filter((outcome) => !seen.has(outcome))).toEqual([]);
     expect(seen.get("message")).toBeGreaterThan(streamCount / 10);
-  }, 60_000);
+  });
 
   test(`${inputCount} damaged packets and streams leave a node as it should be`, () => {
     const fuzz = fuzzOf(seed + 3);
@@ -373,7 +376,7 @@ describe("gossip of noise", () => {
     expect(changed).toEqual(
       new Set(["joined", "updated", "suspected", "recovered", "died", "left", "forgotten"]),
     );
-  }, 60_000);
+  });
 
   test("what is read is the same when it is written and read again", () => {
     const fuzz = fuzzOf(seed + 2);
@@ -393,5 +396,5 @@ describe("gossip of noise", () => {
       }
     }
     expect(compared).toBeGreaterThan(5000);
-  }, 30_000);
+  });
 });

@@ -154,7 +154,7 @@ test("the pages equal a plain fold, with kept tables and after a restart", async
         }
       }
     }),
-    { seed: 1, endOnFailure: true, numRuns: sized(isReleaseTier ? 4 : 2, 500) },
+    { endOnFailure: true, numRuns: sized(isReleaseTier ? 4 : 2, 500) },
   );
 });
 

@@ -256,7 +256,7 @@ test("in whatever order the store answers: each key once, each writer in order, 
       }
     },
   );
-  await fc.assert(property, { numRuns: sized(60, 150), seed: 1 });
+  await fc.assert(property, { numRuns: sized(60, 150) });
 });
 
 function entries(count: number): { payload: string }[] {

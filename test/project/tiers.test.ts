@@ -1,6 +1,8 @@
 import { expect, test } from "bun:test";
-import { projectRoot } from "../../scripts/steps/project.ts";
+import { bun, projectRoot } from "../../scripts/steps/project.ts";
+import { outputOf } from "../../scripts/steps/run.ts";
 import { readAllowedSkips } from "../../scripts/steps/skipped-tests.ts";
+import { samplesOf } from "../../scripts/steps/test-samples.ts";
 import { runsIn, testFiles, tierPatterns, timingsFile } from "../../scripts/steps/test-tiers.ts";
 
 const files = testFiles();
@@ -29,4 +31,21 @@ test.each([
 test("every allowed skip is of a test file that exists, and has a reason", async () => {
   const allowed = await readAllowedSkips();
   expect(allowed.filter(({ file, reason }) => !files.includes(file) || reason === "")).toEqual([]);
+});
+
+test("only the release tier has the large samples, with a new seed that it names", () => {
+  for (const tier of ["quick", "long"] as const) expect(samplesOf(tier, {}).env).toEqual({});
+  const runs = [1, 2, 3].map(() => samplesOf("release", {}));
+  for (const { env, note } of runs) {
+    expect(env["CONVERGE_LEDGER_TEST_LONG"]).toBe("1");
+    expect(note).toEndWith(`CONVERGE_LEDGER_TEST_SEED=${env["CONVERGE_LEDGER_TEST_SEED"]}`);
+  }
+  expect(new Set(runs.map(({ note }) => note)).size).toBeGreaterThan(1);
+});
+
+test("the seed that is given to the release tier reaches the property tests", async () => {
+  const { env } = samplesOf("release", { CONVERGE_LEDGER_TEST_SEED: "77" });
+  const script = 'console.log(`${(await import("fast-check")).readConfigureGlobal().seed}`)';
+  const preload = ["--preload", "./test/support/seeded-properties.ts"];
+  expect(await outputOf([bun, ...preload, "--eval", script], { env })).toBe("77\n");
 });

@@ -6,7 +6,7 @@ import { testFileOf } from "./pytest-folder.ts";
 
 test.each(pytestFolders())("python/tests/%s is run by a file of test/python", async (folder) => {
   const text = await Bun.file(`${projectRoot}/${testFileOf(folder)}`).text();
-  expect(text).toContain(`await testPytestFolder("${folder}");`);
+  expect(text).toContain(`await testPytestFolder("${folder}"`);
 });
 
 test("python/tests has no tests outside its folders", () => {

@@ -4,8 +4,11 @@ import { runPytest } from "../../scripts/steps/pytest.ts";
 import { findPython, needsPython, pythonEnvironment } from "../../scripts/steps/python-environment.ts";
 import { pythonFolder } from "../../scripts/steps/python-project.ts";
 import { builtExecutable } from "../support/built-executable.ts";
+import { sizedLimitMs } from "../support/sized.ts";
 
-const timeoutMs = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 3_600_000 : 900_000;
+const timeoutMs = sizedLimitMs(900_000);
+const seed = process.env["CONVERGE_LEDGER_TEST_SEED"];
+const seedOptions = seed === undefined ? [] : [`--hypothesis-seed=${seed}`];
 
 /** Returns the path of the test file that runs a folder of python/tests. */
 export function testFileOf(folder: string): string {
@@ -13,14 +16,18 @@ export function testFileOf(folder: string): string {
 }
 
 /** Runs pytest on a folder of python/tests, and declares a test for each of its cases. The quick tier runs without the frameworks. */
-export async function testPytestFolder(folder: string): Promise<void> {
+export async function testPytestFolder(folder: string, env: Record<string, string> = {}): Promise<void> {
   if ((await findPython()) === undefined)
     return test.skip(`python/tests/${folder} (${needsPython})`, () => {});
   const [python] = await Promise.all([
     pythonEnvironment(runsIn("quick", testFileOf(folder)) ? "quick" : "full"),
     builtExecutable(),
   ]);
-  const cases = await runPytest(python, [`tests/${folder}`], { cwd: pythonFolder, timeoutMs });
+  const cases = await runPytest(python, [...seedOptions, `tests/${folder}`], {
+    cwd: pythonFolder,
+    env,
+    timeoutMs,
+  });
   for (const { name, outcome, detail } of cases) {
     if (outcome === "skipped") test.skip(`${name} (${detail})`, () => {});
     else

@@ -8,13 +8,14 @@ import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { RecordedDisk } from "../support/power-loss/recorded-disk.ts";
 import { canRecord, recordWrites } from "../support/power-loss/recorder.ts";
 import { isReleaseTier, withRepeats } from "../support/release-tier.ts";
+import { sizedLimitMs } from "../support/sized.ts";
 import { commitNumber, problemsThroughMerge } from "./merging-ledger.ts";
 import { openWriter } from "./open-writer.ts";
 import { onDisk, temporaryDirectory } from "./temporary-directory.ts";
 
 const isLong = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1";
 const program = [process.execPath, join(import.meta.dir, "merging-program.ts")];
-const timeoutMs = 300_000;
+const timeoutMs = sizedLimitMs(300_000);
 
 test(
   "a process that is killed in its merges again and again leaves a sound directory each time",

@@ -11,6 +11,7 @@ import { filesWith } from "../support/file-contents.ts";
 import { RecordedDisk } from "../support/power-loss/recorded-disk.ts";
 import { canRecord, recordWrites } from "../support/power-loss/recorder.ts";
 import { withRepeats } from "../support/release-tier.ts";
+import { sizedLimitMs } from "../support/sized.ts";
 import { HiddenTraces, noHiddenTraces } from "./hidden-traces.ts";
 import { MarkedLedger } from "./marked-ledger.ts";
 import { openWriter } from "./open-writer.ts";
@@ -20,7 +21,7 @@ import { canMount, mountTmpfs } from "./tmpfs.ts";
 
 const isLong = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1";
 const seeds = Array.from({ length: isLong ? 8 : 1 }, (_, index) => index + 1);
-const timeoutMs = 300_000;
+const timeoutMs = sizedLimitMs(300_000);
 
 async function openStore(directory: string) {
   const store = await openSqliteStore({ directory, workerUrl });

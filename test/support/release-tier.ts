@@ -1,6 +1,6 @@
 import { test } from "bun:test";
 
-/** True in `npm test -- --release`, and with the large samples of CONVERGE_LEDGER_TEST_LONG=1. */
+/** True in `npm test -- --changed`, which sets the first variable, and in `npm test -- --release`, which sets the second. */
 export const isReleaseTier: boolean = ["CONVERGE_LEDGER_TEST_RELEASE", "CONVERGE_LEDGER_TEST_LONG"].some(
   (name) => process.env[name] === "1",
 );

@@ -5,5 +5,6 @@
  */
 
 import fc from "fast-check";
+import { testSeed } from "./test-seed.ts";
 
-if (process.env["CONVERGE_LEDGER_TEST_LONG"] !== "1") fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed: testSeed(1) });

@@ -1,6 +1,6 @@
 /**
- * Clusters of the built executable under faults, in a short form. The release tier has each scenario that no other test tells, and
- * CONVERGE_LEDGER_TEST_LONG=1 all of them. Scenarios that need network namespaces, or the right to mount, are skipped by name where
+ * Clusters of the built executable under faults, in a short form. The repeats add each scenario that no other test tells, and the
+ * release tier has all of them. Scenarios that need network namespaces, or the right to mount, are skipped by name where
  * there are none. `bun scripts/trials.ts` runs them longer.
  *
  * @module

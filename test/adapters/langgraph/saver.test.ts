@@ -1,4 +1,4 @@
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { Annotation, Command, interrupt, START, StateGraph } from "@langchain/langgraph";
 import { type CheckpointMetadata, emptyCheckpoint, MemorySaver } from "@langchain/langgraph-checkpoint";
@@ -7,8 +7,10 @@ import { LedgerSaver, type LedgerSaverOptions } from "../../../src/adapters/lang
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { withRepeats } from "../../support/release-tier.ts";
 import { runExecutable, startServerProcess } from "../../support/server-process.ts";
+import { sizedLimitMs } from "../../support/sized.ts";
 import { chatGraph, countingGraph, onThread } from "./graphs.ts";
 
+setDefaultTimeout(sizedLimitMs(300_000));
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());
 const ledger = createLedgerClient({ url: server.url });
@@ -76,7 +78,7 @@ test(`a turn reads a bounded number of entries after ${turnCounts.join(", ")} tu
     await saver.getTuple(config);
     expect(read).toBeLessThanOrEqual(2);
   }
-}, 300_000);
+});
 
 test("a turn on a thread that one saver has written is one read and three appends", async () => {
   const calls: string[] = [];

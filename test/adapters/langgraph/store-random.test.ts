@@ -16,6 +16,7 @@ import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { testSeed } from "../../support/test-seed.ts";
 import { patienceMs } from "../../support/until.ts";
 import { LetterEmbeddings } from "./store-embeddings.ts";
 
@@ -105,7 +106,7 @@ test("random batches get the answers of InMemoryStore", async () => {
         await memory.batch(batch);
       }
     }),
-    { numRuns: isLong ? 150 : isReleaseTier ? 5 : 2, seed: 34, endOnFailure: true },
+    { numRuns: isLong ? 150 : isReleaseTier ? 5 : 2, seed: testSeed(34), endOnFailure: true },
   );
 });
 
@@ -149,6 +150,6 @@ test("with embeddings, random items get the scores of InMemoryStore for every fo
       for (const item of expected)
         expect(found.find((each) => each.key === item.key)?.score ?? -2).toBeCloseTo(item.score ?? -2, 1.7);
     }),
-    { numRuns: isLong ? 100 : 8, seed: 34, endOnFailure: true },
+    { numRuns: isLong ? 100 : 8, seed: testSeed(34), endOnFailure: true },
   );
 });

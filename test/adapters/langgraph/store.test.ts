@@ -8,12 +8,13 @@ import { startGuarded } from "../../access/guarded-server.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { sizedLimitMs } from "../../support/sized.ts";
 import { patienceMs } from "../../support/until.ts";
 import layout from "../../vectors/store-layout.json";
 import { withoutLatest } from "./older-server.ts";
 import { LetterEmbeddings } from "./store-embeddings.ts";
 
-setDefaultTimeout(4 * patienceMs);
+setDefaultTimeout(sizedLimitMs(4 * patienceMs));
 const server = await startGuarded();
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;

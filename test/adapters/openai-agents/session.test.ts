@@ -4,10 +4,11 @@ import fc from "fast-check";
 import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { sizedLimitMs } from "../../support/sized.ts";
 import vectors from "../../vectors/openai-session.json";
 import { beforeMarker, messages, newSession, numbered, recordingReads, type Session } from "./sessions.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(sizedLimitMs(60_000));
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());
 const ledger = createLedgerClient({ url: server.url });

@@ -4,6 +4,7 @@ import { createLedgerClient } from "../../../src/client/ledger-client.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { releaseTest } from "../../support/release-tier.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
+import { sizedLimitMs } from "../../support/sized.ts";
 import { type Authority, hasOpenssl, startAuthority } from "../../support/timestamp-authority.ts";
 import { until } from "../../support/until.ts";
 import { startWitnessedLedger, type WitnessedLedger } from "../../support/witnessed-ledger.ts";
@@ -22,7 +23,7 @@ import {
 } from "./folders.ts";
 import { startOperator, type Story } from "./two-faced-operator.ts";
 
-setDefaultTimeout(120_000);
+setDefaultTimeout(sizedLimitMs(120_000));
 
 const stack = new AsyncDisposableStack();
 const { path: scratch } = stack.use(temporaryDirectory());

@@ -34,13 +34,28 @@ describe("an answer of a node that ignores newest_first and before_sequence", ()
       maxBytes: fc.constantFrom(0, 1, 900),
       newestFirst: fc.boolean(),
     });
+    const cutAtEnd = {
+      afterSequence: 25n,
+      beforeSequence: 35n,
+      key: "",
+      limit: 0,
+      maxBytes: 900,
+      newestFirst: false,
+    } as const;
     await fc.assert(
       fc.asyncProperty(asked, async (parts) => {
         const request: GetRequest = { contextId: "c", ...unset, ...parts };
         const answer = await completed(request, await fromOlder(request), fromOlder);
-        expect(withoutCachedFields(answer)).toEqual(withoutCachedFields(await ledger.get(request)));
+        const expected = await ledger.get(request);
+        // If max_bytes cuts the older node's answer at the end of the range, an empty page follows.
+        if (answer.more && !expected.more && !request.newestFirst) {
+          const next = { ...request, afterSequence: 0n, resumeToken: answer.resumeToken };
+          const rest = await completed(next, await fromOlder(next), fromOlder);
+          expect(rest).toMatchObject({ entries: [], more: false });
+          expect(withoutCachedFields(answer)).toEqual(withoutCachedFields({ ...expected, more: true }));
+        } else expect(withoutCachedFields(answer)).toEqual(withoutCachedFields(expected));
       }),
-      { numRuns: sized(60, 150), seed: 1 },
+      { numRuns: sized(60, 150), examples: [[cutAtEnd]] },
     );
   });
 

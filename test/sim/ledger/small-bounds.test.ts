@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { bun, projectRoot } from "../../../scripts/steps/project.ts";
 import { isReleaseTier, withRepeats } from "../../support/release-tier.ts";
-import { sized } from "../../support/sized.ts";
+import { sized, sizedLimitMs } from "../../support/sized.ts";
 
-const limitMs = 240_000;
+const limitMs = sizedLimitMs(240_000);
 
 test.each(withRepeats(["majority"], ["1"]))(
   "with --write-copies %s a cluster keeps its promises where every bound is reached",

@@ -4,9 +4,9 @@ import noticing from "./mutants/seeds.json";
 import { commandOf, optionsOf, runSeeds, type SeedRange } from "./seeds.ts";
 import { story } from "./story.ts";
 import { isReleaseTier, withRepeats } from "../../support/release-tier.ts";
-import { sized } from "../../support/sized.ts";
+import { sized, sizedLimitMs } from "../../support/sized.ts";
 
-const limitMs = 480_000;
+const limitMs = sizedLimitMs(480_000);
 const common = { from: 1, nodes: 5, operations: 200 } as const;
 
 /** `scripts/simulate.ts` tells thousands. */

@@ -5,6 +5,7 @@ import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts
 import { anyCodePoint } from "../../support/any-code-point.ts";
 import { copiedId } from "../../support/copied-id.ts";
 import { sized } from "../../support/sized.ts";
+import { testSeed } from "../../support/test-seed.ts";
 import { contextId, decoded, hasher, sampleEntry, write, zstd } from "./snapshot-fixtures.ts";
 
 test("entries of any shape get the ids and hashes of their target, and outlast the rest of their block", () => {
@@ -26,6 +27,6 @@ test("entries of any shape get the ids and hashes of their target, and outlast t
         .map((entry) => ({ ...entry, contentHash: contentHash(into, entry, hasher) }));
       expect(loaded.map(decoded)).toEqual(expected);
     }),
-    { seed: 20, numRuns: sized(20, 40) },
+    { seed: testSeed(20), numRuns: sized(20, 40) },
   );
 });
