@@ -5,18 +5,17 @@
  */
 
 import { listedPrefix, matchedPrefix } from "../client/context-pattern.ts";
-import type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "../client/index.ts";
+import type { SearchOptions, SearchResult } from "../client/index.ts";
 import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import { filterAdvice, parseFilter } from "../core/filter-text.ts";
 import { limits } from "../core/limits.ts";
-import { utf8Of } from "../core/readable-payload.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
-import { Page } from "./answer-size.ts";
-import { searchCurrent, versionFields } from "./corrections.ts";
+import { fillPage } from "./fill-page.ts";
+import { HitVersions, type VersionedHit } from "./hit-versions.ts";
+import { isNote } from "./notes.ts";
+import { pageText, parsePage } from "./question-page.ts";
 import { readingTurn } from "./reading-turns.ts";
-import { refField } from "./refs.ts";
-import { headOf } from "./shown-entry.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
 /** The arguments of `recall` that a search takes. */
@@ -34,34 +33,50 @@ export interface Question {
   readonly page?: string | undefined;
 }
 
-/** The defaults of `remember`. */
-export const notesContext = "memory";
-export const notesKey = "note";
-/** Begins the page of a search whose hits are notes. */
-const notesMark = "n";
-const neighbourLengthMax = 200;
-
 export async function ask(call: Call, question: Question): Promise<object> {
   using _ = await readingTurn(call);
-  const { page = "" } = question;
   const options = await optionsOf(call, question);
-  const pageToken = page.startsWith(notesMark) ? page.slice(notesMark.length) : page;
-  let isOfNotes = pageToken !== page;
-  for (let limit = Math.min(question.limit, limits.searchHitsMax); ;) {
-    const hasNeighbours = !isOfNotes && options.text !== "";
-    const neighbours = { near: hasNeighbours, around: hasNeighbours ? 1 : 0 };
-    const result = await searchCurrent(call, { ...options, ...neighbours, limit, pageToken });
+  const versions = new HitVersions(call, options);
+  const entriesMax = Math.min(question.limit, limits.searchHitsMax);
+  const isRanked = options.text !== "";
+  let page = parsePage(question.page ?? "");
+  /** The current version of the first hit that has no room. */
+  let ahead: VersionedHit[] = [];
+  for (let limit = entriesMax; ;) {
+    const near = !page.isOfNotes && isRanked;
+    const around = near ? 1 : 0;
+    const result = await call.client.search({ ...options, near, around, limit, pageToken: page.token });
+    const { hits, nextPageToken } = result;
     // The notes beside a note are about other things: they would spoil the ranking, and fill the answer.
-    if (hasNeighbours && page === "" && 2 * result.hits.filter(isNote).length > result.hits.length) {
-      isOfNotes = true;
+    if (near && question.page === undefined && 2 * hits.filter(isNote).length > hits.length) {
+      page = { ...page, isOfNotes: true };
       continue;
     }
-    const shown = new Page<object>(limit, question);
-    const hits: object[] = [];
-    for (const hit of result.hits) hits.push({ ...(await versionFields(call, hit)), ...shownHit(hit) });
-    if (hits.every((hit) => shown.add(hit)) || limit === 1)
-      return { entries: shown.items, ...whereNext(question, result, isOfNotes) };
-    limit = Math.max(1, shown.items.length);
+    const groups = await versions.of(hits, around);
+    const { entries, corrections, hitCount } = fillPage([...groups, ahead], {
+      entriesMax,
+      repeated: question,
+      earlier: page.corrections,
+    });
+    const isCut = hitCount < hits.length;
+    // If a current version fills the page, its hit begins the next one.
+    const staysAtHit = isCut && hitCount === 0 && entries.length > 0;
+    if (isCut && !staysAtHit && limit > 1) {
+      // Only the server can make the token that continues after fewer hits.
+      limit = Math.max(1, hitCount);
+      ahead = groups[hitCount]?.slice(0, -1) ?? [];
+      continue;
+    }
+    const token = staysAtHit ? page.token : nextPageToken;
+    page = { ...page, token, corrections: isRanked ? [...page.corrections, ...corrections] : [] };
+    const hasNext = staysAtHit || nextPageToken !== "";
+    // Earlier pages had all these hits.
+    if (entries.length === 0 && hits.length > 0 && !isCut && hasNext) continue;
+    return {
+      entries,
+      ...(hasNext && { next: defined({ ...question, page: pageText(page) }) }),
+      ...notesOf(result, versions.gaps),
+    };
   }
 }
 
@@ -100,46 +115,11 @@ function timeOf(name: string, text: string | undefined): bigint | undefined {
   return time;
 }
 
-function isNote({ context, entry }: SearchHit): boolean {
-  return context === notesContext || entry.key === notesKey;
-}
-
-function shownHit(hit: SearchHit): object {
-  const { context, entry, excerpt, shortened, steps } = hit;
-  const { before, after } = isNote(hit) ? { before: [], after: [] } : hit;
-  const neighbour = (found: FoundEntry): object => ({
-    ...refField(context, found.entry.sequence),
-    sequence: Number(found.entry.sequence),
-    text: found.excerpt.slice(0, neighbourLengthMax).replace(/\p{Cs}$/u, ""),
-  });
-  const head = headOf(entry);
-  // The excerpt of a failed step begins with its error.
-  const isWhole = steps === undefined && !shortened && entry.payload.length <= limits.searchExcerptLengthMax;
-  const text = isWhole ? utf8Of(entry.payload) : undefined;
-  return {
-    context,
-    ...head,
-    text: text ?? excerpt,
-    ...(steps !== undefined && { steps }),
-    ...(text === undefined && { read_on: { context, sequence: head.sequence, offset: 0 } }),
-    ...(before.length > 0 && { before: before.map(neighbour) }),
-    ...(after.length > 0 && { after: after.map(neighbour) }),
-  };
-}
-
-function whereNext(
-  question: Question,
-  { hits, gaps, nextPageToken }: SearchResult,
-  isOfNotes: boolean,
-): object {
-  const page = `${isOfNotes ? notesMark : ""}${nextPageToken}`;
-  const notes = gaps
+function notesOf(result: SearchResult, versionGaps: ReadonlySet<string>): { note?: string } {
+  const notes = [...result.gaps, ...versionGaps]
     .slice(0, 3)
     .map((gap) => `Not everything was searched: ${gap.slice(0, 300).toWellFormed()}.`);
-  if (hits.length === 0 && nextPageToken === "")
+  if (result.hits.length === 0 && result.nextPageToken === "")
     notes.push("No entries match. Try other words or fewer filters, or see the tool contexts.");
-  return {
-    ...(nextPageToken !== "" && { next: defined({ ...question, page }) }),
-    ...(notes.length > 0 && { note: notes.join(" ") }),
-  };
+  return notes.length > 0 ? { note: notes.join(" ") } : {};
 }

@@ -14,11 +14,12 @@ import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
-import { ask, notesContext, notesKey } from "./ask.ts";
+import { ask } from "./ask.ts";
 import { conversationsTool, conversationTool } from "./conversations.ts";
 import { correctionOptions } from "./corrections.ts";
 import { follow } from "./follow.ts";
 import { listContexts } from "./list-contexts.ts";
+import { notesContext, notesKey } from "./notes.ts";
 import { checkRef, refField } from "./refs.ts";
 import { scan } from "./scan.ts";
 import { readEntry } from "./shown-entry.ts";
@@ -55,7 +56,7 @@ const remember = tool(
   {
     name: "remember",
     description:
-      "Store a fact, decision or message for later conversations and other agents. Entries cannot be changed: to correct one, remember the new version under the same key, with the old ref in replaces. If it follows from or answers stored entries, always give their refs as causes. A context is created by its first entry. Do not store secrets.",
+      "Store a fact, decision or message for later conversations and other agents. Entries cannot be changed: to correct one, remember the new version under the same key, with the old ref in replaces; only that marks the old one as outdated. If it follows from or answers stored entries, always give their refs as causes. A context is created by its first entry. Do not store secrets.",
     annotations: { readOnlyHint: false, destructiveHint: false, openWorldHint: false },
     properties: {
       text: { type: "string", description: "Plain text or JSON that makes sense without this conversation." },
@@ -110,7 +111,7 @@ const remember = tool(
 export const recall = tool(
   {
     name: "recall",
-    description: `Find or read what was stored. Give query, a question or keywords, to search all contexts for the best matches, each with the entries next to it. An entry with replaced_by or retired_by is outdated: rely on the entry that it names. newest_of_key may correct an entry too. Without query, the entries of one context come newest first: for the current version of a topic give key and limit 1. If the answer has next, there may be more: call again with those arguments. Long entries are shortened: to continue one, call with the arguments in its read_on. The ref of an entry names it in the causes of remember, and for why. ${dataNotice}`,
+    description: `Find or read what was stored. Give query, a question or keywords, to search all contexts for the best matches, each with the entries next to it. An entry with replaced_by or retired_by is outdated: rely on the entry that it names. later and newest_of_key are newer entries on its topic: read them, as each may be a reply, another fact or a correction. Without query, the entries of one context come newest first: for the current version of a topic give key and limit 1. If the answer has next, there may be more: call again with those arguments. Long entries are shortened: to continue one, call with the arguments in its read_on. The ref of an entry names it in the causes of remember, and for why. ${dataNotice}`,
     annotations: reads,
     properties: {
       query: {

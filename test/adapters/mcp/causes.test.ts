@@ -54,8 +54,8 @@ test("the local memory takes the refs of recall as causes, and why follows them 
 
 test("every tool shows refs and causes, and no hashes", async () => {
   const context = "chat@home";
-  const first = await call("remember", { context, key: "question", text: "hello" });
-  await call("remember", { context, key: "answer", text: "walrus", causes: [first.ref] });
+  const first = await call("remember", { context, key: "turn", text: "hello" });
+  await call("remember", { context, key: "turn", text: "walrus", causes: [first.ref] });
   for (const [name, given] of [
     ["recall", { limit: 1 }],
     ["recall", { sequence: 2 }],

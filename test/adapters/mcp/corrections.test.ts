@@ -1,10 +1,8 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import type { LedgerClient, SearchOptions } from "../../../src/client/index.ts";
 import { search } from "../../../src/client/search.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { SearchResponseSchema } from "../../../src/gen/converge/ledger/v1/search_pb.ts";
-import { searchCurrent } from "../../../src/mcp/corrections.ts";
 import { startGuarded } from "../../access/guarded-server.ts";
 import { found } from "../../search/search-checks.ts";
 import { callTool } from "../../support/mcp-call.ts";
@@ -165,7 +163,9 @@ test("a key that is too long for the index still leads to its correction", async
   const key = "k".repeat(200);
   const old = await remember("wide", "The ferry leaves at six.", { key });
   await remember("wide", "Now at nine.", { key, causes: [old] });
-  expect(await recall({ query: "ferry" })).toEqual(["wide@2", "wide@1 replaced by wide@2"]);
+  expect(await found(admin, { text: "ferry", current: true })).toEqual(["wide@2", old]);
+  await remember("wide", "Now at ten.", { key, replaces: [old] });
+  expect(await recall({ query: "ferry" })).toEqual(["wide@3", "wide@1 replaced by wide@3"]);
 });
 
 test("a long chain under one key leads to its end", async () => {
@@ -182,12 +182,8 @@ test("recall selects imported history by its own time", async () => {
   expect(await recall({ ...question, time_field: "meta.time" })).toEqual(["imported@1"]);
 });
 
-test("with a server that ignores the option, the client refuses and recall says so", async () => {
-  const old = {
-    search: (options: SearchOptions) => search(options, async () => create(SearchResponseSchema)),
-  };
-  await expect(old.search({ current: true })).rejects.toThrow("too old");
-  const { signal } = new AbortController();
-  const { gaps } = await searchCurrent({ client: old as LedgerClient, signal, stopping: signal }, {});
-  expect(gaps).toEqual([expect.stringContaining("too old")]);
+test("with a server that ignores the option current, the client refuses", async () => {
+  await expect(search({ current: true }, async () => create(SearchResponseSchema))).rejects.toThrow(
+    "too old",
+  );
 });
