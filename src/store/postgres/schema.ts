@@ -14,6 +14,7 @@ import erasure from "./migrations/0006-erasure.sql" with { type: "text" };
 import order from "./migrations/0007-order.sql" with { type: "text" };
 import consumers from "./migrations/0008-consumers.sql" with { type: "text" };
 import indexes from "./migrations/0009-indexes.sql" with { type: "text" };
+import replicaIdentity from "./migrations/0010-replica-identity.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -25,6 +26,7 @@ export const steps: readonly string[] = [
   order,
   consumers,
   indexes,
+  replicaIdentity,
 ];
 
 /** "CLgr". */
