@@ -331,7 +331,8 @@ export const reasonTexts: {
     INDEX_UNAVAILABLE: "the search index cannot answer",
     ISSUER_UNREACHABLE: "the keys of the OpenID Connect issuer cannot be fetched",
     KEYRING_INCOMPLETE: "from `keyring`: some members have not carried out the command",
-    MIN_COPIES_NOT_REACHED: "the entry is committed at `sequence`, but is not yet on `min_copies` nodes",
+    MIN_COPIES_NOT_REACHED:
+      "the entry is committed at `sequence`, but is not yet on `min_copies` nodes or database servers",
     NODE_KEY_BUSY: "other processes are changing the node's signing keys",
     NONE_JOINED: "from `join`: none of the addresses was reached",
     NOT_HOME: "this node does not lead the context",

@@ -52,7 +52,7 @@ import { followOthers, historyInDoubt } from "./other-writers.ts";
 import { ReadCache } from "./read-cache.ts";
 import { type GetResult, Reader } from "./reader.ts";
 import { listRecent } from "./recent-lists.ts";
-import { checkCopies, checkHeartbeat } from "./request-checks.ts";
+import { checkCopies, checkHeartbeat, withMinCopies } from "./request-checks.ts";
 import { SequenceWaits } from "./sequence-waits.ts";
 import { fromStoreError, rethrowForClient } from "./store-failure.ts";
 import {
@@ -234,9 +234,8 @@ export class Ledger implements LedgerApi {
       checkContextId(contextId);
       const checked = withAuthor(withStoredCauses(checkAppend(input)), author);
       checkCopies(minCopies, this.#others?.durability.copies);
-      return this.inside.appender
-        .append(contextId, [salt ? this.#ids.salted(checked) : checked], holder)
-        .then(theOnly);
+      const inputs = [salt ? this.#ids.salted(checked) : checked];
+      return withMinCopies(minCopies, this.inside.appender.append(contextId, inputs, holder)).then(theOnly);
     } catch (error) {
       return Promise.reject(fromStoreError(error));
     }
@@ -253,7 +252,8 @@ export class Ledger implements LedgerApi {
       let checked = checkInputs(inputs).map(withStoredCauses);
       checkCopies(minCopies, this.#others?.durability.copies);
       if (author !== undefined) checked = checked.map((input) => withAuthor(input, author));
-      return this.inside.appender.append(contextId, salt ? this.#ids.allSalted(checked) : checked, holder);
+      const salted = salt ? this.#ids.allSalted(checked) : checked;
+      return withMinCopies(minCopies, this.inside.appender.append(contextId, salted, holder));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -371,7 +371,11 @@ export class Ledger implements LedgerApi {
   /** Restores a snapshot; nothing is visible before all of it is verified. What `chunks` throws comes back as it is. */
   async load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {
     checkContextId(input.contextId);
-    return this.inside.loader.load(input, chunks);
+    const confirm = this.#others?.beginReading();
+    const result = await this.inside.loader.load(input, chunks);
+    // Nothing was committed, and the entries that it has found may be those of an attempt whose outcome is unknown.
+    if (result.entriesAdded === 0) await confirm?.().catch(rethrowForClient);
+    return result;
   }
 
   /** Sizes of the whole ledger. Throws StoreError. */

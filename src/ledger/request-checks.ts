@@ -2,6 +2,7 @@ import { refused } from "../core/reasons.ts";
 import { type Cursor, parseResumeToken, sequenceCursor } from "../core/cursor.ts";
 import { limits } from "../core/limits.ts";
 import { checkText } from "../core/validate.ts";
+import type { Appended } from "./append-unit.ts";
 import type { ListRange } from "./store-port.ts";
 
 /** Throws FAILED_PRECONDITION for more copies than there can be. */
@@ -13,6 +14,23 @@ export function checkCopies(minCopies: number, copies = 1): void {
     value: minCopies,
     limit: copies,
     remedy: `set min_copies to ${copies === 1 ? "0 or 1" : `${copies} or less`}`,
+  });
+}
+
+/** Rejects with UNAVAILABLE if a database has lost a standby while it wrote the entries, and so has made too few copies. */
+export function withMinCopies(minCopies: number, appending: Promise<Appended[]>): Promise<Appended[]> {
+  if (minCopies <= 1) return appending;
+  return appending.then((appended) => {
+    const last = appended.at(-1);
+    if (last === undefined || last.copies >= minCopies) return appended;
+    const { sequence, copies } = last;
+    const text = `entry ${sequence} is stored, but min_copies is ${minCopies}, and the database now waits for ${copies}`;
+    throw refused("MIN_COPIES_NOT_REACHED", text, {
+      field: "min_copies",
+      value: copies,
+      limit: minCopies,
+      sequence,
+    });
   });
 }
 

@@ -5,9 +5,12 @@
  */
 
 import { SQL } from "bun";
+import { assert } from "../../core/assert.ts";
 import type { Endpoint } from "./endpoints.ts";
+import { CommitClient } from "./wire/commit-client.ts";
+import type { Parameter } from "./wire/messages.ts";
 
-export type Parameter = string | number | bigint | boolean | Uint8Array | null;
+export type { Parameter };
 
 /** Answers rows as arrays of columns, with int8 as bigint. */
 export type Query = <Row extends readonly unknown[]>(text: string, ...values: Parameter[]) => Promise<Row[]>;
@@ -25,7 +28,7 @@ export class Connection {
   /** True from `stall` until the next answer. */
   isStalled = false;
   onLost = (): void => {};
-  readonly #sql: SQL;
+  readonly #client: SQL | CommitClient;
   readonly #comment: string;
   readonly #waiting = new Set<(error: unknown) => void>();
   #isClosed = false;
@@ -33,9 +36,9 @@ export class Connection {
   #dueMs = 0;
 
   /** `comment` goes before each statement. */
-  constructor(endpoint: Endpoint, comment = "") {
+  constructor(endpoint: Endpoint, comment = "", kind: "client" | "commitClient" = "client") {
     this.#comment = comment;
-    this.#sql = endpoint.client(() => {
+    this.#client = endpoint[kind](() => {
       if (!this.#isClosed) this.onLost();
     });
   }
@@ -65,8 +68,11 @@ export class Connection {
     if (this.pending === 0) this.#dueMs = performance.now();
     for (const value of values) if (value instanceof Uint8Array) this.#dueMs += value.length / bytesPerMsMin;
     this.pending += 1;
+    const [client, statement] = [this.#client, this.#comment + text];
     try {
-      return (await this.#sql.unsafe(this.#comment + text, values).values()) as never;
+      return (await (client instanceof CommitClient
+        ? client.query(statement, values)
+        : client.unsafe(statement, values).values())) as never;
     } finally {
       this.pending -= 1;
       this.isStalled = false;
@@ -76,13 +82,15 @@ export class Connection {
 
   /** Listens on a further connection, which the client opens again by itself and closes with this one. */
   async listen(channel: string, heard: (payload: string) => void, began: () => void): Promise<void> {
-    await this.#sql.listen(channel, heard, began);
+    assert(!(this.#client instanceof CommitClient), "a connection for commits does not listen");
+    await this.#client.listen(channel, heard, began);
   }
 
   /** What is pending rejects. */
   close(): void {
     this.#isClosed = true;
-    this.#sql.close({ timeout: 0 }).catch(() => {});
+    if (this.#client instanceof CommitClient) this.#client.close();
+    else this.#client.close({ timeout: 0 }).catch(() => {});
   }
 }
 

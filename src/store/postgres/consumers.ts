@@ -13,15 +13,17 @@ const putSql = `INSERT INTO ledger.consumer AS c (${consumerColumns}) VALUES ($1
   ON CONFLICT (name) DO UPDATE SET prefix = excluded.prefix, key = excluded.key, cursor = excluded.cursor,
     saved_at_ns = excluded.saved_at_ns, is_deleted = excluded.is_deleted
   WHERE excluded.saved_at_ns > c.saved_at_ns`;
-const dropSql = "DELETE FROM ledger.consumer WHERE name = $1 AND saved_at_ns <= $2";
+/** It always writes, so that a repetition waits for the standbys as the first call did. */
+const dropSql = `WITH dropped AS (DELETE FROM ledger.consumer WHERE name = $1 AND saved_at_ns <= $2)
+  SELECT ledger.confirm($3)`;
 
 /** Statements of `write` are on disk when they resolve. */
-export function postgresConsumers(read: Query, write: Query): ConsumerTable {
+export function postgresConsumers(read: Query, write: Query, processId: string): ConsumerTable {
   return {
     ...consumerReads("ledger.consumer", read),
     async change({ kind, row }) {
       if (kind === "put") await write(putSql, ...consumerValues(row));
-      else await write(dropSql, encodeUtf8(row.name), row.savedAtNs);
+      else await write(dropSql, encodeUtf8(row.name), row.savedAtNs, processId);
     },
   };
 }

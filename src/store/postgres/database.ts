@@ -1,6 +1,7 @@
 /**
  * The connections to the primary, whichever host that is. If one is lost, all are made anew and what was under way is sent again:
- * every statement of the ledger may be repeated. A connection whose statement waits in the database is not lost, however long that takes.
+ * every statement of the ledger may be repeated. So is one whose wait for a standby was cancelled, which then waits again. A connection
+ * whose statement waits in the database is not lost, however long that takes.
  *
  * @module
  */
@@ -15,10 +16,13 @@ import { Backends, tieToConnection } from "./backends.ts";
 import { Connection, type Parameter, type Query, sqlState, StalledError } from "./connection.ts";
 import { endpointsOf, type PostgresAddress } from "./endpoints.ts";
 import { failureText, type Primary, PrimaryFinder, promisesOf } from "./primary.ts";
+import { UnreplicatedError } from "./wire/commit-client.ts";
 
 /** What may wait for a lock or a disk has a connection of its own, so that nothing else waits behind it. */
 const lanes = { commits: [0], turns: [1], signals: [2], reads: [3, 4, 5] } as const;
 const connectionCount = 6;
+/** The connections whose statements wait for synchronous standbys. */
+const durable: readonly number[] = [...lanes.commits, ...lanes.turns];
 
 type Lane = keyof typeof lanes;
 
@@ -180,7 +184,8 @@ export class Database {
         }
         giveUpMs = Math.min(giveUpMs, performance.now() + patienceMs);
         const state = sqlState(error);
-        if (state === undefined || /^(?:08|57P|25006)/.test(state)) {
+        if (error instanceof UnreplicatedError) mayBeWritten = lane === "commits";
+        else if (state === undefined || /^(?:08|57P|25006)/.test(state)) {
           mayBeWritten = lane === "commits";
           this.drop(failureText(error), session);
         } else if (!/^(?:40|55P03)/.test(state)) {
@@ -220,7 +225,10 @@ export class Database {
     const closeAll = (): void => connections.forEach((connection) => connection.close());
     const late = setTimeout(closeAll, primary.endpoint.connectMs + this.#deadlines.lostMs);
     const begin = async (): Promise<Connection> => {
-      const connection = new Connection(primary.endpoint, this.#backends.comment);
+      // Bun's client is faster, so it stays where no standby is waited for.
+      const waits = primary.durability.copies > 1 && durable.includes(connections.length);
+      const kind = waits ? "commitClient" : "client";
+      const connection = new Connection(primary.endpoint, this.#backends.comment, kind);
       connections.push(connection);
       const promises = await promisesOf(connection.query, primary.endpoint);
       if (typeof promises === "string") throw new Error(promises);

@@ -7,11 +7,13 @@
 import { SQL } from "bun";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import type { ConnectionOptions } from "node:tls";
 import { defined } from "../../core/defined.ts";
 import { parsePostgresUrl, type PostgresParameters } from "../../core/postgres-url.ts";
 import { asWritten, decodeTextFile } from "../../core/text-file.ts";
 import { readingFailure } from "../../system/file-access.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
+import { CommitClient } from "./wire/commit-client.ts";
 
 export interface PostgresAddress {
   readonly url: string;
@@ -38,6 +40,8 @@ export interface Endpoint {
   with(fallbacks: Fallbacks): Endpoint;
   /** Returns a client of one connection. Reads the files anew, so that they can be renewed. Throws StoreOpenError. */
   client(onClose: () => void): SQL;
+  /** Likewise, for statements that wait for standbys. */
+  commitClient(onClose: () => void): CommitClient;
 }
 
 /** Enough for a bundle of all public authorities. */
@@ -85,24 +89,48 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
         connection: { ...settings, ...defined({ application_name, options }) },
       });
     };
+    const commitClient = ({ omitsTls, settings }: Fallbacks, onClose: () => void): CommitClient => {
+      const mode = omitsTls || isSocket ? "disable" : sslmode;
+      const { tls } = tlsOf({ ...given, sslmode: mode });
+      return new CommitClient(
+        {
+          host,
+          port,
+          username,
+          database,
+          tls: mode === "disable" ? undefined : (tls ?? { rejectUnauthorized: false }),
+          requiresTls: tls !== undefined || mode === "require",
+          password: password(),
+          channelBinding: channel_binding,
+          prepare: given.prepare !== "false",
+          settings: { ...settings, ...defined({ application_name, options }) },
+        },
+        onClose,
+      );
+    };
     const endpoint = (fallbacks: Fallbacks): Endpoint => ({
       name: host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`,
       connectMs: 1000 * connectionTimeout,
       hasDurableStorage: given.durable_storage === "true",
       mayOmitTls: isTlsOptional && !isSocket && fallbacks.omitsTls !== true,
       client: (onClose) => client(fallbacks, onClose),
+      commitClient: (onClose) => commitClient(fallbacks, onClose),
       with: (more) => endpoint({ ...fallbacks, ...more }),
     });
     return endpoint({});
   });
 }
 
-function tlsOf({ sslmode, sslrootcert, sslcert, sslkey }: PostgresParameters): { tls?: SQL.TLSOptions } {
+/** The options that both clients take. */
+type TlsOptions = Pick<ConnectionOptions, "rejectUnauthorized" | "checkServerIdentity"> &
+  Partial<Record<"ca" | "cert" | "key", string>>;
+
+function tlsOf({ sslmode, sslrootcert, sslcert, sslkey }: PostgresParameters): { tls?: TlsOptions } {
   const verifies = sslmode === "verify-ca" || sslmode === "verify-full" || sslrootcert !== undefined;
   if (sslmode === "disable" || (!verifies && sslcert === undefined)) return {};
   if ((sslcert === undefined) !== (sslkey === undefined))
     throw new StoreOpenError("io", "sslcert and sslkey need each other; give both, or neither");
-  const tls: SQL.TLSOptions = { rejectUnauthorized: verifies };
+  const tls: TlsOptions = { rejectUnauthorized: verifies };
   if (sslrootcert !== undefined && sslrootcert !== "system") tls.ca = textOf("sslrootcert", sslrootcert);
   if (sslcert !== undefined) tls.cert = textOf("sslcert", sslcert);
   if (sslkey !== undefined) tls.key = textOf("sslkey", sslkey);

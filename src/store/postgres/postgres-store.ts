@@ -33,7 +33,7 @@ import { postgresIndexes } from "./indexes.ts";
 import { PostgresJournal } from "./journal.ts";
 import { beginCopy, beginGeneration, keyList, markMoved } from "./offline-changes.ts";
 import { copyingText, Presence, type PresenceParts, theRow } from "./presence.ts";
-import { promisesOf } from "./primary.ts";
+import { promisesOf, readDurability } from "./primary.ts";
 import { postgresReads } from "./reads.ts";
 import { migrate } from "./schema.ts";
 import { turnsOf } from "./turns.ts";
@@ -43,6 +43,8 @@ const pollMs = { withHints: 1000, without: 25 };
 /** Polling rests so many times as long as it takes, at least, and for no longer than this. */
 const pollRest = { factor: 4, maxMs: 5000 };
 const goodByeMs = 500;
+/** A statement that took longer may have waited for a standby until that was taken out of the settings. */
+const slowCommitMs = 100;
 /** A server that was killed counts for 5 seconds. */
 const goneMs = 5500;
 
@@ -77,7 +79,11 @@ export class Postgres implements OtherWriters {
   /** The places where erased bytes can stay. */
   readonly remnants: typeof remnants = remnants;
   readonly journal: PostgresJournal;
-  readonly consumers: ConsumerTable = postgresConsumers(this.#lane("read"), this.#lane("commit"));
+  readonly consumers: ConsumerTable = postgresConsumers(
+    this.#lane("read"),
+    this.#lane("commit"),
+    this.processId,
+  );
   readonly indexes: IndexStore = postgresIndexes(this.#lane("read"));
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
@@ -159,7 +165,7 @@ export class Postgres implements OtherWriters {
   }
 
   readonly #confirm = batched(Number.POSITIVE_INFINITY, () =>
-    this.execute("SELECT ledger.confirm($1)", this.processId),
+    this.#countingCopies(this.execute("SELECT ledger.confirm($1)", this.processId)),
   );
 
   /** Runs a statement that is on disk when it resolves, and that may be repeated. Rejects with StoreError. */
@@ -306,7 +312,7 @@ export class Postgres implements OtherWriters {
     const values = [this.processId, number, ...commitArguments(commit)];
     const startMs = performance.now();
     const [logs, isFlushed, hasListeners] = theRow(
-      await database.commit<[bigint[], boolean, boolean]>(commitSql, ...values),
+      await this.#countingCopies(database.commit<[bigint[], boolean, boolean]>(commitSql, ...values)),
     );
     const syncMicros = Math.round(1000 * (performance.now() - startMs));
     if (isFlushed) this.#presence.acknowledged = number;
@@ -318,6 +324,18 @@ export class Postgres implements OtherWriters {
     }
     this.#conflicts += moved.length;
     return { kind: "committed", syncMicros, ...(moved.length > 0 ? { moved } : {}) };
+  }
+
+  /** Resolves as `committing` does, once `durability` tells how many copies it has waited for. */
+  async #countingCopies<Result>(committing: Promise<Result>): Promise<Result> {
+    const startMs = performance.now();
+    const result = await committing;
+    if (this.durability.copies === 1 || performance.now() - startMs < slowCommitMs) return result;
+    const durability = await readDurability(this.execute).catch((cause: unknown) => {
+      throw new DatabaseError("unknown", "the database does not tell how many copies it has made", { cause });
+    });
+    if (durability.copies < this.durability.copies) this.#presence.durability = durability;
+    return result;
   }
 
   async #discard(database: Database, log: number, after: number): Promise<boolean> {
@@ -341,6 +359,9 @@ export class Postgres implements OtherWriters {
       (await this.#presence.whyReplaced(database.signal)) ?? (await promisesOf(database.signal, database));
     if (typeof promises === "string") database.drop(promises);
     else if (promises.startedAt !== database.primary?.startedAt) database.drop("another server answers");
+    // These connections would not notice a cancelled wait for it.
+    else if (promises.durability.copies > 1 && database.primary.durability.copies === 1)
+      database.drop("it has got a synchronous standby");
     else await this.#presence.beat(database.signal, promises);
     if (this.#hints.arrive === false) notices.raise("notifications", { ok: true, detail: noHints });
     else notices.clear("notifications");

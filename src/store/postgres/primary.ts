@@ -68,6 +68,13 @@ export async function promisesOf(
   return { startedAt, durability: durabilityOf(commit, standbys) };
 }
 
+export async function readDurability(query: Query): Promise<Promises["durability"]> {
+  const [[commit = "", standbys = ""] = []] = await query<string[]>(
+    "SELECT current_setting('synchronous_commit'), current_setting('synchronous_standby_names')",
+  );
+  return durabilityOf(commit, standbys);
+}
+
 /** Reads [synchronous_standby_names](https://www.postgresql.org/docs/current/runtime-config-replication.html). */
 export function durabilityOf(commit: string, standbys: string): Promises["durability"] {
   const list = standbys.replaceAll(/"[^"]*"/g, "name").trim();

@@ -1,0 +1,144 @@
+import { expect, test } from "bun:test";
+import { chmodSync, copyFileSync, writeFileSync } from "node:fs";
+import { sqlState } from "../../src/store/postgres/connection.ts";
+import { endpointsOf } from "../../src/store/postgres/endpoints.ts";
+import { Authentication } from "../../src/store/postgres/wire/authentication.ts";
+import type { CommitClient } from "../../src/store/postgres/wire/commit-client.ts";
+import { giveToPostgres, startPostgres } from "../support/postgres-server.ts";
+import { canSign, selfSigned } from "../support/self-signed.ts";
+import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
+import { describePostgres } from "./with-postgres.ts";
+
+function request(code: number, data = ""): Buffer {
+  return Buffer.concat([Buffer.of(0, 0, 0, code), Buffer.from(data)]);
+}
+
+function login(channelBinding: string): Authentication {
+  return new Authentication({ username: "u", password: "p", channelBinding }, undefined);
+}
+
+test("a database that does not know the password is refused", () => {
+  const authentication = login("disable");
+  const nonce = String(authentication.answer(request(10, "SCRAM-SHA-256\0\0"))).split("r=")[1];
+  expect(() => authentication.answer(request(11, "r=other,s=AAAA,i=1"))).toThrow("another login");
+  authentication.answer(request(11, `r=${nonce}x,s=AAAA,i=1`));
+  authentication.answer(request(12, "v=AAAA"));
+  expect(() => authentication.answer(request(0))).toThrow("has not proven");
+});
+
+test.each([0, 3, 5, 10])("channel_binding=require answers no request %i without it", (code) => {
+  expect(() => login("require").answer(request(code, "SCRAM-SHA-256\0\0"))).toThrow("does not offer it");
+});
+
+function clientAt(url: string, env: Record<string, string> = {}): CommitClient & Disposable {
+  const client = endpointsOf({ url, env })[0]?.commitClient(() => {}) as CommitClient;
+  return Object.assign(client, { [Symbol.dispose]: () => client.close() });
+}
+
+describePostgres("the client for commits", (server) => {
+  const connect = (parameters = ""): CommitClient & Disposable =>
+    clientAt(`postgres://postgres@127.0.0.1:${server().port}/postgres?${parameters}`);
+
+  test.each(["true", "false"])("keeps answers apart after errors, with prepare=%s", async (prepare) => {
+    using client = connect(`prepare=${prepare}`);
+    const divide = "SELECT 6 / $1::int";
+    for (const _ of ["parsed", "prepared"]) {
+      const calls = [divide, "SELECT wrong, $1", divide, divide].map((text, i) =>
+        client.query(text, [i]).catch(sqlState),
+      );
+      expect(await Promise.all(calls)).toEqual(["22012", "42703", [[3]], [[2]]]);
+    }
+  });
+
+  test.skipIf(lacksPgBouncer)("asks for warnings behind a pooler too (needs pgbouncer)", async () => {
+    const url = await server().newDatabase();
+    await server().sql(`ALTER DATABASE ${url.split("/").at(-1)} SET client_min_messages = error`);
+    await using pooler = await startPgBouncer(url);
+    using client = clientAt(pooler.url);
+    expect(await client.query("SELECT current_setting($1)", ["client_min_messages"])).toEqual([["warning"]]);
+  });
+
+  test("returns the values that it was given", async () => {
+    using client = connect();
+    const bytes = Buffer.alloc(300_000, "\0\\ä");
+    const text =
+      "SELECT $1, $2::bigint, $3::boolean, $4::text, ARRAY[$5::text, NULL, 'NULL'], '{1,-2}'::bigint[], '{}'::text[]";
+    expect(await client.query(text, [bytes, 2n ** 62n, true, null, 'ä, "\\}'])).toEqual([
+      [bytes, 2n ** 62n, true, null, ['ä, "\\}', null, "NULL"], [1n, -2n], []],
+    ]);
+  });
+
+  test("fails all calls when its backend ends", async () => {
+    using client = connect();
+    const calls = ["SELECT pg_terminate_backend(pg_backend_pid())", "SELECT 1"].map((text) =>
+      client.query(text, []).catch(sqlState),
+    );
+    expect(await Promise.all(calls)).toEqual(["57P01", undefined]);
+    await expect(client.query("SELECT 1", [])).rejects.toBeInstanceOf(Error);
+  });
+
+  test.skipIf(!canSign)(
+    "logs in by each method, and uses TLS as the address says (needs openssl)",
+    async () => {
+      using own = await selfSigned();
+      using other = await selfSigned();
+      await using secure = await startPostgres({ settings: { listen_addresses: "127.0.0.1,127.0.0.2" } });
+      const attempt = async (place: string, parameters: string, PGPASSWORD = ""): Promise<string> => {
+        using client = clientAt(`postgres://${place}:${secure.port}/postgres?${parameters}`, { PGPASSWORD });
+        return await client.query("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()", []).then(
+          ([row]) => (row?.[0] === true ? "TLS" : "plain"),
+          () => "refused",
+        );
+      };
+      const demands = ["", "sslmode=require", "sslmode=verify-full", `sslrootcert=${own.cert}`];
+      const withoutTls = await Promise.all(demands.map((demand) => attempt("postgres@127.0.0.1", demand)));
+      expect(withoutTls).toEqual(["plain", "refused", "refused", "refused"]);
+      using local = clientAt(
+        `postgres://postgres@/postgres?host=${secure.data}&port=${secure.port}&sslmode=require`,
+      );
+      expect(await local.query("SELECT 1", [])).toEqual([[1]]);
+
+      for (const [from, name] of [
+        [own.cert, "server.crt"],
+        [own.key, "server.key"],
+      ] as const) {
+        copyFileSync(from, `${secure.data}/${name}`);
+        chmodSync(`${secure.data}/${name}`, 0o600);
+        giveToPostgres(`${secure.data}/${name}`);
+      }
+      const logins = [
+        ["clear", "password", "ä", ""],
+        ["hashed", "md5", "ä", ""],
+        ["normalized", "scram-sha-256", "ª\u00A0\u00ADb", "channel_binding=prefer"],
+        ["verbatim", "scram-sha-256", "ª🔑", ""],
+        ["bound", "scram-sha-256", "b", "channel_binding=require"],
+        ["localhost", "cert", "", `sslcert=${own.cert}&sslkey=${own.key}`],
+      ] as const;
+      for (const [role, method, password] of logins)
+        await secure.sql(`SET password_encryption = '${method === "md5" ? "md5" : "scram-sha-256"}';
+        CREATE ROLE ${role} LOGIN PASSWORD '${password}'`);
+      const rules = logins.map(([role, method]) => `hostssl all ${role} all ${method}\n`);
+      writeFileSync(`${secure.data}/pg_hba.conf`, `${rules.join("")}host all postgres all trust\n`);
+      await secure.sql("ALTER SYSTEM SET ssl_ca_file = 'server.crt'");
+      await secure.set("ssl", "on");
+      for (const [role, , password, parameters] of logins)
+        expect([role, await attempt(`${role}@localhost`, parameters, password)]).toEqual([role, "TLS"]);
+      expect(await attempt("bound@localhost", "", "guessed")).toBe("refused");
+
+      for (const [host, parameters, outcome] of [
+        ["127.0.0.1", "sslmode=disable", "plain"],
+        ["127.0.0.1", "sslmode=verify-full", "refused"],
+        ["127.0.0.1", `sslmode=verify-full&sslrootcert=${own.cert}`, "TLS"],
+        ["localhost", `sslmode=verify-full&sslrootcert=${own.cert}`, "TLS"],
+        ["127.0.0.2", `sslmode=verify-full&sslrootcert=${own.cert}`, "refused"],
+        ["127.0.0.2", `sslmode=verify-ca&sslrootcert=${own.cert}`, "TLS"],
+        ["127.0.0.1", `sslmode=verify-ca&sslrootcert=${other.cert}`, "refused"],
+      ] as const)
+        expect([host, parameters, await attempt(`postgres@${host}`, parameters)]).toEqual([
+          host,
+          parameters,
+          outcome,
+        ]);
+    },
+  );
+});
