@@ -8,13 +8,15 @@ import { anonymous, type Caller } from "./caller.ts";
 import { type LimitFields, limitFields } from "./makers.ts";
 import type { Pass } from "./pass.ts";
 import { jsonBytes, type RecordCharges } from "./record-charges.ts";
-import { appendRecord, serverAuthor } from "./records.ts";
+import { appendRecord, revokedRecord, serverAuthor } from "./records.ts";
 import type { Register } from "./register.ts";
+import type { RevocationKeeper } from "./revocation-keeper.ts";
 import { allScopes, covers, parseScopes, type Scopes, scopeText } from "./scopes.ts";
 import { ticketKey } from "./ticket-text.ts";
 import { newToken, tokenIdPattern, type TokenText } from "./token-text.ts";
 import type { Token } from "./token.ts";
-import { fromStoreError } from "../ledger/store-failure.ts";
+import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
+import type { OtherWriters } from "../ledger/store-port.ts";
 
 export interface IssuerParts {
   /** Unguarded. */
@@ -23,6 +25,9 @@ export interface IssuerParts {
   readonly charges: RecordCharges;
   /** Resolves with the servers of the ledger that run a version without tokens. */
   readonly olderServers: () => Promise<readonly string[]>;
+  /** Both are set if the store is a database that several servers share. */
+  readonly keeper?: RevocationKeeper | undefined;
+  readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
 }
 
 interface Grant extends LimitFields {
@@ -125,7 +130,8 @@ export class Issuer {
   }
 
   async revoke(pass: Pass, id: string, seconds: number, descendants: boolean): Promise<Token> {
-    const { register, ledger, charges } = this.#parts;
+    const { register, ledger, charges, keeper, others } = this.#parts;
+    const confirm = others?.beginReading();
     await register.refresh();
     const token = register.tokens.get(id);
     // What is no id may be a secret.
@@ -143,17 +149,19 @@ export class Issuer {
       });
     const atMs = Date.now() + seconds * 1000;
     const revoked = { id, atMs, isAtOnce: seconds === 0, descendants };
-    if (!token.isChangedBy(revoked)) return token;
-    const record = {
-      id,
-      at: timeText(seconds === 0 ? undefined : atMs),
-      ...(descendants && { descendants }),
-    };
+    if (!token.isChangedBy(revoked)) {
+      // The earlier revocation may be lost, or on no standby yet.
+      await keeper?.restore();
+      await confirm?.().catch(rethrowForClient);
+      return token;
+    }
+    const record = revokedRecord(revoked);
     const append = (): Promise<void> => appendRecord(ledger, "revoked", record, authorOf(pass));
     // No limit may keep a token alive. A token has at most two such revocations, and any number with a time.
     if (revoked.isAtOnce) await append().then(() => charges.addRecord(pass.caller, jsonBytes(record)));
     else await charges.spendOnRecord(pass.caller, jsonBytes(record), append);
     token.revoke(revoked);
+    keeper?.watch(token);
     if (descendants) await register.refresh();
     return token;
   }

@@ -25,6 +25,8 @@ export interface News {
   readonly issued: readonly Issued[];
   readonly revoked: readonly (Revoked & RecordOrigin)[];
   readonly voided: readonly number[];
+  /** True if these are all records of the context. Earlier news that they lack were of another history. */
+  readonly isWhole: boolean;
 }
 
 /** How long the leader may take for a page before any copy is asked, and how long that may take. */
@@ -49,6 +51,8 @@ export class RecordReader {
   readonly #isKnown: (tokenId: string) => boolean;
   #latest = 0;
   #source: Source | "undecided" = "undecided";
+  /** True while the reader stands at the beginning. */
+  #isAtBeginning = true;
 
   /** `isKnown` tells if the caller still has a token of an earlier read. */
   constructor(ledger: Pick<LedgerApi, "get">, clock: Clock, isKnown: (tokenId: string) => boolean) {
@@ -72,17 +76,19 @@ export class RecordReader {
     let source: Source = listed !== undefined || this.#source === "summary" ? "summary" : "all";
     const news = await this.#reader.readNew((since, isRestart) => {
       if (isRestart) source = "all";
-      return this.#collect(since);
+      return this.#collect(since, isRestart || this.#isAtBeginning);
     }, options);
     this.#source = source;
+    this.#isAtBeginning = false;
     if (source === "all") return news;
     const ofKey = (key: string): Entry[] => listed?.filter((entry) => entry.key === key) ?? [];
     const issued = [...ofKey("issued").flatMap((entry) => readIssued(entry) ?? []), ...news.issued];
     const revoked = [...ofKey("revoked").flatMap((entry) => readRevoked(entry) ?? []), ...news.revoked];
-    if (this.#knowsMakers(news.issued, issued)) return { issued, revoked, voided: news.voided };
+    if (this.#knowsMakers(news.issued, issued)) return { ...news, issued, revoked };
     // The summary may have left out a maker that was revoked with its descendants.
     this.#source = "all";
     this.#reader.seek([], beginning);
+    this.#isAtBeginning = true;
     return await this.#read(inherited, options);
   }
 
@@ -100,6 +106,7 @@ export class RecordReader {
       isReplacedHistory(error) ? undefined : Promise.reject(error),
     );
     this.#reader.seek(["issued", "revoked"], summary?.position ?? beginning);
+    this.#isAtBeginning = summary === undefined;
     return summary?.entries;
   }
 
@@ -111,7 +118,7 @@ export class RecordReader {
     return true;
   }
 
-  async #collect(since: PagesSince): Promise<News> {
+  async #collect(since: PagesSince, isWhole: boolean): Promise<News> {
     let latest = 0;
     const all = async <T>(key: string, read: (entry: Entry) => T | undefined): Promise<T[]> => {
       const found: T[] = [];
@@ -129,9 +136,10 @@ export class RecordReader {
     const revoked = await all("revoked", readRevoked);
     const issued = await all("issued", readIssued);
     const seen = latest;
-    const voided = seen === this.#latest && issued.length === 0 ? [] : await all("voided", readVoided);
+    const isUnchanged = !isWhole && seen === this.#latest && issued.length === 0;
+    const voided = isUnchanged ? [] : await all("voided", readVoided);
     this.#latest = seen;
-    return { issued, revoked, voided };
+    return { issued, revoked, voided, isWhole };
   }
 }
 

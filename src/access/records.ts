@@ -49,6 +49,10 @@ export async function appendRecord<Key extends keyof Records>(
   await appendOwnRecord(ledger, accessContextId, { key, value: record, metadata, author });
 }
 
+export function revokedRecord({ id, atMs, isAtOnce, descendants }: Revoked): Records["revoked"] {
+  return { id, at: isAtOnce ? undefined : new Date(atMs).toISOString(), ...(descendants && { descendants }) };
+}
+
 /** The entry that a record was read from. */
 export interface RecordOrigin {
   readonly sequence: number;

@@ -6,6 +6,7 @@ import { refused } from "../core/reasons.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { bytesOf, type News, RecordReader } from "./record-reader.ts";
 import { type Issued, serverAuthor } from "./records.ts";
+import type { RevocationKeeper } from "./revocation-keeper.ts";
 import type { Scopes } from "./scopes.ts";
 import { accessContextId } from "../core/own-contexts.ts";
 import { Token } from "./token.ts";
@@ -18,6 +19,8 @@ export interface RegisterParts {
   readonly inherited: () => Promise<number>;
   /** Fires when the server stops. */
   readonly draining: AbortSignal;
+  /** Set if the store can lose entries for good while this server runs. A replica in a cluster may only be behind. */
+  readonly keeper?: Pick<RevocationKeeper, "watch"> | undefined;
 }
 
 const followMs = 400;
@@ -28,7 +31,7 @@ const trustMs = 10_000;
 
 /**
  * The tokens of the ledger. From its first use on it reads the access context at intervals, which unlike a silent watch shows that
- * nothing was missed. Records only add up: a revocation outlasts a fork that supersedes its entry.
+ * nothing was missed. A revocation outlasts the loss of its entry, as by a fork or a failover. With a `keeper`, a token does not.
  */
 export class Register {
   /** The earliest token that a server has made. */
@@ -96,7 +99,9 @@ export class Register {
     }
   }
 
-  #take({ issued, revoked, voided }: News, inherited: number): void {
+  #take({ issued, revoked, voided, isWhole }: News, inherited: number): void {
+    const keeper = isWhole ? this.#parts.keeper : undefined;
+    if (keeper !== undefined) this.#keepOnly(issued);
     this.bytesRead += bytesOf(issued) + bytesOf(revoked);
     for (const through of voided) this.#void(through);
     for (const record of issued) {
@@ -104,10 +109,23 @@ export class Register {
       this.#tokens.set(record.id, new Token(record, this.#currentDoubt, this.#familyScopesOf(record)));
       if (record.by === serverAuthor) this.firstId ??= record.id;
     }
-    for (const record of revoked) this.#tokens.get(record.id)?.revoke(record);
+    for (const record of revoked) this.#tokens.get(record.id)?.recordRevoked(record);
     const reached = revoked.some(({ descendants }) => descendants === true) ? this.#tokens.values() : issued;
     for (const { id } of reached) this.#tokens.get(id)?.inherit(this.#tokens);
+    if (keeper !== undefined) for (const token of this.#tokens.values()) keeper.watch(token);
     if (this.#tokens.size > this.#sizeAfterPruning + limits.endedTokensKept) this.#prune();
+  }
+
+  /** Takes all records of tokens that the context has, and forgets the other tokens, as a restart would. */
+  #keepOnly(issued: readonly Issued[]): void {
+    const ids = new Set(issued.map(({ id }) => id));
+    this.voidedThrough = 0;
+    for (const [id, token] of this.#tokens) {
+      token.forgetRecords(ids.has(id));
+      if (ids.has(id)) continue;
+      this.#tokens.delete(id);
+      if (id === this.firstId) this.firstId = undefined;
+    }
   }
 
   /** If the head of the family is no token, its earliest token that is known stands for it. */
@@ -134,7 +152,9 @@ export class Register {
     const all = [...this.#tokens.values()];
     // These are needed to revoke their descendants.
     const families = new Set(all.filter(({ state }) => state === "valid").map(({ issued }) => issued.family));
-    const ended = all.filter(({ id, state }) => state !== "valid" && !families.has(id));
+    const ended = all.filter(
+      ({ id, state, unrecorded }) => state !== "valid" && !families.has(id) && unrecorded.length === 0,
+    );
     ended.sort((a, b) => (b.expiresAtMs ?? 0) - (a.expiresAtMs ?? 0));
     for (const { id } of ended.slice(limits.endedTokensKept)) this.#tokens.delete(id);
     this.#sizeAfterPruning = this.#tokens.size;

@@ -6,7 +6,7 @@ import type { Register } from "./register.ts";
 import { covers, onContext } from "./scopes.ts";
 import { parseTicket, ticketPrefix } from "./ticket-text.ts";
 import { parseToken } from "./token-text.ts";
-import type { Token } from "./token.ts";
+import { type Token, tokenUnknown } from "./token.ts";
 
 /** Returns what finds the caller of a token or ticket: at once from its second call on. Rejects with LedgerError. */
 export function tokenCallers(register: Register): (text: string) => Caller | Promise<Caller> {
@@ -63,6 +63,6 @@ export function tokenCallers(register: Register): (text: string) => Caller | Pro
     if (!register.tokens.has(id)) await register.refresh();
     const token = register.tokens.get(id);
     if (token !== undefined && isGenuine(token)) return token;
-    throw refused("TOKEN_UNKNOWN", "this ledger does not know the token");
+    throw tokenUnknown();
   }
 }

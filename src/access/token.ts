@@ -4,6 +4,8 @@ import type { Caller } from "./caller.ts";
 import type { Issued, Revoked } from "./records.ts";
 import { covers, onAll, type Scopes } from "./scopes.ts";
 
+const none: readonly Revoked[] = [];
+
 /** A token of the ledger, as this node knows it. */
 export class Token implements Caller {
   readonly id: string;
@@ -17,6 +19,10 @@ export class Token implements Caller {
   /** The revocation that holds for its descendants too. */
   handedDown: Revoked | undefined;
   #revoked: Revoked | undefined;
+  /** Its own revocations that the present history of the access context is known to have. */
+  #recorded: readonly Revoked[] = none;
+  /** True if the ledger has lost its record. */
+  #isLost = false;
   readonly #doubt: () => LedgerError | undefined;
 
   /** `doubt` returns why this node may have missed a revocation. */
@@ -53,6 +59,26 @@ export class Token implements Caller {
     if (isSooner(revoked, this.#revoked)) this.#revoked = revoked;
   }
 
+  /** Takes a revocation that was read from the ledger. */
+  recordRevoked(revoked: Revoked): void {
+    this.revoke(revoked);
+    const others = this.#recorded.filter((other) => !includes(revoked, other));
+    if (!others.some((other) => includes(other, revoked))) this.#recorded = [...others, revoked];
+  }
+
+  /** Its own revocations that hold at this node, and would not after a restart. */
+  get unrecorded(): Revoked[] {
+    return [...new Set([this.#revoked, this.handedDown])]
+      .filter((revoked) => revoked !== undefined)
+      .filter((revoked) => revoked.id === this.id && !this.#recorded.some((one) => includes(one, revoked)));
+  }
+
+  /** The access context is read again from its start. Unless that has the token, those who have cached it refuse it from now on. */
+  forgetRecords(isStillIssued: boolean): void {
+    this.#recorded = none;
+    this.#isLost = !isStillIssued;
+  }
+
   /** Takes the revocations that its makers hand down, also if it was issued after them. Call it for makers first. */
   inherit(tokens: ReadonlyMap<string, Token>): void {
     for (let { maker } = this; maker !== undefined; maker = maker.maker) {
@@ -67,6 +93,7 @@ export class Token implements Caller {
   }
 
   refusal(): LedgerError | undefined {
+    if (this.#isLost) return tokenUnknown();
     if (this.#isRevoked)
       return refused("TOKEN_REVOKED", `the token ${this.id} of ${quote(this.name)} is revoked`);
     const doubt = this.#doubt();
@@ -77,6 +104,15 @@ export class Token implements Caller {
   get #isRevoked(): boolean {
     return holds(this.#revoked);
   }
+}
+
+export function tokenUnknown(): LedgerError {
+  return refused("TOKEN_UNKNOWN", "this ledger does not know the token");
+}
+
+/** Tells if `other` adds nothing to `revoked`. */
+function includes(revoked: Revoked, other: Revoked): boolean {
+  return !isSooner(other, revoked) && (revoked.descendants === true || other.descendants !== true);
 }
 
 function holds(revoked: Revoked | undefined): boolean {

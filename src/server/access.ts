@@ -7,6 +7,7 @@ import type { RecordCharges } from "../access/record-charges.ts";
 import { appendRecord, serverAuthor } from "../access/records.ts";
 import { RefusalTrail } from "../access/refusal-trail.ts";
 import { Register } from "../access/register.ts";
+import { RevocationKeeper } from "../access/revocation-keeper.ts";
 import { Summarizer } from "../access/summarizer.ts";
 import { tokenCallers } from "../access/token-callers.ts";
 import { newToken } from "../access/token-text.ts";
@@ -38,7 +39,7 @@ export function accessFeature(
   callers: Pick<GateParts, "sources" | "writesOf">,
   charges: RecordCharges,
 ): Access {
-  const { config, log, ledger, clock, notices, draining, print, isLocalMemory } = server;
+  const { config, log, ledger, clock, notices, draining, print, isLocalMemory, postgres } = server;
   const parts = {
     ledger,
     clock,
@@ -49,8 +50,9 @@ export function accessFeature(
     inherited: () => server.storage.store.inheritedAccess(),
     olderServers: () => server.local.erasures.olderServers(),
   };
-  const register = new Register(parts);
-  const issuer = new Issuer({ ...parts, register, charges });
+  const keeper = postgres && new RevocationKeeper({ ...parts, register: () => register });
+  const register: Register = new Register({ ...parts, keeper });
+  const issuer = new Issuer({ ...parts, register, charges, keeper, others: postgres });
   const trail = new RefusalTrail(ledger, clock, charges);
   draining.addEventListener("abort", () => trail.stop());
   const shared = { ...parts, tokens: tokenCallers(register), onRefusal: trail.note.bind(trail) };

@@ -61,9 +61,9 @@ export class Presence {
   /** The first statements on a primary. Returns the channel of hints. */
   async arrive(query: Query, primary: Primary): Promise<string> {
     const { processId, isCopy, log, news } = this.#parts;
-    const [id, channel, isCopying, name] = theRow(
-      await query<[Buffer, string, boolean, string | null]>(
-        "SELECT id, channel, is_copying, name FROM ledger.ledger",
+    const [id, channel, isCopying, name, generation] = theRow(
+      await query<[Buffer, string, boolean, string | null, bigint]>(
+        "SELECT id, channel, is_copying, name, ledger.generation() FROM ledger.ledger",
       ),
     );
     if (isCopying && !isCopy && movedPlace(isCopying, name) === undefined) throw new Error(copyUnfinished);
@@ -80,6 +80,8 @@ export class Presence {
       log.error("the database has lost commits that it had acknowledged", { host: primary.endpoint.name });
       this.acknowledged = 0;
     }
+    // A process that starts after a failover may be the one that begins the new generation.
+    this.#generation ||= Number(generation);
     this.primary = primary;
     await this.beat(query, primary);
     news()?.reconnected();
@@ -116,7 +118,7 @@ export class Presence {
     // It stays ready: reads work, and no other server would take appends.
     if (waitsForStandby) notices.raise("standby", { ok: true, detail: standbyAway });
     else notices.clear("standby");
-    this.#signsIn(Number(generation));
+    await this.#signsIn(Number(generation), query);
     this.#warnOfFailover();
     if (this.#logsEnd - this.#nextLog > logsTaken / 2) return;
     const [first] = theRow(await query<[bigint]>("SELECT ledger.take_logs($1)", logsTaken));
@@ -124,13 +126,19 @@ export class Presence {
     this.#logsEnd = this.#nextLog + logsTaken;
   }
 
-  #signsIn(generation: number): void {
+  async #signsIn(generation: number, query: Query): Promise<void> {
     const before = this.#generation;
     this.#generation = generation;
     if (before === 0 || before === generation) return;
     const message = "a new signing generation has begun, because the database may have lost commits";
     this.#parts.log.error(message, { generation, remedy: "give the new keys to those who verify" });
     this.#parts.news()?.rolledBack();
+    // Databases with a storage of their own may lack the function.
+    const [[lastReplayed] = []] = await query<[Date | null]>(lastReplayedSql).catch(() => []);
+    this.#parts.log.error("recent erasures and revocations of tokens may have been undone", {
+      ...(lastReplayed instanceof Date && { since: lastReplayed.toISOString() }),
+      remedy: repeatRemovals,
+    });
   }
 
   #warnOfFailover(): void {
@@ -151,6 +159,11 @@ export function copyingText(name: string | null): string {
   const place = movedPlace(true, name);
   return place === undefined ? copyUnfinished : movedText(place);
 }
+
+/** On a promoted standby: when the last commit that it has received was made. */
+const lastReplayedSql = "SELECT pg_last_xact_replay_timestamp()";
+const repeatRemovals =
+  "repeat the recent erasures and revocations, and issue recent tokens again; find each entry by its contents, because new entries reuse lost sequences; see docs/postgres.md";
 
 const standbyAway =
   "commits wait for a synchronous standby of the database; start it, or change synchronous_standby_names";

@@ -1,0 +1,66 @@
+import { expect, spyOn, test } from "bun:test";
+import { Issuer } from "../../src/access/issuer.ts";
+import { Register } from "../../src/access/register.ts";
+import { RevocationKeeper } from "../../src/access/revocation-keeper.ts";
+import { accessContextId } from "../../src/core/own-contexts.ts";
+import { refused } from "../../src/core/reasons.ts";
+import { FaultyStore } from "../support/ledger-store.ts";
+import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { until } from "../support/until.ts";
+import { noCharges, reasonOf, tokenWorld } from "./token-world.ts";
+
+/** Returns a server that has issued a token, and a standby that has that and nothing later. */
+async function beforeFailover() {
+  const { ledger: primary, store } = ledgerWorld();
+  const { admin, clock, issuer: first } = tokenWorld(primary);
+  const { id } = (await first.issue(admin, "agent", ["read:*"], 0)).token;
+  const copy = new FaultyStore();
+  for (const commit of store.commits) await copy.commit(commit);
+  const standby = ledgerWorld({ store: copy }).ledger;
+  let current = primary;
+  const ledger: Pick<typeof primary, "get" | "append"> = {
+    get: (...call) => current.get(...call),
+    append: (...call) => current.append(...call),
+  };
+  const parts = { ledger, clock, draining: new AbortController().signal };
+  const keeper = new RevocationKeeper({ ...parts, log: { warn() {} }, register: () => register });
+  const notices = { raise() {}, clear() {} };
+  const register: Register = new Register({ ...parts, notices, keeper, inherited: async () => 0 });
+  const issuer = new Issuer({ ledger, register, keeper, charges: noCharges, olderServers: async () => [] });
+  return {
+    ...{ primary, standby, clock, register, keeper },
+    revoke: () => issuer.revoke(admin, id, 0, false),
+    failOver: () => void (current = standby),
+    keys: async () => (await entriesOf(current, accessContextId)).map(({ key }) => key),
+  };
+}
+
+test("a revocation that is stored is not appended again", async () => {
+  const { revoke, keeper, keys } = await beforeFailover();
+  await revoke();
+  await revoke();
+  await keeper.restore();
+  expect(await keys()).toEqual(["issued", "revoked"]);
+});
+
+test("a revocation that is lost before its server has read it back is appended again", async () => {
+  const { primary, revoke, failOver, keys } = await beforeFailover();
+  const append = primary.append.bind(primary);
+  spyOn(primary, "append").mockImplementation((...call) => append(...call).finally(failOver));
+  await revoke();
+  await until("it is there", async () => (await keys()).join() === "issued,revoked");
+});
+
+test("while a lost revocation cannot be appended, its repetition fails, and the server keeps trying", async () => {
+  const { standby, clock, register, revoke, failOver, keys } = await beforeFailover();
+  const token = await revoke();
+  await register.refresh();
+  failOver();
+  const failing = spyOn(standby, "append").mockRejectedValue(refused("STORAGE_RESTARTING", "away"));
+  expect([await reasonOf(revoke), token.state]).toEqual(["STORAGE_RESTARTING", "revoked"]);
+  failing.mockRestore();
+  await until("it is there", async () => {
+    await clock.advance(250);
+    return (await keys()).join() === "issued,revoked";
+  });
+});
