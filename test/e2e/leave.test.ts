@@ -6,7 +6,6 @@
  */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { rebalancerTiming } from "../../src/cluster/replication/rebalancer.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fetchClient } from "../support/fetch-client.ts";
 import { answerOf, type Json } from "../support/interop-client.ts";
@@ -14,7 +13,7 @@ import { Journal } from "../support/journal.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
 
-setDefaultTimeout(8 * patienceMs);
+setDefaultTimeout(6 * patienceMs);
 
 const contexts = 40;
 
@@ -63,13 +62,14 @@ async function moreThan(journal: Journal, count: number): Promise<void> {
 
 /** As people do: the command is repeated while others need longer than it waits. */
 async function leave(server: ServerProcess): Promise<void> {
-  const hasLeft = async (): Promise<true> => {
+  const giveUpMs = performance.now() + patienceMs;
+  // Not `until`, which takes a failed expectation for a "not yet".
+  for (;;) {
     const { code, stderr } = await runExecutable(["leave", "--json", "--url", server.url]);
-    if (code !== 0) throw new Error(`${stderr}\n${server.stderr()}`);
-    return true;
-  };
-  // A node that has missed a change of a context's replicas notices it in its next round.
-  await until("it has left", hasLeft, patienceMs + 2 * rebalancerTiming.retryMs);
+    if (code === 0) return;
+    expect(JSON.parse(stderr).error, stderr).toMatchObject({ reason: "COPIES_MISSING" });
+    if (performance.now() > giveUpMs) throw new Error(`The node has not left: ${stderr}\n${server.stderr()}`);
+  }
 }
 
 async function membersOf(server: ServerProcess): Promise<number> {

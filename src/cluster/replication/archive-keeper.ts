@@ -2,13 +2,20 @@ import type { PeerRequest } from "../peers/messages.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import type { ForkExchange } from "./fork-exchange.ts";
-import { askHolding, logFailure, type ReplicationInside, replicationTiming, RetriedWork } from "./parts.ts";
+import {
+  askHolding,
+  logFailure,
+  type ReplicationInside,
+  replicationTiming,
+  RetriedWork,
+  type RetryBounds,
+} from "./parts.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import { notHome } from "./refusals.ts";
 import type { Replicas } from "./replicas.ts";
 import type { Replication } from "./replication.ts";
 import { type Epoch, sameEpoch } from "../rules/epoch.ts";
-import { homeOf } from "../rules/view.ts";
+import { type ClusterView, homeOf } from "../rules/view.ts";
 import type { Archive } from "../store/tables.ts";
 import { decodeEntry } from "../../core/entry-wire.ts";
 import { entryOf } from "../../core/erasure.ts";
@@ -23,7 +30,15 @@ export interface ArchiveKeeperParts extends Omit<ReplicationInside, "locations" 
   readonly appendMoved: (contextId: string, lost: readonly StoredEntry[]) => Promise<void>;
 }
 
-const retryMsMax = 30_000;
+/** A leaving node must have offered its archives before it can go, so it retries sooner. */
+function retryBounds(view: ClusterView): RetryBounds {
+  return {
+    retryMsMin: replicationTiming.retryMsMin,
+    get retryMsMax(): number {
+      return view.isLeaving(view.selfId) ? 1000 : 30_000;
+    },
+  };
+}
 
 /**
  * Offers what was superseded here to the leader of its context, again and again, until all of it is in the committed history
@@ -35,7 +50,7 @@ export class ArchiveKeeper extends RetriedWork {
   #pending = 0;
 
   constructor(parts: ArchiveKeeperParts) {
-    super(parts, { ...replicationTiming, retryMsMax }, "superseded entries were not sent to the leader");
+    super(parts, retryBounds(parts.view), "superseded entries were not sent to the leader");
     this.#parts = parts;
   }
 
@@ -64,6 +79,8 @@ export class ArchiveKeeper extends RetriedWork {
       }
       let after = Math.min(forkedAfter, state.local?.latest ?? 0);
       const through = state.local?.latest ?? 0;
+      // Entries behind the last offered one need not be committed: under constant appends the newest never are.
+      let lastFound = 0;
       while (after < through && ids.size > 0) {
         const page = await this.#parts.replicas.rows(state, {
           after,
@@ -75,7 +92,8 @@ export class ArchiveKeeper extends RetriedWork {
           const { id, erased } = decodeEntry(wire);
           // An entry that has its place after all, and is erased there, is known by its hash alone.
           const same = erased && rows[sequence - (rows[0]?.sequence ?? 0)];
-          ids.delete(same && sameBytes(same.contentHash, contentHash) ? (entryOf(same)?.id ?? id) : id);
+          const offeredId = same && sameBytes(same.contentHash, contentHash) ? (entryOf(same)?.id ?? id) : id;
+          if (ids.delete(offeredId)) lastFound = sequence;
         }
         after += page.length;
         await this.#parts.clock.yield();
@@ -83,7 +101,7 @@ export class ArchiveKeeper extends RetriedWork {
       // What is not what was acknowledged must not be acknowledged again; it stays where it is.
       const lost = [...ids.values()].filter(({ sequence }) => !damaged.has(sequence));
       if (lost.length > 0) await this.#parts.appendMoved(contextId, lost);
-      return isReadable && lost.length === ids.size && (state.head?.latest ?? 0) >= through;
+      return isReadable && lost.length === ids.size && (state.head?.latest ?? 0) >= lastFound;
     });
   }
 

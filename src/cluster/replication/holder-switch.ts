@@ -37,15 +37,17 @@ export class HolderSwitch {
     const { lead } = leader;
     if (lead === undefined || this.#changing !== undefined) throw notHome(contextId);
     if (change.kind === "add") await this.#copyToNewcomer(lead, change);
-    this.#changing = this.#transfer(lead, change).finally(() => {
+    const attempt = { hasWritten: false };
+    this.#changing = this.#transfer(lead, change, attempt).finally(() => {
       this.#changing = undefined;
       this.#copy.shared?.pausedBy.delete(this);
     });
     try {
       await this.#changing;
     } catch (error) {
-      // Whoever leads next begins with what was written.
-      if (leader.lead === lead) leader.end();
+      // Whoever leads next begins with what was written. If that is nothing, this node goes on: after a takeover every follower
+      // would have to adopt the history again, and one that was too slow for this attempt would be too slow for each.
+      if (leader.lead === lead && attempt.hasWritten) leader.end();
       throw error;
     }
   }
@@ -81,7 +83,7 @@ export class HolderSwitch {
    * promises nothing from then on, which must not happen for a change that nobody else may have heard of. Rejects with
    * UNAVAILABLE.
    */
-  async #transfer(lead: Lead, change: HolderChange): Promise<void> {
+  async #transfer(lead: Lead, change: HolderChange, attempt: { hasWritten: boolean }): Promise<void> {
     const copy = this.#copy;
     const { contextId, leader, parts, shared } = copy;
     const { peers, view, rules, epochStep } = parts;
@@ -101,6 +103,7 @@ export class HolderSwitch {
     if (leader.lead !== lead) throw deposed(contextId);
 
     const epoch = nextEpoch(selfId, [leader.heard, lead.epoch], epochStep);
+    attempt.hasWritten = true;
     await copy.holdPromise(lead.epoch, (now) => copy.save({ ...now, promised: epoch }));
     const own = { nodeId: selfId, ...(await copy.holding()) };
     const { candidates } = await askForPromises(parts, {

@@ -32,7 +32,7 @@ const contextsAtOnce = 32;
 const nudgeMs = 5000;
 /** Contexts to look at that are remembered; if more change, all are looked through. */
 const dueMax = 4096;
-/** While a node stays dead, a walk over all contexts is repeated after so long for each of them. */
+/** While a node stays dead or this node leaves, a walk over all contexts is repeated after so long for each of them. */
 const restPerContextMs = 10;
 
 /**
@@ -118,7 +118,7 @@ export class Rebalancer {
       const { view, clock } = this.#parts;
       // Somebody who is dead now will have been for too long some time. Who leaves may have missed what was decided.
       const isWaiting = this.#isDueForDead || view.isLeaving(view.selfId);
-      const isTime = !this.#isAnyLeaving || clock.monotonicMs() - this.#walkedMs >= this.#timing.retryMs;
+      const isTime = !this.#isAnyLeaving || clock.monotonicMs() - this.#walkedMs >= this.#leavingRestMs;
       if (view.hasExchanged && (this.#isStale || (isWaiting && isTime))) await this.#walkAll();
       else if (view.hasExchanged) await this.#seeAll([...this.#due]);
     } catch (error) {
@@ -149,6 +149,17 @@ export class Rebalancer {
     const { contexts, givenUp } = this.#walked;
     const restedMs = this.#parts.clock.monotonicMs() - this.#walkedMs;
     return this.#givenUpCount !== givenUp || restedMs >= contexts * restPerContextMs;
+  }
+
+  /**
+   * The rest between two walks while a node leaves. A change of holders that fails halfway is completed by a takeover, which tells
+   * the removed holder nothing: the leaving node finds out in its next walk, so it rests no longer than its contexts require.
+   */
+  get #leavingRestMs(): number {
+    const { view } = this.#parts;
+    const { retryMs } = this.#timing;
+    if (!view.isLeaving(view.selfId)) return retryMs;
+    return Math.min(retryMs, this.#walked.contexts * restPerContextMs);
   }
 
   get #givenUpCount(): number {
@@ -220,10 +231,15 @@ export class Rebalancer {
 
   /** Who leaves asks the leader if it is a holder still: it may not have been told. Returns true unless it has a copy to give up. */
   async #hearFrom(leader: string, replica: ContextReplica): Promise<boolean> {
-    const { view } = this.#parts;
+    const { view, peers } = this.#parts;
+    const { contextId } = replica;
     if (!view.isLeaving(view.selfId)) return true;
-    const holding = await askHolding(this.#parts, leader, replica.contextId);
-    return holding === undefined || holding.holders.includes(view.selfId) || !(await replica.learn(holding));
+    const holding = await askHolding(this.#parts, leader, contextId);
+    if (holding === undefined || holding.holders.includes(view.selfId)) return true;
+    if (await replica.learn(holding)) return false;
+    // Too few holders have accepted the change. Without appends, nothing else makes the leader complete it.
+    await peers.call(leader, "nudge", { contextId }, { timeoutMs: nudgeMs });
+    return true;
   }
 
   /** Deletes a copy that does not count. One that was made to become a holder is left alone for as long as that may take. */

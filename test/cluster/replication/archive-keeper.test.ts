@@ -8,6 +8,7 @@ import { limits } from "../../../src/core/limits.ts";
 import { type AskedPeer, FakeParts, unreachable } from "./fake-parts.ts";
 import { sharedWorld } from "../support/shared-world.ts";
 import { appendBatch } from "../../support/ledger-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 
 const epoch = { counter: 7, nodeId: "d" };
 
@@ -138,4 +139,64 @@ test("the home takes nothing from who has the history of another epoch", async (
   const offer = keeper.offered({ contextId: "c", forkedAfter: 0, epoch, rows: [] });
   expect(await offer.catch((error: LedgerError) => error.facts.reason)).toBe("NOT_HOME");
   expect(moved).toEqual([]);
+});
+
+test.each([
+  ["is settled if its entries are committed, though later ones are not", 2, true],
+  ["is not settled while one of its entries is not committed", 1, false],
+])("an offer of entries that the leader has %s", async (_, committed, isSettled) => {
+  const world = sharedWorld();
+  for (const payload of ["offered", "offered too", "later"])
+    await appendBatch(world.ledger, "c", [{ payload }]);
+  const { replicas } = world.ledger;
+  const stored = await replicas.acquire("c");
+  const rows = await replicas.rows(stored, { after: 0, through: 2, bytesMax: limits.offerBytesMax });
+  const state = { id: "c", local: stored.local, head: { latest: committed } };
+  const keeper = new ArchiveKeeper({
+    ...new FakeParts().parts,
+    clock: turnClock,
+    replicas: {
+      damagedIn: () => [],
+      rows: (_state, range) => replicas.rows(stored, range),
+    } as Partial<Replicas> as Replicas,
+    contexts: {
+      open: async () => ({ state, lead: { epoch } }) as unknown as ContextReplica,
+      use: unreachable,
+    },
+    routing: { lead: async () => {}, holdersOf: async () => ["a"], relocate: async () => {} },
+    forks: { exchange: async () => {} },
+    appendMoved: unreachable,
+  });
+  expect(await keeper.offered({ contextId: "c", forkedAfter: 0, epoch, rows })).toBe(isSettled);
+});
+
+test.each([
+  ["a leaving node offers again within two seconds", true],
+  ["a node that stays waits longer before it offers again", false],
+])("after many refusals %s", async (_, isLeaving) => {
+  const world = new FakeParts();
+  if (isLeaving) world.leaving.add("a");
+  world.answer = () => ({ settled: false });
+  const replicas = {
+    archives: async () => [{ log: 5, contextId: "c", first: 1, last: 1, accepted: epoch, archivedAtNs: 1n }],
+    afterErasures: async (_: Archive, rows: unknown) => rows,
+    archived: async () => [{ sequence: 1, contentHash: new Uint8Array(32), wire: new Uint8Array(1) }],
+  };
+  const terms = { holders: ["b"], leaving: false, promised: epoch, accepted: epoch };
+  const keeper = new ArchiveKeeper({
+    ...{ ...world.parts, replicas: replicas as unknown as Replicas },
+    contexts: {
+      open: async () => ({ contextId: "c", terms }) as unknown as ContextReplica,
+      use: unreachable,
+    },
+    routing: { lead: async () => {}, holdersOf: async () => ["b"], relocate: async () => {} },
+    forks: { exchange: async () => {} },
+    appendMoved: unreachable,
+  });
+  keeper.wake();
+  await world.time.run(15_000);
+  const offers = world.asked.length;
+  await world.time.run(2000);
+  keeper.stop();
+  expect(world.asked.length > offers).toBe(isLeaving);
 });

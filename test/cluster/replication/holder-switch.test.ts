@@ -33,7 +33,13 @@ function leading(
   const copy = {
     ...{ contextId: "x", parts: fake.parts },
     shared: { pausedBy: new Set(), idle: async () => void steps.push("pause") },
-    leader: { lead, heard: noEpoch, hear: () => {}, begin: () => void steps.push("start"), end: () => {} },
+    leader: {
+      lead,
+      heard: noEpoch,
+      hear: () => {},
+      begin: () => void steps.push("start"),
+      end: () => void steps.push("end"),
+    },
     position: async () => ({ ...position, latest: latest() }),
     holding: async () => ({ ...position, ...accepted }),
     holdPromise: async (_: unknown, act: (now: Terms) => Promise<void>) => await act(accepted),
@@ -79,7 +85,7 @@ describe("a change of holders", () => {
     fake.answer = (asked) =>
       asked.kind === "holders" && asked.to === "b" ? { kind: "behind", latest: 1 } : answer(asked);
     expect(await run(removing)).toContain("fewer answer");
-    expect(steps).toEqual(["pause", "promise", "store"]);
+    expect(steps).toEqual(["pause", "promise", "store", "end"]);
   });
 
   test("does not wait for one that goes and does not answer", async () => {
@@ -110,7 +116,7 @@ describe("a change of holders", () => {
     const { answer } = fake;
     fake.answer = (asked) => (asked.kind === kind ? { kind: "busy" } : answer(asked));
     expect(await run(adding)).toContain("fewer answer");
-    expect(steps.slice(3)).toEqual([...expected]);
+    expect(steps.slice(3)).toEqual([...expected, "end"]);
   });
 
   test("does not begin if two of four know", async () => {
@@ -122,7 +128,7 @@ describe("a change of holders", () => {
     expect(steps).not.toContain("start");
   });
 
-  test("waits until enough holders have everything under this epoch", async () => {
+  test("waits until enough holders have everything under this epoch, and stays the leader if they have not", async () => {
     const { steps, run } = leading([]);
     expect(await run(removing)).toContain("fewer answer");
     expect(steps).toEqual(["pause"]);
@@ -135,7 +141,7 @@ describe("a change of holders", () => {
     fake.answer = (asked) =>
       asked.kind === "prepare" ? { ...(answer(asked) as object), accepted: other } : answer(asked);
     expect(await run(adding)).toContain("another node is taking over");
-    expect(steps.at(-1)).toBe("promise");
+    expect(steps.slice(-2)).toEqual(["promise", "end"]);
   });
 
   test.each([

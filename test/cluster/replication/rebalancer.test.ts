@@ -128,6 +128,28 @@ describe("Rebalancer", () => {
     expect(learned[0]).toBe(holding);
   });
 
+  test.each([
+    ["soon if it has few contexts", 1, 400],
+    ["within the time for a retry if it has many", 1000, timing.retryMs + 400],
+  ])("a leaving node that is removed without notice asks again %s", async (_, listed, withinMs) => {
+    const { fake, placed, replica, rebalancer, walks } = rebalancing(
+      (nodeIds) => nodeIds.slice(0, 3),
+      0,
+      listed,
+    );
+    const learned: unknown[] = [];
+    replica.learn = async (holding: unknown) => learned.push(holding) > 0;
+    let holding = { holders: placed.slice(0, 3) };
+    fake.answer = () => ({ holding });
+    fake.leaving.add(placed[0] ?? "");
+    rebalancer.changed();
+    await fake.time.run(1000);
+    expect([learned, walks.count > 1]).toEqual([[], listed === 1]);
+    holding = { holders: placed.slice(1, 4) };
+    await fake.time.run(withinMs);
+    expect(learned[0]).toBe(holding);
+  });
+
   test("asks everybody who keeps a context if it can change nothing: those that knew may have left", async () => {
     const { fake, placed, replica, others } = rebalancing(([a = "", , c = ""]) => [a, c], 1);
     const learned: unknown[] = [];

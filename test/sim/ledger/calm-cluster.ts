@@ -14,8 +14,8 @@ const settleMs = 20_000;
 export class CalmCluster implements Disposable {
   readonly world: World;
 
-  constructor(seed: number, rules: CopyRules) {
-    this.world = new World({ seed, rules, membership: "swim", weather: "usual" });
+  constructor(seed: number, rules: CopyRules, options: { readonly hasServerTiming?: boolean } = {}) {
+    this.world = new World({ seed, rules, membership: "swim", weather: "usual", ...options });
     this.world.network.conditions = goodPeerConditions;
   }
 

@@ -13,6 +13,8 @@ export class Disk {
   readonly #contextIds = new Set<string>();
   /** Nothing can be written. */
   isFull = false;
+  /** Added to the time of each commit. */
+  extraCommitMs = 0;
 
   constructor(nodeId: string, random: SeededRandom) {
     this.#store = createClusterStore(unhex(nodeId));
@@ -49,7 +51,7 @@ export class Disk {
     if (!process.isAlive) return await new Promise(() => {});
     if (this.isFull) throw new StoreError("full", "the disk is full");
     // A crash in the middle: the record has reached the disk when it comes, or not.
-    await process.sleep(this.#random.between(0.1, 2));
+    await process.sleep(this.#random.between(0.1, 2) + this.extraCommitMs);
     for (const { contextId } of commit.heads) this.#contextIds.add(contextId);
     const outcome = await this.#store.commit(commit);
     await process.sleep(this.#random.between(0, 0.5));

@@ -45,6 +45,8 @@ export interface SimulatedNodeParts {
   readonly membership: Membership;
   readonly rules: CopyRules;
   readonly epochs: EpochBook;
+  /** Copies are compared and moved after the waits of a server, not sooner. */
+  readonly hasServerTiming: boolean;
 }
 
 /** What runs on a machine: the parts of a server that keep and serve entries. */
@@ -93,7 +95,7 @@ export class SimulatedNode {
   async start(): Promise<void> {
     this.#life += 1;
     this.#said = undefined;
-    const { time, network, rules, seed, membership, machine, epochs } = this.#parts;
+    const { time, network, rules, seed, membership, machine, epochs, hasServerTiming } = this.#parts;
     const { nodeId } = this;
     const process = new Process(time);
     const store = await this.disk.open(process);
@@ -117,7 +119,8 @@ export class SimulatedNode {
     const base = { replicas: ledger.replicas, clock, hasher, rules, log: silentLog, view, peers };
     const shared = { ...base, random: fraction };
     const replication = new Replication({
-      ...{ ...shared, antiEntropy, rebalancer },
+      ...shared,
+      ...(hasServerTiming ? {} : { antiEntropy, rebalancer }),
       appendMoved: (contextId, lost) => ledger.appendMoved(contextId, lost),
     });
     const soleCopies = new SoleCopies(shared, { beginsMs: 1500 });

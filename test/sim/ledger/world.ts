@@ -35,6 +35,15 @@ const conditions: Readonly<Record<Weather, PeerConditions>> = {
   },
 };
 
+interface WorldOptions {
+  readonly seed: number;
+  readonly rules: CopyRules;
+  readonly membership: MembershipKind;
+  readonly weather: Weather;
+  /** Copies are compared and moved after the waits of a server, not sooner. */
+  readonly hasServerTiming?: boolean;
+}
+
 /** A cluster of simulated machines, and all that is between them. */
 export class World {
   readonly time = new VirtualTime();
@@ -47,12 +56,14 @@ export class World {
   readonly seed: number;
   /** For whoever decides what happens. */
   readonly random: SeededRandom;
+  readonly #hasServerTiming: boolean;
   readonly #heals = new Set<() => void>();
 
-  constructor(options: { seed: number; rules: CopyRules; membership: MembershipKind; weather: Weather }) {
+  constructor(options: WorldOptions) {
     const { seed, rules, membership, weather } = options;
     this.seed = seed;
     this.rules = rules;
+    this.#hasServerTiming = options.hasServerTiming ?? false;
     this.random = new SeededRandom(seed, 1);
     this.network = new SimulatedPeers({
       ...{ time: this.time, trace: this.trace, random: new SeededRandom(seed, 2) },
@@ -75,7 +86,17 @@ export class World {
     const nodeId = hex(bytes);
     const machine = this.membership.add(nodeId);
     const { seed, time, network, membership, rules, epochs } = this;
-    const node = new SimulatedNode({ nodeId, machine, seed, time, network, membership, rules, epochs });
+    const node = new SimulatedNode({
+      nodeId,
+      machine,
+      seed,
+      time,
+      network,
+      membership,
+      rules,
+      epochs,
+      hasServerTiming: this.#hasServerTiming,
+    });
     this.nodes.push(node);
     return node;
   }

@@ -232,8 +232,8 @@ export const mutants: readonly Mutant[] = [
     rule: "The home re-appends what it lacks by id",
     edits: [
       {
-        find: "ids.delete(same && sameBytes(same.contentHash, contentHash) ? (entryOf(same)?.id ?? id) : id);",
-        replace: "void page;",
+        find: "if (ids.delete(offeredId)) lastFound = sequence;",
+        replace: "void offeredId;",
       },
       {
         find: "            const found = stored.get(id);",
