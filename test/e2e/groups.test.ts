@@ -157,13 +157,20 @@ describe("a group", () => {
     await cli("a", "groups", "send", contextId, "before");
     for (const child of at) await heard(child, "before");
     await node("c").kill();
+    let attempts = 0;
     const sent = await until("it is sent", async () => {
-      const { id, members } = await post("a", "Broadcast", { contextId, payload: btoa("during") });
-      return id !== undefined && { members };
+      const text = `during ${(attempts += 1)}`;
+      const { id, members } = await post("a", "Broadcast", { contextId, payload: btoa(text) });
+      return id !== undefined && { text, members };
     });
-    // The new home waits one second. A node that learns of the death later announces its member after the message.
-    const isInTime = sent.members === 2;
-    await until("both are at the new home", async () => (await membersAt("b", contextId)) === "m1 m2");
+    // A member is left out only if its node stalls for the second that the new home waits; test/cluster/groups/settling.test.ts
+    // has the cases without a stall. Either way the count is true, and both members get a new list.
+    expect(sent.members).toBeOneOf([1, 2]);
+    for (const [index, child] of at.entries())
+      await until("it has a new list", () => child.stdout().split(`member\tm${index + 1}\t`).length > 2);
+    expect(await membersAt("b", contextId)).toBe("m1 m2");
+    expect(await cli("a", "groups", "send", contextId, "settled")).toMatch(/\t2\n$/);
+    for (const child of at) await heard(child, "settled");
 
     await start("c");
     await until("the home is back", async () => {
@@ -172,11 +179,12 @@ describe("a group", () => {
     });
     await cli("c", "groups", "send", contextId, "after");
     for (const child of at) await heard(child, "after");
-    expect(at.map((child) => child.stdout().split("after").length)).toEqual([2, 2]);
-    const heardDuring = at.map((child) => child.stdout().split("during").length - 1);
-    expect(heardDuring.toSorted((a, b) => a - b)).toEqual(isInTime ? [1, 1] : [0, 1]);
-    // They were connected to other nodes all the time: nobody has left or joined again.
-    if (isInTime) for (const child of at) expect(child.stdout()).not.toContain("left\t");
+    const timesHeard = (text: string): number[] =>
+      at.map((child) => child.stdout().split(`\t${text}\n`).length - 1);
+    for (const text of ["before", "settled", "after"]) expect(timesHeard(text)).toEqual([1, 1]);
+    expect(timesHeard(sent.text).toSorted((a, b) => a - b)).toEqual(sent.members === 2 ? [1, 1] : [0, 1]);
+    // They were connected to other nodes all the time: nobody has left.
+    for (const child of at) expect(child.stdout()).not.toContain("left\t");
   });
 
   releaseTest("loses the members of a node that is killed within the detection time", async () => {

@@ -75,7 +75,8 @@ export const groupTiming = {
   /** A broadcast, or a question who is there, is begun again for so long if nothing was done. */
   retryMs: 5000,
   retryMsMin: 25,
-  retryMsMax: 1000,
+  /** Well below `settleMs`: a node that the next home has refused must announce its members again before that home stops waiting. */
+  retryMsMax: 400,
   /** For a join until it is taken by the home. */
   joinMs: 5000,
   /** A member whose group has no home for so long is told. */

@@ -9,6 +9,20 @@ import { releaseOnAbort } from "../../tasks/release-on-abort.ts";
 
 /** Groups that are looked at between two turns of the event loop. */
 const checkedAtOnce = 256;
+/**
+ * `settleMs` is counted in so many timers, one after the other. A process that stalls reads no announcements meanwhile, and a
+ * stall of any length then uses up only one tick.
+ */
+const settleTicks = 10;
+
+interface Settling {
+  readonly over: PromiseWithResolvers<void>;
+  /** Until the groups have settled, unless the view changes again. */
+  ticksLeft: number;
+  /** Until they have settled, however often the view changes. */
+  ticksLeftMax: number;
+  cancel: () => void;
+}
 
 /**
  * The groups that are at home at this node, for members at all nodes. After a change of who is alive nobody speaks to a group
@@ -20,8 +34,7 @@ export class GroupHost {
   readonly #stopped = new AbortController();
   /** Who was there when it was looked at last. */
   #seen = "";
-  #settling:
-    { readonly over: PromiseWithResolvers<void>; readonly latestMs: number; cancel: () => void } | undefined;
+  #settling: Settling | undefined;
   readonly #check = singleFlight(() => this.#dropMoved());
 
   constructor(parts: GroupHomes) {
@@ -116,29 +129,44 @@ export class GroupHost {
   }
 
   #settle(): void {
+    if (this.#settling !== undefined) {
+      // The tick under way is partly over, and does not count.
+      this.#settling.ticksLeft = settleTicks + 1;
+      return;
+    }
     const { clock, timing } = this.#parts;
-    const nowMs = clock.monotonicMs();
-    const { over, latestMs, cancel } = this.#settling ?? {
-      over: Promise.withResolvers<void>(),
-      latestMs: nowMs + timing.settleMsMax,
-      cancel: () => {},
-    };
-    cancel();
-    const settled = (): void => {
+    const tickMs = timing.settleMs / settleTicks;
+    const tick = (): void => {
+      settling.ticksLeft -= 1;
+      settling.ticksLeftMax -= 1;
+      if (settling.ticksLeft > 0 && settling.ticksLeftMax > 0) {
+        settling.cancel = clock.after(tickMs, tick);
+        return;
+      }
       this.#settling = undefined;
       this.#home.settle();
-      over.resolve();
+      settling.over.resolve();
     };
-    const leftMs = Math.max(0, Math.min(timing.settleMs, latestMs - nowMs));
-    this.#settling = { over, latestMs, cancel: clock.after(leftMs, settled) };
+    const settling: Settling = {
+      over: Promise.withResolvers<void>(),
+      ticksLeft: settleTicks,
+      ticksLeftMax: timing.settleMsMax / tickMs,
+      cancel: clock.after(tickMs, tick),
+    };
+    this.#settling = settling;
   }
 
-  /** Resolves when this node knows who is in a group. */
+  /** Resolves when this node knows who is in a group. Rejects with LedgerError NOT_HOME, after which the caller asks again. */
   async #settled(contextId: string): Promise<void> {
     if (!this.#parts.view.hasExchanged) throw notExchanged();
-    if (this.#settling !== undefined && (!this.#home.has(contextId) || this.#home.isSettling(contextId)))
-      await this.#settling.over.promise;
-    if (!(await this.#isHere(contextId))) throw notGroupHome(contextId);
+    if (this.#awaitsMembers(contextId)) await this.#settling?.over.promise;
+    const isHere = await this.#isHere(contextId);
+    // This node may have become the home during the look-up.
+    if (!isHere || this.#awaitsMembers(contextId)) throw notGroupHome(contextId);
+  }
+
+  #awaitsMembers(contextId: string): boolean {
+    return this.#settling !== undefined && (!this.#home.has(contextId) || this.#home.isSettling(contextId));
   }
 
   /** The others are asked of what is new here: they may know of a context that is kept elsewhere. */

@@ -1,12 +1,14 @@
 import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { PeerAnswers } from "../../../src/cluster/replication/replication.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
+import type { Clock } from "../../../src/core/ports.ts";
 import { type GroupItem, groupStream } from "../../../src/groups/discovery-service.ts";
 import { ClusterGroups } from "../../../src/cluster/groups/cluster-groups.ts";
 import type { GroupTiming } from "../../../src/cluster/groups/group-answers.ts";
 import type { Peers, PeerStreamKind } from "../../../src/cluster/peers/peers.ts";
 import { Relays } from "../../../src/cluster/peers/relays.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
+import { delay } from "../../../src/tasks/delay.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 import { turnClock } from "../../support/turn-clock.ts";
 import { patienceMs, until } from "../../support/until.ts";
@@ -22,6 +24,12 @@ export function nodeId(number: number): string {
 
 export function failure(reason: string): LedgerError {
   return new LedgerError("UNAVAILABLE", reason, { reason });
+}
+
+/** A node's time and chance. */
+interface Machine {
+  readonly clock: Clock;
+  readonly random: () => number;
 }
 
 interface Node {
@@ -46,15 +54,23 @@ export class GroupWorld {
   readonly calls: string[] = [];
   /** Who keeps a context, best first, as a node sees it. */
   holders: (asking: number, contextId: string) => readonly number[];
+  /** Settles when a node has asked the others who keeps a context; undefined if that takes no time. */
+  lookUp: (() => Promise<void>) | undefined;
   readonly watchers = new Map<string, number>();
   readonly #timing: GroupTiming;
+  readonly #machineOf: (number: number) => Machine;
   readonly #streams = new Set<{
     readonly from: string;
     readonly to: string;
     readonly abort: AbortController;
   }>();
 
-  constructor(count: number, timing: GroupTiming = quickTiming) {
+  constructor(
+    count: number,
+    timing: GroupTiming = quickTiming,
+    machineOf = (_number: number): Machine => ({ clock: turnClock, random: Math.random }),
+  ) {
+    this.#machineOf = machineOf;
     this.#timing = timing;
     const numbers = Array.from({ length: count }, (_, index) => index + 1);
     this.holders = () => numbers;
@@ -82,12 +98,16 @@ export class GroupWorld {
     const numbersOf = (contextId: string): readonly number[] => this.holders(number, contextId);
     const holdersOf = async (contextId: string): Promise<readonly string[]> =>
       numbersOf(contextId).map(nodeId);
+    const relocate = async (): Promise<void> => await this.lookUp?.();
+    const locate = async (contextId: string): Promise<readonly string[]> => {
+      await relocate();
+      return await holdersOf(contextId);
+    };
     node.groups = new ClusterGroups({
-      routing: { holdersOf, locate: holdersOf, relocate: async () => {} },
+      routing: { holdersOf, locate, relocate },
       peers: node.relays,
       view: this.#viewOf(node),
-      clock: turnClock,
-      random: Math.random,
+      ...this.#machineOf(number),
       cluster: fakeCluster({ members: [] }),
       roster: () => [],
       watchersOf: (contextId) => this.watchers.get(`${number} ${contextId}`) ?? 0,
@@ -171,7 +191,7 @@ export class GroupWorld {
         roster: () => this.nodes.map((other) => other.id),
         isAlive: (other) => this.#node(Number(id.slice(0, 1))).alive.has(other),
       },
-      clock: turnClock,
+      clock: this.#machineOf(Number(id.slice(0, 1))).clock,
       handlers: () => ({
         call: async (from, kind, request, signal) =>
           (await answerOf(groups(), { from, kind, request: request as never, signal })) as never,
@@ -181,20 +201,19 @@ export class GroupWorld {
   }
 
   #peersOf(from: string): Peers {
+    const { clock } = this.#machineOf(Number(from.slice(0, 1)));
     return {
       call: async (to, kind, request, { timeoutMs }) => {
         const groups = this.#reached(from, to);
         const link = linkOf(from, to);
         this.calls.push(`${link} ${kind}`);
         if (this.silent.has(link)) {
-          await turnClock.sleep(timeoutMs);
+          await delay(clock, timeoutMs);
           throw failure("PEER_TIMEOUT");
         }
         const deadline = new AbortController();
         const { signal } = deadline;
-        turnClock.after(timeoutMs, () =>
-          deadline.abort(new DOMException("The call timed out.", "TimeoutError")),
-        );
+        clock.after(timeoutMs, () => deadline.abort(new DOMException("The call timed out.", "TimeoutError")));
         const answer =
           kind === "relay"
             ? await this.#node(Number(to.slice(0, 1))).relays.handle(
