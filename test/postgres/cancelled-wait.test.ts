@@ -21,6 +21,8 @@ describe.skipIf(lacksPostgres)("a wait for the standby that is cut off (needs po
   let server: ServerProcess;
   let client: LedgerClient;
 
+  const metrics = async (): Promise<string> => await (await fetch(`${server.url}/metrics`)).text();
+
   beforeAll(async () => {
     const folder = held.use(temporaryDirectory()).path;
     primary = held.use(await startPostgres({ settings: { client_min_messages: "error" } }));
@@ -29,7 +31,6 @@ describe.skipIf(lacksPostgres)("a wait for the standby that is cut off (needs po
     server = held.use(await startServerProcess({ flags: ["--store", url, "--key-file", `${folder}/key`] }));
     client = clientOf(server);
     await primary.set("synchronous_standby_names", "*");
-    const metrics = async (): Promise<string> => await (await fetch(`${server.url}/metrics`)).text();
     await until("the standby counts", async () => (await metrics()).includes("postgres_copies 2\n"));
   });
   afterAll(() => held.disposeAsync());
@@ -114,11 +115,20 @@ describe.skipIf(lacksPostgres)("a wait for the standby that is cut off (needs po
     const answer = fetch(`${server.url}/converge.context.v1.ContextService/Append`, {
       method: "POST",
       headers: { "content-type": "application/json" },
-      body: JSON.stringify({ contextId: "released", key: "k", payload: btoa("1"), minCopies: 2 }),
+      body: JSON.stringify({
+        contextId: "released",
+        key: "k",
+        payload: btoa("1".repeat(100_000)),
+        minCopies: 2,
+      }),
     });
-    const longSql = `SELECT 1 ${waitingSql} AND query LIKE '%ledger.commit%' AND now() - query_start > '500 ms'`;
+    await until("it is queued", async () => /^converge_ledger_queue_bytes \d{6}/m.test(await metrics()));
+    // The wait may be that of an earlier statement on its connection.
+    const [[queuedAt] = []] = await primary.sql("SELECT now()::text");
+    const longSql = `SELECT 1 ${waitingSql} AND query NOT LIKE '%confirm_order%'
+      AND now() - greatest(query_start, '${String(queuedAt)}') > '500 ms'`;
     await until("it waits", async () => (await primary.sql(longSql)).length > 0);
     await primary.set("synchronous_standby_names", "");
-    expect(await (await answer).text()).toContain("min_copies is 2");
+    expect(await (await answer).text()).toContain("is stored, but min_copies is 2");
   });
 });
