@@ -93,7 +93,7 @@ export class Recorder {
 
   #dated(erasure: Omit<Erasure, "erasedAtNs">): Erasure {
     const nowNs = this.#parts.clock.nowNs();
-    // The time tells one erasure from another.
+    // The erasures of one server differ in their times. Those of two servers may not, so no reader relies on it.
     this.#lastNs = nowNs > this.#lastNs ? nowNs : this.#lastNs + 1n;
     return { ...erasure, erasedAtNs: this.#lastNs };
   }

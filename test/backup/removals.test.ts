@@ -16,7 +16,7 @@ import { encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
 import { type Store, StoreError } from "../../src/ledger/store-port.ts";
 import { damageOf, erase, request, shape } from "../erasure/erasing.ts";
-import { loadSnapshot, snapshotOfEntries } from "../support/ledger-snapshot.ts";
+import { loadSnapshot, snapshotOf, snapshotOfEntries } from "../support/ledger-snapshot.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, appendMany, entriesOf, hasher, ledgerWorld, payloadText } from "../support/ledger-world.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
@@ -94,6 +94,17 @@ describe.each(sources)("a restore with the removals of %s", (_, sourceOf) => {
       0,
       "- - p3 - - R R R",
     ]);
+  });
+
+  test("can be snapshotted after it has divided one erasure into several records", async () => {
+    using server = await memoryServer();
+    await erase(server.ledger, "c", 1);
+    await append(server.ledger, "c");
+    await server.take();
+    await erase(server.ledger, "c", 2, 4);
+    const { ledger } = await restore(server, await sourceOf(server));
+    await loadSnapshot(ledger, "copy", await snapshotOf(ledger, "c"));
+    expect(await shape(ledger, "copy")).toBe("- - R - R R");
   });
 
   test("takes a context off lists only if it was erased as a whole", async () => {

@@ -90,8 +90,7 @@ test.each(
 )("%d servers answer as the model does, seed %d", async (servers, seed) => {
   divideMemory(memoryBytesMin);
   const random = new SeededRandom(seed);
-  const worlds = servers === 1 ? [ledgerWorld()] : twoServers();
-  const ledgers = worlds.map(({ ledger }) => ledger);
+  const ledgers = (servers === 1 ? [ledgerWorld()] : twoServers()).map(({ ledger }) => ledger);
   const model: { key: string; text: string }[] = [];
   const write = async (ledger: Ledger): Promise<void> => {
     const added = Array.from({ length: random.pick([1, 1, 1, 3, 9]) }, (_, index) => ({
@@ -110,8 +109,6 @@ test.each(
     const writer = random.pick(ledgers);
     const sequence = Math.max(1, model.length - random.below(6));
     if (random.chance(0.1) && ["a", "b"].includes(model[sequence - 1]?.key ?? "")) {
-      // The time tells one erasure from another.
-      for (const { clock } of worlds) clock.wallNs += 1_000_000n;
       await erase(writer, "c", sequence);
       model[sequence - 1] = { key: "", text: "-" };
       model.push({ key: erasureKey, text: "R" });

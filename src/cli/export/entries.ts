@@ -1,5 +1,6 @@
 import { verifiedHash } from "../../client/verified-history.ts";
 import { recordedErasure } from "../../core/erasure.ts";
+import { Unrecorded } from "../../core/unrecorded.ts";
 import { type Hasher, hashBytes } from "../../core/hasher.ts";
 import { BarLine, countLine } from "../progress.ts";
 import type { Session } from "../session.ts";
@@ -7,7 +8,6 @@ import type { DiskTree } from "./disk-tree.ts";
 import type { Folder } from "./folder.ts";
 import { csvHeader, entryLines } from "./lines.ts";
 import { mismatch } from "./mismatch.ts";
-import { Unrecorded } from "./unrecorded.ts";
 
 /** What the parts of an export work with. */
 export interface Job {

@@ -1,4 +1,4 @@
-import { firstIndexWhere } from "../../core/bisect.ts";
+import { firstIndexWhere } from "./bisect.ts";
 
 interface Span {
   readonly from: number;
@@ -13,9 +13,14 @@ export class Unrecorded {
     return this.#runs[0]?.from;
   }
 
-  /** Takes sequences in order. */
-  add(sequence: number): void {
-    const from = this.#runs.at(-1)?.to === sequence - 1 ? (this.#runs.pop() as Span).from : sequence;
+  get runCount(): number {
+    return this.#runs.length;
+  }
+
+  /** Takes sequences in order. With `joinsLastRun` the entries since the last run count as erased too, which takes no memory. */
+  add(sequence: number, joinsLastRun = false): void {
+    const continues = joinsLastRun || this.#runs.at(-1)?.to === sequence - 1;
+    const from = (continues ? this.#runs.pop()?.from : undefined) ?? sequence;
     this.#runs.push({ from, to: sequence });
   }
 
