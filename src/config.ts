@@ -18,6 +18,7 @@ import {
   tokenVariable,
 } from "./config/fields.ts";
 import type { Reading } from "./config/kinds.ts";
+import { portFlag, withPort } from "./config/port-flag.ts";
 import {
   ConfigError,
   type ConfigProblem,
@@ -40,6 +41,7 @@ export {
   tokenVariable,
 } from "./config/fields.ts";
 export { formatHostPort, type HostPort } from "./config/kinds.ts";
+export { portFlag } from "./config/port-flag.ts";
 export { ConfigError, type ConfigProblem, problemOf } from "./config/problems.ts";
 export { isLoopbackHost } from "./core/hosts.ts";
 
@@ -93,9 +95,11 @@ export interface Resolved<S extends Scope> {
 export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Resolved<S> {
   const problems: ConfigProblem[] = [];
   const table = readFile(input.file, problems);
-  const given = fields
+  const read = fields
     .filter((field) => field.scope === scope)
     .map((field) => resolveField(field, input, table, problems));
+  const { port } = input.flags;
+  const given = scope === "server" && typeof port === "string" ? withPort(read, port, problems) : read;
   if (problems.length === 0 && scope === "server") problems.push(...crossCheck(given));
   if (problems.length > 0) throw new ConfigError(problems);
   const settings = scope === "server" ? withImpliedAuth(withImpliedGossip(given)) : given;
@@ -216,6 +220,8 @@ function warningsOf(env: ConfigInput["env"]): string[] {
       return value?.includes("\u{FFFD}") === true
         ? `environment variable ${name} is not in UTF-8, and is read as ${quote(known.get(name)?.conceal?.(value) ?? value)}`
         : [];
+    if (name === "CONVERGE_LEDGER_PORT" && /^\d+$/.test(value ?? ""))
+      return `environment variable ${name} is not used; give ${portFlag.flag}, or set CONVERGE_LEDGER_HTTP to HOST:PORT`;
     return kubernetes.test(name) ? [] : `environment variable ${name} is not a setting and is not used`;
   });
 }

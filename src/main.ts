@@ -11,7 +11,7 @@ import { processIo } from "./cli/cli-io.ts";
 import { runCli } from "./cli/cli.ts";
 import { readSettingsFile } from "./cli/options.ts";
 import type { Tools } from "./cli/tools.ts";
-import { ConfigError, formatHostPort, type Resolved, type ServerConfig } from "./config.ts";
+import { ConfigError, formatHostPort, portFlag, type Resolved, type ServerConfig } from "./config.ts";
 import { asError } from "./core/errors.ts";
 import type { Hasher } from "./core/hasher.ts";
 import type { Log } from "./core/log.ts";
@@ -93,7 +93,7 @@ async function postgresOf(
 }
 
 /** Runs a server until a signal or a part that keeps failing ends it. */
-async function serve({ config, warnings }: Resolved<"server">): Promise<number> {
+async function serve({ config, settings, warnings }: Resolved<"server">): Promise<number> {
   const log = createProcessLog(config);
   for (const warning of warnings) log.warn(warning);
   const memory = findMemoryLimit(config.memoryMib);
@@ -117,7 +117,8 @@ async function serve({ config, warnings }: Resolved<"server">): Promise<number> 
     return 1;
   }
   hangUps?.answer(() => server.reload());
-  await announce(config, server, isNew, memory);
+  const hasPortFlag = settings.some(({ source }) => source === portFlag.flag);
+  await announce(config, server, { isNew, hasPortFlag, memory });
   return await ended(server, log, hangUps);
 }
 
@@ -277,8 +278,7 @@ async function ended(server: Server, log: Log, hangUps: HangUps | undefined): Pr
 async function announce(
   config: ServerConfig,
   server: Server,
-  isNew: boolean,
-  memory: MemoryLimit,
+  { isNew, hasPortFlag, memory }: { isNew: boolean; hasPortFlag: boolean; memory: MemoryLimit },
 ): Promise<void> {
   const scheme = config.tlsCert === undefined ? "http" : "https";
   const grpc = formatHostPort({ ...config.grpc, port: server.grpcPort });
@@ -292,6 +292,7 @@ async function announce(
       `├─ HTTP, Connect, gRPC-Web, SSE  ${scheme}://${http}`,
       `├─ console                       ${scheme}://${http}/console/`,
       `├─ health, metrics               ${scheme}://${http}/readyz  ${scheme}://${http}/metrics`,
+      ...(hasPortFlag ? [`├─ other commands need           --url ${scheme}://${http}`] : []),
       `├─ memory limit                  ${memoryText(memory)}`,
       ...(isNew ? [`├─ a new, empty ledger in        ${dataPaths(config.data).directory}`] : []),
       ...places,

@@ -93,10 +93,10 @@ const habits: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     status: ["health", "ping"],
   },
   option: {
-    "--http HOST:PORT, and --grpc HOST:PORT for gRPC": ["--port", "--host", "--listen", "--addr"],
+    "--http HOST:PORT, and --grpc HOST:PORT for gRPC": ["--host", "--listen", "--addr"],
     "--data DIR": ["--data-dir", "--dir"],
     "it after the command, as in: tail CTX --url URL": ["--url"],
-    "--url URL": ["--server", "--address", "--endpoint"],
+    "--url URL": ["--server", "--address", "--endpoint", "--port"],
     "CONVERGE_LEDGER_TOKEN or --token-file FILE: other users can see arguments": ["--token"],
     "--ca FILE": ["--cacert"],
     "--client-cert FILE": ["--cert"],

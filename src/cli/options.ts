@@ -5,6 +5,7 @@ import {
   type Field,
   fields,
   type NamedFile,
+  portFlag,
   resolveConfig,
   type Resolved,
   type Scope,
@@ -46,15 +47,17 @@ export const configOption: OptionTable = {
   [`${configFileField.flag} <${configFileField.placeholder}>`]: `${configFileField.description} [env: ${configFileField.env}]`,
 };
 
+const portOption: OptionTable = { [`${portFlag.flag} <${portFlag.placeholder}>`]: portFlag.description };
+
 export const jsonOption = { "--json": "print JSON, errors included" } as const;
 
 /** The options of every command that talks to a server. */
 export const serverOptions = { ...scopeOptions("client"), ...jsonOption };
 
-/** Returns an option for every setting of a scope, and the one that names a settings file. */
+/** Returns an option for every setting of a scope, the one that names a settings file, and for a server `--port`. */
 export function scopeOptions(...scopes: readonly Scope[]): OptionTable {
   const keys = fields.filter(({ scope }) => scopes.includes(scope)).map(({ fileKey }) => fileKey);
-  return { ...settingOptions(...keys), ...configOption };
+  return { ...(scopes.includes("server") ? portOption : {}), ...settingOptions(...keys), ...configOption };
 }
 
 /** Returns the options of some settings, by the names that those have in a file. */

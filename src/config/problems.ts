@@ -71,7 +71,7 @@ const companions = [
 /** All settings of a server, each with the type of its value. */
 type ByName = { readonly [Name in keyof ServerConfig]: Setting & { readonly value: ServerConfig[Name] } };
 
-function byName(settings: readonly Setting[]): ByName {
+export function byName(settings: readonly Setting[]): ByName {
   return Object.fromEntries(settings.map((setting) => [setting.field.name, setting])) as ByName;
 }
 

@@ -144,10 +144,11 @@ export class ListenError extends Error {
 /** Returns why a listener could not be opened, for people. */
 function reasonOf(flag: string, { host, port }: HostPort, error: unknown): string {
   const code = errorCode(error);
+  const choice = flag === "--http" ? "--port PORT or --http HOST:PORT" : `${flag} HOST:PORT`;
   if (code === "EADDRINUSE")
-    return `the port is in use: another converge-ledger or another program listens there; stop that, or choose another port with ${flag} HOST:PORT`;
+    return `the port is in use: another converge-ledger or another program listens there; stop that, or choose another port with ${choice}; a second server needs --port PORT and --data DIR`;
   if (code === "EACCES")
-    return `this user may not listen on port ${port}; choose one from 1024 on with ${flag} HOST:PORT, or give the server the capability CAP_NET_BIND_SERVICE`;
+    return `this user may not listen on port ${port}; choose one from 1024 on with ${choice}, or give the server the capability CAP_NET_BIND_SERVICE`;
   const failure = asError(error);
   // What the system does not know by name has no code.
   if (code === "EADDRNOTAVAIL" || code === "EINVAL" || failure.message.startsWith("Failed to listen at"))

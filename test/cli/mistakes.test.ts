@@ -51,7 +51,8 @@ test.each([
 });
 
 test.each([
-  [["serve", "--port", "8080"], "--http HOST:PORT"],
+  [["serve", "--host", "0.0.0.0"], "--http HOST:PORT"],
+  [["ls", "--port", "8081"], "--url URL"],
   [["watch", "demo"], "tail CTX -f"],
   [["recall", "deploy"], "search WORDS"],
   [["list"], "use ls"],

@@ -506,6 +506,46 @@ describe("resolveConfig()", () => {
   });
 });
 
+describe("--port", () => {
+  const addresses = (port: string, more: Partial<ConfigInput> = {}): string[] =>
+    resolveConfig("server", { env: {}, ...more, flags: { ...more.flags, port } })
+      .settings.filter(({ field }) => ["grpc", "http"].includes(field.name))
+      .map(({ text, source }) => `${text} ${source}`);
+
+  test("moves gRPC off its default, unless it is the default port", () => {
+    expect(addresses("8081")).toEqual(["127.0.0.1:0 --port", "127.0.0.1:8081 --port"]);
+    expect(addresses("8080")).toEqual(["127.0.0.1:50051 default", "127.0.0.1:8080 --port"]);
+  });
+
+  test("keeps the host, and an address for gRPC that is set", () => {
+    const env = { CONVERGE_LEDGER_HTTP: "0.0.0.0:8080", GRPC_PORT: "50051" };
+    expect(addresses("0", { env })).toEqual(["127.0.0.1:50051 GRPC_PORT", "0.0.0.0:0 --port"]);
+    const file = { path: "l.toml", text: 'http = "[::1]:1"' };
+    expect(addresses("2", { file })[1]).toBe("[::1]:2 --port");
+    expect(addresses("2", { flags: { http: "[::1]:2" } })[1]).toBe("[::1]:2 --port");
+  });
+
+  test.each(["", "65536", "-1", "80.5", "1e3", "0x50", "http", "localhost:8081"])("refuses %j", (port) => {
+    expect(() => addresses(port)).toThrow(/^--port: cannot use .* from 0 to 65535.* --http HOST:PORT$/);
+  });
+
+  test.each([
+    [{ http: "127.0.0.1:1" }, "--port: 2 is not the port of --http 127.0.0.1:1; leave one of the two out"],
+    [{ http: "nowhere" }, '--http: cannot use "nowhere"'],
+    [{ grpc: "127.0.0.1:2" }, "--port: 127.0.0.1:2 is taken by --grpc"],
+  ])("refuses %j beside it", (flags, message) => {
+    expect(() => addresses("2", { flags })).toThrow(message);
+  });
+
+  test("is named to whoever sets a variable for it", () => {
+    const { config, warnings } = resolveConfig("server", {
+      flags: {},
+      env: { CONVERGE_LEDGER_PORT: "9000" },
+    });
+    expect([config.http.port, warnings]).toEqual([8080, [expect.stringContaining("give --port")]]);
+  });
+});
+
 describe("configFile()", () => {
   const fromEnv = { path: "e", source: "CONVERGE_LEDGER_CONFIG" };
   const cases: [Record<string, unknown>, Record<string, string>, NamedFile | undefined][] = [

@@ -57,6 +57,24 @@ test("only the start that creates a ledger says so, with its whole path; each na
 });
 
 describe("addresses", () => {
+  test("two servers need only --port and --data, and a third on a taken port is told so", async () => {
+    using directory = temporaryDirectory();
+    const [first, second] = [await freePort(), await freePort()];
+    const args = (port: number, data: string): string[] => ["serve", "--port", String(port), "--data", data];
+    const useBoth = async (): Promise<void> => {
+      for (const port of [first, second])
+        expect((await fetch(`http://127.0.0.1:${port}/healthz`)).status).toBe(200);
+      expect(await runExecutable(args(first, "third"), { cwd: directory.path })).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("choose another port with --port PORT"),
+      });
+    };
+    const stdout = await startedIn(directory.path, args(first, "first"), {
+      during: async () => void (await startedIn(directory.path, args(second, "second"), { during: useBoth })),
+    });
+    expect(stdout).toContain(`--url http://127.0.0.1:${first}\n`);
+  });
+
   test("port 0 takes a free port and prints it; the last line says when it was ready", async () => {
     await using server = await startServerProcess();
     expect(server.grpcPort).toBeGreaterThan(0);

@@ -8,11 +8,12 @@ const grammar = {
   examples: `
 Examples:
   converge-ledger serve
+  converge-ledger serve --port 8081 --data second-ledger
   converge-ledger serve --data /var/lib/ledger --http 127.0.0.1:8081 --grpc 127.0.0.1:0
 
-Every option can also be set in the environment and in a settings file; "converge-ledger config" shows the
-values in use. SIGTERM and SIGINT end open calls and stop the server. SIGHUP makes it read its certificate again, or
-stops it if it was started in a terminal.`,
+Every option but --port can also be set in the environment and in a settings file; "converge-ledger config" shows
+the values in use. SIGTERM and SIGINT end open calls and stop the server. SIGHUP makes it read its certificate again,
+or stops it if it was started in a terminal.`,
 } as const satisfies Grammar;
 
 /** `serve`: runs a server. */
