@@ -153,6 +153,7 @@ These calls work in steps. Each row has a queue in which callers take turns, at 
 | streams on one HTTP/2 connection | ${limits.httpConnectionStreamsMax}, and ${runtime.connectionCalls - limits.httpConnectionStreamsMax} other calls | CONNECTION_STREAMS_FULL |
 | request headers | ${runtime.headers}, and ${size(runtime.headerBytes)} | status 431 without a reason, or an HTTP/2 connection is closed |
 | time without a request | ${limits.httpIdleSecondsMax} s | the connection is closed |
+| connections | [by memory and file descriptors](limits.md#http-connections) | the quietest are closed, and new streams get OVERLOADED |
 
 ## Nodes and groups
 
@@ -182,6 +183,7 @@ The gRPC port sends a ping every ${time(keepaliveMs)}. The server closes a conne
 | \`silent\` | gRPC | a ping is unanswered after ${time(keepaliveMs)}, with no data queued ahead of it |
 | \`stalled\` | gRPC | a ping is queued behind data, and the client or its proxy has read nothing for ${time(stalledMs)} |
 | \`flood\` | gRPC | the client exceeded a [limit on frames](#connections) |
+| \`excess\` | HTTP | the port has [too many connections](limits.md#http-connections), and this one was among the quietest |
 | \`unreachable\` | both | the client's machine has acknowledged nothing for 30 s, or for ${time(callSilenceMs)} during a single answer on the HTTP port |
 
 For \`stalled\`, each kilobyte that the client read before adds a second, up to ${time(readingMsMax)}. The times for \`unreachable\` apply on Linux; other systems take longer.

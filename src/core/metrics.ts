@@ -10,7 +10,7 @@ export type Protocol = "grpc" | "grpc-web" | "connect" | "sse" | "http";
 export type CallCode = "OK" | "UNKNOWN" | ErrorCode;
 
 /** Why the server has given up a connection of a client. */
-export const cutReasons = ["silent", "stalled", "unreachable", "flood"] as const;
+export const cutReasons = ["silent", "stalled", "unreachable", "flood", "excess"] as const;
 export type CutReason = (typeof cutReasons)[number];
 
 /**

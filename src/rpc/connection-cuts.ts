@@ -10,6 +10,7 @@ const explanations: Readonly<Record<CutReason, string>> = {
   stalled: "the client has stopped taking bytes",
   unreachable: "the client's machine did not acknowledge what was sent",
   flood: "the client exceeded a limit on frames",
+  excess: "the port has more connections than the server's memory or file descriptors allow",
 };
 
 export type RecordCut = (reason: CutReason, address: string, port: number) => void;

@@ -11,7 +11,18 @@ import { libc } from "../system/libc.ts";
 const descriptors = "/proc/self/fd";
 
 /** [socket(7)](https://man7.org/linux/man-pages/man7/socket.7.html) */
-const [afUnix, afInet, afInet6, sockDgram, solSocket, soAcceptconn] = [1, 2, 10, 2, 1, 30];
+const [afUnix, afInet, afInet6, sockDgram, solSocket, soAcceptconn, shutRdwr] = [1, 2, 10, 2, 1, 30, 2];
+/** [tcp(7)](https://man7.org/linux/man-pages/man7/tcp.7.html) */
+const [ipprotoTcp, tcpInfo, tcpEstablished, tcpListen] = [6, 11, 1, 10];
+/** Offsets in `struct tcp_info` of linux/tcp.h. */
+const tcpInfoAt = {
+  state: 0,
+  lastDataSent: 44,
+  lastDataReceived: 52,
+  unsentBytes: 144,
+  dataSegmentsIn: 152,
+  end: 156,
+};
 
 export interface LocalAddress {
   readonly address: string;
@@ -24,25 +35,86 @@ interface LocalSocket {
   readonly isListening: boolean;
 }
 
+/** The traffic of a TCP connection. */
+export interface TcpActivity {
+  /** Since data was last sent or received, or since it was opened. */
+  readonly quietMs: number;
+  /** Those with data. */
+  readonly receivedSegments: number;
+  readonly unsentBytes: number;
+}
+
+/** A connection, with the address and the port of its peer. */
+export interface TcpConnection extends TcpActivity {
+  readonly descriptor: number;
+  readonly address: string;
+  readonly port: number;
+  /** False once one side has begun to close it. */
+  readonly isEstablished: boolean;
+}
+
 /** Returns the sockets that listen at an address, and their connections. Returns none if the system does not tell. */
-export function socketsAt({ address, port }: LocalAddress): LocalSocket[] {
+export function socketsAt(local: LocalAddress): LocalSocket[] {
   const system = libc();
   if (system === undefined) return [];
-  const name = Buffer.alloc(128);
-  const isWildcard = address === "0.0.0.0" || address === "::";
   return [...sockets()].flatMap(([inode, descriptor]) => {
-    if (system.getsockname(descriptor, name, Uint32Array.of(name.length)) !== 0) return [];
-    const family = name.readUInt16LE(0);
-    if ((family !== afInet && family !== afInet6) || name.readUInt16BE(2) !== port) return [];
-    if (
-      !isWildcard &&
-      addressText(family === afInet ? name.subarray(4, 8) : name.subarray(8, 24)) !== address
-    )
-      return [];
+    if (!isAt(descriptor, local)) return [];
     const accepts = Int32Array.of(0);
     system.getsockopt(descriptor, solSocket, soAcceptconn, accepts, Uint32Array.of(accepts.byteLength));
     return { descriptor, inode, isListening: accepts[0] === 1 };
   });
+}
+
+/** Returns the TCP connections that were accepted at an address. `openCount` is the number of open descriptors. */
+export function connectionsAt(local: LocalAddress, openCount: number): TcpConnection[] {
+  const system = libc();
+  if (system === undefined) return [];
+  const listed = openDescriptors();
+  // If no descriptor is free to list them with, they are the numbers from 0 on.
+  const all = listed.length > 0 ? listed.map(Number) : Array.from({ length: openCount }, (_, at) => at);
+  const info = Buffer.alloc(tcpInfoAt.end);
+  return all.flatMap((descriptor) => {
+    if (!isAt(descriptor, local)) return [];
+    const isTcp = system.getsockopt(descriptor, ipprotoTcp, tcpInfo, info, lengthOf(info)) === 0;
+    if (!isTcp || info[tcpInfoAt.state] === tcpListen) return [];
+    const hasPeer = system.getpeername(descriptor, name, lengthOf(name)) === 0;
+    return {
+      descriptor,
+      address: hasPeer ? hostIn(name) : "",
+      port: hasPeer ? name.readUInt16BE(2) : 0,
+      isEstablished: info[tcpInfoAt.state] === tcpEstablished,
+      quietMs: Math.min(
+        info.readUInt32LE(tcpInfoAt.lastDataSent),
+        info.readUInt32LE(tcpInfoAt.lastDataReceived),
+      ),
+      receivedSegments: info.readUInt32LE(tcpInfoAt.dataSegmentsIn),
+      unsentBytes: info.readUInt32LE(tcpInfoAt.unsentBytes),
+    };
+  });
+}
+
+/** A socket address, and the length of a buffer, as system calls fill them in. */
+const [name, length] = [Buffer.alloc(128), new Uint32Array(1)];
+
+function lengthOf(buffer: Buffer): Uint32Array {
+  return length.fill(buffer.length);
+}
+
+function isAt(descriptor: number, { address, port }: LocalAddress): boolean {
+  if (libc()?.getsockname(descriptor, name, lengthOf(name)) !== 0) return false;
+  const family = name.readUInt16LE(0);
+  if ((family !== afInet && family !== afInet6) || name.readUInt16BE(2) !== port) return false;
+  return address === "0.0.0.0" || address === "::" || hostIn(name) === address;
+}
+
+function hostIn(socketAddress: Buffer): string {
+  const isV4 = socketAddress.readUInt16LE(0) === afInet;
+  return addressText(isV4 ? socketAddress.subarray(4, 8) : socketAddress.subarray(8, 24));
+}
+
+/** Ends a connection of the runtime, which sees that the peer is gone and closes it. Returns false if it had ended before. */
+export function shutDown(descriptor: number): boolean {
+  return libc()?.shutdown(descriptor, shutRdwr) === 0;
 }
 
 /** Closes a socket of the runtime. An unused socket takes its descriptor, which the runtime closes later. */

@@ -1,5 +1,6 @@
 import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
+import type { DescriptorLimits } from "../rpc/http/connection-bound.ts";
 import { repeatedly } from "./repeatedly.ts";
 
 export interface DescriptorGuardParts {
@@ -9,6 +10,8 @@ export interface DescriptorGuardParts {
   readonly max: () => number | undefined;
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
   readonly notices: Notices;
+  /** Ends spare connections beyond the limits, and returns how many descriptors that is about to free. */
+  readonly shed?: (limits: DescriptorLimits) => number;
   /** Refuses new connections, and ends those that nobody uses. */
   readonly close: () => void;
   readonly reopen: () => void;
@@ -51,10 +54,11 @@ export class DescriptorGuard {
     // To ask may take a descriptor: what was told before and is not any more says that there is none.
     const max = (this.#max = this.#parts.max() ?? this.#max);
     if (this.#base === undefined || max === undefined) return;
-    const open = this.#parts.open() ?? max;
     const nowMs = clock.monotonicMs();
     const room = Math.max(0, max - this.#base);
     const reserve = Math.min(reserveMax, Math.ceil(room * reserveShare));
+    const freed = this.#parts.shed?.({ base: this.#base, ceiling: max - reserve, reserve }) ?? 0;
+    const open = (this.#parts.open() ?? max) - freed;
     const isScarce = open >= this.#base + room * tellShare;
     if (this.#closedMs === undefined && open >= max - reserve) {
       this.#closedMs = nowMs;

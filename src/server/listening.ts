@@ -3,13 +3,17 @@ import { formatHostPort, type HostPort } from "../config.ts";
 import { asError, errorCode, quote, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import { requestBudget } from "../rpc/byte-budget.ts";
+import { cutRecorder } from "../rpc/connection-cuts.ts";
 import { startGrpcListener } from "../rpc/grpc/listener.ts";
+import { ConnectionBound } from "../rpc/http/connection-bound.ts";
 import { startHttpListener } from "../rpc/http/listener.ts";
 import { lazyReceiver } from "../rpc/http/rest/otlp.ts";
 import type { Listener, Tls } from "../rpc/listeners.ts";
 import type { PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
 import { ScanPool } from "../search/scan/scan-pool.ts";
+import { findMemoryLimit } from "../system/memory-limit.ts";
+import { openFiles } from "../system/process-reading.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 import { followTls } from "./certificate.ts";
 import type { Features } from "./features.ts";
@@ -33,7 +37,7 @@ export function listenerParts(
   server: Foundation,
   { features, gates, ...engines }: Features,
   parts: Pick<RouterParts, "readiness" | "shutdown" | "answers"> & { readonly metrics: PrometheusMetrics },
-): Listeners {
+): Listeners & { readonly httpBound: ConnectionBound } {
   const { config, log, notices, ledger } = server;
   const { metrics, readiness, shutdown, answers } = parts;
   const budget = requestBudget();
@@ -82,9 +86,17 @@ export function listenerParts(
     };
   };
   const grpc = listening("grpc", startGrpcListener);
+  const httpBound = new ConnectionBound({
+    memoryBytes: findMemoryLimit(config.memoryMib).bytes,
+    openFiles,
+    isSecure: config.tlsCert !== undefined,
+    isRelayed: config.tlsClientCa !== undefined,
+    recordCut: cutRecorder("http", common),
+  });
   const http = listening("http", (options) =>
     startHttp({
       ...options,
+      bound: httpBound,
       grpcPort: () => grpc.running?.port ?? config.grpc.port,
       readiness,
       heartbeatMs: config.watchHeartbeatMs,
@@ -96,14 +108,16 @@ export function listenerParts(
       version: server.build.version,
     }),
   );
-  return { grpc, http };
+  return { grpc, http, httpBound };
 }
 
 async function startHttp(options: Parameters<typeof startHttpListener>[0]): Promise<Listener> {
-  const { host, port, tls } = options;
+  const { host, port, tls, bound } = options;
   if (tls?.ca === undefined) return startHttpListener(options);
   const { startTlsFront } = await import("../rpc/http/tls-front.ts");
-  return await startTlsFront({ host, port, tls }, (behind) => startHttpListener({ ...options, ...behind }));
+  return await startTlsFront({ host, port, tls, bound }, (behind) =>
+    startHttpListener({ ...options, ...behind }),
+  );
 }
 
 /**

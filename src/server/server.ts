@@ -18,7 +18,7 @@ import type { Place } from "./feature.ts";
 import { createFeatures } from "./features.ts";
 import { createFoundation, type Foundation, type FoundationOptions } from "./foundation.ts";
 import { stopGracefully } from "./graceful-stop.ts";
-import { listenerParts, type Listeners } from "./listening.ts";
+import { listenerParts } from "./listening.ts";
 import { TreeReadiness } from "./notice-board.ts";
 import { logSupervision } from "./reports.ts";
 import { supervisedParts } from "./supervised-parts.ts";
@@ -111,6 +111,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     renewals.stop();
     readiness.drain();
     await stopGracefully({ foundation, features, listening, tree, draining, over });
+    listening.httpBound.stop();
   };
   let stopped: Promise<void> | undefined;
   return {
@@ -126,13 +127,17 @@ export async function startServer(options: ServerOptions): Promise<Server> {
   };
 }
 
-/** Closes the listeners while the process is short of file descriptors. */
-function guardDescriptors({ clock, notices }: Foundation, { grpc, http }: Listeners): DescriptorGuard {
+/** Closes spare HTTP connections, and then the listeners, while the process is short of file descriptors. */
+function guardDescriptors(
+  { clock, notices }: Foundation,
+  { grpc, http, httpBound }: ReturnType<typeof listenerParts>,
+): DescriptorGuard {
   return new DescriptorGuard({
     open: openFiles,
     max: openFilesMax,
     clock,
     notices,
+    shed: (limits) => httpBound.keepWithin(limits),
     close: () => {
       for (const { running } of [grpc, http]) running?.close();
     },

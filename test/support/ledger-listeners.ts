@@ -14,6 +14,7 @@ import type { CallCode, Metrics, Operation, Protocol } from "../../src/core/metr
 import { lazyReceiver } from "../../src/rpc/http/rest/otlp.ts";
 import { startGrpcListener } from "../../src/rpc/grpc/listener.ts";
 import type { Rooms } from "../../src/rpc/grpc/unsent.ts";
+import { ConnectionBound } from "../../src/rpc/http/connection-bound.ts";
 import { startHttpListener } from "../../src/rpc/http/listener.ts";
 import type { Tls } from "../../src/rpc/listeners.ts";
 import type { CompressAnswers } from "../../src/rpc/compression.ts";
@@ -22,6 +23,8 @@ import { answerBudget, type ByteBudget, requestBudget } from "../../src/rpc/byte
 import { createRpcHandlers, type MethodHandler, type Served } from "../../src/rpc/router.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { hostCheck } from "../../src/server/listening.ts";
+import { ampleMemoryBytes } from "../../src/core/memory-shares.ts";
+import { openFiles } from "../../src/system/process-reading.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { ledgerWorld, type LedgerWorld } from "./ledger-world.ts";
 import { Gate, type GateParts } from "../../src/access/gate.ts";
@@ -148,8 +151,16 @@ export async function startListeners(
     notices: { raise: () => {}, clear: () => {} },
   };
   const grpc = await startGrpcListener({ ...common, ...(options.rooms && { rooms: options.rooms }) });
+  const bound = new ConnectionBound({
+    memoryBytes: ampleMemoryBytes,
+    openFiles,
+    isSecure: options.tls !== undefined,
+    isRelayed: false,
+    recordCut() {},
+  });
   const http = startHttpListener({
     ...common,
+    bound,
     readiness,
     heartbeatMs: 1000,
     corsOrigins,
@@ -182,6 +193,7 @@ export async function startListeners(
     async [Symbol.asyncDispose]() {
       world.store.release();
       await Promise.all([grpc.stop(0), http.stop(0)]);
+      bound.stop();
     },
   };
 }

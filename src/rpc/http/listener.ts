@@ -26,6 +26,8 @@ import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
 import { cutRecorder } from "../connection-cuts.ts";
 import type { LocalAddress } from "../linux-sockets.ts";
 import { acceptBeforeFirstBytes, mayHaveConnections, stopAccepting } from "../stop-accepting.ts";
+import type { ClientOf, ConnectionBound } from "./connection-bound.ts";
+import { requestSockets } from "../secure-connections.ts";
 import { sessionPath } from "./browser-credentials.ts";
 
 interface HttpListenerOptions
@@ -40,6 +42,8 @@ interface HttpListenerOptions
   /** Returns false for a request that came under a name it must not come under. */
   readonly isHostAllowed: (host: string | undefined) => boolean;
   readonly notices: Notices;
+  /** Outlives the listener, as its calls may. */
+  readonly bound: ConnectionBound;
 }
 
 /** Calls that are told that they are cut have this long to carry it to their clients. */
@@ -51,7 +55,7 @@ const refusedStreamMs = 1000;
 
 /** Opens the listener. Throws the system's error if it cannot. */
 export function startHttpListener(options: HttpListenerOptions): Listener {
-  const { log } = options;
+  const { log, bound } = options;
   const keepOpen = (request: Request): void => servers.first.timeout(request, 0);
   const rest = createRest(options);
   const app = createHttpApp({ ...options, keepOpen, rest });
@@ -73,7 +77,19 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     );
   };
 
+  const clientOf: ClientOf = (request) => {
+    const relayed = requestSockets.get(request);
+    if (relayed === undefined) return servers.first.requestIP(request);
+    return { address: relayed.remoteAddress ?? "", port: relayed.remotePort ?? 0 };
+  };
+
   const fetch = (request: Request): Response | Promise<Response> => {
+    const response = admit(request);
+    if (response instanceof Promise) bound.whileUnanswered(request, response, clientOf);
+    return response;
+  };
+
+  const admit = (request: Request): Response | Promise<Response> => {
     if (options.front?.(request, servers.first.requestIP(request)) === false)
       return closing(new Response(null, { status: 421 }));
     if (!options.isHostAllowed(request.headers.get("host") ?? undefined)) {
@@ -130,11 +146,18 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     keepOpen(request);
     const client = servers.first.requestIP(request);
     if (client === null) return answer(request, path, pass);
-    let close: () => void;
+    const ends = new DisposableStack();
+    const close = (): void => ends.dispose();
     try {
-      close = streams.begin(`${client.address} ${client.port}`);
+      ends.defer(streams.begin(`${client.address} ${client.port}`));
     } catch (error) {
       return afterBody(request, refusal(request, 429, error), refusedStreamMs);
+    }
+    try {
+      ends.defer(bound.beginStream(clientOf(request) ?? client));
+    } catch (error) {
+      close();
+      return closing(await refuse(request, refuseCaller(request, error)));
     }
     request.signal.addEventListener("abort", close);
     const response = await answer(request, path, pass);
@@ -154,6 +177,8 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     open(place) {
       const server = withKeepAlive(() => open(place));
       acceptBeforeFirstBytes(localOf(server));
+      if (options.front === undefined) bound.listensAt(localOf(server));
+      else bound.relaysTo(localOf(server));
       return server;
     },
   });

@@ -11,9 +11,17 @@ import { createServer, type TLSSocket } from "node:tls";
 import type { Listener, Tls } from "../listeners.ts";
 import { renewalOf, requestSockets, secureOptions } from "../secure-connections.ts";
 import { stopAccepting } from "../stop-accepting.ts";
+import type { ConnectionBound } from "./connection-bound.ts";
 
 /** Gives a request the connection of its client. Returns false if it has not come through the front. */
 export type FromFront = (request: Request, from: Bun.SocketAddress | null) => boolean;
+
+interface TlsFrontOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly tls: Tls;
+  readonly bound: ConnectionBound;
+}
 
 const loopback = "127.0.0.1";
 const handshakeMs = 10_000;
@@ -23,7 +31,7 @@ const lastWordsMs = 250;
 
 /** Opens the port, and with `startBehind` the listener that answers. Rejects with the system's error. */
 export async function startTlsFront(
-  { host, port, tls }: { readonly host: string; readonly port: number; readonly tls: Tls },
+  { host, port, tls, bound }: TlsFrontOptions,
   startBehind: (place: { host: string; port: number; tls: undefined; front: FromFront }) => Listener,
 ): Promise<Listener> {
   const byPort = new Map<number, TLSSocket>();
@@ -62,6 +70,7 @@ export async function startTlsFront(
     await behind.stop(0);
     throw error;
   }
+  bound.listensAt(server.address() as AddressInfo);
   const stop = async (graceMs: number): Promise<void> => {
     await stopAccepting(server.address() as AddressInfo);
     const closed = new Promise((resolve) => server.close(resolve));

@@ -11,7 +11,7 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { libc } from "../../system/libc.ts";
 import type { RecordCut } from "../connection-cuts.ts";
-import { addressText, sockets } from "../linux-sockets.ts";
+import { addressText, shutDown, sockets } from "../linux-sockets.ts";
 
 /** TCP asks after a silent peer at first after `idleS`, then each `intervalS`, `probes` times in vain: it is given up after 25 s. */
 const keepAlive = { idleS: 10, intervalS: 5, probes: 3 };
@@ -111,9 +111,7 @@ export function unconfirmed(table: string, localPort: number): Connection[] {
 }
 
 /** [socket(7)](https://man7.org/linux/man-pages/man7/socket.7.html), [tcp(7)](https://man7.org/linux/man-pages/man7/tcp.7.html) */
-const [solSocket, soKeepalive, ipprotoTcp, tcpKeepidle, tcpKeepintvl, tcpKeepcnt, shutRdwr] = [
-  1, 9, 6, 4, 5, 6, 2,
-];
+const [solSocket, soKeepalive, ipprotoTcp, tcpKeepidle, tcpKeepintvl, tcpKeepcnt] = [1, 9, 6, 4, 5, 6];
 
 /**
  * Returns what `open` returns, and keeps the connections alive that come in on the sockets it has opened: they take over
@@ -140,9 +138,7 @@ export function withKeepAlive<T>(open: () => T, { idleS, intervalS, probes } = k
 
 /** Ends the connections whose sockets have these inodes, and returns those that it has found; their users see that the peers are gone. */
 function cutConnections(inodes: ReadonlySet<string>): ReadonlySet<string> {
-  const system = libc();
   const cut = new Set<string>();
-  for (const [inode, descriptor] of sockets())
-    if (inodes.has(inode) && system?.shutdown(descriptor, shutRdwr) === 0) cut.add(inode);
+  for (const [inode, descriptor] of sockets()) if (inodes.has(inode) && shutDown(descriptor)) cut.add(inode);
   return cut;
 }
