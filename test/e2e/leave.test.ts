@@ -13,7 +13,7 @@ import { Journal } from "../support/journal.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
 
-setDefaultTimeout(6 * patienceMs);
+setDefaultTimeout(8 * patienceMs);
 
 const contexts = 40;
 
@@ -60,16 +60,22 @@ async function moreThan(journal: Journal, count: number): Promise<void> {
   await until("appends go on", () => journal.acknowledgedCount > before + count);
 }
 
-/** As people do: the command is repeated while others need longer than it waits. */
+/**
+ * As people do: the command is repeated while the number of contexts left goes down. On a busy machine a change of replicas can
+ * time out and is tried again, so the whole has no deadline.
+ */
 async function leave(server: ServerProcess): Promise<void> {
-  const giveUpMs = performance.now() + patienceMs;
+  let fewestLeft = Number.POSITIVE_INFINITY;
+  let progressMs = performance.now();
   // Not `until`, which takes a failed expectation for a "not yet".
-  for (;;) {
+  while (performance.now() < progressMs + patienceMs) {
     const { code, stderr } = await runExecutable(["leave", "--json", "--url", server.url]);
     if (code === 0) return;
-    expect(JSON.parse(stderr).error, stderr).toMatchObject({ reason: "COPIES_MISSING" });
-    if (performance.now() > giveUpMs) throw new Error(`The node has not left: ${stderr}\n${server.stderr()}`);
+    const { reason, value } = JSON.parse(stderr).error;
+    expect(reason, stderr).toBe("COPIES_MISSING");
+    if (Number(value) < fewestLeft) [fewestLeft, progressMs] = [Number(value), performance.now()];
   }
+  throw new Error(`The node still has ${fewestLeft} contexts:\n${server.stderr()}`);
 }
 
 async function membersOf(server: ServerProcess): Promise<number> {
