@@ -17,6 +17,7 @@ import { temporaryDirectory } from "../test/store/temporary-directory.ts";
 import { builtExecutable } from "../test/support/built-executable.ts";
 import { recordAdapters } from "./record-release/adapters.ts";
 import { recordCluster } from "./record-release/cluster.ts";
+import { recordConversationFiles } from "./record-release/conversation-files.ts";
 import { recordDirectory } from "./record-release/directory.ts";
 import { recordIndexVectors } from "./record-release/index-vectors.ts";
 import { recordPostgres } from "./record-release/postgres.ts";
@@ -60,5 +61,7 @@ for (const { name, record } of parts.filter(({ since }) => release.isAtLeast(sin
 }
 const bytes = await pack(recorded.path, version);
 console.log(`wrote ${bytes} bytes for the server to ${dataFolder}/${version}`);
+if (release.isAtLeast("0.4.0"))
+  await recordConversationFiles(release, `${dataFolder}/${version}/conversations.json.zst`);
 if (!values["server-only"])
   await recordAdapters({ checkout, executable, folder: `${dataFolder}/${version}` });

@@ -1,0 +1,50 @@
+/**
+ * Records the evidence that a release makes of every recorded conversation, and of some with gaps and unusual text.
+ *
+ * @module
+ */
+
+import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { allSamples, type PinnedFiles, storeSample } from "../../test/conversations/evidence-samples.ts";
+import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
+import { type Release, stop } from "./release.ts";
+
+export async function recordConversationFiles(release: Release, path: string): Promise<void> {
+  using data = temporaryDirectory();
+  await using server = await release.serve(data.path, []);
+  const samples = await allSamples();
+  for (const sample of samples.values()) await storeSample(server.url, sample);
+  const ids = [...samples.keys(), ...(await storeUnusualChats(server.url))];
+  const proveAll = async (...flags: string[]): Promise<Record<string, string>> => {
+    const files: Record<string, string> = {};
+    for (const id of ids) files[id] = await release.run(["prove", "--conversation", id, ...flags], server);
+    return files;
+  };
+  const hasExtracts = (await release.run(["help", "prove"])).includes("--extract");
+  const pinned: PinnedFiles = {
+    key: (await release.run(["key"], server)).trim(),
+    complete: await proveAll(),
+    ...(hasExtracts && { extracts: await proveAll("--extract") }),
+  };
+  await stop(server);
+  await Bun.write(path, Bun.zstdCompressSync(JSON.stringify(pinned), { level: 19 }));
+}
+
+async function storeUnusualChats(url: string): Promise<string[]> {
+  const client = createLedgerClient({ url });
+  const chats: Readonly<Record<string, readonly unknown[]>> = {
+    "unusual/refund": ["Please refund order 1187.", "I have refunded 240 EUR."],
+    "unusual/erased": ["One", "Two", "Three"],
+    "unusual/text": [
+      "\u200F\u05E9\u05DC\u05D5\u05DD 240 \u200F\u20AA",
+      "</script><b>\u001B[2J\u202E\r\n\tend",
+      [{ type: "image_url", image_url: { url: "data:image/png;base64,AAAA" } }],
+    ],
+  };
+  for (const [id, contents] of Object.entries(chats))
+    for (const [at, content] of contents.entries())
+      await client.append(id, "message", { role: at % 2 === 0 ? "user" : "assistant", content });
+  await client.append("unusual/refund", "notes", "Offer half at first.");
+  await client.erase("unusual/erased", 2, { reason: "asked for" });
+  return Object.keys(chats);
+}
