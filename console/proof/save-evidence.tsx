@@ -17,6 +17,8 @@ export interface Made {
   readonly text: string;
   /** What the user is told once it is saved. */
   readonly outcome: string;
+  /** A list below the outcome. */
+  readonly details?: readonly string[];
 }
 
 interface Props extends Parent {
@@ -29,7 +31,7 @@ interface Props extends Parent {
 /** A button that saves evidence, and a second one while witnesses hold it up. Children describe the file. */
 export function SaveEvidence({ label, name, make, children }: Props): JSX.Element {
   const { run, problem, isBusy } = useAction();
-  const [saved, setSaved] = useState("");
+  const [saved, setSaved] = useState<Omit<Made, "text">>();
   const [isHeldUp, setHeldUp] = useState(false);
   const waiting = useRef<AbortController>(undefined);
   const button = useRef<HTMLButtonElement>(null);
@@ -49,13 +51,13 @@ export function SaveEvidence({ label, name, make, children }: Props): JSX.Elemen
     if (!withWitnesses) waiting.current?.abort();
     button.current?.focus();
     run(async (signal) => {
-      setSaved("");
+      setSaved(undefined);
       setHeldUp(false);
       const made = withWitnesses ? await witnessed(signal) : undefined;
-      const { text, outcome } = made ?? (await make({ unwitnessed: true, onWait, signal }));
+      const { text, ...told } = made ?? (await make({ unwitnessed: true, onWait, signal }));
       save(name, new Blob([text]));
       setHeldUp(false);
-      setSaved(outcome);
+      setSaved(told);
     });
   };
   return (
@@ -68,8 +70,19 @@ export function SaveEvidence({ label, name, make, children }: Props): JSX.Elemen
           <p class="grow muted">{children}</p>
         </div>
         <p role="status" class="outcome">
-          {isBusy && isHeldUp ? "Waiting for the next round of the witnesses." : saved && <Text of={saved} />}
+          {isBusy && isHeldUp
+            ? "Waiting for the next round of the witnesses."
+            : saved && <Text of={saved.outcome} />}
         </p>
+        {saved?.details?.length ? (
+          <ul class="sentences">
+            {saved.details.map((detail) => (
+              <li key={detail}>
+                <Text of={detail} />
+              </li>
+            ))}
+          </ul>
+        ) : null}
       </div>
       <Problem text={problem} />
       {isHeldUp && (

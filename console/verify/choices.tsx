@@ -18,8 +18,18 @@ export function ChoiceFields({
           onChange={({ currentTarget }) => choose({ acceptIncomplete: currentTarget.checked })}
         />
         <span>
-          <b>Accept an incomplete chain</b> Or a conversation that lacks a part.{" "}
+          <b>Accept an incomplete chain</b> Or a conversation that lacks a part or a message.{" "}
           <code>--accept-incomplete</code>
+        </span>
+      </label>
+      <label class="choice">
+        <input
+          type="checkbox"
+          checked={choices.complete ?? false}
+          onChange={({ currentTarget }) => choose({ complete: currentTarget.checked })}
+        />
+        <span>
+          <b>Refuse an extract</b> Of a conversation. <code>--complete</code>
         </span>
       </label>
       <label class="choice">

@@ -4,11 +4,11 @@ import { Badge } from "../shell/parts.tsx";
 import type { ConversationVerdict } from "./verdict.ts";
 
 export function ConversationSummary({ verdict }: { readonly verdict: ConversationVerdict }): JSX.Element {
-  const [tone, label] = !verdict.isAccepted
-    ? (["bad", "not accepted"] as const)
-    : verdict.page === "same"
-      ? (["good", "signed"] as const)
-      : (["warn", "page not checked"] as const);
+  const [tone, label] = verdict.isDisputed
+    ? (["warn", "read differently"] as const)
+    : verdict.isAccepted
+      ? (["good", verdict.isExtract ? "signed extract" : "signed"] as const)
+      : (["bad", "not accepted"] as const);
   return (
     <div class="card page">
       <p>

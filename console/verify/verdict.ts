@@ -3,11 +3,7 @@ import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.t
 import { readFailure } from "../../src/client/failure.ts";
 import { fileLimits, hasEvidenceBlock, isPage } from "../../src/conversations/evidence/file.ts";
 import { type Report, reportOf } from "../../src/conversations/evidence/report.ts";
-import {
-  refusalOf,
-  type VerifiedConversation,
-  verifyConversation,
-} from "../../src/conversations/evidence/verify.ts";
+import { isDisputed, refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
 import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
@@ -29,6 +25,8 @@ export type Given = Readonly<Partial<Record<Part, Blob | string>>>;
 
 export interface Choices {
   readonly acceptIncomplete?: boolean;
+  /** Refuses an extract of a conversation. */
+  readonly complete?: boolean;
   readonly requireCosignedContext?: boolean;
   /** `N`, or `CONTEXT@N` on each line. */
   readonly generations?: string;
@@ -44,8 +42,10 @@ export interface ChainVerdict {
 export interface ConversationVerdict {
   readonly kind: "conversation";
   readonly report: Report;
-  readonly page: VerifiedConversation["page"];
-  /** False if the file's page differs, or if it lacks a context and the reader has not chosen to accept that. */
+  readonly isExtract: boolean;
+  /** True if nothing else is wrong, but this version reads the records differently than the file's page. */
+  readonly isDisputed: boolean;
+  /** False if the file's page differs or is disputed, or if it lacks something and the reader has not chosen to accept that. */
   readonly isAccepted: boolean;
 }
 
@@ -91,8 +91,14 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
     if (isPage(evidence.text)) {
       if (payload !== undefined) throw new Error("A conversation has its payloads. Clear that field.");
       const verified = await verifyConversation(evidence.text, options);
-      const isAccepted = refusalOf(verified, acceptIncomplete) === undefined;
-      return { kind: "conversation", report: reportOf(verified, false), isAccepted, page: verified.page };
+      const isIntact = refusalOf(verified, choices) === undefined;
+      return {
+        kind: "conversation",
+        report: reportOf(verified, false),
+        isExtract: verified.reading.extract !== undefined,
+        isDisputed: isIntact && isDisputed(verified),
+        isAccepted: isIntact && !isDisputed(verified),
+      };
     }
     const chain = await verifyChain(evidence.text, { ...options, acceptIncomplete: true });
     return { kind: "chain", chain, isAccepted: chain.complete || acceptIncomplete };

@@ -181,6 +181,7 @@ function guardedIntegrity(pass: Pass, { integrity, turns }: LedgerApi): Integrit
     contextEvidence: async (id) => given(onContext("read", id)).contextEvidence(id),
     cosignedEvidence: async (id, sequence, cosigned) =>
       given(onContext("read", id)).cosignedEvidence(id, sequence, cosigned, pass.caller),
+    sealExtract: async (reading) => given("caller").sealExtract(reading),
     treeHead: async (log, size, profile) =>
       given(needOfLog(log, "hashes")).treeHead(log, size, profile, pass.caller),
     consistency: async (log, ...rest) => given(needOfLog(log, "hashes")).consistency(log, ...rest),

@@ -112,6 +112,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   "converge.ledger.v1.ConversationService": {
     ListConversations: onEach("read"),
     ReadConversation: on("read"),
+    SealExtract: on("read"),
   },
   "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },
   "converge.ledger.v1.BackupService": {

@@ -50,7 +50,7 @@ export async function prove(
   if (choice.kind === "conversation")
     return await (
       await import("./prove-conversation.ts")
-    ).conversationProof(session, choice.contextId, options);
+    ).conversationProof(session, choice.contextId, { ...options, withhold: choice.withhold });
   const entry = await entryName(session, choice.contextId, choice.sequence);
   return await (options.withCauses ? proveWithCauses : proveEntry)(session, entry, options);
 }

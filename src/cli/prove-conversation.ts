@@ -1,39 +1,76 @@
-import type { ProveOptions } from "../client/when-cosigned.ts";
-import { proveConversation } from "../conversations/evidence/make.ts";
+import { beyondPageLines } from "../conversations/evidence/beyond-page.ts";
+import {
+  type ConversationOptions,
+  type MadeConversation,
+  proveConversation,
+} from "../conversations/evidence/make.ts";
+import { entryCountsOf } from "../conversations/evidence/page.ts";
+import { isGap, withheldMessagesOf } from "../conversations/evidence/reading.ts";
 import type { WrittenText } from "./output.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText } from "./text.ts";
+
+const namesShown = 200;
 
 /** `prove --conversation`. The notes say what the reader of the file gets and needs. */
 export async function conversationProof(
   { client }: Session,
   contextId: string,
-  options: ProveOptions,
+  options: ConversationOptions,
 ): Promise<WrittenText> {
   const made = await proveConversation(client, contextId, options);
-  const { text, conversation, messages, contexts, missing, keys } = made;
-  const { id, members } = conversation;
-  const said = messages.filter(({ parts }) => parts[0]?.kind !== "gap").length;
-  const entries = contexts.reduce((sum, context) => sum + context.entries.length, 0);
-  const erased = members.reduce((sum, member) => sum + member.erased, 0);
-  const sharedWith = [...new Set(members.flatMap((member) => member.sharedWith))];
+  const { text, reading, contexts, missing, keys, beyondPage } = made;
+  const id = contexts[0]?.contextId ?? contextId;
+  const said = reading.messages.filter((message) => !isGap(message)).length;
+  const { all: entries, withheld, erased } = entryCountsOf(made);
+  const contextCount = contexts.length + (reading.extract?.omittedContexts ?? 0);
+  const sharedWith = [...new Set(reading.members.flatMap((member) => member.sharedWith))];
   const cosigned = contexts.every(({ proven }) => proven.cosigners !== undefined);
+  const extract = reading.extract !== undefined;
+  const withheldMessages = withheldMessagesOf(reading);
   const summary = [
-    `conversation ${escapeText(id)}: ${countText(said, "message", "messages")}`,
-    `${countText(entries)} in ${countText(contexts.length, "context", "contexts")}`,
+    `${extract ? "extract of " : ""}conversation ${escapeText(id)}: ${countText(said, "message", "messages")}`,
+    `${countText(entries)} in ${countText(contextCount, "context", "contexts")}`,
+    ...(extract ? [`${withheld} withheld`] : []),
     ...(erased > 0 ? [`${erased} erased`] : []),
     ...(cosigned ? ["cosigned"] : []),
   ].join(", ");
-  const counts = { messages: said, contexts: contexts.length, entries, erased };
-  const facts = { contextId: id, ...counts, cosigned, missing, sharedWith, keys };
+  const counts = { messages: said, contexts: contextCount, entries, erased, withheld, withheldMessages };
+  const facts = { contextId: id, ...counts, extract, cosigned, missing, sharedWith, keys, beyondPage };
   const notes = [
-    "the file has every entry in full, also what its page does not show: system prompts, state and metadata. A later erasure does not reach it",
+    ...contentNotes(made),
     ...sharedWith.map((other) => `it also has spans of the conversation ${other}, which shares a trace`),
     ...missing.map(
       (part) =>
         `incomplete: ${part} is named, but does not exist, may not be read, or is no part of it. verify fails without --accept-incomplete`,
     ),
+    ...(withheldMessages > 0
+      ? [
+          `incomplete: --withhold leaves a gap in ${countText(withheldMessages, "message", "messages")}. verify fails without --accept-incomplete`,
+        ]
+      : []),
     ...keys.map((key) => `give the reader this key, separately from the file: ${key}`),
   ];
   return { text, summary, facts, field: "evidence", notes: notes.map(escapeText) };
+}
+
+function contentNotes({ reading, beyondPage }: MadeConversation): string[] {
+  const isExtract = reading.extract !== undefined;
+  const lines = beyondPageLines(beyondPage, namesShown);
+  const scope = isExtract
+    ? "the file has only the entries that its page needs, each in full. That the others hold no message is your signed word"
+    : "the file has every entry in full, also what its page does not show: system prompts, state and metadata";
+  const remedy = isExtract
+    ? "an entry cannot be split: --withhold CTX@SEQ leaves one out, and --json lists the entries of each name"
+    : "--extract leaves out the entries that the page does not need, and --json lists the entries of each name";
+  return [
+    `${scope}. A later erasure does not reach it`,
+    ...(lines.length === 0
+      ? ["beyond its page, this file holds only ids, times, types and counts"]
+      : [
+          "beyond its page, this file holds ids, times, types and counts, and:",
+          ...lines.map((line) => `  - ${line}`),
+          remedy,
+        ]),
+  ];
 }

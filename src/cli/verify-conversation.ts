@@ -1,34 +1,51 @@
 import type { VerifyChainOptions } from "../client/chain.ts";
 import type { ProvenEvidence } from "../client/evidence.ts";
 import { plainTextOf } from "../conversations/evidence/markup.ts";
+import { entryCountsOf } from "../conversations/evidence/page.ts";
 import { reportOf } from "../conversations/evidence/report.ts";
-import { refusalOf, verifyConversation } from "../conversations/evidence/verify.ts";
+import {
+  type Acceptance,
+  isDisputed,
+  refusalOf,
+  verifyConversation,
+} from "../conversations/evidence/verify.ts";
 import { contextFacts } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
-import { UsageError } from "./errors.ts";
+import { Ended, UsageError } from "./errors.ts";
 import type { TimedEvidence } from "./verify-evidence.ts";
+
+/** The page quotes the entries truly, and this version reads them differently. */
+const disputedExitCode = 3;
 
 /** Prints the verdict and the proven conversation, also of a file that is then refused. `timed` checks the stamp of a context. */
 export async function printConversation(
   io: CliIo,
   text: string,
-  { json, ...options }: VerifyChainOptions & { readonly json: boolean },
+  { json, ...options }: VerifyChainOptions & Acceptance & { readonly json: boolean },
   timed: (context: ProvenEvidence) => TimedEvidence,
 ): Promise<void> {
   if (options.payload !== undefined)
     throw new UsageError("--payload belongs to evidence of an entry; a conversation's has its payloads");
   const verified = await verifyConversation(text, options);
-  const { conversation, page, missing } = verified;
+  const { reading, page, missing, differences } = verified;
   const contexts = verified.contexts.map(({ proven }) => timed(proven));
   const trustsStamps = contexts.every(({ time }) => time?.isTrusted);
   const { verdict, record } = reportOf(verified, trustsStamps);
   const report = plainTextOf(verdict) + plainTextOf(record);
-  const findings = { page, missing, contexts: contexts.map(contextFacts), text: report };
-  const facts = { proven: "conversation", contextId: conversation.id, ...findings };
-  const refusal = refusalOf(verified, options.acceptIncomplete);
+  const extract = { extract: reading.extract !== undefined, withheld: entryCountsOf(verified).withheld };
+  const findings = {
+    page,
+    missing,
+    differences,
+    ...extract,
+    contexts: contexts.map(contextFacts),
+    text: report,
+  };
+  const facts = { proven: "conversation", contextId: reading.members[0]?.contextId, ...findings };
+  const refusal = refusalOf(verified, options) ?? (isDisputed(verified) && new Ended(disputedExitCode));
   // Also if the reader has closed standard output, which alone is a success.
   await io.stdout.write(json ? `${JSON.stringify(facts)}\n` : report).catch((error: unknown) => {
-    throw refusal ?? error;
+    throw refusal || error;
   });
   if (refusal) throw refusal;
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Message } from "@bufbuild/protobuf";
+import type { Message, MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
@@ -69,11 +69,19 @@ export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversati
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 
+export type ExtractRequest = MessageInitShape<typeof wire.SealExtractRequestSchema>;
+export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | "verifierKeys">;
+
 export interface ConversationCalls {
   /** Returns a page of conversations, the newest first. It is full unless it is the last. */
   conversations(options?: ConversationsOptions): Promise<ConversationPage>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+  /** Has the server select and seal an extract, as `prove --extract` does. Throws UNIMPLEMENTED up to version 0.4.0. */
+  sealExtract(
+    request: ExtractRequest,
+    options?: Pick<ConversationsOptions, "signal">,
+  ): Promise<SealedExtract>;
 }
 
 export function conversationCalls(
@@ -109,6 +117,13 @@ export function conversationCalls(
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
       }).catch(explain),
+    sealExtract: (request, { signal } = {}) =>
+      call(signal, async (how) => {
+        let sealed: SealedExtract = { reading: "", seal: "", verifierKeys: [] };
+        for await (const { reading, seal, verifierKeys } of service.sealExtract(request, how))
+          sealed = { reading: sealed.reading + reading, seal, verifierKeys };
+        return sealed;
+      }).catch(explainNoExtracts),
   };
 }
 
@@ -140,4 +155,7 @@ function readableField(name: string, value: unknown): unknown {
 
 const explain = explainUnimplemented(
   "the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address",
+);
+const explainNoExtracts = explainUnimplemented(
+  "the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file",
 );

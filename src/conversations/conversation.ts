@@ -43,7 +43,7 @@ export interface Member {
   readonly sharedWith: readonly string[];
 }
 
-export type ReadMember = Member & Pick<Contents, "size" | "erased" | "unreadable">;
+export type ReadMember = Member & Pick<Contents, "size" | "erased" | "unreadable" | "foreign">;
 
 export interface PlacedMessage extends StoredMessage {
   readonly contextId: string;

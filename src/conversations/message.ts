@@ -25,6 +25,8 @@ export interface Message {
   readonly agent?: string | undefined;
   /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */
   readonly dropped?: "removed" | "branch" | undefined;
+  /** Set if the application has rewritten the message: its other wordings, oldest first. They may have been redacted. */
+  readonly earlier?: readonly StoredMessage[] | undefined;
 }
 
 export interface StoredMessage extends Message {

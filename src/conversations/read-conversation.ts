@@ -11,6 +11,7 @@ import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
+import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
@@ -26,7 +27,7 @@ import {
 } from "./members.ts";
 
 /** The limits are for all members together. */
-export interface ReadOptions extends Partial<ReadLimits>, MemberOptions {
+export interface ReadOptions extends Partial<ReadLimits>, MemberOptions, HistoryOptions {
   /** Awaited before the work on each entry, so that a server can do other work in between. */
   readonly pause?: () => Promise<void> | undefined;
 }
@@ -53,9 +54,10 @@ export async function readConversation(
   const read: MemberContents[] = [];
   for (const member of await membersOfKnown(port, identity, options, keep)) {
     const known = member.isWithheld ? readerOf(source).conversation() : traces.get(member.contextId);
-    const contents = known ?? (await readContext(port, member.contextId, readerOf(source))).conversation();
-    const { size, erased, unreadable } = contents;
-    read.push({ ...contents, member: { ...member, size, erased, unreadable } });
+    const contents =
+      known ?? (await readContext(port, member.contextId, readerOf(source, options))).conversation();
+    const { size, erased, unreadable, foreign } = contents;
+    read.push({ ...contents, member: { ...member, size, erased, unreadable, foreign } });
   }
   const told =
     source === "otel" ? await toldByTraces(id, [...traces.values()], options) : toldByStore(id, source, read);

@@ -19,6 +19,12 @@ import { readConversation, type ReadOptions } from "./read-conversation.ts";
 import { summaryOf, unsigned } from "./summary.ts";
 import { type Turn, turnsOf } from "./turns.ts";
 
+export interface TranscriptItem {
+  readonly message: ConversationMessage;
+  /** Missing for a gap. */
+  readonly turn?: Turn;
+}
+
 /** Characters of text, after which a response is full. */
 const responseLength = 128 * 1024;
 const messageOverhead = 256;
@@ -33,14 +39,14 @@ export async function readResponses(
   if (conversation === undefined) return undefined;
   let updatedAtNs = 0n;
   for await (const { appendedAtNs } of port.entries(id, 0n)) updatedAtNs = appendedAtNs;
-  return responsesOf(conversation, updatedAtNs, await transcriptMessages(port, conversation));
+  return responsesOf(conversation, updatedAtNs, await transcriptItems(port, conversation));
 }
 
 /** Reads the members with erased entries again. */
-export async function transcriptMessages(
+export async function transcriptItems(
   port: ConversationPort,
   conversation: Conversation,
-): Promise<Iterable<ConversationMessage>> {
+): Promise<Iterable<TranscriptItem>> {
   const gaps: ConversationMessage[] = [];
   for (const member of conversation.members) for await (const gap of gapsOf(port, member)) gaps.push(gap);
   // A span is stored long after it began, so the order of the traces places their gaps.
@@ -54,14 +60,14 @@ export async function transcriptMessages(
 function* responsesOf(
   conversation: Conversation,
   updatedAtNs: bigint,
-  messages: Iterable<ConversationMessage>,
+  items: Iterable<TranscriptItem>,
 ): Generator<ReadConversationResponse, void> {
   let response = create(ReadConversationResponseSchema, {
     summary: summaryOf(conversation, updatedAtNs),
     members: conversation.members.map((member) => ({ ...member, sharedWith: [...member.sharedWith] })),
   });
   let length = 0;
-  for (const message of messages) {
+  for (const { message } of items) {
     if (length > responseLength) {
       yield response;
       [response, length] = [create(ReadConversationResponseSchema), 0];
@@ -104,22 +110,23 @@ function* withGaps(
   turns: readonly Turn[],
   gaps: readonly ConversationMessage[],
   rankOf: (message: ConversationMessage) => bigint,
-): Generator<ConversationMessage> {
+): Generator<TranscriptItem> {
   let next = 0;
-  for (const message of turns.values().map(wireMessage)) {
+  for (const turn of turns) {
+    const message = wireMessage(turn);
     for (let gap; (gap = gaps[next]); next += 1) {
       if (
         gap.contextId === message.contextId ? gap.sequence > message.sequence : rankOf(gap) > rankOf(message)
       )
         break;
-      yield gap;
+      yield { message: gap };
     }
-    yield message;
+    yield { message, turn };
   }
-  yield* gaps.slice(next);
+  yield* gaps.slice(next).map((message) => ({ message }));
 }
 
-function wireMessage(turn: Turn): ConversationMessage {
+export function wireMessage(turn: Turn): ConversationMessage {
   const message = turn.message as PlacedMessage;
   return create(ConversationMessageSchema, {
     ...message,

@@ -53,6 +53,13 @@ export interface CosignedEvidence {
   readonly policy: string;
 }
 
+export interface ExtractSeal {
+  /** A signed note, under the origin of this node's log of logs. */
+  readonly note: string;
+  /** The verifier keys of that log. */
+  readonly keys: readonly string[];
+}
+
 /** What a verification tells on its way; `result` comes last. */
 export type VerifyStep =
   | { readonly kind: "progress"; readonly verified: number; readonly total: number }
@@ -99,6 +106,8 @@ export interface Integrity {
     cosigned: Cosigned,
     holder?: Holder,
   ): Promise<CosignedEvidence>;
+  /** Signs the reading of an extract that this server has selected. Never call it with a client's text. */
+  sealExtract(reading: string): Promise<ExtractSeal>;
   /** Hashes everything anew, at most one page in memory. Ends early when `signal` fires. */
   verify(log: LogName, signal: AbortSignal | undefined, holder?: Holder): AsyncGenerator<VerifyStep, void>;
   /** The origin of a log and every key that ever signed, newest first, as signed-note verifier keys. */

@@ -14,6 +14,7 @@ import { subtreeWidth } from "./completed-subtrees.ts";
 import type { Integrity, LogName } from "./integrity.ts";
 import { SeedTrees } from "./seed-trees.ts";
 import { formatEvidence } from "./tlog/evidence.ts";
+import { extractSealText } from "./tlog/extract-seal.ts";
 import type { TreeAt } from "./trees.ts";
 import { noWitnessPolicy, proveInTwoSteps, type TwoStepParts } from "./two-step-proofs.ts";
 
@@ -79,6 +80,12 @@ export function ledgerIntegrity(parts: TwoStepParts): Integrity {
       }),
 
     contextEvidence: (contextId) => withLog({ kind: "context", contextId }, () => nodeLog.prove(contextId)),
+
+    async sealExtract(reading) {
+      const origin = await withLog({ kind: "node" }, (state) => checkpoints.origin(state));
+      const note = await signer.sign(origin, extractSealText(reading, hasher));
+      return { note, keys: await signer.verifierKeys(origin) };
+    },
 
     async *verify(log, signal, holder) {
       const state = await load(log);

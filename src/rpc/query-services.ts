@@ -154,6 +154,11 @@ export function createConversationService(scans: ScanPool): ServiceImpl<typeof C
       const { streamConversation } = await import("../conversations/scan-reader.ts");
       yield* streamConversation(callOf(scans, context), contextId);
     },
+
+    async *sealExtract(request, context) {
+      const { streamExtract } = await import("../conversations/evidence/extract/serve.ts");
+      yield* streamExtract(callOf(scans, context), request);
+    },
   };
 }
 

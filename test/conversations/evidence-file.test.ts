@@ -74,6 +74,16 @@ test("stored text makes no element, no control and no line of its own", () => {
   );
 });
 
+test.each([
+  ["\u05E9\u05DC\u05D5\u05DD\u200F!", "\u05E9\u05DC\u05D5\u05DD\u200F!"],
+  ["\u200F240.00 \u200F\u20AA \u200Eok", "\u200F240.00 \u200F\u20AA \u200Eok"],
+  ["28\u200F/12\u200F/2026 \u061C-5", "28\u200F/12\u200F/2026 \u061C-5"],
+  ["\u200F0\u200F4\u200F2\u200F EUR", "\u200F0\\u200f4\\u200f2\u200F EUR"],
+  ["\u202E042", "\\u202e042"],
+])("marks of direction stay, unless they reorder digits: %j", (stored, shown) => {
+  expect(htmlOf(element("p", stored))).toBe(`<p>${shown}</p>\n`);
+});
+
 test("an entry is covered exactly if a later erasure record names it", () => {
   const slots = fc.array(fc.option(fc.tuple(fc.nat(), fc.nat()), { freq: 2 }), { maxLength: 30 });
   fc.assert(

@@ -9,7 +9,7 @@ import {
 } from "../../src/conversations/evidence/file.ts";
 import { proveConversation } from "../../src/conversations/evidence/make.ts";
 import { plainTextOf } from "../../src/conversations/evidence/markup.ts";
-import { pageOf, pageVersion } from "../../src/conversations/evidence/page.ts";
+import { pageOf } from "../../src/conversations/evidence/page.ts";
 import { reportOf } from "../../src/conversations/evidence/report.ts";
 import { refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
@@ -215,19 +215,15 @@ describe("verify notices", () => {
   });
 });
 
-test("a later version accepts a stored file with another page, and says that it has not checked the page", async () => {
+test("a stored file of page 1 is accepted as it is, and with no other page", async () => {
   const stored = Bun.gunzipSync(await Bun.file(`${import.meta.dir}/evidence-page-1.json.gz`).bytes());
   const { file, keys } = JSON.parse(new TextDecoder().decode(stored)) as { file: string; keys: string[] };
-  const verified = await verifyConversation(
-    file.replace("<h1>", "<h1>A "),
-    { keys, hasher },
-    pageVersion + 1,
-  );
+  const verified = await verifyConversation(file, { keys, hasher });
   expect(refusalOf(verified)).toBeUndefined();
-  const { verdict, record } = reportOf(verified, false);
-  expect(plainTextOf(verdict)).toMatch(/^Records verified, page not checked[^]*does not count/);
-  expect(plainTextOf(record)).toMatch(/Erased[^]*1\. /);
+  expect(plainTextOf(reportOf(verified, false).record)).toMatch(/Erased[^]*1\. /);
   expect(verified.contexts).toHaveLength(3);
+  const edited = await verifyConversation(file.replace("<h1>", "<h1>A "), { keys, hasher });
+  expect(refusalOf(edited)?.facts.field).toBe("page");
 });
 
 test("a trace that begins while the conversation is signed is in the file", async () => {

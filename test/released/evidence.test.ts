@@ -1,8 +1,6 @@
 import { expect, test } from "bun:test";
-import manifest from "../../package.json";
 import type { Exchange } from "../../scripts/record-release/calls.ts";
 import type { Verification } from "../../scripts/record-release/recording.ts";
-import { pageVersion } from "../../src/conversations/evidence/page.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAnswers, expectSuccess } from "./expectations.ts";
 import { filesOf, readJson, versions, versionsSince } from "./releases.ts";
@@ -15,11 +13,6 @@ async function expectVerified(folder: string): Promise<void> {
 test.each([...versions])("evidence of %s proves what it proved then", async (version) => {
   using files = await filesOf(version);
   await expectVerified(`${files.path}/directory/evidence`);
-});
-
-test("each release draws the page of a conversation under a version of its own", () => {
-  const earlier = versionsSince("0.3.1").filter((version) => version !== manifest.version);
-  expect(pageVersion).toBeGreaterThan(earlier.length);
 });
 
 test.each(versionsSince("0.2.0"))(

@@ -30,6 +30,10 @@ export function fakeIntegrity(): Integrity & { readonly asked: unknown[][] } {
       keep("treeHead", ...call);
       return { size: 7, root: hash(7) };
     },
+    async sealExtract(reading) {
+      keep("sealExtract", reading);
+      return { note, keys: [] };
+    },
     async inclusion(contextId, sequence, size, profile) {
       keep("inclusion", contextId, sequence, size, profile);
       return inclusion(sequence, sizeOf(size));

@@ -1,9 +1,10 @@
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { notify, tellWitnessWait } from "../notices.ts";
-import { outputOptions, sequence, serverOptions } from "../options.ts";
+import { collect, outputOptions, sequence, serverOptions } from "../options.ts";
 import { writeOutput } from "../output.ts";
 import { withSession } from "../session.ts";
+import type { Place } from "../../conversations/evidence/reading.ts";
 import { defined } from "../../core/defined.ts";
 import { limits } from "../../core/limits.ts";
 
@@ -26,6 +27,14 @@ const grammar = {
       help: "prove a whole conversation, with its traces and subagents, in one HTML file",
       conflicts: ["newest", "node", "withCauses", "depth", "limit", "from", "to"],
     },
+    "--extract":
+      "with --conversation: leave out the entries that the page does not need, such as notes and state",
+    "--withhold <CTX@SEQ>": {
+      help: "with --extract: leave out this entry even if the page needs it; the file is then incomplete; may be repeated",
+      parse: collect,
+    },
+    "--with-earlier-wordings":
+      "with --conversation: show the earlier wordings of rewritten messages, which may have been redacted",
     "--depth <N>": { help: "with --with-causes: follow at most N links [default: 10000]", parse: bound },
     "--limit <N>": { help: "with --with-causes: at most N entries [default: 10000]", parse: bound },
     "--from <N>": {
@@ -41,6 +50,7 @@ Examples:
   converge-ledger prove demo@7 -o demo-7.tlog-proof
   converge-ledger prove demo@7 --with-causes -o demo-7.chain
   converge-ledger prove --conversation otel/shop/chat-7 -o chat.html
+  converge-ledger prove --conversation langgraph/order-1182 --extract -o chat.html
   converge-ledger prove demo -o newest.tlog-proof
   converge-ledger prove demo --node -o demo-head.tlog-proof
   converge-ledger prove demo --from 100 --to 250 -o demo-100-250.json
@@ -49,7 +59,9 @@ With CTX@SEQ the last @ before digits counts. The server's answer is verified, w
 written. "converge-ledger verify" checks the file offline. It needs the key that the server prints when it starts, as
 "converge-ledger key" does.
 
-With --conversation the file is a page to read and print. It has every entry in full, also system prompts and state.
+With --conversation the file is a page to read and print. It has every entry in full, also system prompts and state,
+and the command names what it holds beyond its page. With --extract the server withholds what the page does not need,
+and signs that no message is among it.
 
 If the server has witnesses, evidence of an entry carries their cosignatures, and the command waits until they have seen it.`,
 } as const satisfies Grammar;
@@ -89,18 +101,24 @@ export type ProofChoice =
   | { readonly kind: "entry"; readonly contextId: string; readonly sequence?: bigint }
   /** A context's newest size and root in the log of logs. */
   | { readonly kind: "context"; readonly contextId: string }
-  | { readonly kind: "conversation"; readonly contextId: string }
+  | { readonly kind: "conversation"; readonly contextId: string; readonly withhold?: readonly Place[] }
   /** That a log only grew; the log of logs without a context. */
   | { readonly kind: "growth"; readonly contextId?: string; readonly from: bigint; readonly to?: bigint };
 
 /** Returns what the arguments of `prove` ask for. Throws {@link UsageError} if they ask for several things, or none. */
 export function proofChoice(name: string | undefined, options: ProofOptions): ProofChoice {
-  const { newest, node, from, to, conversation } = options;
+  const { newest, node, from, to, conversation, extract, withEarlierWordings } = options;
+  if (options.withhold !== undefined && !extract) throw new UsageError("--withhold belongs to --extract");
   if (conversation !== undefined) {
     if (name !== undefined) throw new UsageError("CTX@SEQ and --conversation exclude each other");
     if (conversation === "") throw new UsageError("--conversation is empty: name its context");
-    return { kind: "conversation", contextId: conversation };
+    const withhold = options.withhold?.map(withheldEntry);
+    return { kind: "conversation", contextId: conversation, ...defined({ withhold }) };
   }
+  if (extract || withEarlierWordings)
+    throw new UsageError(
+      `${extract ? "--extract" : "--with-earlier-wordings"} belongs to --conversation CTX`,
+    );
   if (!options.withCauses && (options.depth ?? options.limit) !== undefined)
     throw new UsageError("--depth and --limit belong to --with-causes");
   if (from !== undefined) return growth(name, { ...options, from });
@@ -110,6 +128,14 @@ export function proofChoice(name: string | undefined, options: ProofOptions): Pr
   if (newest && node) throw new UsageError("--newest and --node exclude each other");
   if (node) return { kind: "context", contextId: name };
   return newest ? { kind: "entry", contextId: name } : { kind: "entry", ...parseEntryName(name) };
+}
+
+function withheldEntry(text: string): Place {
+  const { contextId, sequence } = parseEntryName(text);
+  if (sequence !== undefined) return { contextId, sequence: Number(sequence) };
+  throw new UsageError(
+    `--withhold ${JSON.stringify(text)} names no entry: write CTX@SEQ, as prove and show print it`,
+  );
 }
 
 function growth(

@@ -41,7 +41,11 @@ const grammar = {
     "--timestamp-ca <FILE>":
       "with evidence: require a trusted time from an authority below these certificates (PEM)",
     "--accept-incomplete":
-      "with evidence of a chain or a conversation: accept that it lacks causes or contexts",
+      "with evidence of a chain or a conversation: accept that it lacks causes, contexts or messages",
+    "--complete": {
+      help: "with evidence of a conversation: refuse an extract",
+      conflicts: ["acceptIncomplete"],
+    },
     "--node": "verify the node's log of logs on the server",
     "--data <DIR>":
       "verify everything in this data directory; its server must be stopped; nothing is written",
@@ -64,7 +68,8 @@ Examples:
 
 Evidence, and checkpoints with --proof, are verified offline, with nothing but the files and the keys. A context is
 verified by its server, which hashes everything that it has stored again; --data does that here, for every context of
-a stopped server. If something does not match, the output says what, and the exit code is 1.`,
+a stopped server. If something does not match, the output says what, and the exit code is 1. It is 3 if the page of a
+conversation quotes its entries truly, but this version reads them differently.`,
 } as const satisfies Grammar;
 
 export type VerifyFlags = OptionsOf<typeof grammar>;
@@ -197,9 +202,16 @@ function refuseEvidenceOptions({
   policy,
   timestampCa,
   acceptIncomplete,
+  complete,
 }: VerifyFlags): void {
   if (key.length > 0) throw new UsageError("--key belongs to evidence and to checkpoints");
-  const flags = { payload, policy, "timestamp-ca": timestampCa, "accept-incomplete": acceptIncomplete };
+  const flags = {
+    payload,
+    policy,
+    "timestamp-ca": timestampCa,
+    "accept-incomplete": acceptIncomplete,
+    complete,
+  };
   for (const [flag, value] of Object.entries(flags))
     if (value !== undefined) throw new UsageError(`--${flag} belongs to evidence`);
 }

@@ -22,6 +22,7 @@ import type {
   Cosigned,
   CosignedEvidence,
   Evidence,
+  ExtractSeal,
   Inclusion,
   Integrity,
   LogKeys,
@@ -117,6 +118,10 @@ export class ClusterIntegrity implements Integrity {
     const call = proofCall("cosignedEvidence", ({ evidence, policy }) => ({ evidence, policy }));
     const asked = { sequence, unwitnessed: cosigned === "none", cosignContext: cosigned === "context" };
     return this.#ask(context(contextId), call, asked, local, sequence);
+  }
+
+  sealExtract(reading: string): Promise<ExtractSeal> {
+    return this.#local.sealExtract(reading);
   }
 
   verify(log: LogName, signal: AbortSignal | undefined, holder?: Holder): AsyncGenerator<VerifyStep, void> {

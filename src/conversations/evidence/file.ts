@@ -1,5 +1,5 @@
 /**
- * Evidence of a conversation as a file: an HTML page without code, and after it lines with all entries of each context.
+ * Evidence of a conversation as a file: an HTML page without code, a block with its reading, and a block with a line for each entry.
  * docs/evidence-format.md describes them.
  *
  * @module
@@ -19,7 +19,9 @@ export const fileLimits = { bytes: 128 * 2 ** 20, entries: 100_000, contexts: 10
 export type EntryLine =
   | { readonly record: Uint8Array; readonly payload: Uint8Array }
   /** The content hash of an entry that is said to be erased. */
-  | { readonly erased: Hash };
+  | { readonly erased: Hash }
+  /** The content hash of an entry that an extract leaves out. */
+  | { readonly withheld: Hash };
 
 /** Nothing of it is trusted before it is verified. */
 export interface ContextLines {
@@ -34,14 +36,21 @@ export interface ConversationFile {
   readonly page: string;
   /** The `pageVersion` of the program that drew the page. */
   readonly version: number;
+  /** The lines that the page is drawn from. Files of version 1 have none. */
+  readonly reading?: string | undefined;
   /** The main context is the first. */
   readonly contexts: readonly ContextLines[];
+  /** Of an extract: the signed note that covers `reading`. */
+  readonly seal?: string | undefined;
 }
 
 /** Browsers neither show nor run it. */
 const blockStart = '<script type="text/plain" id="evidence">\n';
+/** A block of its own, so that programs which know only version 1 can still check the entries of a complete file. */
+const readingStart = '<script type="text/plain" id="reading">\n';
 const blockEnd = "</script>";
 const header = "converge-ledger/conversation/v1";
+const extractHeader = "converge-ledger/extract/v1";
 
 /** Tells if a text begins like HTML. No other evidence does. */
 export function isPage(text: string): boolean {
@@ -63,18 +72,26 @@ export function checkFileLimit(unit: keyof typeof fileLimits, count: number): vo
   });
 }
 
-export function formatConversationFile({ page, version, contexts }: ConversationFile): string {
-  const lines = contexts.flatMap(({ evidence, entries }) => [
-    `context ${bytesField(encodeUtf8(evidence))}`,
-    ...entries.map((line) =>
-      "erased" in line
-        ? `erased ${hex(line.erased)}`
-        : `entry ${bytesField(line.record)} ${bytesField(line.payload)}`,
-    ),
-  ]);
-  const text = `${page}${blockStart}${header}\npage ${version}\n${lines.join("\n")}\n${blockEnd}\n`;
+export function formatConversationFile({ page, version, reading, contexts, seal }: ConversationFile): string {
+  const lines = [
+    seal === undefined ? header : extractHeader,
+    `page ${version}`,
+    ...(seal === undefined ? [] : [`seal ${bytesField(encodeUtf8(seal))}`]),
+    ...contexts.flatMap(({ evidence, entries }) => [
+      `context ${bytesField(encodeUtf8(evidence))}`,
+      ...entries.map(lineText),
+    ]),
+  ];
+  const readingBlock = reading === undefined ? "" : `${readingStart}${reading}${blockEnd}\n`;
+  const text = `${page}${readingBlock}${blockStart}${lines.join("\n")}\n${blockEnd}\n`;
   checkFileLimit("bytes", utf8Length(text));
   return text;
+}
+
+function lineText(line: EntryLine): string {
+  if ("erased" in line) return `erased ${hex(line.erased)}`;
+  if ("withheld" in line) return `withheld ${hex(line.withheld)}`;
+  return `entry ${bytesField(line.record)} ${bytesField(line.payload)}`;
 }
 
 /** Takes any line ends and a byte-order mark. Throws EVIDENCE_MALFORMED or CONVERSATION_TOO_LARGE. */
@@ -86,30 +103,65 @@ export function parseConversationFile(received: string): ConversationFile {
     throw malformed("is not in this page: it is another page, was cut off, or was saved anew by a program");
   const end = text.indexOf(`\n${blockEnd}`, start);
   if (end < 0) throw malformed("is cut off");
-  // A browser would show what follows the block too.
-  const page = text.slice(0, start) + text.slice(end + 1 + blockEnd.length).trim();
+  const { page, reading } = withoutReading(text.slice(0, start));
   const block = text.slice(start + blockStart.length, end);
-  const [first = "", second = "", ...lines] = block.split("\n", fileLimits.entries + fileLimits.contexts + 3);
-  if (first !== header) throw malformed(`begins with ${quote(first)}, and this version reads ${header}`);
+  const [first = "", second = "", ...lines] = block.split("\n", fileLimits.entries + fileLimits.contexts + 4);
+  if (first !== header && first !== extractHeader)
+    throw malformed(`begins with ${quote(first)}, and this version reads ${header} and ${extractHeader}`);
   if (!/^page [1-9]\d{0,5}$/.test(second))
     throw malformed(`has ${quote(second)} on line 2, not its page's version`);
+  return {
+    // A browser would show what follows the block too.
+    page: page + text.slice(end + 1 + blockEnd.length).trim(),
+    version: Number(second.split(" ")[1]),
+    reading,
+    ...parseLines(lines, first === extractHeader),
+  };
+}
 
+/** A block that does not stand just before the evidence is a part of the page. */
+function withoutReading(text: string): Pick<ConversationFile, "page" | "reading"> {
+  const start = text.indexOf(readingStart);
+  if (start < 0 || !text.endsWith(`\n${blockEnd}\n`)) return { page: text };
+  const reading = text.slice(start + readingStart.length, -blockEnd.length - 1);
+  return reading.includes("<") ? { page: text } : { page: text.slice(0, start), reading };
+}
+
+/** `lines` begin with line 3 of the block. */
+function parseLines(
+  lines: readonly string[],
+  isExtract: boolean,
+): Pick<ConversationFile, "contexts" | "seal"> {
   const contexts: { evidence: string; entries: EntryLine[] }[] = [];
+  let seal: string | undefined;
+  let entryCount = 0;
   for (const [index, line] of lines.entries()) {
     if (/[ \t]$/.test(line)) throw malformed(changeIn(`${line}\n`) ?? "");
     const fields = new LineFields(line, index + 3, malformed);
     const entries = contexts.at(-1)?.entries;
-    if (fields.kind === "context") contexts.push({ evidence: fields.text(), entries: [] });
-    else if (entries && fields.kind === "entry")
-      entries.push({ record: fields.bytes(), payload: fields.bytes() });
-    else if (entries && fields.kind === "erased") entries.push({ erased: fields.hash() });
-    else throw malformed(`has ${quote(line)} on line ${index + 3}, which cannot stand there`);
+    if (isExtract && index === 0 && fields.kind === "seal") seal = fields.text();
+    else if (fields.kind === "context") contexts.push({ evidence: fields.text(), entries: [] });
+    else {
+      const entry = entryLineOf(fields);
+      if (entries === undefined || entry === undefined)
+        throw malformed(`has ${quote(line)} on line ${index + 3}, which cannot stand there`);
+      if ("withheld" in entry && seal === undefined)
+        throw malformed(`withholds an entry on line ${index + 3}, without the operator's seal`);
+      entries.push(entry);
+      checkFileLimit("entries", (entryCount += 1));
+    }
     fields.end();
     checkFileLimit("contexts", contexts.length);
-    checkFileLimit("entries", index + 1 - contexts.length);
   }
   if (contexts.length === 0) throw malformed("has no context");
-  return { page, version: Number(second.split(" ")[1]), contexts };
+  if (isExtract && seal === undefined) throw malformed("is an extract without the operator's seal");
+  return { contexts, seal };
+}
+
+function entryLineOf(fields: LineFields): EntryLine | undefined {
+  if (fields.kind === "entry") return { record: fields.bytes(), payload: fields.bytes() };
+  if (fields.kind === "erased") return { erased: fields.hash() };
+  return fields.kind === "withheld" ? { withheld: fields.hash() } : undefined;
 }
 
 function malformed(fault: string): LedgerError {

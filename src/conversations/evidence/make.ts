@@ -16,24 +16,95 @@ import { clientPort } from "../client-port.ts";
 import type { ConversationPort } from "../conversation.ts";
 import { sizeOf } from "../entry-size.ts";
 import { conversationIdOf, membersOf, noConversation } from "../members.ts";
+import { type BeyondPage, beyondPageOf } from "./beyond-page.ts";
+import { type Citation, resolveCitations } from "./citation.ts";
+import { citedReading } from "./cite.ts";
+import { requestExtract } from "./extract/request.ts";
 import { checkFileLimit, type EntryLine, formatConversationFile } from "./file.ts";
-import { erasuresOf, openConversation, type ProvenConversation, type SignedContext } from "./open.ts";
-import { pageOf, pageVersion } from "./page.ts";
+import { disclosedOf, erasuresOf, openContexts, type SignedContext } from "./open.ts";
+import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
+import { readDisclosed } from "./read-disclosed.ts";
+import { formatReading } from "./reading-lines.ts";
+import type { Place, Reading } from "./reading.ts";
+import { verifyConversation } from "./verify.ts";
+
+export interface ConversationOptions extends ProveOptions {
+  /** Leaves out the entries that the page does not need. */
+  readonly extract?: boolean | undefined;
+  /** With `extract`: entries to leave out even if the page needs them. */
+  readonly withhold?: readonly Place[] | undefined;
+  /** Shows the earlier wordings of rewritten messages, which may have been redacted. */
+  readonly withEarlierWordings?: boolean | undefined;
+}
 
 export interface MadeConversation extends ProvenConversation {
   /** The file. */
   readonly text: string;
   /** The keys that have signed, as the server names them. The file is verified with them. */
   readonly keys: readonly string[];
+  /** The contexts that entries name, and that the file lacks. */
+  readonly missing: readonly string[];
+  readonly beyondPage: BeyondPage;
 }
+
+type Client = Pick<LedgerClient, "get" | "list" | "integrity" | "sealExtract">;
 
 /** Takes any context of the conversation. A part that the caller may not read is `missing`. */
 export async function proveConversation(
-  client: Pick<LedgerClient, "get" | "list" | "integrity">,
+  client: Client,
   contextId: string,
-  options: ProveOptions,
+  options: ConversationOptions,
 ): Promise<MadeConversation> {
-  const { hasher, signal = new AbortController().signal } = options;
+  const {
+    hasher,
+    signal = new AbortController().signal,
+    withhold = [],
+    withEarlierWordings = false,
+  } = options;
+  const signed = await signMembers(client, contextId, { ...options, signal });
+  const all = openContexts([...signed.values()], hasher);
+  const whole = await readDisclosed(disclosedOf(all), { withEarlierWordings });
+  if (whole === undefined) throw noConversation(contextId);
+  const extract = options.extract
+    ? await requestExtract(client, signed, { hasher, signal, withhold, withEarlierWordings })
+    : undefined;
+  const lines = extract?.contexts ?? [...signed.values()];
+  const contexts = extract === undefined ? all : openContexts(lines, hasher);
+  const disclosed = disclosedOf(contexts);
+  const cited: Reading<Citation> = extract?.cited ?? (await citedReading(whole, disclosed));
+  const reading = resolveCitations(cited, disclosed);
+  if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
+  const text = formatConversationFile({
+    page: pageOf({ reading, contexts }),
+    version: pageVersion,
+    reading: extract?.reading ?? formatReading({ version: pageVersion, reading: cited }),
+    contexts: lines,
+    seal: extract?.seal,
+  });
+  const keysOf = ({ contextId: id }: Pick<Place, "contextId">): readonly string[] =>
+    signed.get(id)?.keys ?? [];
+  const keys = [...new Set([...contexts.flatMap(keysOf), ...(extract?.keys ?? [])])];
+  if (extract !== undefined) await checkExtract(text, keys, hasher);
+  const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed });
+  return { text, reading, contexts, keys, missing: reading.missing, beyondPage };
+}
+
+/** The server has made the reading, so it is verified like any answer. */
+async function checkExtract(text: string, keys: readonly string[], hasher: Hasher): Promise<void> {
+  const [difference] = (await verifyConversation(text, { keys, hasher })).differences;
+  if (difference !== undefined)
+    throw new Error(
+      "this version reads the conversation differently than the server; use the version of the server",
+    );
+}
+
+/** Returns the signed entries of each member, in the order of the members. */
+async function signMembers(
+  client: Client,
+  contextId: string,
+  options: ProveOptions & { readonly signal: AbortSignal },
+): Promise<Map<string, SignedContext & MadeEvidence>> {
+  const { hasher, signal } = options;
   const onUnanswered = (nodes: readonly string[]): never => {
     throw new Error(`${nodes.join(", ")} did not answer, and may have parts of the conversation; try again`);
   };
@@ -70,13 +141,10 @@ export async function proveConversation(
     const members = await membersOf(port, id, { marksWithheld: true });
     const ids = members.map((member) => member.contextId).filter((each) => held.get(each)?.length);
     checkFileLimit("contexts", ids.length);
-    const contexts = ids.flatMap((each) => signed.get(each) ?? []);
-    if (contexts.length === ids.length) {
-      const proven = await openConversation(contexts, hasher);
-      const text = formatConversationFile({ page: pageOf(proven), version: pageVersion, contexts });
-      return { ...proven, text, keys: [...new Set(contexts.flatMap(({ keys }) => keys))] };
-    }
-    await inBatches([...new Set(ids).difference(signed)], sign);
+    const unsigned = [...new Set(ids).difference(signed)];
+    if (unsigned.length === 0)
+      return new Map(ids.map((each) => [each, signed.get(each) as SignedContext & MadeEvidence]));
+    await inBatches(unsigned, sign);
   }
 }
 

@@ -30,11 +30,23 @@ export function element(name: Tag | `${Tag}.${string}`, ...children: Child[]): M
   return { tag, attributes: className === undefined ? {} : { class: className }, children: made(children) };
 }
 
-/** Only `pre` has several lines. Tabs stay, and so do the joiners that emoji and Persian are written with. */
+/**
+ * Only `pre` has several lines. Tabs stay, and so do the joiners that emoji and Persian are written with. So do the marks of
+ * direction, but not within a number, whose digits they would reorder.
+ */
 function visible(text: string, hasLines: boolean): string {
   const lines = text.toWellFormed().replaceAll("\r\n", "\n");
-  const shown = lines.replaceAll(/[^\t\u{200C}\u{200D}]+/gu, (run) => withoutControls(run));
+  const shown = lines
+    .replaceAll(/[^\t\u{200C}-\u{200F}\u{61C}]+/gu, (run) => withoutControls(run))
+    .replaceAll(/\p{Nd}(?:[\p{Nd}.,\u{200C}-\u{200F}\u{61C}])*/gu, withoutInnerMarks);
   return hasLines ? shown : shown.replaceAll("\n", "\\u000a");
+}
+
+/** `number` begins with a digit. Marks after its last digit stay. */
+function withoutInnerMarks(number: string): string {
+  const end = Array.from(number).findLastIndex((char) => /\p{Nd}/u.test(char));
+  const chars = Array.from(number, (char, at) => (at < end ? withoutControls(char) : char));
+  return chars.join("");
 }
 
 export function htmlOf(markup: Markup | string): string {

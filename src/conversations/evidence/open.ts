@@ -1,5 +1,5 @@
 /**
- * Checks the entries of a file against signed roots, and reads the conversation from them and from nothing else.
+ * Checks the entries of a file against signed roots.
  *
  * @module
  */
@@ -7,25 +7,21 @@
 import { create } from "@bufbuild/protobuf";
 import type { ProvenEvidence } from "../../client/evidence.ts";
 import { treeOf } from "../../client/chain.ts";
-import { compareCodePoints } from "../../core/entry.ts";
 import { type RecordedErasure, recordedErasure } from "../../core/erasure.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { type Hash, type Hasher, packHashes } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
-import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
-import type { ConversationMessage } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { emptyFrontier, frontierRoot } from "../../proofs/merkle/frontier.ts";
 import { leafHash, parseEvidence, payloadFault } from "../../proofs/tlog/evidence.ts";
 import { parseEntryRecord } from "../../proofs/tlog/records.ts";
 import { parseNote } from "../../proofs/tlog/signed-note.ts";
 import { signerName } from "../../proofs/tlog/verifier-key.ts";
-import type { Conversation, ConversationPort } from "../conversation.ts";
-import { readTrace } from "../members.ts";
-import { readConversation } from "../read-conversation.ts";
-import { transcriptMessages } from "../transcript.ts";
 import type { ContextLines } from "./file.ts";
+
+/** The entries of each context in order, erased ones too. The main context is the first. An extract lacks some sequences. */
+export type Disclosed = ReadonlyMap<string, readonly Entry[]>;
 
 export interface SignedContext extends ContextLines {
   /** What `evidence` proves. */
@@ -38,60 +34,32 @@ export interface ProvenContext {
   readonly root: Hash;
   /** The names on all signatures of its checkpoint, verified or not. */
   readonly signatures: readonly string[];
+  /** From sequence 1 on. A withheld entry has only its sequence and its hash. */
   readonly entries: readonly Entry[];
+  /** The sequences that an extract leaves out. */
+  readonly withheld: ReadonlySet<number>;
   /** For each entry, the erasure that covers it. */
   readonly erasures: readonly (RecordedErasure | undefined)[];
 }
 
-export interface ProvenConversation {
-  readonly conversation: Conversation;
-  /** As `show` has them: each result beside its call, and gaps for erased entries. */
-  readonly messages: readonly ConversationMessage[];
-  /** In the order of the members. */
-  readonly contexts: readonly ProvenContext[];
-  /** The contexts that proven entries name, and that the file lacks. */
-  readonly missing: readonly string[];
-}
-
-/** Rejects with EVIDENCE_MISMATCH or RECORD_MALFORMED. */
-export async function openConversation(
-  signed: readonly SignedContext[],
-  hasher: Hasher,
-): Promise<ProvenConversation> {
+/** Returns the contexts in the order of the file. Throws EVIDENCE_MISMATCH or RECORD_MALFORMED. */
+export function openContexts(signed: readonly SignedContext[], hasher: Hasher): ProvenContext[] {
   const opened = new Map<string, ProvenContext>();
   for (const context of signed.map((each) => openContext(each, hasher))) {
     if (opened.has(context.contextId)) throw mismatch("member", context.contextId, "is in the file twice");
     opened.set(context.contextId, context);
   }
-  const [id = ""] = opened.keys();
-  const missing = new Set<string>();
-  const port = portOver(opened, missing);
-  const conversation = await readConversation(port, id);
-  if (conversation === undefined) throw mismatch("member", id, "is not the main context of a conversation");
-  // For a reader who lacks its conversation, a trace is one of its own.
-  if (tracePrefixOf(id) !== undefined)
-    for (const named of (await readTrace(port, id)).conversations) missing.add(named);
-  const contexts = new Set(conversation.members.flatMap(({ contextId }) => opened.get(contextId) ?? []));
-  for (const context of opened.values())
-    if (!contexts.has(context)) throw mismatch("member", context.contextId, `is no part of ${quote(id)}`);
-  const messages = [...(await transcriptMessages(port, conversation))];
-  return { conversation, messages, contexts: [...contexts], missing: [...missing] };
+  return [...opened.values()];
 }
 
-function portOver(contexts: ReadonlyMap<string, ProvenContext>, missing: Set<string>): ConversationPort {
-  const [main = ""] = contexts.keys();
-  const ids = [...contexts.keys()].toSorted(compareCodePoints);
-  return {
-    async *entries(contextId, after, isProbe = false) {
-      // The id of a subagent names its session.
-      const isNamed = !isProbe || main.startsWith(`${contextId}/`);
-      if (isNamed && !contexts.has(contextId)) missing.add(contextId);
-      yield* contexts.get(contextId)?.entries.slice(Number(after)) ?? [];
-    },
-    async *contexts(prefix) {
-      yield* ids.filter((id) => id.startsWith(prefix));
-    },
-  };
+/** Returns the entries that a file does not withhold. */
+export function disclosedOf(contexts: readonly ProvenContext[]): Disclosed {
+  return new Map(
+    contexts.map(({ contextId, entries, withheld }) => [
+      contextId,
+      entries.filter((_, at) => !withheld.has(at + 1)),
+    ]),
+  );
 }
 
 function openContext({ evidence, entries: lines, proven }: SignedContext, hasher: Hasher): ProvenContext {
@@ -101,6 +69,7 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
   const entries = lines.map((line, index): Entry => {
     const sequence = BigInt(index + 1);
     if ("erased" in line) return create(EntrySchema, { sequence, contentHash: line.erased, erased: {} });
+    if ("withheld" in line) return create(EntrySchema, { sequence, contentHash: line.withheld });
     const { payload } = line;
     const record = parseEntryRecord(line.record);
     if (payloadFault({ kind: "entry", record }, payload, hasher) !== undefined)
@@ -124,7 +93,8 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
     entry.appendedAtNs = erasure.lastAtNs;
   }
   const signatures = parseNote(parseEvidence(evidence).checkpoint).signatures.map(signerName);
-  return { contextId, proven, root, signatures, entries, erasures };
+  const withheld = new Set(lines.flatMap((line, index) => ("withheld" in line ? index + 1 : [])));
+  return { contextId, proven, root, signatures, entries, withheld, erasures };
 }
 
 /** Returns for each entry of a context the erasure that covers it, if there is one. None covers an erasure record. */
@@ -141,6 +111,6 @@ export function erasuresOf(entries: readonly Entry[]): (RecordedErasure | undefi
   });
 }
 
-function mismatch(field: string, contextId: string, fault: string): LedgerError {
+export function mismatch(field: string, contextId: string, fault: string): LedgerError {
   return refused("EVIDENCE_MISMATCH", `context ${quote(contextId)} ${fault}`, { field });
 }

@@ -1,20 +1,28 @@
 /**
- * The page of an evidence file. It depends on the proven bytes alone, not on keys, a clock or a locale: a verifier draws it again
- * and compares.
+ * The page of an evidence file. It depends on the reading and the proven bytes alone, not on a reader, keys, a clock or a locale: a
+ * verifier draws it again and compares.
  *
  * @module
  */
 
-import { hex } from "../../core/hex.ts";
-import type { Member } from "../conversation.ts";
-import type { MemberRole } from "../formats/format.ts";
-import { type Child, element, htmlOf, type Markup } from "./markup.ts";
-import type { ProvenContext, ProvenConversation } from "./open.ts";
-import { quoted, timeOf, transcriptOf } from "./transcript.ts";
 import { counted } from "../../core/counted.ts";
+import { hex } from "../../core/hex.ts";
+import { type Child, element, htmlOf, type Markup } from "./markup.ts";
+import type { ProvenContext } from "./open.ts";
+import { type Reading, type ReadingMember, withheldMessagesOf } from "./reading.ts";
+import { quoted, timeOf, transcriptOf } from "./transcript.ts";
 
-/** Raise it after each release: any change here or in a reader may change a page, and earlier files must stay valid. */
-export const pageVersion = 1;
+export interface ProvenConversation {
+  readonly reading: Reading;
+  /** In the order of the file. Each member of the reading is among them. */
+  readonly contexts: readonly ProvenContext[];
+}
+
+/**
+ * Raise it when a reading may say something new, or the same reading gets another page. The page of each released version must
+ * stay the same to the byte, so draw the change only for readings of the new version. A mend of a reader needs no new version.
+ */
+export const pageVersion = 2;
 
 const policy =
   "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
@@ -40,22 +48,27 @@ section { margin: 0.7em 0; padding: 0.4em 0.9em; overflow: clip; border: 1px sol
 @media print { html { font-size: 10.5pt } body { max-width: none; margin: 0; padding: 0 } }
 `;
 
-const roleWords: Readonly<Record<MemberRole, string>> = {
-  main: "the conversation",
-  subgraph: "a subordinate workflow",
-  subagent: "the work of a subordinate agent",
-  history: "a history of the messages",
-  run: "one run of the agent",
-  trace: "the trace of one request",
-  service: "the conversation at another service",
-};
+const roleWords = new Map(
+  Object.entries({
+    main: "the conversation",
+    subgraph: "a subordinate workflow",
+    subagent: "the work of a subordinate agent",
+    history: "a history of the messages",
+    run: "one run of the agent",
+    trace: "the trace of one request",
+    service: "the conversation at another service",
+  }),
+);
 
 export function pageOf(proven: ProvenConversation): string {
+  const { reading } = proven;
+  const isExtract = reading.extract !== undefined;
+  const heading = isExtract ? "Signed extract. " : "Signed and unchanged. ";
   const verdict = element(
     "section.verdict",
     element(
       "p",
-      element("b", proven.missing.length > 0 ? "Signed, but incomplete. " : "Signed and unchanged. "),
+      element("b", isIncomplete(reading) ? "Signed, but incomplete. " : heading),
       "When this file was made, each record in it matched what the operator of the ledger had signed. The ledger is the system that stored the conversation.",
     ),
     caveatsOf(proven),
@@ -77,43 +90,67 @@ export function pageOf(proven: ProvenConversation): string {
       "Or give the file and the key to the page “Verify” of a ledger that you trust. Both show the conversation from the signed records, and tell you if this page differs. A printout cannot be checked: keep the file.",
     ),
   ];
-  const body = [element("h1", "Record of a conversation"), verdict, ...recordOf(proven), ...check];
+  const title = isExtract ? "Extract from the record of a conversation" : "Record of a conversation";
+  const body = [element("h1", title), verdict, ...recordOf(proven), ...check];
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Record of a conversation</title>
+<title>${title}</title>
 <style>${style}</style>
 ${body.map(htmlOf).join("")}`;
 }
 
+export function isIncomplete(reading: Reading): boolean {
+  return reading.missing.length > 0 || withheldMessagesOf(reading) > 0;
+}
+
+/** Counts also the entries of the contexts that an extract omits. */
+export function entryCountsOf({
+  reading,
+  contexts,
+}: ProvenConversation): Record<"all" | "withheld" | "erased", number> {
+  const omitted = reading.extract?.omittedEntries ?? 0;
+  const sum = (countOf: (context: ProvenContext) => number): number =>
+    contexts.reduce((total, context) => total + countOf(context), 0);
+  return {
+    all: omitted + sum(({ entries }) => entries.length),
+    withheld: omitted + sum(({ withheld }) => withheld.size),
+    erased: sum(({ entries }) => entries.filter(({ erased }) => erased !== undefined).length),
+  };
+}
+
 /** Returns a paragraph for each way in which the messages are not all that was stored. */
-export function caveatsOf({
-  conversation: { members, lacksBeginning },
-  missing,
-}: ProvenConversation): Markup[] {
-  const erased = members.reduce((sum, member) => sum + member.erased, 0);
-  const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
+export function caveatsOf(proven: ProvenConversation): Markup[] {
+  const { members, lacksBeginning, missing, extract } = proven.reading;
+  const { all, withheld, erased } = entryCountsOf(proven);
+  const unreadable = members.reduce((sum, member) => sum + member.unreadable, 0);
+  const gaps = withheldMessagesOf(proven.reading);
   return [
+    extract !== undefined &&
+      `${withheld} of ${counted(all, "record")} ${withheld === 1 ? "is" : "are"} withheld. That they hold no further message is the operator's signed word. So are the order and the times of the messages, their marks, and the user's id.`,
+    gaps > 0 &&
+      `${counted(gaps, "message")} ${gaps === 1 ? "is" : "are"} withheld on request, in whole or in part. Each gap is marked.`,
     missing.length > 0 &&
       `The file lacks ${counted(missing.length, "part")} that the conversation names. See “Parts and signatures”.`,
     erased > 0 &&
       `The ledger has erased ${counted(erased, "record")}, and has signed that it did. Each gap is marked.`,
     lacksBeginning && "The beginning of the conversation is not there.",
     unreadable > 0 &&
-      `The file holds ${counted(unreadable, "record")} that cannot be shown, such as encrypted ones.`,
+      `The conversation has ${counted(unreadable, "record")} that cannot be shown, such as encrypted ones.`,
   ].flatMap((sentence) => (sentence === false ? [] : element("p", sentence)));
 }
 
 /** Returns all that the page and a check both show. `unproven` are further phrases for that list. */
 export function recordOf(proven: ProvenConversation, unproven: readonly string[] = []): Markup[] {
-  const { conversation, contexts, missing } = proven;
-  const { id, user } = conversation;
-  const records = contexts.reduce((sum, { entries }) => sum + entries.length, 0);
+  const { user, members, missing, messages, extract } = proven.reading;
+  const byId = new Map(proven.contexts.map((context) => [context.contextId, context]));
+  const contexts = members.map(({ contextId }) => byId.get(contextId) as ProvenContext);
+  const { all, withheld } = entryCountsOf(proven);
   const newestNs = contexts.map(lastTimeOf).reduce((newest, ns) => (ns > newest ? ns : newest));
-  const members = new Map(conversation.members.map((member) => [member.contextId, member]));
   const limits = [
+    ...(extract === undefined ? [] : extractLimits),
     "that what was said is true, who was at the keyboard, or that the application stored everything",
     "that nothing was added later: each part ends with the record that is named below. A part with an older signature looks the same, and may lack messages from the middle of the conversation",
     "that there is no further part, such as the work of a subordinate agent, which no record here names",
@@ -121,36 +158,44 @@ export function recordOf(proven: ProvenConversation, unproven: readonly string[]
     "the times, which come from the clocks of the application and the operator",
     ...unproven,
   ];
+  const omitted = extract?.omittedContexts ?? 0;
   return [
     element("h2", "The conversation"),
     element(
       "p",
       "It is stored as ",
-      quoted(id),
+      quoted(contexts[0]?.contextId ?? ""),
       user && [", for the user ", quoted(user)],
-      `. Its newest record was stored on ${timeOf(newestNs)}.`,
+      `. Its newest record${extract === undefined ? "" : " in this file"} was stored on ${timeOf(newestNs)}.`,
     ),
-    ...transcriptOf(proven),
+    ...transcriptOf(messages, contexts),
     element("h2", "What this does not prove"),
     element("ul", ...limits.map((phrase) => element("li", phrase))),
     element("h2", "Parts and signatures"),
     element(
       "p",
-      `The file holds ${counted(records, "record")} in ${counted(contexts.length, "part")}. Besides the messages, they may have instructions to the model and the state of the application.`,
+      `The file holds ${counted(all - withheld, "record")} in ${counted(contexts.length, "part")}. Besides the messages, they may have instructions to the model and the state of the application.`,
+      omitted > 0 && ` Of ${counted(omitted, "further part")}, all records are withheld.`,
     ),
-    ...contexts.map((context, at) => partOf(context, at + 1, members.get(context.contextId) as Member)),
+    ...contexts.map((context, at) => partOf(context, at + 1, members[at] as ReadingMember)),
     ...missing.map((contextId) => element("section.gap", headingOf("Not in this file", contextId))),
   ];
 }
 
-function partOf(context: ProvenContext, number: number, { role, sharedWith }: Member): Markup {
-  const { contextId, entries, root, signatures, proven } = context;
+const extractLimits = [
+  "that the withheld records hold no further message, no correction and no other wording. Only the operator has signed that, and no witness. A complete file would test it",
+  "the order of the messages, how often each was said, their agents, models and marks, and the user's id, except by the same word of the operator",
+];
+
+function partOf(context: ProvenContext, number: number, { role, sharedWith }: ReadingMember): Markup {
+  const { contextId, entries, withheld, root, signatures, proven } = context;
   const { stamp, generation, signers } = proven;
   // The name is that of the log, whichever of its keys the reader has.
   const operator = `${signers[0]?.name}+`;
+  const last = withheld.size === 0 ? "the last" : `${withheld.size} of them withheld, the last in this file`;
   const paragraphs: Child[] = [
     sharedWith.length > 0 && ["It also has records of", sharedWith.map((other) => [" ", quoted(other)])],
-    `Records 1 to ${entries.length}, the last stored on ${timeOf(lastTimeOf(context))}.`,
+    `Records 1 to ${entries.length}, ${last} stored on ${timeOf(lastTimeOf(context))}.`,
     ["Fingerprint: ", element("code", hex(root))],
     ...signatures.map((name) => [
       name.startsWith(operator) ? "Operator's signature: " : "Further signature, as of a witness: ",
@@ -160,7 +205,7 @@ function partOf(context: ProvenContext, number: number, { role, sharedWith }: Me
     generation > 1 &&
       `This part began again, as after a restore (generation ${generation}). Earlier records may be lost.`,
   ];
-  const heading = headingOf(`Part ${number}: ${roleWords[role]}`, contextId);
+  const heading = headingOf(`Part ${number}: ${roleWords.get(role) ?? role}`, contextId);
   return element("section.part", heading, ...paragraphs.map((each) => each && element("p", each)));
 }
 
@@ -168,6 +213,6 @@ function headingOf(title: string, contextId: string): Markup {
   return element("h3", element("b", title), " · ", element("bdi", contextId));
 }
 
-function lastTimeOf({ entries }: ProvenContext): bigint {
-  return entries.at(-1)?.appendedAtNs ?? 0n;
+function lastTimeOf({ entries, withheld }: ProvenContext): bigint {
+  return entries.findLast((_, at) => !withheld.has(at + 1))?.appendedAtNs ?? 0n;
 }

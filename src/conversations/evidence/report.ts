@@ -6,9 +6,10 @@
 
 import { commonWords } from "../../proofs/tlog/in-words.ts";
 import { signerName } from "../../proofs/tlog/verifier-key.ts";
-import { element, type Markup } from "./markup.ts";
+import { type Child, element, type Markup } from "./markup.ts";
 import { caveatsOf, recordOf } from "./page.ts";
-import type { VerifiedConversation } from "./verify.ts";
+import { withheldMessagesOf } from "./reading.ts";
+import { isDisputed, type VerifiedConversation } from "./verify.ts";
 
 export interface Report {
   readonly verdict: Markup;
@@ -19,13 +20,13 @@ export interface Report {
 const pageWords = {
   same: ["", "The page that the file shows in a browser says the same."],
   differs: ["The file's page differs. ", "It was edited, or saved anew by a program."],
-  earlier: ["Records verified, page not checked. ", "The file says that an earlier version has drawn it."],
   later: ["The file's page differs. ", "The file says that a later version has drawn it."],
 } as const;
+const differencesShownMax = 50;
 
 /** `trustsStamps` if the authority of each timestamp was checked. Of witnesses and stamps only what holds for every context counts. */
 export function reportOf(verified: VerifiedConversation, trustsStamps: boolean): Report {
-  const { contexts, missing, page } = verified;
+  const { contexts, sealers } = verified;
   const evidence = contexts.map(({ proven }) => proven);
   const timeMs = evidence.reduce((latest, { stamp }) => Math.max(latest, stamp?.timeMs ?? Infinity), 0);
   const time = { timeMs, isTrusted: trustsStamps && timeMs !== Infinity };
@@ -35,23 +36,46 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
   const notShown = new Set(words.notShown.slice(1));
   for (const name of evidence.flatMap(({ unknown }) => unknown))
     notShown.add(`the signature of ${name}, whose key was not given`);
-  const signers = new Set(evidence.flatMap((each) => each.signers.map(signerName)));
-  const [heading, explanation] = pageWords[page];
+  const signers = new Set([...evidence.flatMap((each) => each.signers), ...sealers].map(signerName));
   const verdict = element(
     "section.verdict",
     element(
       "p",
-      element("b", `${missing.length > 0 ? "Incomplete. " : ""}${heading}` || "Verified. "),
+      element("b", headingOf(verified)),
       `Each record below was signed with your key (${[...signers].join(", ")}).`,
     ),
-    element(
-      "p",
-      page !== "same" &&
-        "The page that the file shows in a browser does not count: only the conversation below does. ",
-      explanation,
-    ),
+    comparisonOf(verified),
     caveatsOf(verified),
     words.shown.map((sentence) => element("p", `Also checked: ${sentence}.`)),
   );
   return { verdict, record: element("div", recordOf(verified, [...notShown])) };
+}
+
+function headingOf(verified: VerifiedConversation): string {
+  const { missing, page, reading } = verified;
+  const faults = [
+    missing.length + withheldMessagesOf(reading) > 0 ? "Incomplete. " : "",
+    page === "same" && isDisputed(verified) ? "Read differently. " : pageWords[page][0],
+  ];
+  return faults.join("") || (reading.extract === undefined ? "Verified. " : "Verified extract. ");
+}
+
+/** Says how the file's own page compares with the conversation below. */
+function comparisonOf(verified: VerifiedConversation): Child {
+  const { page, differences } = verified;
+  const isVoid =
+    "The page that the file shows in a browser does not count: only the conversation below does. ";
+  if (page !== "same" || differences.length === 0)
+    return element("p", page !== "same" && isVoid, pageWords[page][1]);
+  const more = differences.length - differencesShownMax;
+  const items = [...differences.slice(0, differencesShownMax), ...(more > 0 ? [`And ${more} more.`] : [])];
+  return [element("p", disagreementOf(verified)), element("ul", ...items.map((item) => element("li", item)))];
+}
+
+function disagreementOf(verified: VerifiedConversation): string {
+  if (!isDisputed(verified))
+    return "The page that the file shows in a browser is unchanged since version 0.4.0 drew it. This version reads the same records differently, and shows its own reading below:";
+  if (verified.reading.extract !== undefined)
+    return "The page is the one that the operator has sealed, and it is shown below. But this version reads its records differently, so ask for a new file:";
+  return "The texts of the page's messages are quoted from the records, but this version reads the records differently. Either the version that made the file read them in another way, or somebody has rearranged the page. Rely only on the conversation below. The differences:";
 }

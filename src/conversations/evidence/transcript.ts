@@ -1,13 +1,13 @@
 /**
- * The messages of a proven conversation, complete and as they were written: nothing is folded, shortened or read as Markdown.
+ * The messages of a reading, complete and as they were written: nothing is folded, shortened or read as Markdown.
  *
  * @module
  */
 
 import type { RecordedErasure } from "../../core/erasure.ts";
-import type { ConversationMessage, MessagePart } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { type Child, element, type Markup } from "./markup.ts";
-import type { ProvenContext, ProvenConversation } from "./open.ts";
+import type { ProvenContext } from "./open.ts";
+import { isGap, type Place, type ReadingMessage, type ReadingPart } from "./reading.ts";
 
 const speakers = new Map([
   ["user", "User"],
@@ -15,30 +15,42 @@ const speakers = new Map([
   ["system", "System"],
   ["tool", "Tool"],
 ]);
-const droppedWords: Readonly<Record<string, string>> = {
-  removed: "The application later removed this message from its history.",
-  branch: "The application later went on from an earlier point, without this message.",
-};
+const markWords = new Map(
+  Object.entries({
+    removed: "The application later removed this message from its history.",
+    branch: "The application later went on from an earlier point, without this message.",
+    rewritten: "The application rewrote this message, or a result in it. This is the wording that it kept.",
+    earlier: "An earlier wording, which the application replaced.",
+  }),
+);
+const withheldWords = "at the request of the person who made this file.";
 /** For each kind of part, and for the same if it has failed. */
-const labels: Readonly<Record<string, readonly string[]>> = {
-  call: ["Calls the tool"],
-  result: ["Result of the tool", "Failure of the tool"],
-  notice: ["An event", "A failure"],
-  reasoning: ["The model's reasoning"],
-  data: ["Data"],
-  file: ["An attachment"],
-};
+const labels = new Map(
+  Object.entries({
+    call: ["Calls the tool"],
+    result: ["Result of the tool", "Failure of the tool"],
+    notice: ["An event", "A failure"],
+    reasoning: ["The model's reasoning"],
+    data: ["Data"],
+    file: ["An attachment"],
+  }),
+);
 
-type PlaceOf = (of: Pick<ConversationMessage, "contextId" | "sequence">) => string;
+type PlaceOf = (place: Place) => string;
 
-export function transcriptOf({ messages, contexts }: ProvenConversation): Markup[] {
+/** `contexts` are the parts of the page, in their order. */
+export function transcriptOf(
+  messages: readonly ReadingMessage[],
+  contexts: readonly ProvenContext[],
+): Markup[] {
   const numbers = new Map(contexts.map(({ contextId }, at) => [contextId, at + 1]));
-  const placeOf: PlaceOf = ({ contextId, sequence }) => `part ${numbers.get(contextId)}, record ${sequence}`;
+  const placeOf: PlaceOf = ({ contextId, sequence }) =>
+    sequence === 0 ? "a withheld part" : `part ${numbers.get(contextId)}, record ${sequence}`;
   let count = 0;
   return messages.map((message) => {
     const number = numbers.get(message.contextId) ?? 1;
-    return message.parts[0]?.kind === "gap"
-      ? gapOf(contexts[number - 1] as ProvenContext, number, Number(message.sequence))
+    return isGap(message)
+      ? gapOf(contexts[number - 1] as ProvenContext, number, message.sequence)
       : messageOf(message, (count += 1), placeOf);
   });
 }
@@ -60,11 +72,11 @@ function gapOf({ entries, erasures }: ProvenContext, number: number, first: numb
   return element("section.gap", heading, ...Array.from(covering, (erasure) => erasure && sentences(erasure)));
 }
 
-function messageOf(message: ConversationMessage, number: number, placeOf: PlaceOf): Markup {
-  const { role, agent, model, timeNs, dropped, parts } = message;
+function messageOf(message: ReadingMessage, number: number, placeOf: PlaceOf): Markup {
+  const { role, agent, model, timeS, marks, parts } = message;
   const facts = [
     agent && ["within ", quoted(agent)],
-    timeNs > 0n && timeOf(timeNs),
+    timeS > 0 && timeOf(BigInt(timeS) * 1_000_000_000n),
     model && element("bdi", model),
   ];
   return element(
@@ -74,25 +86,35 @@ function messageOf(message: ConversationMessage, number: number, placeOf: PlaceO
       element("b", `${number}. `, speakers.get(role) ?? quoted(role)),
       [...facts, placeOf(message)].map((fact) => fact && [" · ", fact]),
     ),
-    dropped && element("p.label", element("b", droppedWords[dropped])),
+    marks.map((mark) => element("p.label", element("b", markWords.get(mark) ?? quoted(mark)))),
     parts.map((part) => partOf(part, placeOf)),
   );
 }
 
-function partOf({ kind, name, text, failed, result }: MessagePart, placeOf: PlaceOf): Child {
+function partOf({ kind, name, text, failed, result }: ReadingPart, placeOf: PlaceOf): Child {
   if (kind === "text") return element("pre", text);
+  if (kind === "withheld")
+    return element("section.gap", element("p", element("b", "Withheld "), withheldWords));
   const label = labelOf(kind, failed, name && quoted(name));
   if (kind === "file") return [label, attachmentOf(text)];
   const own = [label, element(kind === "reasoning" || kind === "notice" ? "pre" : "pre.value", text)];
   if (kind !== "call" && kind !== "result") return own;
-  const outcome = result
-    ? [labelOf("result", failed, `(${placeOf(result)})`), element("pre.value", result.text)]
-    : element("p.label", "No result is recorded at this point.");
-  return element(failed ? "div.tool failed" : "div.tool", own, kind === "call" && outcome);
+  return element(
+    failed ? "div.tool failed" : "div.tool",
+    own,
+    kind === "call" && outcomeOf(result, failed, placeOf),
+  );
+}
+
+function outcomeOf(result: ReadingPart["result"], failed: boolean, placeOf: PlaceOf): Child {
+  if (result === undefined) return element("p.label", "No result is recorded at this point.");
+  if (result === "withheld")
+    return element("section.gap", element("p", element("b", "The result is withheld "), withheldWords));
+  return [labelOf("result", failed, `(${placeOf(result)})`), element("pre.value", result.text)];
 }
 
 function labelOf(kind: string, failed: boolean, note: Child): Markup {
-  const [usual, failure] = labels[kind] ?? [kind];
+  const [usual, failure] = labels.get(kind) ?? [kind];
   return element("p.label", failed && failure ? element("b", failure) : usual, note && [" ", note], ":");
 }
 

@@ -1,5 +1,6 @@
 /**
- * Verifies the evidence of a conversation with public keys. The file's page is only compared with the one that the entries give.
+ * Verifies the evidence of a conversation with public keys. The file's page must be the one that its reading gives, and that reading
+ * is compared with the one of today's readers.
  *
  * @module
  */
@@ -8,48 +9,181 @@ import { verifyContexts } from "../../client/chain.ts";
 import type { ProvenEvidence, VerifyEvidenceOptions } from "../../client/evidence.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
-import { parseConversationFile } from "./file.ts";
-import { openConversation, type ProvenConversation } from "./open.ts";
-import { pageOf, pageVersion } from "./page.ts";
+import type { VerifierKey } from "../../proofs/tlog/verifier-key.ts";
+import { type Citation, resolveCitations } from "./citation.ts";
+import { differencesOf, extractDifferencesOf, noConversationToday } from "./differences.ts";
+import { checkSeal, checkSealedTrees } from "./extract/check-seal.ts";
+import { type ConversationFile, parseConversationFile } from "./file.ts";
+import { disclosedOf, mismatch, openContexts, type ProvenContext, type SignedContext } from "./open.ts";
+import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
+import { readDisclosed } from "./read-disclosed.ts";
+import { parseReading } from "./reading-lines.ts";
+import { isQuotation, type Reading, textsOf, withheldMessagesOf } from "./reading.ts";
 
+/** Its `reading` is today's; of an extract, the sealed one. */
 export interface VerifiedConversation extends ProvenConversation {
-  /** How the file's page compares with the one that the entries give. `earlier` and `later`: another version has drawn another one. */
-  readonly page: "same" | "differs" | "earlier" | "later";
+  /** How the file's page compares with the one that its evidence gives. `later`: the file claims a version that this one cannot draw. */
+  readonly page: "same" | "differs" | "later";
+  /** The version of the page that the file claims. */
+  readonly version: number;
+  /** The contexts that the conversation names and the file lacks: by the file's own reading if its page is the same. */
+  readonly missing: readonly string[];
+  /** If the page is the same: a sentence for each way in which today's readers disagree with it. */
+  readonly differences: readonly string[];
+  /** Of an extract: the given keys that have sealed it. */
+  readonly sealers: readonly VerifierKey[];
 }
 
-/** Rejects like `verifyEvidence`, or with CONVERSATION_TOO_LARGE. Pass the result to {@link refusalOf}. */
+export interface Acceptance {
+  readonly acceptIncomplete?: boolean | undefined;
+  /** Refuses an extract. */
+  readonly complete?: boolean | undefined;
+}
+
+type VerifyOptions = Omit<VerifyEvidenceOptions, "payload">;
+
+/** Rejects like `verifyEvidence`, or with CONVERSATION_TOO_LARGE. Pass the result to {@link refusalOf} and {@link isDisputed}. */
 export async function verifyConversation(
   text: string,
-  options: Omit<VerifyEvidenceOptions, "payload">,
-  ownVersion = pageVersion,
+  options: VerifyOptions,
 ): Promise<VerifiedConversation> {
-  const { page, version, contexts } = parseConversationFile(text);
-  const texts = contexts.map((context) => context.evidence);
+  const file = parseConversationFile(text);
+  const texts = file.contexts.map((context) => context.evidence);
   const evidence = await verifyContexts(texts, options);
-  const signed = contexts.map((context, at) => ({ ...context, proven: evidence[at] as ProvenEvidence }));
-  const proven = await openConversation(signed, options.hasher);
-  if (page === pageOf(proven)) return { ...proven, page: "same" };
-  return { ...proven, page: version === ownVersion ? "differs" : version < ownVersion ? "earlier" : "later" };
+  const signed = file.contexts.map((context, at) => ({ ...context, proven: evidence[at] as ProvenEvidence }));
+  const contexts = openContexts(signed, options.hasher);
+  if (file.seal !== undefined) return await verifyExtract({ ...file, seal: file.seal }, contexts, options);
+  const cited = citedReadingOf(file, contexts);
+  const withEarlierWordings = cited?.withEarlierWordings;
+  const today = (await readDisclosed(disclosedOf(contexts), { withEarlierWordings }))?.reading;
+  const listed =
+    file.version === 1
+      ? await readingOfPage1(file, signed, options)
+      : cited && cited.extract === undefined && readingOfPage(file, cited, contexts, today);
+  const facts = { contexts, version: file.version, sealers: [] };
+  if (listed) {
+    const differences = today === undefined ? [noConversationToday] : differencesOf(listed, today);
+    return { ...facts, page: "same", reading: today ?? listed, missing: listed.missing, differences };
+  }
+  const reading = readingOfAll(contexts, today);
+  const page = file.version > pageVersion ? "later" : "differs";
+  return { ...facts, page, reading, missing: reading.missing, differences: [] };
 }
 
-/** Anybody can claim a version. Only an earlier one excuses a page, so that honest files stay valid. */
+/** Returns why a file is not accepted at all. */
 export function refusalOf(
-  { missing: [first, ...others], page }: VerifiedConversation,
-  acceptIncomplete = false,
+  { missing: [first, ...others], page, reading }: VerifiedConversation,
+  { acceptIncomplete = false, complete = false }: Acceptance = {},
 ): LedgerError | undefined {
+  const incomplete = (text: string): LedgerError =>
+    refused("EVIDENCE_MISMATCH", text, {
+      field: "missing",
+      remedy: "ask for a complete file, or accept the gap with --accept-incomplete",
+    });
   const more = others.length === 0 ? "" : ` and ${others.length} more`;
   if (first !== undefined && !acceptIncomplete)
+    return incomplete(`the file lacks ${quote(first)}${more}, which the conversation names`);
+  if (page !== "same")
     return refused(
       "EVIDENCE_MISMATCH",
-      `the file lacks ${quote(first)}${more}, which the conversation names`,
+      "the page that the file shows is not the one that its evidence gives",
       {
-        field: "missing",
-        remedy: "ask for a complete file, or accept the gap with --accept-incomplete",
+        field: "page",
+        remedy: page === "later" ? "check it with a newer version" : "ask for the file as it was made",
       },
     );
-  if (page === "same" || page === "earlier") return undefined;
-  return refused("EVIDENCE_MISMATCH", "the page that the file shows is not the one that its evidence gives", {
-    field: "page",
-    remedy: page === "later" ? "check it with a newer version" : "ask for the file as it was made",
-  });
+  if (complete && reading.extract !== undefined)
+    return refused("EVIDENCE_MISMATCH", "the file is an extract, and a complete file is required", {
+      field: "extract",
+      remedy: "ask for a file that is made without --extract",
+    });
+  return withheldMessagesOf(reading) > 0 && !acceptIncomplete
+    ? incomplete("the extract withholds messages of the conversation")
+    : undefined;
+}
+
+/**
+ * Tells if the file quotes its entries truly, but today's readers tell another story. Anybody can rearrange a reading, so it may be
+ * honest or not. A page of version 1 is not disputed: it is exactly what a released program has drawn.
+ */
+export function isDisputed({ differences, version }: VerifiedConversation): boolean {
+  return differences.length > 0 && version > 1;
+}
+
+async function verifyExtract(
+  file: ConversationFile & { readonly seal: string },
+  contexts: readonly ProvenContext[],
+  options: VerifyOptions,
+): Promise<VerifiedConversation> {
+  const sealers = await checkSeal(file.seal, file.reading ?? "", contexts, options);
+  if (file.version > pageVersion)
+    throw refused("EVIDENCE_MISMATCH", "the extract says that a later version has made it", {
+      field: "page",
+      remedy: "check it with a newer version",
+    });
+  const cited = citedReadingOf(file, contexts);
+  checkSealedTrees(cited, contexts);
+  const disclosed = disclosedOf(contexts);
+  const reading = cited && resolveCitations(cited, disclosed);
+  if (reading === undefined)
+    throw refused("EVIDENCE_MISMATCH", "the extract cites a value that its entries lack", {
+      field: "citation",
+    });
+  const { withEarlierWordings, missing } = reading;
+  const today = (await readDisclosed(disclosed, { withEarlierWordings, isExtract: true }))?.reading;
+  const differences = today === undefined ? [noConversationToday] : extractDifferencesOf(reading, today);
+  const page = file.page === pageOf({ reading, contexts }) ? "same" : "differs";
+  return { reading, contexts, page, version: file.version, missing, differences, sealers };
+}
+
+/** Returns undefined unless the file has a reading of its own version, and of exactly its contexts. */
+function citedReadingOf(
+  file: ConversationFile,
+  contexts: readonly ProvenContext[],
+): Reading<Citation> | undefined {
+  const isDrawn = file.version > 1 && file.version <= pageVersion;
+  const parsed = isDrawn && file.reading !== undefined ? parseReading(file.reading) : undefined;
+  if (parsed?.version !== file.version) return undefined;
+  const { members } = parsed.reading;
+  const fits =
+    members.length === contexts.length &&
+    members.every(({ contextId }, at) => contextId === contexts[at]?.contextId);
+  return fits ? parsed.reading : undefined;
+}
+
+/** Returns the reading of a complete file if it quotes the entries, and gives the file's page. */
+function readingOfPage(
+  file: ConversationFile,
+  cited: Reading<Citation>,
+  contexts: readonly ProvenContext[],
+  today: Reading | undefined,
+): Reading | undefined {
+  const reading = resolveCitations(cited, disclosedOf(contexts));
+  if (reading === undefined || file.page !== pageOf({ reading, contexts })) return undefined;
+  // A text without a citation counts only while today's readers derive it too.
+  const derived = new Set(Array.from(textsOf(today?.messages ?? []), ({ text }) => text));
+  for (const { kind, text } of textsOf(cited.messages))
+    if ("words" in text && isQuotation({ kind, text: text.words }) && !derived.has(text.words))
+      return undefined;
+  return reading;
+}
+
+async function readingOfPage1(
+  file: ConversationFile,
+  signed: readonly SignedContext[],
+  { hasher }: VerifyOptions,
+): Promise<Reading | undefined> {
+  const { drawPage1 } = await import("./page-1/draw.ts");
+  const drawn = file.reading === undefined ? await drawPage1(signed, hasher) : undefined;
+  return drawn?.page === file.page ? drawn.reading : undefined;
+}
+
+/** Throws EVIDENCE_MISMATCH unless today's readers find one conversation in all contexts. */
+function readingOfAll(contexts: readonly ProvenContext[], today: Reading | undefined): Reading {
+  const id = contexts[0]?.contextId ?? "";
+  if (today === undefined) throw mismatch("member", id, "is not the main context of a conversation");
+  const members = new Set(today.members.map(({ contextId }) => contextId));
+  const stranger = contexts.find(({ contextId }) => !members.has(contextId));
+  if (stranger !== undefined) throw mismatch("member", stranger.contextId, `is no part of ${quote(id)}`);
+  return today;
 }

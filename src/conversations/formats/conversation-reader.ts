@@ -10,7 +10,7 @@ import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { StoredMessage } from "../message.ts";
-import type { FormatReader, History, Outcome, StoredValue } from "./format-reader.ts";
+import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
 import { asObject, firstText, parseJson } from "./values.ts";
 
 export interface Conversation {
@@ -44,6 +44,7 @@ export const readLimits: ReadLimits = { entries: 100_000, bytes: 128 * 2 ** 20 }
 export class ConversationReader<Format extends FormatReader = FormatReader> {
   readonly format: Format;
   readonly #Reader: new () => Format;
+  readonly #options: HistoryOptions;
   /** The parts of split values whose last entry has not come, by their key. */
   readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
@@ -56,8 +57,9 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   #erased = 0;
   #conversation: Conversation | undefined;
 
-  constructor(Reader: new () => Format) {
+  constructor(Reader: new () => Format, options: HistoryOptions = {}) {
     this.#Reader = Reader;
+    this.#options = options;
     this.format = new Reader();
   }
 
@@ -77,7 +79,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   conversation(): Conversation {
     if (this.#conversation !== undefined) return this.#conversation;
-    const history: History = this.#isStale ? { messages: [] } : this.format.history();
+    const history: History = this.#isStale ? { messages: [] } : this.format.history(this.#options);
     const { messages, users = [], owner, lacksBeginning = false } = history;
     this.#conversation = {
       messages,
@@ -95,7 +97,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   /** Returns an empty reader that knows the erasures which this one has seen. */
   restarted(): ConversationReader<Format> {
-    const reader = new ConversationReader(this.#Reader);
+    const reader = new ConversationReader(this.#Reader, this.#options);
     reader.#erasedLater = new Set(this.#erasedLater);
     return reader;
   }

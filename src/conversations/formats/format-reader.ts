@@ -26,7 +26,12 @@ export interface History {
   readonly lacksBeginning?: boolean;
 }
 
+export interface HistoryOptions {
+  /** True if entries are withheld, so that a message counts without the entry that would refer to it. */
+  readonly isExtract?: boolean | undefined;
+}
+
 export interface FormatReader {
   add(value: StoredValue): Outcome;
-  history(): History;
+  history(options?: HistoryOptions): History;
 }

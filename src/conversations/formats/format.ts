@@ -19,8 +19,20 @@ export interface FrameworkFormat {
   readonly wordsOf: WordsOf;
   /** Returns the user that the id of a context names, for one whose entries do not. */
   readonly userOf?: (contextId: string) => string | undefined;
+  /** For evidence. Missing if the payload's own members name all values of an entry, and no entry repeats another. */
+  readonly disclosure?: Disclosure;
   /** Missing if a conversation is one context. */
   readonly layout?: Layout;
+}
+
+/** What an entry gives away to the reader of evidence, besides its messages. */
+export interface Disclosure {
+  /** Returns the application's name for the whole payload, such as a channel of the state. */
+  readonly subjectOf: (entry: Sample) => string | undefined;
+  /** Of several entries with one message, an extract takes that of the lowest rank, from 0 on. */
+  readonly rankOf: (entry: Sample) => number;
+  /** Matches the names of fields, as `state.SUBJECT.member`, `member.member` or for metadata `entry.NAME`, that hold nothing of the application. */
+  readonly bookkeeping: RegExp;
 }
 
 /** `history` and `run` are of Pydantic AI's step store. `service` lists the traces of the same conversation at another service. */

@@ -5,6 +5,7 @@
  */
 
 import { ConversationReader } from "./conversation-reader.ts";
+import type { HistoryOptions } from "./format-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
 import { TraceReader } from "./otel/trace.ts";
@@ -32,7 +33,7 @@ export function frameworkOf(entry: Sample): Framework | undefined {
   return names.find((name) => frameworks[name].recognises(entry));
 }
 
-export function readerOf(format: Format | "otel"): ConversationReader {
+export function readerOf(format: Format | "otel", options?: HistoryOptions): ConversationReader {
   if (format === "otel") return new ConversationReader(TraceReader);
-  return new ConversationReader(format === "plain" ? PlainReader : frameworks[format].Reader);
+  return new ConversationReader(format === "plain" ? PlainReader : frameworks[format].Reader, options);
 }

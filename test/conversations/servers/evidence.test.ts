@@ -21,8 +21,11 @@ describePostgres("evidence of a conversation", (database) => {
     const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };
     await using first = await startInProcessServer(workerUrl, store);
     await using second = await startInProcessServer(workerUrl, store);
-    const { out } = await prove(second.url, await storeTraces(first.url, "otel/"));
-    expect(await verify(out, "--key", await first.server.logKey())).toMatchObject({ code: 0, err: "" });
+    const id = await storeTraces(first.url, "otel/");
+    for (const flags of [[], ["--extract"]]) {
+      const { out } = await prove(second.url, id, ...flags);
+      expect(await verify(out, "--key", await first.server.logKey())).toMatchObject({ code: 0, err: "" });
+    }
   });
 });
 
@@ -45,6 +48,15 @@ test("in a cluster, the reader needs the key of each node that has signed a part
   expect(await verify(file, "--key", keyOfA, "--key", keyOfB)).toMatchObject({ code: 0, err: "" });
   const { code, err } = await verify(file, "--key", keyOfA);
   expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(keyOfB.split("+")[0] ?? "") });
+
+  const extract = await until("one node seals what the other has signed", async () => {
+    const id = `chat-${(round += 1)}`;
+    await createLedgerClient({ url: a.url }).append(id, "message", { role: "user", content: "Hello" });
+    const { out, err } = await prove(a.url, id, "--extract");
+    return err.includes(keyOfA) && err.includes(keyOfB) && out;
+  });
+  expect(await verify(extract, "--key", keyOfA, "--key", keyOfB)).toMatchObject({ code: 0, err: "" });
+  expect((await verify(extract, "--key", keyOfB)).err).toContain("the extract is sealed by");
 });
 
 test("a part that the caller may not read stays out, and the file is incomplete", async () => {
@@ -53,11 +65,19 @@ test("a part that the caller may not read stays out, and the file is incomplete"
   const admin = createLedgerClient({ url: server.url, token });
   await storeSession(admin, "session");
   const env = { CONVERGE_LEDGER_TOKEN: (await admin.access.issue("reader", ["read:session"])).token };
-  const proveAs = (id: string) => cli(["prove", "--conversation", id, "--url", server.url], { env });
-  const { out, err } = await proveAs("session");
-  expect(err).toContain(`incomplete: ${subagentOf("session")}`);
-  expect(out).not.toContain("ferns.txt");
-  expect((await verify(out, "--key", await server.server.logKey())).out).toStartWith("Incomplete. ");
+  const proveAs = (id: string, ...flags: string[]) =>
+    cli(["prove", "--conversation", id, "--url", server.url, ...flags], { env });
+  for (const flags of [[], ["--extract"]]) {
+    const { out, err } = await proveAs("session", ...flags);
+    expect(err).toContain(`incomplete: ${subagentOf("session")}`);
+    expect(out).not.toContain("ferns.txt");
+    expect((await verify(out, "--key", await server.server.logKey())).out).toStartWith("Incomplete. ");
+  }
+  const lastEntries = ["session", subagentOf("session")].map((contextId) => ({ contextId, sequence: 4n }));
+  const reader = createLedgerClient({ url: server.url, token: env.CONVERGE_LEDGER_TOKEN });
+  await expect(reader.sealExtract({ contextId: "session", lastEntries })).rejects.toThrow(
+    "permission_denied",
+  );
   expect(await proveAs(subagentOf("session"))).toMatchObject({ code: 1, out: "" });
 });
 
@@ -91,6 +111,9 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
       );
       const alone = await verify(cosigned, "--key", key);
       expect(alone.out).toMatch(/whose key was not given[^]*Operator's signature[^]*Further signature/);
+      const cosignedExtract = (await prove(url, "session", "--cosign-context", "--extract")).out;
+      const cosignedOnly = ["--policy", `${folder}/policy`, "--require-cosigned-context"];
+      expect(await verify(cosignedExtract, ...cosignedOnly)).toMatchObject({ code: 0, err: "" });
 
       await using tab = await open(`${url}/console/c/session`);
       const { page } = tab;
@@ -99,6 +122,18 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
       const path = `${folder}/chat.html`;
       await (await saving).saveAs(path);
       expect(await cli(["verify", path, ...strictly])).toMatchObject({ code: 0, err: "" });
+
+      await page
+        .getByRole("listitem")
+        .filter({ hasText: /^fields: .*\bcwd\b/ })
+        .waitFor();
+
+      await page.getByLabel("Extract").check();
+      const savingExtract = page.waitForEvent("download");
+      await page.getByRole("button", { name: "Save as evidence" }).click();
+      await (await savingExtract).saveAs(`${folder}/extract.html`);
+      const checked = await cli(["verify", `${folder}/extract.html`, ...strictly]);
+      expect(checked).toMatchObject({ code: 0, out: expect.stringMatching(/^Verified extract\. /) });
 
       await page.goto(`${url}/console/verify`);
       await page.getByLabel("File of the evidence").setInputFiles(path);

@@ -5,11 +5,11 @@
  */
 
 import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import { type Message, noticeOf, type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import { claude } from "../claude/reader.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
-import { marked } from "../history-order.ts";
+import { contentKeyOf, marked } from "../history-order.ts";
 import { tokensOf } from "../message-of.ts";
 import { callOf, partsOf, prose } from "../parts.ts";
 import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
@@ -49,7 +49,7 @@ class GeminiReader implements FormatReader {
     const messages = messagesOf(line)
       .filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined)
       .map((message) => storedMessage({ ...facts, ...message }, value));
-    this.#messages.set(id, messages);
+    this.#messages.set(id, withEarlier(messages, this.#messages.get(id) ?? []));
     return "read";
   }
 
@@ -67,6 +67,20 @@ export const gemini: FrameworkFormat = {
   Reader: GeminiReader,
   wordsOf: geminiEntry,
 };
+
+/** Gemini CLI stores a message again whenever it grows. Only a part that is gone was rewritten. */
+function withEarlier(messages: StoredMessage[], before: readonly StoredMessage[]): StoredMessage[] {
+  const [first, ...others] = messages;
+  if (first === undefined || before.length === 0) return messages;
+  const parts = messages.flatMap((message) => message.parts);
+  const keyOf = (part: Part): string => contentKeyOf({ role: "", parts: [part] });
+  const keys = new Set(parts.map(keyOf));
+  const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
+  const isKept = (part: Part): boolean =>
+    keys.has(keyOf(part)) || (part.kind === "text" && text.startsWith(part.text));
+  const earlier = [...(before[0]?.earlier ?? []), ...before.filter((old) => !old.parts.every(isKept))];
+  return earlier.length === 0 ? messages : [{ ...first, earlier }, ...others];
+}
 
 /** The results that follow in the user's role repeat those of `toolCalls`. */
 function messagesOf({ type, content, thoughts, toolCalls, tokens, model }: JsonObject): Message[] {

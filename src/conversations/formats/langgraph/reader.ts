@@ -9,11 +9,12 @@ import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
 import { idOf } from "../../../adapters/names.ts";
 import { isJsonObject } from "../../../search/documents/payload.ts";
 import type { Source } from "../../message.ts";
-import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
+import { disclosure } from "./disclosure.ts";
 import { PieceDecoder } from "./piece-decoder.ts";
-import { type Place, type Slot, Slots, type Version, versionOf } from "./slots.ts";
+import { type Place, shownMessage, type Slot, Slots, type Version, versionOf } from "./slots.ts";
 import { type ChannelItem, decoded, itemsIn, mainChannel, noticeIn, removeAllId } from "./values.ts";
 import { userIn } from "../message-of.ts";
 import { asList, asObject, firstText, timeNsOf } from "../values.ts";
@@ -53,6 +54,10 @@ class LangGraphReader implements FormatReader {
   readonly #writes = new Map<string, Map<string, Write>>();
   /** The interrupts of each task, and the latest one of each checkpoint. */
   readonly #asked = new Map<string, string[]>();
+  /** The messages that were written without an id, by the checkpoint before them, until the next checkpoint is added. */
+  readonly #unreduced = new Map<string, { slot: Slot; channel: string; place: Place }[]>();
+  /** The checkpoints whose next one was added. */
+  readonly #parents = new Set<string | undefined>();
   #newestId = "";
   /** The root graph's channel `messages`, or else its first channel with messages. */
   #channel: string | undefined;
@@ -75,7 +80,8 @@ class LangGraphReader implements FormatReader {
     return "read";
   }
 
-  history(): History {
+  history({ isExtract = false }: HistoryOptions = {}): History {
+    if (isExtract) this.#readWithoutCheckpoints();
     const ancestry = this.#ancestry();
     const { current, lacksBeginning } = this.#state(ancestry);
     const [ancestors, oldest] = [new Set(ancestry), ancestry.at(-1) ?? ""];
@@ -95,14 +101,25 @@ class LangGraphReader implements FormatReader {
         if (!noticed.has(key)) noticed.set(key, subgraph);
         if (noticed.get(key) !== subgraph) return [];
       }
-      const agent = version.name ?? subgraph;
-      if (version.message.agent !== agent) version.message = { ...version.message, agent };
       const isOnBranch = rootId > oldest && rootId < this.#newestId && !ancestors.has(rootId);
       const wasInState = !lacksBeginning && slot.channels.has(this.#channel ?? "");
       const dropped = isOnBranch ? "branch" : wasInState ? "removed" : undefined;
-      return [marked(version.message, current.has(slot) ? undefined : dropped)];
+      return [marked(shownMessage(version, subgraph), current.has(slot) ? undefined : dropped)];
     });
     return { messages, users: this.#users, lacksBeginning };
+  }
+
+  /** An extract withholds checkpoints, because they have the application's config. */
+  #readWithoutCheckpoints(): void {
+    for (const [checkpointId, written] of this.#unreduced)
+      for (const [at, { slot, channel, place }] of written.entries())
+        if (this.#slots.adopt(`written ${checkpointId} ${at}`, slot)) this.#see(slot, channel, place);
+    for (const [key, piece] of this.#pieces) {
+      const [, name = "", subject = ""] = key.split(":");
+      const place = { namespace: idOf(name) ?? name, checkpointId: "", isWrite: false };
+      this.#readPieces([piece], idOf(subject) ?? subject, place, undefined);
+    }
+    this.#slots.preferLastStored();
   }
 
   #addCheckpoint(namespace: string, content: unknown, value: StoredValue): Outcome {
@@ -112,6 +129,8 @@ class LangGraphReader implements FormatReader {
     const authenticated = firstText(asObject(metadata)["langgraph_auth_user_id"]);
     this.#users.add(userIn(metadata, checkpoint["channel_values"]) ?? authenticated);
     const { id = "", parent } = value.metadata;
+    this.#parents.add(parent);
+    this.#unreduced.delete(parent ?? "");
     const channels = new Map<string, readonly (Piece | undefined)[]>();
     for (const [channel, small] of Object.entries(asObject(checkpoint["channel_values"]))) {
       const items = itemsIn(channel, small);
@@ -205,7 +224,13 @@ class LangGraphReader implements FormatReader {
       if (message === undefined) return id ?? "";
       const version = versionOf(this.#slots.slotOf(id), contentKeyOf(message), message, value);
       // The reducer gives a message its id, so one without counts only until a checkpoint has the result.
-      if (id !== undefined) this.#see(version.slot, channel, { namespace, checkpointId, isWrite: true });
+      const place = { namespace, checkpointId, isWrite: true };
+      if (id !== undefined) this.#see(version.slot, channel, place);
+      else if (!this.#parents.has(checkpointId)) {
+        const written = this.#unreduced.get(checkpointId) ?? [];
+        written.push({ slot: version.slot, channel, place });
+        this.#unreduced.set(checkpointId, written);
+      }
       return version;
     });
     if (namespace !== "" || changes.length === 0) return;
@@ -264,6 +289,7 @@ export const langGraph: FrameworkFormat = {
   isShared: ({ metadata }) => versionKinds.has(metadata["kind"] ?? "") && "version" in metadata,
   Reader: LangGraphReader,
   wordsOf: langGraphEntry,
+  disclosure,
 };
 
 function isCheckpointOrWrite({ key, metadata }: Sample): boolean {

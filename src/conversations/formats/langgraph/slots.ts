@@ -82,6 +82,13 @@ export class Slots {
     if (place.namespace === "") channels.add(channel);
   }
 
+  /** Makes the wording that was stored last the latest of each slot, in whichever order they were read. */
+  preferLastStored(): void {
+    for (const slot of this.#byId.values())
+      for (const version of slot.versions.values())
+        if (version.message.sequence > (slot.latest?.message.sequence ?? 0n)) slot.latest = version;
+  }
+
   /** Returns the slots that were seen, oldest first. A subgraph may store entries before its parent does, so ids decide. */
   origins(): Map<Slot, Origin> {
     const sightings = [...this.#byId.values()].flatMap((slot) =>
@@ -112,6 +119,17 @@ export function versionOf(slot: Slot, content: string, message: Message, source:
   };
   slot.versions.set(content, slot.latest);
   return slot.latest;
+}
+
+/** Returns a version's message with its agent and its other wordings: the same object while these stay the same. */
+export function shownMessage(version: Version, subgraph: string | undefined): StoredMessage {
+  const { slot, name, message } = version;
+  const agent = name ?? subgraph;
+  if (message.agent !== agent) version.message = { ...message, agent };
+  if ((message.earlier?.length ?? 0) === slot.versions.size - 1) return version.message;
+  const earlier = [...slot.versions.values()].filter((other) => other !== version);
+  version.message = { ...version.message, earlier: earlier.map((other) => other.message) };
+  return version.message;
 }
 
 /** A namespace is `node:task|node:task`, with a number for a node's second call of a subgraph. */

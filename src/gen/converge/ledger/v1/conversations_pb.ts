@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKsAgoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCUIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiWQoSQ29udmVyc2F0aW9uTWVtYmVyEhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIMCgRzaXplGAMgASgEEhMKC3NoYXJlZF93aXRoGAQgAygJIuYBChNDb252ZXJzYXRpb25NZXNzYWdlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIuCgVwYXJ0cxgEIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydBIPCgd0aW1lX25zGAUgASgEEg0KBW1vZGVsGAYgASgJEg0KBWFnZW50GAcgASgJEg8KB2Ryb3BwZWQYCCABKAkSFAoMaW5wdXRfdG9rZW5zGAkgASgEEhUKDW91dHB1dF90b2tlbnMYCiABKAQiiAEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0IkAKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJMv0BChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESbwoQUmVhZENvbnZlcnNhdGlvbhIrLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVxdWVzdBosLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVzcG9uc2UwAWIGcHJvdG8z");
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKsAgoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCUIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSLmAQoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEIogBCgtNZXNzYWdlUGFydBIMCgRraW5kGAEgASgJEgwKBHRleHQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdjYWxsX2lkGAQgASgJEg4KBmZhaWxlZBgFIAEoCBIuCgZyZXN1bHQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuVG9vbFJlc3VsdCJACgpUb29sUmVzdWx0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEdGV4dBgDIAEoCTLfAgoTQ29udmVyc2F0aW9uU2VydmljZRJ1ChFMaXN0Q29udmVyc2F0aW9ucxIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QaLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEm8KEFJlYWRDb252ZXJzYXRpb24SKy5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlcXVlc3QaLC5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlMAESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwAWIGcHJvdG8z");
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -282,6 +282,101 @@ export const ReadConversationResponseSchema: GenMessage<ReadConversationResponse
   messageDesc(file_converge_ledger_v1_conversations, 4);
 
 /**
+ * @generated from message converge.ledger.v1.SealExtractRequest
+ */
+export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"> & {
+  /**
+   * The main context of the conversation.
+   *
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * The last signed entry of each context of the conversation, also of the main one. Later entries are not read.
+   *
+   * @generated from field: repeated converge.ledger.v1.ExtractEntry last_entries = 2;
+   */
+  lastEntries: ExtractEntry[];
+
+  /**
+   * Entries to withhold even if the page needs them. A message that no other entry has becomes a marked gap.
+   *
+   * @generated from field: repeated converge.ledger.v1.ExtractEntry withhold = 3;
+   */
+  withhold: ExtractEntry[];
+
+  /**
+   * Show and disclose the earlier wordings of rewritten messages.
+   *
+   * @generated from field: bool with_earlier_wordings = 4;
+   */
+  withEarlierWordings: boolean;
+};
+
+/**
+ * Describes the message converge.ledger.v1.SealExtractRequest.
+ * Use `create(SealExtractRequestSchema)` to create a new message.
+ */
+export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 5);
+
+/**
+ * @generated from message converge.ledger.v1.ExtractEntry
+ */
+export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ExtractEntry.
+ * Use `create(ExtractEntrySchema)` to create a new message.
+ */
+export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 6);
+
+/**
+ * @generated from message converge.ledger.v1.SealExtractResponse
+ */
+export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractResponse"> & {
+  /**
+   * The next part of the reading's text, which lists the messages and the withheld entries.
+   *
+   * @generated from field: string reading = 1;
+   */
+  reading: string;
+
+  /**
+   * In the last response only: a signed note with the SHA-256 of the whole reading.
+   *
+   * @generated from field: string seal = 2;
+   */
+  seal: string;
+
+  /**
+   * With the seal: the keys of the node that has signed it.
+   *
+   * @generated from field: repeated string verifier_keys = 3;
+   */
+  verifierKeys: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.SealExtractResponse.
+ * Use `create(SealExtractResponseSchema)` to create a new message.
+ */
+export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 7);
+
+/**
  * A context that belongs to a conversation.
  *
  * @generated from message converge.ledger.v1.ConversationMember
@@ -319,7 +414,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 5);
+  messageDesc(file_converge_ledger_v1_conversations, 8);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -389,7 +484,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 6);
+  messageDesc(file_converge_ledger_v1_conversations, 9);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -442,7 +537,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 7);
+  messageDesc(file_converge_ledger_v1_conversations, 10);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -471,10 +566,10 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 8);
+  messageDesc(file_converge_ledger_v1_conversations, 11);
 
 /**
- * Both calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
+ * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
  *
  * @generated from service converge.ledger.v1.ConversationService
  */
@@ -498,6 +593,17 @@ export const ConversationService: GenService<{
     methodKind: "server_streaming";
     input: typeof ReadConversationRequestSchema;
     output: typeof ReadConversationResponseSchema;
+  },
+  /**
+   * Selects the entries that the evidence of a conversation needs for its page, and signs that the others hold no further
+   * message. Streams the reading, and then the seal. Servers up to version 0.4.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ConversationService.SealExtract
+   */
+  sealExtract: {
+    methodKind: "server_streaming";
+    input: typeof SealExtractRequestSchema;
+    output: typeof SealExtractResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_converge_ledger_v1_conversations, 0);

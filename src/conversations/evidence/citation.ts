@@ -1,0 +1,88 @@
+/**
+ * A citation says where the entries have a text of the page. Files rest on these rules: add forms, and never change one.
+ *
+ * @module
+ */
+
+import { fileLimits } from "./file.ts";
+import type { Disclosed } from "./open.ts";
+import { type Place, placeText, type Reading, textsOf, withTexts } from "./reading.ts";
+import { ContextValues, isContainer, parsedJson, type Step, valueText } from "./values.ts";
+
+/** One whole value of an entry. */
+export interface Quote extends Place {
+  readonly path: readonly Step[];
+}
+
+export type Citation =
+  /** The words of the reader, such as an event, or a text that it has derived in another way than those below. */
+  | { readonly words: string }
+  /** One value, or the chunks of a stream or blocks of a message, with one of {@link separators} between them. */
+  | { readonly quotes: readonly Quote[]; readonly between: string }
+  /** The UTF-16 units of a string from `range[0]` to before `range[1]`. */
+  | { readonly excerpt: Quote; readonly range: readonly [number, number] }
+  /** A string with the base64 of a file, in either alphabet, as a `data:` URL. */
+  | { readonly file: Quote; readonly mediaType: string };
+
+export const separators: readonly string[] = ["", "\n", "\n\n", ": "];
+
+/** Returns the reading with its texts; undefined if a citation leads nowhere, or all together are longer than a file. */
+export function resolveCitations(cited: Reading<Citation>, disclosed: Disclosed): Reading | undefined {
+  const citations = Array.from(textsOf(cited.messages), ({ text }) => text);
+  const values = quotedValues(citations.flatMap(quotesOf), disclosed);
+  const texts: string[] = [];
+  let length = 0;
+  for (const citation of citations) {
+    const pieces: string[] = [];
+    for (const quote of quotesOf(citation)) {
+      const value = values.get(quote);
+      if (value === undefined || (typeof value !== "string" && !("quotes" in citation))) return undefined;
+      const piece = valueText(value);
+      length += "range" in citation ? citation.range[1] - citation.range[0] : piece.length;
+      if (length > fileLimits.bytes) return undefined;
+      pieces.push(piece);
+    }
+    const text = textOf(citation, pieces);
+    if (text === undefined) return undefined;
+    texts.push(text);
+  }
+  return withTexts(cited, texts);
+}
+
+function quotesOf(citation: Citation): readonly Quote[] {
+  if ("words" in citation) return [];
+  return "quotes" in citation ? citation.quotes : ["excerpt" in citation ? citation.excerpt : citation.file];
+}
+
+function textOf(citation: Citation, pieces: readonly string[]): string | undefined {
+  const [first = ""] = pieces;
+  if ("words" in citation) return citation.words;
+  if ("quotes" in citation)
+    return separators.includes(citation.between) ? pieces.join(citation.between) : undefined;
+  if ("file" in citation)
+    return `data:${citation.mediaType};base64,${first.replaceAll("-", "+").replaceAll("_", "/")}`;
+  const [from, to] = citation.range;
+  return from < to && to <= first.length ? first.slice(from, to) : undefined;
+}
+
+/** Decodes each entry once, and each string of JSON in it once. */
+function quotedValues(quotes: readonly Quote[], disclosed: Disclosed): Map<Quote, unknown> {
+  const contexts = new Map(Array.from(disclosed, ([id, entries]) => [id, new ContextValues(entries)]));
+  const values = new Map<Quote, unknown>();
+  for (const own of Map.groupBy(quotes, placeText).values()) {
+    const [{ contextId, sequence }] = own as [Quote];
+    const root = contexts.get(contextId)?.valueAt(sequence);
+    const embedded = new Map<string, unknown>();
+    const next = (value: unknown, step: Step): unknown => {
+      if (step !== null) {
+        const fits = isContainer(value) && Array.isArray(value) === (typeof step === "number");
+        return fits && Object.hasOwn(value, step) ? (value as Record<string, unknown>)[step] : undefined;
+      }
+      if (typeof value !== "string") return undefined;
+      if (!embedded.has(value)) embedded.set(value, parsedJson(value));
+      return embedded.get(value);
+    };
+    for (const quote of own) values.set(quote, quote.path.reduce(next, root));
+  }
+  return values;
+}

@@ -1,0 +1,49 @@
+/**
+ * Fits the reading of a whole conversation to the entries that an extract discloses.
+ *
+ * @module
+ */
+
+import { resultStatementOf, type Statement, statementOf, statementsOf } from "../differences.ts";
+import { type Place, placeText, type Reading, type ReadingMessage, type ReadingPart } from "../reading.ts";
+
+const withheldPart: ReadingPart = { kind: "withheld", name: "", failed: false, text: "" };
+
+/** Gives each text a place at which `disclosed` has it, and marks each text that `disclosed` lacks as withheld. */
+export function relocated(whole: Reading, disclosed: Reading): Reading {
+  const found = statementsOf(disclosed);
+  const exact = new Set(found.map((statement) => `${placeText(statement)} ${statement.key}`));
+  // Reversed, so that `pop` takes the first.
+  const byKey = Map.groupBy(found.toReversed(), ({ key }) => key);
+  const contexts = new Set(disclosed.members.map(({ contextId }) => contextId));
+  // A context of which nothing is disclosed has no number on the page.
+  const nowhere = { contextId: whole.members[0]?.contextId ?? "", sequence: 0 };
+  const kept = ({ contextId, sequence }: Place): Place =>
+    contexts.has(contextId) ? { contextId, sequence } : nowhere;
+  const placeOf = (statement: Statement | undefined): Place | undefined => {
+    if (statement === undefined) return undefined;
+    const copies = byKey.get(statement.key) ?? [];
+    const copy = copies.length > 1 ? copies.pop() : copies[0];
+    const place = exact.has(`${placeText(statement)} ${statement.key}`) ? statement : copy;
+    return place === undefined && !statement.isStock ? undefined : kept(place ?? statement);
+  };
+  const messageOf = (message: ReadingMessage): ReadingMessage => {
+    const places = message.parts.map((part) => placeOf(statementOf(message, part)));
+    const parts = message.parts.flatMap((part, at): ReadingPart[] => {
+      if (part.kind === "gap") return [part];
+      const place = placeOf(resultStatementOf(part));
+      const result =
+        place && typeof part.result === "object" ? { ...place, text: part.result.text } : undefined;
+      // The result of a withheld call stands alone.
+      if (places[at] === undefined)
+        return [
+          withheldPart,
+          ...(result ? [{ kind: "result", name: "", failed: part.failed, text: result.text }] : []),
+        ];
+      const isLost = part.result !== undefined && result === undefined;
+      return [isLost ? { ...part, failed: false, result: "withheld" } : { ...part, result }];
+    });
+    return { ...message, ...(places.find((place) => place !== undefined) ?? kept(message)), parts };
+  };
+  return { ...whole, messages: whole.messages.map(messageOf) };
+}

@@ -1,0 +1,253 @@
+/**
+ * Selects the entries of an extract: as few as let the readers find every text of the page, and of several copies the one that
+ * gives away least. It asks the readers themselves, so it follows each of their mends.
+ *
+ * @module
+ */
+
+import { erasesMetadataName } from "../../../core/erasure.ts";
+import type { LedgerError } from "../../../core/errors.ts";
+import { refused } from "../../../core/reasons.ts";
+import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
+import { sizeOf } from "../../entry-size.ts";
+import { disclosureOf } from "../../formats/formats.ts";
+import { pointedTrace } from "../../formats/otel/pointers.ts";
+import { extractDifferencesOf, type Statement, statementsOf } from "../differences.ts";
+import { entriesWithWordings } from "../earlier-wordings.ts";
+import type { Disclosed } from "../open.ts";
+import { type DisclosedOptions, type ReadDisclosed, readDisclosed } from "../read-disclosed.ts";
+import { type Place, placeText, type Reading } from "../reading.ts";
+import { relocated } from "./relocate.ts";
+
+export interface SelectOptions extends Omit<DisclosedOptions, "isExtract"> {
+  /** Entries to leave out even if the page needs them. */
+  readonly withhold: readonly Place[];
+}
+
+/** `reading` has the messages of the whole conversation, at their places among the disclosed entries. */
+export interface Selection extends Pick<ReadDisclosed, "reading" | "sourcesOf"> {
+  /** Without the contexts of which nothing is disclosed. */
+  readonly disclosed: Disclosed;
+}
+
+interface Candidate {
+  readonly entry: Entry;
+  readonly rank: number;
+  /** Entries of one kind are usually all needed, or none of them. */
+  readonly kind: string;
+}
+
+/** Above the rank of any other copy. */
+const earlierWordingRank = 100;
+/** The search for further needed entries reads the conversation again and again. What it has not tried to drop by then stays. */
+const attemptsMax = 200;
+const attemptsMin = 16;
+const attemptBytesMax = 256 * 2 ** 20;
+
+/** `whole` is the reading of `all`. Rejects with PARAMETER_INVALID or EVIDENCE_MISMATCH if no extract can be made. */
+export async function selectExtract(
+  all: Disclosed,
+  whole: ReadDisclosed,
+  options: SelectOptions,
+): Promise<Selection> {
+  const selector = new Selector(all, whole, options);
+  const candidates = await selector.candidates();
+  const sources = await selector.sources(candidates);
+  const chosen = (await selector.agrees(sources)) ? sources : await selector.completed(sources, candidates);
+  return await selector.without(chosen, options.withhold);
+}
+
+class Selector {
+  readonly #all: Disclosed;
+  readonly #whole: ReadDisclosed;
+  readonly #options: DisclosedOptions;
+  /** Gaps, their erasure records, and the pointers to traces. */
+  readonly #required = new Set<Entry>();
+
+  constructor(all: Disclosed, whole: ReadDisclosed, { withEarlierWordings, pause }: SelectOptions) {
+    this.#all = all;
+    this.#whole = whole;
+    this.#options = { withEarlierWordings, isExtract: true, ...(pause && { pause }) };
+    for (const [contextId, entries] of all)
+      for (const entry of entries)
+        if (entry.erased || erasesMetadataName in entry.metadata || pointedTrace(contextId, entry))
+          this.#required.add(entry);
+  }
+
+  /** Returns the entries that may be needed. Notes and other foreign entries never are. */
+  async candidates(): Promise<Candidate[]> {
+    const { conversation, reading } = this.#whole;
+    const disclosure = disclosureOf(conversation.source);
+    const hidden = reading.withEarlierWordings
+      ? []
+      : await entriesWithWordings(this.#whole, this.#all, this.#options);
+    const withWordings = new Set(hidden.map((place) => this.#entryAt(place)));
+    const spanNames = new Map(
+      conversation.spans?.map(({ contextId, sequence, record }) => [
+        this.#entryAt({ contextId, sequence: Number(sequence) }),
+        String(record["name"]),
+      ]),
+    );
+    return conversation.members.flatMap(({ contextId, foreign, unreadable }) => {
+      const useless = new Set([...foreign, ...unreadable]);
+      const entries = this.#all.get(contextId) ?? [];
+      return entries
+        .filter((entry) => !useless.has(entry.sequence) && !this.#required.has(entry))
+        .map((entry) => {
+          const rank = (disclosure?.rankOf(entry) ?? 0) + (withWordings.has(entry) ? earlierWordingRank : 0);
+          const name = spanNames.get(entry) ?? disclosure?.subjectOf(entry) ?? "";
+          return { entry, rank, kind: `${rank} ${entry.key.replace(/:.*\d.*/s, "")} ${name}` };
+        });
+    });
+  }
+
+  /** Returns the entries that have the page's texts, each from the lowest rank that has it as often as the page. */
+  async sources(candidates: readonly Candidate[]): Promise<Set<Entry>> {
+    const wanted = Map.groupBy(statementsOf(this.#whole.reading), ({ key }) => key);
+    const ranks = [...new Set(candidates.map(({ rank }) => rank))].toSorted((a, b) => a - b);
+    const chosen = new Set<Entry>();
+    for (const limit of ranks) {
+      if (wanted.size === 0) break;
+      const read = await this.#read(
+        new Set(candidates.flatMap(({ entry, rank }) => (rank <= limit ? entry : []))),
+      );
+      if (read === undefined) continue;
+      for (const [key, found] of Map.groupBy(statementsOf(read.reading), (each) => each.key)) {
+        const own = wanted.get(key);
+        if (own === undefined || (found.length < own.length && limit !== ranks.at(-1))) continue;
+        wanted.delete(key);
+        for (const place of preferring(own, found))
+          for (const entry of this.#entriesOf(read, place)) chosen.add(entry);
+      }
+    }
+    return chosen;
+  }
+
+  async agrees(chosen: ReadonlySet<Entry>): Promise<boolean> {
+    const read = await this.#read(chosen);
+    return read !== undefined && extractDifferencesOf(this.#whole.reading, read.reading).length === 0;
+  }
+
+  /** Adds the entries that the readers need besides the sources, such as the span that names the conversation. */
+  async completed(sources: ReadonlySet<Entry>, candidates: readonly Candidate[]): Promise<Set<Entry>> {
+    let chosen = new Set(candidates.map(({ entry }) => entry));
+    if (!(await this.agrees(chosen))) throw noExtract();
+    const bytes = candidates.reduce((sum, { entry }) => sum + sizeOf(entry), 0);
+    const further = candidates.filter(({ entry }) => !sources.has(entry)).toSorted((a, b) => b.rank - a.rank);
+    const queue = halvesOf(further);
+    const attempts = Math.min(Math.max(attemptBytesMax / bytes, attemptsMin), attemptsMax);
+    // The halves of a group that is needed are tried after all larger groups.
+    for (const [attempt, group] of queue.entries()) {
+      if (attempt >= attempts) break;
+      const fewer = chosen.difference(new Set(group.map(({ entry }) => entry)));
+      if (await this.agrees(fewer)) chosen = fewer;
+      else if (group.length > 1) queue.push(...halvesOf(group));
+    }
+    return chosen;
+  }
+
+  /** Takes entries out on request. An entry whose texts would then be read differently goes too. */
+  async without(chosen: Set<Entry>, withhold: readonly Place[]): Promise<Selection> {
+    for (const place of withhold) {
+      const entry = this.#entryAt(place);
+      if (entry === undefined) throw cannotWithhold(place, "is no entry of this conversation");
+      if (this.#required.has(entry))
+        throw cannotWithhold(
+          place,
+          "is erased, records an erasure or points to a trace, which every extract shows",
+        );
+      chosen.delete(entry);
+    }
+    const keys = new Set(statementsOf(this.#whole.reading).map(({ key }) => key));
+    for (let attempt = 0; attempt < attemptsMin; attempt += 1) {
+      const read = await this.#read(chosen);
+      if (read === undefined) break;
+      const strange = statementsOf(read.reading).filter(({ key, isStock }) => !isStock && !keys.has(key));
+      for (const place of strange) for (const entry of this.#entriesOf(read, place)) chosen.delete(entry);
+      if (strange.length > 0) continue;
+      const disclosed = this.#disclosed(chosen);
+      const reading = {
+        ...relocated(this.#whole.reading, read.reading),
+        members: this.#membersOf(disclosed, read),
+      };
+      if (extractDifferencesOf(reading, read.reading).length > 0) break;
+      return { disclosed, reading, sourcesOf: read.sourcesOf };
+    }
+    throw withhold[0] === undefined
+      ? noExtract()
+      : cannotWithhold(withhold[0], "is needed to read the other entries");
+  }
+
+  #read(chosen: ReadonlySet<Entry>): Promise<ReadDisclosed | undefined> {
+    const disclosed = this.#disclosed(chosen);
+    const [id = ""] = this.#all.keys();
+    return disclosed.has(id) ? readDisclosed(disclosed, this.#options) : Promise.resolve(undefined);
+  }
+
+  #disclosed(chosen: ReadonlySet<Entry>): Disclosed {
+    return new Map(
+      this.#whole.reading.members.flatMap(({ contextId }) => {
+        const all = this.#all.get(contextId) ?? [];
+        const entries = all.filter((entry) => chosen.has(entry) || this.#required.has(entry));
+        return entries.length === 0 ? [] : [[contextId, entries] as const];
+      }),
+    );
+  }
+
+  /** The ids of other conversations are named only where disclosed spans name them. */
+  #membersOf(disclosed: Disclosed, read: ReadDisclosed): Reading["members"] {
+    const sharers = new Map(read.reading.members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
+    const { members } = this.#whole.reading;
+    // The page must still say that there are records which the operator cannot read either.
+    const omitted = members.reduce(
+      (sum, each) => sum + (disclosed.has(each.contextId) ? 0 : each.unreadable),
+      0,
+    );
+    return members
+      .filter(({ contextId }) => disclosed.has(contextId))
+      .map((member, at) => ({
+        ...member,
+        sharedWith: sharers.get(member.contextId) ?? [],
+        unreadable: member.unreadable + (at === 0 ? omitted : 0),
+      }));
+  }
+
+  #entriesOf({ sourcesOf }: ReadDisclosed, place: Place): Entry[] {
+    return sourcesOf(place).flatMap((sequence) => this.#entryAt({ ...place, sequence }) ?? []);
+  }
+
+  #entryAt({ contextId, sequence }: Place): Entry | undefined {
+    return this.#all.get(contextId)?.[sequence - 1];
+  }
+}
+
+/** Returns as many of `found` as `own` has, first those at the same places. */
+function preferring(own: readonly Statement[], found: readonly Statement[]): Statement[] {
+  const places = new Set(own.map(placeText));
+  const isOwn = (statement: Statement): number => Number(places.has(placeText(statement)));
+  return found.toSorted((a, b) => isOwn(b) - isOwn(a)).slice(0, own.length);
+}
+
+/** Splits between kinds, as long as there are several. */
+function halvesOf(group: readonly Candidate[]): Candidate[][] {
+  const kinds = [...Map.groupBy(group, ({ kind }) => kind).values()];
+  const units = kinds.length > 1 ? kinds : group.map((candidate) => [candidate]);
+  const middle = Math.ceil(units.length / 2);
+  return [units.slice(0, middle).flat(), units.slice(middle).flat()].filter(({ length }) => length > 0);
+}
+
+function noExtract(): LedgerError {
+  return refused("EVIDENCE_MISMATCH", "no part of the entries gives the messages of this conversation", {
+    field: "extract",
+    remedy: "make a complete file, without --extract",
+  });
+}
+
+function cannotWithhold(place: Place, fault: string): LedgerError {
+  const value = placeText(place);
+  return refused("PARAMETER_INVALID", `${JSON.stringify(value)} cannot be withheld: it ${fault}`, {
+    field: "withhold",
+    value,
+    remedy: "name an entry that prove lists for this conversation",
+  });
+}

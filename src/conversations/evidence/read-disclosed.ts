@@ -1,0 +1,110 @@
+/**
+ * Reads a conversation with today's readers, from the entries of a file and from nothing else.
+ *
+ * @module
+ */
+
+import { firstIndexWhere } from "../../core/bisect.ts";
+import { compareCodePoints } from "../../core/entry.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { Conversation, ConversationPort, PlacedMessage } from "../conversation.ts";
+import { readTrace } from "../members.ts";
+import { readConversation, type ReadOptions } from "../read-conversation.ts";
+import { transcriptItems, type TranscriptItem, wireMessage } from "../transcript.ts";
+import type { Disclosed } from "./open.ts";
+import {
+  type Place,
+  placeText,
+  type Reading,
+  type ReadingMessage,
+  readingMessageOf,
+  readingOf,
+} from "./reading.ts";
+
+export interface DisclosedOptions extends Pick<ReadOptions, "isExtract" | "pause"> {
+  readonly withEarlierWordings?: boolean | undefined;
+}
+
+export interface ReadDisclosed {
+  readonly conversation: Conversation;
+  readonly reading: Reading;
+  /** The earlier wordings of rewritten messages, whether the reading shows them or not. */
+  readonly earlier: readonly ReadingMessage[];
+  /** Returns the sequences, ascending, of all entries that the messages at a place are read from. */
+  readonly sourcesOf: (place: Place) => number[];
+}
+
+/** Returns undefined unless the first context is the main one of a conversation. */
+export async function readDisclosed(
+  disclosed: Disclosed,
+  { withEarlierWordings = false, ...options }: DisclosedOptions = {},
+): Promise<ReadDisclosed | undefined> {
+  const [id = ""] = disclosed.keys();
+  const missing = new Set<string>();
+  const port = portOver(disclosed, missing);
+  const conversation = await readConversation(port, id, options);
+  if (conversation === undefined) return undefined;
+  // For a reader who lacks its conversation, a trace is one of its own.
+  if (tracePrefixOf(id) !== undefined)
+    for (const named of (await readTrace(port, id)).conversations) missing.add(named);
+  const messages: ReadingMessage[] = [];
+  const earlier: ReadingMessage[] = [];
+  for (const item of await transcriptItems(port, conversation)) {
+    await options.pause?.();
+    const wordings = earlierWordingsOf(item);
+    for (const wording of wordings) {
+      earlier.push(wording);
+      if (withEarlierWordings) messages.push(wording);
+    }
+    messages.push(readingMessageOf(item.message, wordings.length > 0 ? ["rewritten"] : []));
+  }
+  const members = conversation.members.filter(({ contextId }) => disclosed.has(contextId));
+  const reading = readingOf(
+    { ...conversation, members },
+    { messages, missing: [...missing], withEarlierWordings },
+  );
+  return { conversation, reading, earlier, sourcesOf: sourcesIn(conversation) };
+}
+
+/** Also those of the results that stand beside the message's calls. */
+function earlierWordingsOf({ turn }: TranscriptItem): ReadingMessage[] {
+  if (turn === undefined) return [];
+  const messages = new Set([turn.message, ...Array.from(turn.answers.values(), ({ message }) => message)]);
+  return ([...messages] as PlacedMessage[]).flatMap(({ contextId, earlier = [] }) =>
+    earlier.map((stored) => {
+      const message = { ...stored, contextId };
+      const wire = wireMessage({ key: "", message, parts: stored.parts, answers: new Map() });
+      return readingMessageOf(wire, ["earlier"]);
+    }),
+  );
+}
+
+function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {
+  const sources = new Map<string, Set<number>>();
+  for (const message of messages)
+    for (const { sequence, alsoIn = [] } of [message, ...(message.earlier ?? [])]) {
+      if (alsoIn.length === 0) continue;
+      const key = placeText({ contextId: message.contextId, sequence: Number(sequence) });
+      const known = sources.get(key) ?? new Set([Number(sequence)]);
+      for (const other of alsoIn) known.add(Number(other));
+      sources.set(key, known);
+    }
+  return (place) => [...(sources.get(placeText(place)) ?? [place.sequence])].toSorted((a, b) => a - b);
+}
+
+function portOver(contexts: Disclosed, missing: Set<string>): ConversationPort {
+  const [main = ""] = contexts.keys();
+  const ids = [...contexts.keys()].toSorted(compareCodePoints);
+  return {
+    async *entries(contextId, after, isProbe = false) {
+      // The id of a subagent names its session.
+      const isNamed = !isProbe || main.startsWith(`${contextId}/`);
+      if (isNamed && !contexts.has(contextId)) missing.add(contextId);
+      const entries = contexts.get(contextId) ?? [];
+      yield* entries.slice(firstIndexWhere(entries.length, (at) => (entries[at]?.sequence ?? 0n) > after));
+    },
+    async *contexts(prefix) {
+      yield* ids.filter((id) => id.startsWith(prefix));
+    },
+  };
+}

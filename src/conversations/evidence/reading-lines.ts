@@ -1,0 +1,180 @@
+/**
+ * A reading as the lines of JSON in a file: one for the conversation, then one for each message. docs/evidence-format.md describes them.
+ *
+ * @module
+ */
+
+import { unicodeEscape } from "../../core/utf8.ts";
+import type { Citation, Quote } from "./citation.ts";
+import { checkFileLimit } from "./file.ts";
+import type { Place, Reading, ReadingMessage, ReadingPart, Withholding } from "./reading.ts";
+import { parsedJson, type Step } from "./values.ts";
+
+export interface VersionedReading {
+  /** The `pageVersion` of the program that made it. */
+  readonly version: number;
+  readonly reading: Reading<Citation>;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Bounds the memory of a verifier, with the bound on the values of one line. */
+const linesMax = 1_000_000;
+
+export function formatReading({ version, reading }: VersionedReading): string {
+  const { messages, ...head } = reading;
+  const numbers = new Map(reading.members.map(({ contextId }, at) => [contextId, at + 1]));
+  const place = ({ contextId, sequence }: Place): number[] => [numbers.get(contextId) ?? 0, sequence];
+  const quote = (each: Quote): Step[] => [...place(each), ...each.path];
+  const citation = (text: Citation): object => {
+    if ("words" in text) return { words: text.words };
+    if ("quotes" in text) return { quotes: text.quotes.map(quote), between: text.between || undefined };
+    if ("file" in text) return { file: quote(text.file), mediaType: text.mediaType };
+    return { excerpt: quote(text.excerpt), range: text.range };
+  };
+  const part = ({ kind, name, failed, text, result }: ReadingPart<Citation>): object => ({
+    kind,
+    name: name || undefined,
+    failed: failed || undefined,
+    ...citation(text),
+    result: typeof result === "object" ? { at: place(result), ...citation(result.text) } : result,
+  });
+  const message = (each: ReadingMessage<Citation>): object => ({
+    at: place(each),
+    role: each.role,
+    agent: each.agent || undefined,
+    model: each.model || undefined,
+    time: each.timeS || undefined,
+    marks: each.marks.length > 0 ? each.marks : undefined,
+    parts: each.parts.map(part),
+  });
+  const text = [{ page: version, ...headOf(head) }, ...messages.map(message)].map(lineOf).join("");
+  checkFileLimit("bytes", text.length);
+  return text;
+}
+
+/** Returns undefined unless `text` is exactly what {@link formatReading} writes. */
+export function parseReading(text: string): VersionedReading | undefined {
+  const [first = "", ...lines] = text.slice(0, -1).split("\n", linesMax);
+  const fields = objectOf(parsedJson(first));
+  const head = headOf(fields);
+  const place = ([number, sequence]: readonly unknown[]): Place => ({
+    contextId: head.members[countOf(number) - 1]?.contextId ?? "",
+    sequence: countOf(sequence),
+  });
+  const quote = (value: unknown): Quote => ({
+    ...place(listOf(value)),
+    path: listOf(value).slice(2).map(stepOf),
+  });
+  const citation = ({ words, quotes, between, file, mediaType, excerpt, range }: Fields): Citation => {
+    if (quotes !== undefined) return { quotes: listOf(quotes).map(quote), between: stringOf(between) };
+    if (file !== undefined) return { file: quote(file), mediaType: stringOf(mediaType) };
+    return excerpt === undefined
+      ? { words: stringOf(words) }
+      : { excerpt: quote(excerpt), range: pairOf(range) };
+  };
+  const result = (value: Fields): Place & { text: Citation } => ({
+    ...place(listOf(value["at"])),
+    text: citation(value),
+  });
+  const part = (each: Fields): ReadingPart<Citation> => ({
+    kind: stringOf(each["kind"]),
+    name: stringOf(each["name"]),
+    failed: each["failed"] === true,
+    text: citation(each),
+    result:
+      each["result"] === "withheld"
+        ? "withheld"
+        : each["result"]
+          ? result(objectOf(each["result"]))
+          : undefined,
+  });
+  const messages: ReadingMessage<Citation>[] = [];
+  for (const line of lines) {
+    const { at, role, agent, model, time, marks, parts } = objectOf(parsedJson(line));
+    const own = place(listOf(at));
+    if (own.contextId === "") return undefined;
+    messages.push({
+      ...own,
+      role: stringOf(role),
+      agent: stringOf(agent),
+      model: stringOf(model),
+      timeS: countOf(time),
+      marks: listOf(marks).map(stringOf),
+      parts: listOf(parts).map(objectOf).map(part),
+    });
+  }
+  const parsed = { version: countOf(fields["page"]), reading: { ...head, messages } };
+  return formatReading(parsed) === text ? parsed : undefined;
+}
+
+/** Only ASCII, which survives any encoding, and no `<`, which could end the block. */
+function lineOf(value: object): string {
+  return `${JSON.stringify(value).replaceAll(/[^ -;=-~]/g, unicodeEscape)}\n`;
+}
+
+/** Takes the known members, in the order of the line. */
+function headOf({
+  user,
+  lacksBeginning,
+  withEarlierWordings,
+  members,
+  missing,
+  extract,
+}: Fields): Omit<Reading, "messages"> {
+  return {
+    user: stringOf(user),
+    lacksBeginning: lacksBeginning === true,
+    withEarlierWordings: withEarlierWordings === true,
+    members: listOf(members)
+      .map(objectOf)
+      .map(({ contextId, role, sharedWith, unreadable }) => ({
+        contextId: stringOf(contextId),
+        role: stringOf(role),
+        sharedWith: listOf(sharedWith).map(stringOf),
+        unreadable: countOf(unreadable),
+      })),
+    missing: listOf(missing).map(stringOf),
+    extract: extract === undefined ? undefined : withholdingOf(objectOf(extract)),
+  };
+}
+
+function withholdingOf({ trees, omittedContexts, omittedEntries }: Fields): Withholding {
+  return {
+    trees: listOf(trees)
+      .map(objectOf)
+      .map(({ size, root, withheld }) => ({
+        size: countOf(size),
+        root: stringOf(root),
+        withheld: listOf(withheld).map(pairOf),
+      })),
+    omittedContexts: countOf(omittedContexts),
+    omittedEntries: countOf(omittedEntries),
+  };
+}
+
+// A value of another type becomes an empty one, and so is not written again as it was.
+
+function objectOf(value: unknown): Fields {
+  return Object(value) as Fields;
+}
+
+function listOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+function stringOf(value: unknown): string {
+  return typeof value === "string" ? value : "";
+}
+
+function countOf(value: unknown): number {
+  return typeof value === "number" && Number.isSafeInteger(value) && value > 0 ? value : 0;
+}
+
+function pairOf(value: unknown): [number, number] {
+  return [countOf(listOf(value)[0]), countOf(listOf(value)[1])];
+}
+
+function stepOf(value: unknown): Step {
+  return value === null || typeof value === "string" ? value : countOf(value);
+}

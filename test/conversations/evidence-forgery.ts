@@ -1,0 +1,52 @@
+/**
+ * Edits evidence as a forger would who has this program: the page is drawn again, so that it fits the edited reading.
+ *
+ * @module
+ */
+
+import { verifyContexts } from "../../src/client/chain.ts";
+import type { ProvenEvidence } from "../../src/client/evidence.ts";
+import { type Citation, resolveCitations } from "../../src/conversations/evidence/citation.ts";
+import { formatConversationFile, parseConversationFile } from "../../src/conversations/evidence/file.ts";
+import { disclosedOf, openContexts } from "../../src/conversations/evidence/open.ts";
+import { pageOf } from "../../src/conversations/evidence/page.ts";
+import { formatReading, parseReading } from "../../src/conversations/evidence/reading-lines.ts";
+import type { Reading, ReadingMessage } from "../../src/conversations/evidence/reading.ts";
+import { loadHasher } from "../../src/hash/load-hasher.ts";
+
+export type CitedMessage = ReadingMessage<Citation>;
+
+export function citedReadingIn(text: string): Reading<Citation> {
+  const parsed = parseReading(parseConversationFile(text).reading ?? "");
+  if (parsed === undefined) throw new Error("the file has no reading");
+  return parsed.reading;
+}
+
+/** The page stays as it is if a citation of the edited reading leads nowhere. */
+export async function withReading(
+  text: string,
+  key: string,
+  edit: (reading: Reading<Citation>) => Reading<Citation>,
+): Promise<string> {
+  const hasher = await loadHasher();
+  const file = parseConversationFile(text);
+  const texts = file.contexts.map(({ evidence }) => evidence);
+  const evidence = await verifyContexts(texts, { keys: [key], hasher });
+  const signed = file.contexts.map((context, at) => ({ ...context, proven: evidence[at] as ProvenEvidence }));
+  const contexts = openContexts(signed, hasher);
+  const cited = edit(citedReadingIn(text));
+  const reading = resolveCitations(cited, disclosedOf(contexts));
+  return formatConversationFile({
+    ...file,
+    page: reading === undefined ? file.page : pageOf({ reading, contexts }),
+    reading: formatReading({ version: file.version, reading: cited }),
+  });
+}
+
+export function withMessages(
+  text: string,
+  key: string,
+  edit: (messages: readonly CitedMessage[]) => readonly CitedMessage[],
+): Promise<string> {
+  return withReading(text, key, (reading) => ({ ...reading, messages: edit(reading.messages) }));
+}

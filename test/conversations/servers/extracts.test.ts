@@ -1,0 +1,255 @@
+/** Extracts, and the names of all that a file holds beyond its page. */
+
+import { afterAll, describe, expect, test } from "bun:test";
+import { createLedgerClient } from "../../../src/client/ledger-client.ts";
+import { parseConversationFile } from "../../../src/conversations/evidence/file.ts";
+import { proveConversation } from "../../../src/conversations/evidence/make.ts";
+import { isQuotation, textsOf } from "../../../src/conversations/evidence/reading.ts";
+import { verifyConversation } from "../../../src/conversations/evidence/verify.ts";
+import { loadHasher } from "../../../src/hash/load-hasher.ts";
+import { send, spanIdOf } from "../../console/recorded-traces.ts";
+import { startInProcessServer } from "../../support/in-process-server.ts";
+import { cli, verify } from "../evidence-data.ts";
+import { citedReadingIn } from "../evidence-forgery.ts";
+import { allSamples, storeSample } from "../evidence-samples.ts";
+
+const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url), {
+  logIntervalMs: "100",
+});
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+const hasher = await loadHasher();
+const key = await server.server.logKey();
+const prove = (id: string, ...flags: string[]) =>
+  cli(["prove", "--conversation", id, "--url", url, ...flags]);
+const check = (file: string, ...flags: string[]) => verify(file, "--key", key, ...flags);
+const say = (id: string, role: string, content: unknown, more: object = {}) =>
+  client.append(id, "message", { role, content, ...more });
+const samples = await allSamples();
+await Promise.all(Array.from(samples.values(), (sample) => storeSample(url, sample)));
+
+/** Returns the page, and the bytes of every record, payload and proof. */
+function contentsOf(file: string): string {
+  const fields = file.slice(file.indexOf('id="evidence"')).match(/(?<= )[\w+/]{8,}=*(?=\s)/g) ?? [];
+  const decoded = fields.map((field) => Buffer.from(field, "base64").toString("latin1"));
+  const records = decoded.flatMap((text) => /^extra (\S+)/m.exec(text)?.[1] ?? []);
+  return [
+    file,
+    ...decoded,
+    ...records.map((record) => Buffer.from(record, "base64").toString("latin1")),
+  ].join("\n");
+}
+
+async function sendTurn(
+  prefix: string,
+  number: number,
+  attributes: object,
+  more: object[] = [],
+): Promise<void> {
+  const messages = (role: string, content: string): string =>
+    JSON.stringify([{ role, parts: [{ type: "text", content }] }]);
+  const traceId = number.toString(16).padStart(32, "0");
+  const resource = { attributes: { "service.name": "shop" } };
+  const root = { traceId, spanId: spanIdOf(1), name: "turn", resource, attributes: { "session.id": "7" } };
+  const call = {
+    ...root,
+    spanId: spanIdOf(2),
+    parentSpanId: root.spanId,
+    name: "chat",
+    startTimeUnixNano: String(number * 1e9),
+    attributes: {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.input.messages": messages("user", `Question ${number}`),
+      "gen_ai.output.messages": messages("assistant", `Answer ${number}`),
+      ...attributes,
+    },
+  };
+  await send(url, [root, call, ...more.map((span) => ({ ...root, ...span }))], prefix);
+}
+
+test.each([...samples.keys()])(
+  "%s: each text is cited, and the extract has the same messages",
+  async (id) => {
+    const whole = await proveConversation(client, id, { hasher });
+    const extract = await proveConversation(client, id, { hasher, extract: true });
+    const uncited = [...textsOf(citedReadingIn(whole.text).messages)].filter(
+      ({ kind, text }) => "words" in text && isQuotation({ kind, text: text.words }),
+    );
+    expect(uncited).toEqual([]);
+    const withoutPlaces = (name: string, value: unknown): unknown =>
+      /^(?:contextId|sequence)$/.test(name) ? undefined : value;
+    expect(JSON.stringify(extract.reading.messages, withoutPlaces)).toBe(
+      JSON.stringify(whole.reading.messages, withoutPlaces),
+    );
+    expect(extract.reading.user).toBe(whole.reading.user);
+    for (const { text } of [whole, extract])
+      expect(await verifyConversation(text, { keys: [key], hasher })).toMatchObject({
+        page: "same",
+        differences: [],
+      });
+    const keys = extract.contexts.flatMap(({ entries }) => entries.map((entry) => entry.key));
+    expect(keys.filter((each) => each.startsWith("checkpoint:"))).toEqual([]);
+  },
+);
+
+describe("a note", async () => {
+  await say("claim", "user", "Your van dented my gate");
+  await say("claim", "assistant", "A colleague will look into it");
+  await client.append("claim", "notes", "Offer half at first");
+
+  test("is named with its key and its place, and without its text", async () => {
+    const { out, err } = await prove("claim");
+    expect(contentsOf(out)).toContain("Offer half");
+    expect(err).toContain('notes and other entries that are no messages, by key: "notes" (claim@3)');
+    expect(err).not.toContain("Offer half");
+  });
+
+  test("is not in an extract, and neither is its record, although it is the newest entry", async () => {
+    const { out, err } = await prove("claim", "--extract");
+    expect(contentsOf(out)).not.toMatch(/Offer half|notes/);
+    expect(err).toContain("beyond its page, this file holds only ids, times, types and counts");
+    const sentence =
+      "1 of 3 records is withheld. That they hold no further message is the operator&#39;s signed word.";
+    expect(parseConversationFile(out).page.replaceAll("'", "&#39;")).toContain(sentence);
+    const { code, out: report } = await check(out);
+    expect({ code, report }).toEqual({ code: 0, report: expect.stringMatching(/^Verified extract\. /) });
+    expect(report).toMatch(
+      /1 of 3 records is withheld[^]*does not prove\n- that the withheld records hold no further message/,
+    );
+  });
+
+  test("does not keep an extract from being verified with the key of its context", async () => {
+    const own = (await cli(["key", "claim", "--url", url])).out.trim();
+    expect((await verify((await prove("claim", "--extract")).out, "--key", own)).code).toBe(0);
+  });
+});
+
+test("fields are named, also in JSON within strings, but not names that may be values", async () => {
+  const crm = { "someone@example.org": "gold", "4711000815": "silver", risk: 0.9 };
+  await say("fields", "user", "Hello", { crm, config: JSON.stringify({ courier_api_key: "sk-0123" }) });
+  const { err } = await prove("fields");
+  expect(err).toContain("fields that may be secrets: config.courier_api_key (fields@1)\n");
+  expect(err).toContain("fields: crm.*, crm.risk\n");
+  expect(err).not.toMatch(/sk-0123|example\.org|4711|gold/);
+});
+
+describe("--withhold", () => {
+  test("leaves a marked gap, and the verdict Incomplete", async () => {
+    await say("gap", "user", "Hello");
+    await say("gap", "assistant", "Welcome back", { api_key: "sk-0123" });
+    await say("gap", "user", "Goodbye");
+    expect((await prove("gap", "--extract")).err).toContain("fields that may be secrets: api_key (gap@2)");
+    const { out, err } = await prove("gap", "--extract", "--withhold", "gap@2");
+    expect(contentsOf(out)).not.toMatch(/sk-0123|Welcome/);
+    expect(err).toContain("incomplete: --withhold leaves a gap in 1 message");
+    expect(out).toContain("Signed, but incomplete.");
+    expect(await check(out)).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(
+        /^Incomplete\. [^]*Hello[^]*2\. Assistant.*\nWithheld at the request[^]*Goodbye/,
+      ),
+    });
+    expect((await check(out, "--accept-incomplete")).code).toBe(0);
+  });
+
+  test("of a result keeps its call, and of a call keeps its result", async () => {
+    const call = { id: "1", type: "function", function: { name: "refund", arguments: '{"eur":240}' } };
+    await say("tool", "user", "Refund it");
+    await say("tool", "assistant", null, { tool_calls: [call] });
+    await say("tool", "tool", "refunded", { tool_call_id: "1" });
+    const report = async (place: string): Promise<string> =>
+      (await check((await prove("tool", "--extract", "--withhold", place)).out)).out;
+    expect(await report("tool@3")).toMatch(
+      /^Incomplete[^]*"eur":240}\nThe result is withheld(?![^]*refunded)/,
+    );
+    expect(await report("tool@2")).toMatch(/^Incomplete(?![^]*"eur")[^]*Withheld at[^]*\| refunded/);
+  });
+
+  test("of a span leaves the other turns", async () => {
+    await sendTurn("spans/", 1, { "app.api_key": "sk-0123" });
+    await sendTurn("spans/", 2, {});
+    const place = /app\.api_key \((\S+)\)/.exec((await prove("spans/shop/7", "--extract")).err)?.[1] ?? "";
+    const { out } = await prove("spans/shop/7", "--extract", "--withhold", place);
+    expect(contentsOf(out)).not.toMatch(/sk-0123|Question 1/);
+    expect((await check(out)).out).toMatch(/^Incomplete[^]*Withheld at[^]*Question 2[^]*Answer 2/);
+  });
+
+  test.each([
+    [["--withhold", "claim@1"], 2, "belongs to --extract"],
+    [["--extract", "--withhold", "claim"], 2, "write CTX@SEQ"],
+    [["--extract", "--withhold", "claim@9"], 1, "is no entry of this conversation"],
+    [["--extract", "--withhold", "gap@1"], 1, "is no entry of this conversation"],
+  ])("%p is refused", async (flags, code, message) => {
+    expect(await prove("claim", ...flags)).toEqual({ code, out: "", err: expect.stringContaining(message) });
+  });
+});
+
+test("an extract of traces has the spans that name the conversation, and no others besides its messages", async () => {
+  const lookup = { spanId: spanIdOf(3), name: "SELECT", attributes: { "db.statement": "the secret query" } };
+  for (const number of [1, 2, 3]) await sendTurn("named/", number, {}, [lookup]);
+  const { out } = await prove("named/shop/7", "--extract");
+  expect(contentsOf(out)).not.toContain("secret query");
+  expect(await check(out)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/3 of 12 records are withheld[^]*Answer 3/),
+  });
+});
+
+test("an extract shows an erased entry as a gap", async () => {
+  for (const text of ["One", "Two", "Three"]) await say("erased", "user", text);
+  await client.erase("erased", 2, { reason: "asked for" });
+  const { code, out } = await check((await prove("erased", "--extract")).out);
+  expect({ code, out }).toEqual({
+    code: 0,
+    out: expect.stringMatching(/One\n\nErased\n[^]*asked for[^]*Three/),
+  });
+});
+
+test("a value that is split into parts is cited, and disclosed with its parts", async () => {
+  const content = "word ".repeat(900_000);
+  await say("large", "user", "Hello");
+  await client.put("large", "message", { role: "assistant", content });
+  await client.put("large", "notes", "secret ".repeat(700_000));
+  const { text, reading } = await proveConversation(client, "large", { hasher, extract: true });
+  expect(reading.messages[1]?.parts[0]?.text === content).toBe(true);
+  expect(citedReadingIn(text).messages[1]?.parts[0]?.text).toHaveProperty("quotes");
+  expect(reading.extract?.trees[0]?.withheld).toEqual([[8, 13]]);
+});
+
+describe("the server", () => {
+  const last = (contextId: string, sequence: number) => ({ contextId, sequence: BigInt(sequence) });
+
+  test("does not let a client cut the messages of a trace off", async () => {
+    await sendTurn("cut/", 1, {});
+    await sendTurn("cut/", 2, {});
+    const [first = "", second = ""] = [1, 2].map(
+      (number) => `cut/traces/${String(number).padStart(32, "0")}`,
+    );
+    const missingOf = async (...others: ReturnType<typeof last>[]): Promise<unknown> => {
+      const lastEntries = [last("cut/shop/7", 2), last(first, 2), ...others];
+      const { reading } = await client.sealExtract({ contextId: "cut/shop/7", lastEntries });
+      return (JSON.parse(reading.split("\n", 1)[0] ?? "") as { missing: unknown }).missing;
+    };
+    expect(await missingOf(last(second, 2))).toEqual([]);
+    expect(await missingOf(last(second, 1))).toEqual([second]);
+    expect(await missingOf()).toEqual([second]);
+  });
+
+  test.each([
+    [0, "no entry that the context"],
+    [9, "no entry that the context"],
+    [2 ** 40, "at most 100000 entries"],
+  ])("refuses a last entry %d", async (sequence, message) => {
+    const lastEntries = [last("claim", sequence)];
+    await expect(client.sealExtract({ contextId: "claim", lastEntries })).rejects.toThrow(message);
+  });
+
+  test("refuses entries that were erased after they were signed", async () => {
+    for (const text of ["One", "Two"]) await say("late", "user", text);
+    await client.erase("late", 1);
+    await expect(client.sealExtract({ contextId: "late", lastEntries: [last("late", 2)] })).rejects.toThrow(
+      "was erased after",
+    );
+  });
+});
