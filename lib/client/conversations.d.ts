@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Message } from "@bufbuild/protobuf";
+import type { Message, MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
 import type { SendCall } from "./integrity-calls.js";
@@ -47,11 +47,15 @@ export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
+export type ExtractRequest = MessageInitShape<typeof wire.SealExtractRequestSchema>;
+export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | "verifierKeys">;
 export interface ConversationCalls {
     /** Returns a page of conversations, the newest first. It is full unless it is the last. */
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+    /** Has the server select and seal an extract, as `prove --extract` does. Throws UNIMPLEMENTED up to version 0.4.0. */
+    sealExtract(request: ExtractRequest, options?: Pick<ConversationsOptions, "signal">): Promise<SealedExtract>;
 }
 export declare function conversationCalls(service: Client<typeof wire.ConversationService>, call: SendCall): ConversationCalls;
 export declare function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript;

@@ -40,6 +40,12 @@ export function conversationCalls(service, call) {
                 responses.push(response);
             return readableTranscript(responses);
         }).catch(explain),
+        sealExtract: (request, { signal } = {}) => call(signal, async (how) => {
+            let sealed = { reading: "", seal: "", verifierKeys: [] };
+            for await (const { reading, seal, verifierKeys } of service.sealExtract(request, how))
+                sealed = { reading: sealed.reading + reading, seal, verifierKeys };
+            return sealed;
+        }).catch(explainNoExtracts),
     };
 }
 export function readableTranscript(responses) {
@@ -70,3 +76,4 @@ function readableField(name, value) {
     return name.endsWith("Tokens") ? Number(value) : value;
 }
 const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");
+const explainNoExtracts = explainUnimplemented("the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file");

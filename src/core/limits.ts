@@ -441,6 +441,8 @@ export const limits = {
   readyzMembersMax: 64,
   gossipKeyFileBytesMax: 64 * KiB,
 
+  /** Values of one filter. */
+  filterValuesMax: 64,
   /** Hits of one page of a search, and entries on each side of a hit. */
   searchHitsDefault: 10,
   searchHitsMax: 100,

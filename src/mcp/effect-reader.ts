@@ -10,7 +10,6 @@ import { type Cause, causesOf, referenceText } from "../core/causes.ts";
 import { correctedCauses, isRetirement } from "../core/corrections.ts";
 import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
-import { filterLimits } from "../search/documents/check-selection.ts";
 import { refOf } from "./refs.ts";
 import type { Call } from "./tool.ts";
 
@@ -47,7 +46,7 @@ type Scope = Pick<SearchOptions, "context" | "prefix">;
 
 export const beginningBytes = 1000;
 /** A filter may have a value for each cause, and one more. */
-const batchSize = filterLimits.valuesMax - 1;
+const batchSize = limits.filterValuesMax - 1;
 const pagesMax = 10;
 export const cutText = "an entry has too many corrections or effects to follow, and may have a later version";
 

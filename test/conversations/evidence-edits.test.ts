@@ -211,7 +211,7 @@ test("a changed reading is refused, or nothing of it is passed over", () => {
   const readings = ids
     .flatMap((id) => [complete[id], extracts[id]])
     .map((file) => citedReadingIn(file ?? ""));
-  const pieces = fc.oneof(fc.constantFrom(...'"\\,:[]{}<\n0-', "null", "true"), anyCodePoint);
+  const pieces = fc.oneof(fc.constantFrom(...'"\\,:[]{}<\n0-'.split(""), "null", "true"), anyCodePoint);
   fc.assert(
     fc.property(
       fc.constantFrom(...readings),

@@ -1,4 +1,4 @@
-"""What the evidence of a real thread gives away: the application's config, its state, and words that it has redacted."""
+"""What the evidence of a real thread gives away: the config, the state, and redacted words."""
 
 from __future__ import annotations
 

@@ -137,7 +137,9 @@ function shownValuesOf({
     for (const name of [agent, model, ...parts.map((part) => part.name)]) shown.add(name);
   for (const { text } of textsOf(reading.messages)) {
     shown.add(text);
-    walk(embeddedIn(text), (value) => void (isContainer(value) || shown.add(valueText(value))));
+    walk(embeddedIn(text), (value) => {
+      if (!isContainer(value)) shown.add(valueText(value));
+    });
   }
   // The chunks of a stream. A picture's contents are shown too, or the page says that the file has them.
   const keyOf = (place: Place, path: readonly Step[]): string =>

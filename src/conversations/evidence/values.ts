@@ -120,10 +120,11 @@ export function finderOf(
   texts: ReadonlySet<string>,
 ): (root: unknown, onFound: (text: string, path: readonly Step[]) => void) => void {
   const weights = new Set(Array.from(texts, (text) => walk(embeddedIn(text), () => {})));
-  return (root, onFound) =>
-    void walk(root, (value, path, weight) => {
+  return (root, onFound) => {
+    walk(root, (value, path, weight) => {
       if (isContainer(value) && !weights.has(weight)) return;
       const text = valueText(value);
       if (texts.has(text)) onFound(text, path);
     });
+  };
 }

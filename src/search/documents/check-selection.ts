@@ -1,4 +1,5 @@
 import { type LedgerError, quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { readCause } from "../../json-lines/line-causes.ts";
 import type { Selection } from "../selection.ts";
@@ -8,7 +9,11 @@ import { canonicalNumber } from "./numbers.ts";
 import { spanFieldNames } from "./span-fields.ts";
 import { isStepField, stepFieldNames, stepValues } from "./step-fields.ts";
 
-export const filterLimits = { filtersMax: 16, valuesMax: 64, valueLengthMax: 4096 } as const;
+export const filterLimits = {
+  filtersMax: 16,
+  valuesMax: limits.filterValuesMax,
+  valueLengthMax: 4096,
+} as const;
 
 /** Throws LedgerError if a selection is past a limit, or names a field that no entry can have. */
 export function checkSelection({ text, filters, timeField }: Selection): void {

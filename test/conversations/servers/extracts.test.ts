@@ -1,6 +1,6 @@
 /** Extracts, and the names of all that a file holds beyond its page. */
 
-import { afterAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
 import { parseConversationFile } from "../../../src/conversations/evidence/file.ts";
 import { proveConversation } from "../../../src/conversations/evidence/make.ts";
@@ -93,11 +93,13 @@ test.each([...samples.keys()])(
   },
 );
 
-describe("a note", async () => {
+beforeAll(async () => {
   await say("claim", "user", "Your van dented my gate");
   await say("claim", "assistant", "A colleague will look into it");
   await client.append("claim", "notes", "Offer half at first");
+});
 
+describe("a note", () => {
   test("is named with its key and its place, and without its text", async () => {
     const { out, err } = await prove("claim");
     expect(contentsOf(out)).toContain("Offer half");

@@ -231,6 +231,86 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
  */
 export declare const ReadConversationResponseSchema: GenMessage<ReadConversationResponse>;
 /**
+ * @generated from message converge.ledger.v1.SealExtractRequest
+ */
+export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"> & {
+    /**
+     * The main context of the conversation.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * The last signed entry of each context of the conversation, also of the main one. Later entries are not read.
+     *
+     * @generated from field: repeated converge.ledger.v1.ExtractEntry last_entries = 2;
+     */
+    lastEntries: ExtractEntry[];
+    /**
+     * Entries to withhold even if the page needs them. A message that no other entry has becomes a marked gap.
+     *
+     * @generated from field: repeated converge.ledger.v1.ExtractEntry withhold = 3;
+     */
+    withhold: ExtractEntry[];
+    /**
+     * Show and disclose the earlier wordings of rewritten messages.
+     *
+     * @generated from field: bool with_earlier_wordings = 4;
+     */
+    withEarlierWordings: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.SealExtractRequest.
+ * Use `create(SealExtractRequestSchema)` to create a new message.
+ */
+export declare const SealExtractRequestSchema: GenMessage<SealExtractRequest>;
+/**
+ * @generated from message converge.ledger.v1.ExtractEntry
+ */
+export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+};
+/**
+ * Describes the message converge.ledger.v1.ExtractEntry.
+ * Use `create(ExtractEntrySchema)` to create a new message.
+ */
+export declare const ExtractEntrySchema: GenMessage<ExtractEntry>;
+/**
+ * @generated from message converge.ledger.v1.SealExtractResponse
+ */
+export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractResponse"> & {
+    /**
+     * The next part of the reading's text, which lists the messages and the withheld entries.
+     *
+     * @generated from field: string reading = 1;
+     */
+    reading: string;
+    /**
+     * In the last response only: a signed note with the SHA-256 of the whole reading.
+     *
+     * @generated from field: string seal = 2;
+     */
+    seal: string;
+    /**
+     * With the seal: the keys of the node that has signed it.
+     *
+     * @generated from field: repeated string verifier_keys = 3;
+     */
+    verifierKeys: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.SealExtractResponse.
+ * Use `create(SealExtractResponseSchema)` to create a new message.
+ */
+export declare const SealExtractResponseSchema: GenMessage<SealExtractResponse>;
+/**
  * A context that belongs to a conversation.
  *
  * @generated from message converge.ledger.v1.ConversationMember
@@ -392,7 +472,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  */
 export declare const ToolResultSchema: GenMessage<ToolResult>;
 /**
- * Both calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
+ * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
  *
  * @generated from service converge.ledger.v1.ConversationService
  */
@@ -416,5 +496,16 @@ export declare const ConversationService: GenService<{
         methodKind: "server_streaming";
         input: typeof ReadConversationRequestSchema;
         output: typeof ReadConversationResponseSchema;
+    };
+    /**
+     * Selects the entries that the evidence of a conversation needs for its page, and signs that the others hold no further
+     * message. Streams the reading, and then the seal. Servers up to version 0.4.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.SealExtract
+     */
+    sealExtract: {
+        methodKind: "server_streaming";
+        input: typeof SealExtractRequestSchema;
+        output: typeof SealExtractResponseSchema;
     };
 }>;
