@@ -31,7 +31,9 @@ describe("source files", () => {
   test("name the extension of the modules they import", () => {
     expect(
       paths(({ text }) =>
-        /\bfrom "\.[^"]*(?<!\.tsx?|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(text),
+        /\bfrom "\.[^"]*(?<!\.tsx?|frozen\.js|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(
+          text,
+        ),
       ),
     ).toEqual([]);
   });
