@@ -43,7 +43,7 @@ async function madeFile(id: string, attempt: Attempt & { readonly extract: boole
   const made = await proveConversation(ledger, id, { ...attempt, hasher: await pageHasher() });
   const { text, reading, contexts, missing, keys } = made;
   const { all, withheld } = entryCountsOf(made);
-  const details = beyondPageLines(made.beyondPage, namesShown);
+  const beyond = beyondPageLines(made.beyondPage, namesShown);
   const others = [...new Set(reading.members.flatMap(({ sharedWith }) => sharedWith))];
   const sentences = [
     contexts.every(({ proven }) => proven.cosigners)
@@ -51,12 +51,23 @@ async function madeFile(id: string, attempt: Attempt & { readonly extract: boole
       : unwitnessedWords,
     attempt.extract
       ? `The extract withholds ${withheld} of ${all} entries. That they hold no message is the operator's signed word.`
-      : "The file has every entry in full, also system prompts and state.",
+      : "This is the complete file: it has every entry in full, also system prompts and state.",
     "A later erasure does not reach it.",
     others.length > 0 && `It also has spans of conversations that share a trace: ${others.join(", ")}.`,
     missing.length > 0 && `It is incomplete: it lacks ${missing.join(", ")}.`,
-    `The reader needs the “key for verifiers”. Send it separately from the file: ${keys.join(" ")}`,
-    `Beyond its page, this file holds ${details.length === 0 ? "only ids, times, types and counts." : "ids, times, types and counts, and:"}`,
   ];
-  return { text, outcome: sentences.filter(Boolean).join(" "), details };
+  const details = [
+    ...beyond.map((line) => `Beyond its page, the file holds ${line}.`),
+    beyond.length === 0 && "Beyond its page, nothing was found in the file but ids, times, types and counts.",
+    beyond.length > 0 &&
+      !attempt.extract &&
+      "To leave out the entries that the page does not need, tick Extract and save again.",
+    ...made.warnings.map((warning) => `Note: ${warning}.`),
+    `The reader needs the “key for verifiers”. Send it separately from the file: ${keys.join(" ")}`,
+  ];
+  return {
+    text,
+    outcome: sentences.filter(Boolean).join(" "),
+    details: details.filter((detail) => detail !== false),
+  };
 }

@@ -94,7 +94,7 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
       const isIntact = refusalOf(verified, choices) === undefined;
       return {
         kind: "conversation",
-        report: reportOf(verified, false),
+        report: reportOf(verified, false, choices),
         isExtract: verified.reading.extract !== undefined,
         isDisputed: isIntact && isDisputed(verified),
         isAccepted: isIntact && !isDisputed(verified),

@@ -54,7 +54,7 @@ export interface ConversationCalls {
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
-    /** Has the server select and seal an extract, as `prove --extract` does. Throws UNIMPLEMENTED up to version 0.4.0. */
+    /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
     sealExtract(request: ExtractRequest, options?: Pick<ConversationsOptions, "signal">): Promise<SealedExtract>;
 }
 export declare function conversationCalls(service: Client<typeof wire.ConversationService>, call: SendCall): ConversationCalls;

@@ -1,3 +1,4 @@
+import { defined } from "../core/defined.js";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
 import { explainUnimplemented } from "./failure.js";
@@ -40,9 +41,9 @@ export function conversationCalls(service, call) {
                 responses.push(response);
             return readableTranscript(responses);
         }).catch(explain),
-        sealExtract: (request, { signal } = {}) => call(signal, async (how) => {
+        sealExtract: (request, { signal } = {}) => call(signal, async () => {
             let sealed = { reading: "", seal: "", verifierKeys: [] };
-            for await (const { reading, seal, verifierKeys } of service.sealExtract(request, how))
+            for await (const { reading, seal, verifierKeys } of service.sealExtract(request, defined({ signal })))
                 sealed = { reading: sealed.reading + reading, seal, verifierKeys };
             return sealed;
         }).catch(explainNoExtracts),

@@ -19,7 +19,7 @@ export async function conversationProof(
   options: ConversationOptions,
 ): Promise<WrittenText> {
   const made = await proveConversation(client, contextId, options);
-  const { text, reading, contexts, missing, keys, beyondPage } = made;
+  const { text, reading, contexts, missing, keys, beyondPage, warnings } = made;
   const id = contexts[0]?.contextId ?? contextId;
   const said = reading.messages.filter((message) => !isGap(message)).length;
   const { all: entries, withheld, erased } = entryCountsOf(made);
@@ -36,9 +36,20 @@ export async function conversationProof(
     ...(cosigned ? ["cosigned"] : []),
   ].join(", ");
   const counts = { messages: said, contexts: contextCount, entries, erased, withheld, withheldMessages };
-  const facts = { contextId: id, ...counts, extract, cosigned, missing, sharedWith, keys, beyondPage };
+  const facts = {
+    contextId: id,
+    ...counts,
+    extract,
+    cosigned,
+    missing,
+    sharedWith,
+    keys,
+    beyondPage,
+    warnings,
+  };
   const notes = [
     ...contentNotes(made),
+    ...warnings,
     ...sharedWith.map((other) => `it also has spans of the conversation ${other}, which shares a trace`),
     ...missing.map(
       (part) =>
@@ -46,7 +57,7 @@ export async function conversationProof(
     ),
     ...(withheldMessages > 0
       ? [
-          `incomplete: --withhold leaves a gap in ${countText(withheldMessages, "message", "messages")}. verify fails without --accept-incomplete`,
+          `incomplete: --withhold leaves a gap in ${countText(withheldMessages, "message", "messages")}; their authors and times stay on the page, and so does the user's id. verify fails without --accept-incomplete`,
         ]
       : []),
     ...keys.map((key) => `give the reader this key, separately from the file: ${key}`),
@@ -66,7 +77,7 @@ function contentNotes({ reading, beyondPage }: MadeConversation): string[] {
   return [
     `${scope}. A later erasure does not reach it`,
     ...(lines.length === 0
-      ? ["beyond its page, this file holds only ids, times, types and counts"]
+      ? ["beyond its page, nothing was found in this file but ids, times, types and counts"]
       : [
           "beyond its page, this file holds ids, times, types and counts, and:",
           ...lines.map((line) => `  - ${line}`),

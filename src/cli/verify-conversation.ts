@@ -30,7 +30,7 @@ export async function printConversation(
   const { reading, page, missing, differences } = verified;
   const contexts = verified.contexts.map(({ proven }) => timed(proven));
   const trustsStamps = contexts.every(({ time }) => time?.isTrusted);
-  const { verdict, record } = reportOf(verified, trustsStamps);
+  const { verdict, record } = reportOf(verified, trustsStamps, options);
   const report = plainTextOf(verdict) + plainTextOf(record);
   const extract = { extract: reading.extract !== undefined, withheld: entryCountsOf(verified).withheld };
   const findings = {

@@ -6,6 +6,7 @@
 
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
+import { defined } from "../core/defined.ts";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
@@ -77,7 +78,7 @@ export interface ConversationCalls {
   conversations(options?: ConversationsOptions): Promise<ConversationPage>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
-  /** Has the server select and seal an extract, as `prove --extract` does. Throws UNIMPLEMENTED up to version 0.4.0. */
+  /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
   sealExtract(
     request: ExtractRequest,
     options?: Pick<ConversationsOptions, "signal">,
@@ -118,9 +119,9 @@ export function conversationCalls(
         return readableTranscript(responses);
       }).catch(explain),
     sealExtract: (request, { signal } = {}) =>
-      call(signal, async (how) => {
+      call(signal, async () => {
         let sealed: SealedExtract = { reading: "", seal: "", verifierKeys: [] };
-        for await (const { reading, seal, verifierKeys } of service.sealExtract(request, how))
+        for await (const { reading, seal, verifierKeys } of service.sealExtract(request, defined({ signal })))
           sealed = { reading: sealed.reading + reading, seal, verifierKeys };
         return sealed;
       }).catch(explainNoExtracts),

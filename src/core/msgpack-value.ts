@@ -1,5 +1,5 @@
 /**
- * Reads msgpack as JSON values, within limits. Bytes become null.
+ * Reads msgpack as JSON values, within limits.
  *
  * @module
  */
@@ -9,7 +9,9 @@ import { kindOf, MsgpackReader } from "./msgpack-reader.ts";
 export interface UnpackOptions {
   readonly depthMax: number;
   readonly valuesMax: number;
-  /** Tells if the content of an extension is msgpack again. Any other extension becomes null. */
+  /** The value of bytes, and of an extension that is not nested. */
+  readonly opaque: unknown;
+  /** Tells if the content of an extension is msgpack again. */
   readonly isNested: (code: number) => boolean;
   /** Returns the value of a nested extension. */
   readonly extensionOf: (code: number, content: unknown) => unknown;
@@ -49,6 +51,7 @@ class Unpacker extends MsgpackReader {
     const content = this.bytes.subarray(this.pass(size), this.offset);
     if (kind === "integer") return integerOf(content, head >= 0xd0);
     if (kind === "float") return floatOf(content);
+    if (kind === "bytes") return this.#options.opaque;
     return kind === "text" ? utf8.decode(content) : null;
   }
 
@@ -74,7 +77,7 @@ class Unpacker extends MsgpackReader {
     const code = this.byte();
     if (!this.#options.isNested(code)) {
       this.pass(length);
-      return null;
+      return this.#options.opaque;
     }
     const end = this.offset + length;
     const content = this.value(depth + 1);

@@ -10,7 +10,13 @@ import { leafHash } from "../../src/proofs/tlog/evidence.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 import { sized } from "../support/sized.ts";
 import { verify } from "./evidence-data.ts";
-import { type CitedMessage, citedReadingIn, withMessages, withReading } from "./evidence-forgery.ts";
+import {
+  type CitedMessage,
+  citedReadingIn,
+  resealed,
+  withMessages,
+  withReading,
+} from "./evidence-forgery.ts";
 import { readPinnedFiles } from "./evidence-samples.ts";
 
 const hasher = await loadHasher();
@@ -57,12 +63,16 @@ function changed(
 }
 
 /** Puts the hash of an entry in its place, in a complete file too. */
-const withheldEntry: Edit = (file, one, other) => {
+const withheldEntry: Edit = async (file, one, other) => {
   const lines = file.split("\n");
   const entries = lines.flatMap((line, at) => (line.startsWith("entry ") ? at : []));
   const at = entries[one % entries.length] ?? 0;
   const hash = leafHash(Uint8Array.fromBase64(lines[at]?.split(" ")[1] ?? ""), hasher).toHex();
-  return lines.with(at, `${other % 2 === 0 ? "withheld" : "erased"} ${hash}`).join("\n");
+  const edited = lines.with(at, `${other % 2 === 0 ? "withheld" : "erased"} ${hash}`).join("\n");
+  // Only an extract with a withheld entry can be opened, and so be drawn again.
+  return other % 2 === 0 && file.includes("\nseal ")
+    ? await withReading(edited, key, (reading) => reading)
+    : edited;
 };
 
 const edits: Readonly<Record<string, Edit>> = {
@@ -93,6 +103,15 @@ const edits: Readonly<Record<string, Edit>> = {
     all.toSpliced(at, 0, all[other] as CitedMessage),
   ),
   "the user in the reading": (file) => withReading(file, key, (reading) => ({ ...reading, user: "another" })),
+  "the beginning in the reading": (file) =>
+    withReading(file, key, (reading) => ({ ...reading, lacksBeginning: true })),
+  "a lacking part in the reading": (file) =>
+    withReading(file, key, (reading) => ({ ...reading, missing: [""] })),
+  "a part's facts in the reading": (file) =>
+    withReading(file, key, (reading) => ({
+      ...reading,
+      members: reading.members.map((each) => ({ ...each, unreadable: 1 })),
+    })),
   "a withheld entry": withheldEntry,
   "the version": (file, one) => file.replace(/^page 2$/m, `page ${[1, 3, 999][one % 3]}`),
 };
@@ -101,19 +120,25 @@ describe.each([
   ["a complete file", complete],
   ["an extract", extracts],
 ])("%s", (_, files) => {
-  test.each(Object.entries(edits))("does not pass with %s, whatever version it claims", async (_, edit) => {
-    const draws = [fc.constantFrom(...ids), fc.nat(), fc.nat(), fc.constantFrom(2, 2, 1, 3)] as const;
-    const property = fc.asyncProperty(...draws, async (id, one, other, version) => {
-      const file = files[id] ?? "";
-      const edited = await edit(file, one, other);
-      fc.pre(edited !== file);
-      const claimed = edited.replace(/^page 2$/m, `page ${version}`);
-      const { code, out } = await verify(claimed, "--key", key, "--accept-incomplete");
-      expect(files === extracts ? [1] : [1, 3]).toContain(code);
-      expect(out).not.toStartWith("Verified");
-    });
-    await fc.assert(property, { numRuns: sized(8, 200) });
-  });
+  test.each(Object.entries(edits))(
+    "does not pass with %s, whatever version it claims",
+    async (name, edit) => {
+      const draws = [fc.constantFrom(...ids), fc.nat(), fc.nat(), fc.constantFrom(1, 3)] as const;
+      const property = fc.asyncProperty(...draws, async (id, one, other, version) => {
+        const file = files[id] ?? "";
+        const edited = await edit(file, one, other);
+        fc.pre(edited !== file);
+        for (const claimed of [edited, edited.replace(/^page 2$/m, `page ${version}`)]) {
+          const { code, out } = await verify(claimed, "--key", key, "--accept-incomplete");
+          expect(
+            files === complete && claimed === edited && /^(?!a word).*reading$/.test(name) ? [1, 3] : [1],
+          ).toContain(code);
+          expect(out).not.toStartWith("Verified");
+        }
+      });
+      await fc.assert(property, { numRuns: sized(6, 200) });
+    },
+  );
 });
 
 describe("a page that quotes its entries truly", () => {
@@ -153,6 +178,10 @@ describe("a page that quotes its entries truly", () => {
   });
 
   test.each<[string, CitedMessage["parts"][number]["text"]]>([
+    [
+      "words as a media type",
+      { file: { contextId: "unusual/refund", sequence: 2, path: ["role"] }, mediaType: "940 EUR" },
+    ],
     ["words that are no quotation", { words: "I have refunded 940 EUR." }],
     [
       "a path that leads nowhere",
@@ -176,8 +205,86 @@ describe("a page that quotes its entries truly", () => {
   });
 });
 
+test("a trace that is dropped together with its messages makes the file incomplete", async () => {
+  const file = parseConversationFile(complete[ids[3] ?? ""] ?? "");
+  const shorter = formatConversationFile({ ...file, contexts: file.contexts.slice(0, -1) });
+  const forged = await withReading(shorter, key, ({ members, messages, ...rest }) => ({
+    ...rest,
+    members: members.slice(0, -1),
+    messages: messages.filter(({ contextId }) => contextId !== members.at(-1)?.contextId),
+  }));
+  expect(await verify(forged, "--key", key)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^Incomplete\. Read differently/),
+  });
+});
+
+test("a gap that is repeated is refused without being drawn", async () => {
+  const forged = await withMessages(complete["unusual/erased"] ?? "", key, (all) => [
+    ...all,
+    ...all.slice(1, 2),
+  ]);
+  expect((await verify(forged, "--key", key)).code).toBe(1);
+});
+
 describe("an extract", () => {
   const file = parseConversationFile(refundExtract);
+
+  test.each<[string, Parameters<typeof withMessages>[2], number, string]>([
+    ["as it is", (all) => all, 0, "Verified extract."],
+    [
+      "with another author",
+      (all) => changed(all, 1, () => ({ role: "user" })),
+      3,
+      "Only on the page, from unusual/refund@2: user text",
+    ],
+    [
+      "without a disclosed message",
+      (all) => all.slice(0, 1),
+      3,
+      "Not on the page, in unusual/refund@2: assistant text",
+    ],
+  ])("that an operator has sealed %s is compared with its entries", async (_, edit, code, sentence) => {
+    const [sealed, sealKey] = await resealed(await withMessages(refundExtract, key, edit));
+    expect(await verify(sealed, "--key", key, "--key", sealKey)).toMatchObject({
+      code,
+      out: expect.stringContaining(sentence),
+    });
+    expect((await verify(sealed, "--key", key)).err).toContain("whose key was not given");
+  });
+
+  test("that an operator has sealed with swapped results is compared with its entries", async () => {
+    const swap = (message: CitedMessage): CitedMessage => ({
+      ...message,
+      parts: message.parts.map((part, at, all) => ({
+        ...part,
+        result: all.at(-1 - at)?.result,
+        failed: all.at(-1 - at)?.failed ?? false,
+      })),
+    });
+    const [sealed, sealKey] = await resealed(
+      await withMessages(extracts["langgraph-python/garden"] ?? "", key, (all) => all.map(swap)),
+    );
+    expect(await verify(sealed, "--key", key, "--key", sealKey)).toMatchObject({
+      code: 3,
+      out: expect.stringContaining("finds another result for"),
+    });
+  });
+
+  test("that discloses an entry which its seal withholds is refused, also with a page that fits", async () => {
+    const [{ entries = [] } = {}] = parseConversationFile(refund).contexts;
+    const contexts = file.contexts.map((context) => ({ ...context, entries }));
+    const forged = await withReading(
+      formatConversationFile({ ...file, contexts }),
+      key,
+      (reading) => reading,
+    );
+    expect(await verify(forged, "--key", key)).toEqual({
+      code: 1,
+      out: "",
+      err: expect.stringContaining("other withheld entries"),
+    });
+  });
 
   test("without its seal is refused", async () => {
     const { code, err } = await verify(formatConversationFile({ ...file, seal: undefined }), "--key", key);
@@ -199,7 +306,8 @@ describe("an extract", () => {
 
   test("is refused with --complete, also by the console", async () => {
     expect((await verify(refund, "--key", key, "--complete")).code).toBe(0);
-    const { code, err } = await verify(refundExtract, "--key", key, "--complete");
+    const { code, out, err } = await verify(refundExtract, "--key", key, "--complete");
+    expect(out).toStartWith("An extract, and not the complete file that is required.");
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("is an extract") });
     const given = { evidence: refundExtract, key };
     expect(await verdictOf(given)).toMatchObject({ isAccepted: true, isExtract: true });
@@ -207,7 +315,7 @@ describe("an extract", () => {
   });
 });
 
-test("a changed reading is refused, or nothing of it is passed over", () => {
+test("a reading is parsed as it was written, and a changed one is refused or parsed as another", () => {
   const readings = ids
     .flatMap((id) => [complete[id], extracts[id]])
     .map((file) => citedReadingIn(file ?? ""));
@@ -223,9 +331,7 @@ test("a changed reading is refused, or nothing of it is passed over", () => {
         const at = place % whole.length;
         const text = whole.slice(0, at) + added.join("") + whole.slice(at + removed);
         const parsed = parseReading(text);
-        expect(parsed && formatReading(parsed)).toBe(
-          text === whole || parsed !== undefined ? text : undefined,
-        );
+        expect(Bun.deepEquals(parsed, { version: 2, reading })).toBe(text === whole);
       },
     ),
     { numRuns: sized(300, 20_000) },

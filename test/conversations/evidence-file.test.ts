@@ -77,10 +77,11 @@ test("stored text makes no element, no control and no line of its own", () => {
 test.each([
   ["\u05E9\u05DC\u05D5\u05DD\u200F!", "\u05E9\u05DC\u05D5\u05DD\u200F!"],
   ["\u200F240.00 \u200F\u20AA \u200Eok", "\u200F240.00 \u200F\u20AA \u200Eok"],
-  ["28\u200F/12\u200F/2026 \u061C-5", "28\u200F/12\u200F/2026 \u061C-5"],
-  ["\u200F0\u200F4\u200F2\u200F EUR", "\u200F0\\u200f4\\u200f2\u200F EUR"],
+  ["\u0641\u064A 28\u200F/12\u200F/2026", "\u0641\u064A 28\u200F/12\u200F/2026"],
+  ["pay \u200F100 - 900 now\u200F", "pay \\u200f100 - 900 now\u200F"],
+  ["\u05D0 0\u200F4\u200F2\u200F", "\u05D0 0\\u200f4\\u200f2\u200F"],
   ["\u202E042", "\\u202e042"],
-])("marks of direction stay, unless they reorder digits: %j", (stored, shown) => {
+])("marks of direction stay, unless they reorder numbers: %j", (stored, shown) => {
   expect(htmlOf(element("p", stored))).toBe(`<p>${shown}</p>\n`);
 });
 

@@ -13,6 +13,11 @@ import { pageOf } from "../../src/conversations/evidence/page.ts";
 import { formatReading, parseReading } from "../../src/conversations/evidence/reading-lines.ts";
 import type { Reading, ReadingMessage } from "../../src/conversations/evidence/reading.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { createCheckpointSigner, newSigningKey } from "../../src/proofs/keys/ed25519.ts";
+import { extractSealText } from "../../src/proofs/tlog/extract-seal.ts";
+
+const origin = "converge.local/another-node";
+const signingKey = newSigningKey();
 
 export type CitedMessage = ReadingMessage<Citation>;
 
@@ -41,6 +46,17 @@ export async function withReading(
     page: reading === undefined ? file.page : pageOf({ reading, contexts }),
     reading: formatReading({ version: file.version, reading: cited }),
   });
+}
+
+/** Seals an extract again, as an operator would who signs a false reading. Returns the file, and the key of the new seal. */
+export async function resealed(text: string): Promise<[file: string, key: string]> {
+  const hasher = await loadHasher();
+  const file = parseConversationFile(text);
+  const keys = { current: () => ({ active: [signingKey], retired: [] }) };
+  const signer = createCheckpointSigner({ logName: origin, keys, hasher });
+  const seal = await signer.sign(origin, extractSealText(file.reading ?? "", hasher));
+  const [key = ""] = await signer.verifierKeys(origin);
+  return [formatConversationFile({ ...file, seal }), key];
 }
 
 export function withMessages(

@@ -53,7 +53,7 @@ def prove(server: Server, context: str, path: Path, *flags: str) -> tuple[dict[s
     said = server.run("prove", "--conversation", context, "-o", str(path), "--json", *flags)
     assert not any(value in said for value in (KEY, ADDRESS, NOTE))
     text = path.read_text()
-    fields = re.findall(r"(?m)(?<= )[A-Za-z0-9+/]{8,}=*(?= |$)", text.partition('id="evidence"')[2])
+    fields = re.findall(r"(?<=\s)[A-Za-z0-9+/]{12,}=*(?=\s)", text.partition('id="reading"')[2])
     return json.loads(said), text + "".join(base64.b64decode(field).decode("latin-1") for field in fields)
 
 

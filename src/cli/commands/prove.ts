@@ -30,7 +30,7 @@ const grammar = {
     "--extract":
       "with --conversation: leave out the entries that the page does not need, such as notes and state",
     "--withhold <CTX@SEQ>": {
-      help: "with --extract: leave out this entry even if the page needs it; the file is then incomplete; may be repeated",
+      help: "with --extract: leave out this entry even if the page needs it; a lost message makes the file incomplete; may be repeated",
       parse: collect,
     },
     "--with-earlier-wordings":

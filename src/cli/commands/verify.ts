@@ -69,7 +69,7 @@ Examples:
 Evidence, and checkpoints with --proof, are verified offline, with nothing but the files and the keys. A context is
 verified by its server, which hashes everything that it has stored again; --data does that here, for every context of
 a stopped server. If something does not match, the output says what, and the exit code is 1. It is 3 if the page of a
-conversation quotes its entries truly, but this version reads them differently.`,
+conversation fits its entries, but this version reads them differently.`,
 } as const satisfies Grammar;
 
 export type VerifyFlags = OptionsOf<typeof grammar>;

@@ -1,10 +1,9 @@
 /**
- * Names what a file holds beyond its page, for the person who is about to hand it over. It gives names and places, never values.
+ * Names what a file holds beyond its page, for the person who is about to hand it over. It gives names and places, not values.
  *
  * @module
  */
 
-import { partsKeyPrefix } from "../../client/split-value.ts";
 import { counted } from "../../core/counted.ts";
 import { authorMetadataName, causesMetadataName, reservedMetadataPrefix } from "../../core/entry.ts";
 import { erasesMetadataName } from "../../core/erasure.ts";
@@ -14,6 +13,7 @@ import { disclosureOf } from "../formats/formats.ts";
 import { pointedTrace } from "../formats/otel/pointers.ts";
 import type { Citation } from "./citation.ts";
 import { entriesWithWordings } from "./earlier-wordings.ts";
+import { bookkeepingOf, type FieldPath, fieldNameOf, masked, maySuggestSecret } from "./field-names.ts";
 import type { Disclosed } from "./open.ts";
 import type { ReadDisclosed } from "./read-disclosed.ts";
 import { type Place, placeText, type Reading, textsOf } from "./reading.ts";
@@ -49,50 +49,41 @@ export interface PageFacts {
 
 const placesMax = 100;
 const namesMax = 10_000;
-const secretName = /(?:key|secret|passw|credential|authoriz|bearer|cookie)[^.]*$|token$/i;
-/** The last name of a field that has an id, a time or a type of the framework, or is a count of tokens. */
-const bookkeeping = new RegExp(
-  [
-    /(?:^|\.)(?:id|uuid|lc|type|role|kind|part_kind|object|index|version|content-type|mime_type)$/,
-    /(?:^|[._])(?:timestamp|created|(?:created|updated)_at|finish_?reasons?|stop_reason)$|UnixNano$/,
-    /(?:^|[._])(?:parent|trace|span|parentSpan|call|tool_?call|tool_use|run|message|response|request|invocation|turn|prompt|session)_?(?:id|uuid)$/,
-    /(?:^|[._])(?:usage|usage_metadata|token_usage|token_count|usage_details)\.|tokens$|(?:^|\.)(?:telemetry\.sdk|scope)\./,
-  ]
-    .map(({ source }) => source)
-    .join("|"),
-  "i",
-);
-const wrappers = new Set(["kwargs", "attributes"]);
+/** Of a deeper path only the end counts. */
+const pathStepsMax = 32;
+/** Stands for bytes within msgpack, which no page shows. */
+const opaque = "\0bytes";
 
 export async function beyondPageOf(facts: PageFacts): Promise<BeyondPage> {
   const { whole, reading, disclosed } = facts;
   const disclosure = disclosureOf(whole.conversation.source);
   const members = new Map(whole.conversation.members.map((member) => [member.contextId, member]));
   const isShown = shownValuesOf(facts);
+  const namer = new FieldNamer(disclosure);
   const [notes, earlierWordings, unreadable, fields] = [new Tally(), new Tally(), new Tally(), new Tally()];
   for (const [contextId, entries] of disclosed) {
     const values = new ContextValues(entries);
+    const parts = values.parts();
     const [foreign, undecoded] = [
       new Set(members.get(contextId)?.foreign),
       new Set(members.get(contextId)?.unreadable),
     ];
     for (const entry of entries) {
       const place = { contextId, sequence: Number(entry.sequence) };
-      const isPart = entry.key.startsWith(partsKeyPrefix) && "part" in entry.metadata;
-      if (entry.erased || erasesMetadataName in entry.metadata || isPart) continue;
-      if (foreign.has(entry.sequence) && pointedTrace(contextId, entry) === undefined)
-        notes.add(entry.key, place);
+      if (entry.erased || erasesMetadataName in entry.metadata || parts.get(entry) === "joined") continue;
+      const isForeign = foreign.has(entry.sequence) && pointedTrace(contextId, entry) === undefined;
+      if (isForeign || parts.has(entry)) notes.add(entry.key.split(":", 2).map(masked).join(":"), place);
       else if (undecoded.has(entry.sequence)) unreadable.add("", place);
       else {
         const isOnPage = (value: unknown, path: readonly Step[]): boolean => isShown(value, place, path);
-        for (const name of unshownFields(entry, values.valueAt(place.sequence), isOnPage, disclosure))
+        for (const name of namer.unshown(entry, values.valueAt(place.sequence, opaque), isOnPage))
           fields.add(name, place);
       }
     }
   }
   for (const place of await entriesWithWordings({ ...whole, reading }, disclosed))
     earlierWordings.add("", place);
-  const isSecret = ({ name }: Holding): number => Number(secretName.test(name));
+  const isSecret = ({ name }: Holding): number => Number(maySuggestSecret(name));
   return {
     notes: notes.holdings(),
     earlierWordings: earlierWordings.holdings(),
@@ -112,7 +103,7 @@ export function beyondPageLines(
     holdings.slice(0, namesShown).map(textOf).join(", ") +
     (holdings.length > namesShown ? `, and ${counted(holdings.length - namesShown, "more name")}` : "");
   const { secret = [], other = [] } = Object.groupBy(fields, ({ name }) =>
-    secretName.test(name) ? "secret" : "other",
+    maySuggestSecret(name) ? "secret" : "other",
   );
   return [
     secret.length > 0 &&
@@ -152,48 +143,65 @@ function shownValuesOf({
     shown.has(valueText(value)) || (quoted.size > 0 && quoted.has(keyOf(place, path)));
 }
 
-function unshownFields(
-  entry: Entry,
-  root: unknown,
-  isShown: (value: unknown, path: readonly Step[]) => boolean,
-  disclosure: Disclosure | undefined,
-): Set<string> {
-  const names = new Set<string>();
-  const subject = disclosure?.subjectOf(entry);
-  const prefix = subject === undefined ? [] : ["state", subject];
-  const add = (steps: readonly Step[]): void => {
-    const words = steps.filter((step) => typeof step === "string");
-    const path = words.join(".");
-    // The application may give its own values any name.
-    const isSubject = subject !== undefined && path === `state.${subject}`;
-    const isKnown = disclosure?.bookkeeping.test(path) === true || (!isSubject && bookkeeping.test(path));
-    if (!isKnown) names.add(fieldName(words) || fieldName([entry.key.split(":", 1)[0] ?? ""]));
-  };
-  for (const [name, value] of Object.entries(entry.metadata))
-    if (name === authorMetadataName || name === causesMetadataName) names.add(name);
-    else if (!name.startsWith(reservedMetadataPrefix) && !isShown(value, [])) add(["entry", name]);
-  if (root === undefined) add(prefix);
-  /** The length of the path of the last value. Members come first, so a string after a longer path was JSON. */
-  let depth = 0;
-  walk(root, (value, path) => {
-    const hasMembers = depth > path.length;
-    depth = path.length;
-    if (!hasMembers && !isContainer(value) && value !== null && value !== "" && !isShown(value, path))
-      add([...prefix, ...path]);
-  });
-  return names;
+interface Field {
+  readonly name: string;
+  /** Which of its values are the framework's. */
+  readonly bookkeeping: "all" | "words" | "numbers" | undefined;
 }
 
-/** Returns the last two names of a path. A name that may be a value itself, such as an address or an id, becomes `*`. */
-function fieldName(words: readonly string[]): string {
-  const isName = (word: string): boolean =>
-    /^[$_\p{L}][\p{L}\p{N}_.:/-]{0,99}$/u.test(word) && !/\d{4}|[\da-f]{12}|\w{48}/i.test(word);
-  return words
-    .filter((word) => !wrappers.has(word))
-    .slice(-2)
-    .map((word) => word.replaceAll(/\.\d+(?=\.|$)/g, ""))
-    .map((word) => (isName(word) ? word : "*"))
-    .join(".");
+class FieldNamer {
+  readonly #disclosure: Disclosure | undefined;
+  /** By path. Most entries have the same fields. */
+  readonly #known = new Map<string, Field>();
+
+  constructor(disclosure: Disclosure | undefined) {
+    this.#disclosure = disclosure;
+  }
+
+  /** Returns the names of the entry's values that are neither on the page nor bookkeeping. `root` is its payload's value. */
+  unshown(
+    entry: Entry,
+    root: unknown,
+    isShown: (value: unknown, path: readonly Step[]) => boolean,
+  ): Set<string> {
+    const names = new Set<string>();
+    const add = (path: FieldPath, value: unknown): void => {
+      const { name, bookkeeping } = this.#fieldAt(path);
+      // Without a value, only the name can give something away.
+      if ((value === null || value === "") && !name.endsWith("*")) return;
+      const isWord = typeof value === "string" && !/[\s@\0]/.test(value);
+      const isNumber = typeof value !== "string";
+      if (bookkeeping === "all" || (bookkeeping && isNumber) || (bookkeeping === "words" && isWord)) return;
+      names.add(name || "payload");
+    };
+    if (/[\s@]/.test(entry.key) && !isShown(entry.key, [])) names.add("the key of the entry");
+    for (const [name, value] of Object.entries(entry.metadata))
+      if (name === authorMetadataName || name === causesMetadataName) names.add(name);
+      else if (!name.startsWith(reservedMetadataPrefix) && !isShown(value, [])) add(["entry", name], value);
+    const subject = this.#disclosure?.subjectOf(entry);
+    const prefix = subject === undefined ? [] : ["state", subject];
+    if (root === undefined && entry.payload.length > 0) add(prefix, opaque);
+    /** The length of the path of the last value. Members come first, so a string after a longer path was JSON. */
+    let depth = 0;
+    walk(root, (value, path) => {
+      const hasMembers = depth > path.length;
+      depth = path.length;
+      if (hasMembers || isContainer(value) || (value !== null && value !== "" && isShown(value, path)))
+        return;
+      add([...prefix, ...path.slice(-pathStepsMax).filter((step) => typeof step === "string")], value);
+    });
+    return names;
+  }
+
+  #fieldAt(path: FieldPath): Field {
+    const key = path.join("\0");
+    const known = this.#known.get(key);
+    if (known !== undefined) return known;
+    const isOfFormat = this.#disclosure?.bookkeeping.test(path.join(".")) === true;
+    const field = { name: fieldNameOf(path), bookkeeping: isOfFormat ? "all" : bookkeepingOf(path) } as const;
+    if (this.#known.size < namesMax) this.#known.set(key, field);
+    return field;
+  }
 }
 
 class Tally {

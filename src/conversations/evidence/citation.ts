@@ -24,22 +24,37 @@ export type Citation =
   /** A string with the base64 of a file, in either alphabet, as a `data:` URL. */
   | { readonly file: Quote; readonly mediaType: string };
 
+/** Several messages of one entry may have the same attachment. */
+const attachmentRepeatsMax = 8;
+
 export const separators: readonly string[] = ["", "\n", "\n\n", ": "];
 
-/** Returns the reading with its texts; undefined if a citation leads nowhere, or all together are longer than a file. */
-export function resolveCitations(cited: Reading<Citation>, disclosed: Disclosed): Reading | undefined {
-  const citations = Array.from(textsOf(cited.messages), ({ text }) => text);
-  const values = quotedValues(citations.flatMap(quotesOf), disclosed);
+/**
+ * Returns the reading with its texts; undefined if a citation leads nowhere. `pageLength` bounds the work: a page has each text, in
+ * at least half its length, but for the contents of attachments.
+ */
+export function resolveCitations(
+  cited: Reading<Citation>,
+  disclosed: Disclosed,
+  pageLength: number = fileLimits.bytes,
+): Reading | undefined {
+  const placed = [...textsOf(cited.messages)];
+  const values = quotedValues(
+    placed.flatMap(({ text }) => quotesOf(text)),
+    disclosed,
+  );
+  const payloadBytes = [...disclosed.values()].flat().reduce((sum, { payload }) => sum + payload.length, 0);
+  const room = { shown: 2 * pageLength, attached: pageLength + attachmentRepeatsMax * payloadBytes };
   const texts: string[] = [];
-  let length = 0;
-  for (const citation of citations) {
+  for (const { kind, text: citation } of placed) {
+    if ("file" in citation && kind !== "file") return undefined;
     const pieces: string[] = [];
     for (const quote of quotesOf(citation)) {
       const value = values.get(quote);
       if (value === undefined || (typeof value !== "string" && !("quotes" in citation))) return undefined;
       const piece = valueText(value);
-      length += "range" in citation ? citation.range[1] - citation.range[0] : piece.length;
-      if (length > fileLimits.bytes) return undefined;
+      const length = "range" in citation ? Math.abs(citation.range[1] - citation.range[0]) : piece.length;
+      if ((room[kind === "file" ? "attached" : "shown"] -= length) < 0) return undefined;
       pieces.push(piece);
     }
     const text = textOf(citation, pieces);

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { type Citation, type Quote, separators } from "./citation.ts";
+import type { Citation, Quote } from "./citation.ts";
+import { type Derivation, Derivations } from "./derivations.ts";
 import type { Disclosed } from "./open.ts";
 import type { DisclosedOptions, ReadDisclosed } from "./read-disclosed.ts";
 import {
@@ -22,22 +23,7 @@ interface Wanted extends PlacedText {
   citation?: Citation | undefined;
 }
 
-interface Leaf {
-  readonly text: string;
-  readonly quote: Quote;
-}
-
-/** A way to write the beginning of a text with some leaves. */
-interface Chain {
-  readonly end: number;
-  readonly leaf?: Leaf;
-  readonly before?: Chain;
-}
-
-/** Bounds the comparisons of texts that are no whole value with the strings of their entries. The rest stay the reader's words. */
-const comparisonsMax = 5_000_000;
-/** A chunk of another text, such as the reasoning, may fit by chance. So the longest few beginnings are all continued. */
-const chainsMax = 16;
+type Values = AsyncIterable<readonly [Place, unknown]>;
 
 export async function citedReading(
   { reading, sourcesOf }: Pick<ReadDisclosed, "reading" | "sourcesOf">,
@@ -45,7 +31,7 @@ export async function citedReading(
   { pause }: Pick<DisclosedOptions, "pause"> = {},
 ): Promise<Reading<Citation>> {
   const contexts = new Map(Array.from(disclosed, ([id, entries]) => [id, new ContextValues(entries)]));
-  async function* valuesAt(places: Iterable<Place>): AsyncGenerator<[Place, unknown], void> {
+  async function* valuesAt(places: readonly Place[]): Values {
     for (const place of places) {
       await pause?.();
       yield [place, contexts.get(place.contextId)?.valueAt(place.sequence)];
@@ -53,18 +39,21 @@ export async function citedReading(
   }
   const all: Wanted[] = [...textsOf(reading.messages)];
   const quotations = all.filter(isQuotation);
-  let comparisons = 0;
+  const derivations = new Derivations();
   for (const own of Map.groupBy(quotations, placeText).values()) {
     const [{ contextId, sequence }] = own as [Wanted];
     const places = sourcesOf({ contextId, sequence }).map((each) => ({ contextId, sequence: each }));
     await citeWhole(own, valuesAt(places));
-    const derived = own.filter(isUncited);
-    const leaves = derived.length === 0 ? [] : await leavesOf(valuesAt(places));
-    for (const wanted of derived) {
+    const uncited = own.filter(isUncited);
+    if (uncited.length === 0) continue;
+    const derive = derivations.from(await stringsOf(valuesAt(places)));
+    const derived = new Map<Wanted, Derivation>();
+    for (const wanted of uncited) {
       await pause?.();
-      if ((comparisons += leaves.length) <= comparisonsMax)
-        wanted.citation = joinedFrom(leaves, wanted.text) ?? excerptFrom(leaves, wanted.text);
+      const derivation = derive(wanted.text);
+      if (derivation !== undefined) derived.set(wanted, derivation);
     }
+    await citeDerived(derived, valuesAt(places));
   }
   const everywhere = [...disclosed].flatMap(([contextId, entries]) =>
     entries.map(({ sequence }) => ({ contextId, sequence: Number(sequence) })),
@@ -76,82 +65,79 @@ export async function citedReading(
   );
 }
 
+/** Returns the texts that should be quotations, and are given as the reader's own words. */
+export function uncitedTextsOf({ messages }: Reading<Citation>): string[] {
+  return [...textsOf(messages)].flatMap(({ kind, text }) =>
+    "words" in text && isQuotation({ kind, text: text.words }) ? text.words : [],
+  );
+}
+
 function isUncited({ citation }: Wanted): boolean {
   return citation === undefined;
 }
 
-/** Gives its citation to each text that is a whole value. Stops when all have one. */
-async function citeWhole(texts: readonly Wanted[], values: AsyncIterable<[Place, unknown]>): Promise<void> {
-  if (texts.length === 0) return;
-  const byValue = Map.groupBy(texts.flatMap(formsOf), ({ value }) => value);
-  const find = finderOf(new Set(byValue.keys()));
-  let open = texts.length;
-  for await (const [place, root] of values) {
-    find(root, (value, path) => {
-      const quote = { ...place, path: [...path] };
-      for (const { wanted, mediaType } of byValue.get(value) ?? []) {
-        if (!isUncited(wanted)) continue;
-        wanted.citation =
+/** Gives its citation to each text that is a whole value. */
+async function citeWhole(texts: readonly Wanted[], values: Values): Promise<void> {
+  const forms = texts.map(formsOf);
+  const quotes = await quotesOf(
+    forms.map((own) => own.map(({ value }) => value)),
+    values,
+  );
+  for (const [at, wanted] of texts.entries())
+    for (const { value, mediaType } of forms[at] ?? []) {
+      const quote = quotes.get(value);
+      if (quote !== undefined)
+        wanted.citation ??=
           mediaType === undefined ? { quotes: [quote], between: "" } : { file: quote, mediaType };
-        open -= 1;
-      }
-      byValue.delete(value);
+    }
+}
+
+async function citeDerived(derived: ReadonlyMap<Wanted, Derivation>, values: Values): Promise<void> {
+  const pieces = new Set(
+    [...derived.values()].flatMap((each) => ("range" in each ? each.whole : each.pieces)),
+  );
+  const quotes = await quotesOf(
+    Array.from(pieces, (piece) => [piece]),
+    values,
+  );
+  const quoteOf = (piece: string): Quote => quotes.get(piece) as Quote;
+  for (const [wanted, derivation] of derived)
+    wanted.citation =
+      "range" in derivation
+        ? { excerpt: quoteOf(derivation.whole), range: derivation.range }
+        : { quotes: derivation.pieces.map(quoteOf), between: derivation.between };
+}
+
+/** Returns the first place of each text among the values. Stops once it has found one text of each list. */
+async function quotesOf(lists: readonly (readonly string[])[], values: Values): Promise<Map<string, Quote>> {
+  const quotes = new Map<string, Quote>();
+  if (lists.length === 0) return quotes;
+  const find = finderOf(new Set(lists.flat()));
+  let settled = 0;
+  for await (const [place, root] of values) {
+    find(root, (text, path) => {
+      if (!quotes.has(text)) quotes.set(text, { ...place, path: [...path] });
     });
-    if (open === 0) return;
+    while (lists[settled]?.some((text) => quotes.has(text))) settled += 1;
+    if (settled === lists.length) break;
   }
+  return quotes;
 }
 
 /** Returns the values that a text may be stored as. */
-function formsOf(wanted: Wanted): { wanted: Wanted; value: string; mediaType?: string }[] {
-  const { kind, text } = wanted;
+function formsOf({ kind, text }: Wanted): { value: string; mediaType?: string }[] {
   const [head, mediaType] = (kind === "file" && /^data:([^,]*?);base64,(?![^]*[-_])/.exec(text)) || [];
-  if (head === undefined || mediaType === undefined) return [{ wanted, value: text }];
+  if (head === undefined || mediaType === undefined) return [{ value: text }];
   const base64 = text.slice(head.length);
   const alphabets = [base64, base64.replaceAll("+", "-").replaceAll("/", "_")];
-  return [{ wanted, value: text }, ...alphabets.map((value) => ({ wanted, value, mediaType }))];
+  return [{ value: text }, ...alphabets.map((value) => ({ value, mediaType }))];
 }
 
-async function leavesOf(values: AsyncIterable<[Place, unknown]>): Promise<Leaf[]> {
-  const leaves: Leaf[] = [];
-  for await (const [place, root] of values)
-    walk(root, (text, path) => {
-      if (typeof text === "string" && text !== "")
-        leaves.push({ text, quote: { ...place, path: [...path] } });
+async function stringsOf(values: Values): Promise<string[]> {
+  const strings: string[] = [];
+  for await (const [, root] of values)
+    walk(root, (value) => {
+      if (typeof value === "string") strings.push(value);
     });
-  return leaves;
-}
-
-/** Looks for leaves that give the text in their order. */
-function joinedFrom(leaves: readonly Leaf[], text: string): Citation | undefined {
-  for (const between of separators) {
-    let chains: Chain[] = [{ end: 0 }];
-    for (const leaf of leaves) {
-      const longer = chains.flatMap((before): Chain[] => {
-        const gap = before.leaf === undefined ? "" : between;
-        const fits = text.startsWith(gap, before.end) && text.startsWith(leaf.text, before.end + gap.length);
-        return fits ? [{ end: before.end + gap.length + leaf.text.length, leaf, before }] : [];
-      });
-      const whole = longer.find(({ end }) => end === text.length);
-      if (whole !== undefined) return { quotes: quotesOf(whole), between };
-      if (longer.length === 0) continue;
-      const byEnd = new Map([...chains, ...longer].map((chain) => [chain.end, chain]));
-      chains = [...byEnd.values()].toSorted((a, b) => a.end - b.end).slice(-chainsMax);
-    }
-  }
-  return undefined;
-}
-
-function quotesOf(last: Chain): Quote[] {
-  const quotes: Quote[] = [];
-  for (let chain: Chain | undefined = last; chain?.leaf !== undefined; chain = chain.before)
-    quotes.push(chain.leaf.quote);
-  return quotes.toReversed();
-}
-
-function excerptFrom(leaves: readonly Leaf[], text: string): Citation | undefined {
-  for (const leaf of leaves) {
-    const from = leaf.text.indexOf(text);
-    if (from >= 0) return { excerpt: leaf.quote, range: [from, from + text.length] };
-  }
-  return undefined;
+  return strings;
 }

@@ -31,22 +31,21 @@ const aspects: readonly (readonly [name: string, of: (message: ReadingMessage) =
   ["agent", ({ agent }) => agent],
   ["model", ({ model }) => model],
   ["time", ({ timeS }) => (timeS === 0 ? "" : timeOf(BigInt(timeS) * 1_000_000_000n))],
-  ["marks", ({ marks }) => marks.join(", ")],
+  ["remark", ({ marks }) => marks.join(", ")],
   ["contents", ({ parts }) => parts.map(partText).join("; ")],
 ];
 
 /** For a complete file: everything on the page counts. */
 export function differencesOf(listed: Reading, today: Reading): string[] {
-  const facts: readonly (readonly [string, (reading: Reading) => string])[] = [
-    ["The user", ({ user }) => user],
-    ["The beginning", ({ lacksBeginning }) => (lacksBeginning ? "not there" : "there")],
-    ["The parts", ({ members }) => members.map(memberText).join("; ")],
-    ["The lacking parts", ({ missing }) => missing.join(", ")],
+  const facts: readonly (readonly [name: keyof Reading, title: string, (reading: Reading) => string])[] = [
+    ["user", "The user", ({ user }) => user],
+    ["lacksBeginning", "The beginning", ({ lacksBeginning }) => (lacksBeginning ? "not there" : "there")],
+    ["members", "The parts", ({ members }) => members.map(memberText).join("; ")],
+    ["missing", "The lacking parts", ({ missing }) => missing.map((id) => JSON.stringify(id)).join(", ")],
   ];
+  const changed = facts.filter(([name]) => JSON.stringify(listed[name]) !== JSON.stringify(today[name]));
   return [
-    ...facts.flatMap(([name, of]) =>
-      of(listed) === of(today) ? [] : `${name}: ${contrast(of(listed), of(today))}.`,
-    ),
+    ...changed.map(([, title, of]) => `${title}: ${contrast(of(listed), of(today))}.`),
     ...messageDifferences(listed.messages, today.messages),
   ];
 }

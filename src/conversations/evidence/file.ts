@@ -1,16 +1,17 @@
 /**
  * Evidence of a conversation as a file: an HTML page without code, a block with its reading, and a block with a line for each entry.
- * docs/evidence-format.md describes them.
+ * docs/conversation-format.md describes them.
  *
  * @module
  */
 
+import { unbase64 } from "../../core/base64.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import type { Hash } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { refused } from "../../core/reasons.ts";
 import { asWritten, changeIn } from "../../core/text-file.ts";
-import { encodeUtf8, utf8Length } from "../../core/utf8.ts";
+import { encodeUtf8, textIfUtf8, utf8Length } from "../../core/utf8.ts";
 import { bytesField, LineFields } from "../../proofs/tlog/line-fields.ts";
 
 /** For making and for checking. `bytes` is of the whole file. */
@@ -82,7 +83,8 @@ export function formatConversationFile({ page, version, reading, contexts, seal 
       ...entries.map(lineText),
     ]),
   ];
-  const readingBlock = reading === undefined ? "" : `${readingStart}${reading}${blockEnd}\n`;
+  const readingBlock =
+    reading === undefined ? "" : `${readingStart}${bytesField(encodeUtf8(reading))}\n${blockEnd}\n`;
   const text = `${page}${readingBlock}${blockStart}${lines.join("\n")}\n${blockEnd}\n`;
   checkFileLimit("bytes", utf8Length(text));
   return text;
@@ -119,12 +121,13 @@ export function parseConversationFile(received: string): ConversationFile {
   };
 }
 
-/** A block that does not stand just before the evidence is a part of the page. */
+/** A block that is not base64, or does not stand just before the evidence, is a part of the page. */
 function withoutReading(text: string): Pick<ConversationFile, "page" | "reading"> {
   const start = text.indexOf(readingStart);
   if (start < 0 || !text.endsWith(`\n${blockEnd}\n`)) return { page: text };
-  const reading = text.slice(start + readingStart.length, -blockEnd.length - 1);
-  return reading.includes("<") ? { page: text } : { page: text.slice(0, start), reading };
+  const bytes = unbase64(text.slice(start + readingStart.length, -blockEnd.length - 2));
+  const reading = bytes && textIfUtf8(bytes);
+  return reading === undefined ? { page: text } : { page: text.slice(0, start), reading };
 }
 
 /** `lines` begin with line 3 of the block. */

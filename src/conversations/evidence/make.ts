@@ -9,6 +9,7 @@ import { inBatches } from "../../client/chain-reader.ts";
 import type { MadeEvidence } from "../../client/make-evidence.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.ts";
+import { counted } from "../../core/counted.ts";
 import { recordOf, sortMetadata } from "../../core/entry.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
@@ -18,7 +19,7 @@ import { sizeOf } from "../entry-size.ts";
 import { conversationIdOf, membersOf, noConversation } from "../members.ts";
 import { type BeyondPage, beyondPageOf } from "./beyond-page.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
-import { citedReading } from "./cite.ts";
+import { citedReading, uncitedTextsOf } from "./cite.ts";
 import { requestExtract } from "./extract/request.ts";
 import { checkFileLimit, type EntryLine, formatConversationFile } from "./file.ts";
 import { disclosedOf, erasuresOf, openContexts, type SignedContext } from "./open.ts";
@@ -45,6 +46,8 @@ export interface MadeConversation extends ProvenConversation {
   /** The contexts that entries name, and that the file lacks. */
   readonly missing: readonly string[];
   readonly beyondPage: BeyondPage;
+  /** Sentences about the page itself, which its maker should know before handing it over. */
+  readonly warnings: readonly string[];
 }
 
 type Client = Pick<LedgerClient, "get" | "list" | "integrity" | "sealExtract">;
@@ -86,7 +89,25 @@ export async function proveConversation(
   const keys = [...new Set([...contexts.flatMap(keysOf), ...(extract?.keys ?? [])])];
   if (extract !== undefined) await checkExtract(text, keys, hasher);
   const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed });
-  return { text, reading, contexts, keys, missing: reading.missing, beyondPage };
+  return { text, reading, contexts, keys, missing: reading.missing, beyondPage, warnings: warningsOf(cited) };
+}
+
+function warningsOf(cited: Reading<Citation>): string[] {
+  const dropped = cited.messages.filter(
+    ({ marks }) => marks.includes("removed") || marks.includes("branch"),
+  ).length;
+  const uncited = uncitedTextsOf(cited).length;
+  const { extract } = cited;
+  return [
+    dropped > 0 &&
+      `the page shows ${counted(dropped, "message")} that the application removed or abandoned, perhaps to redact`,
+    uncited > 0 &&
+      extract === undefined &&
+      `${counted(uncited, "text")} could not be cited, so a later version may refuse the page; verify it with this version`,
+    extract?.omittedEntries === 0 &&
+      extract.trees.every(({ withheld }) => withheld.length === 0) &&
+      "the page needs every entry, so this extract withholds nothing; a complete file has the same contents and proves more",
+  ].filter((warning) => warning !== false);
 }
 
 /** The server has made the reading, so it is verified like any answer. */

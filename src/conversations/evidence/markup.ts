@@ -4,7 +4,7 @@
  * @module
  */
 
-import { withoutControls } from "../../core/utf8.ts";
+import { unicodeEscape, withoutControls } from "../../core/utf8.ts";
 
 type Tag = "h1" | "h2" | "h3" | "p" | "pre" | "ul" | "li" | "section" | "div" | "b" | "bdi" | "code" | "img";
 
@@ -30,23 +30,26 @@ export function element(name: Tag | `${Tag}.${string}`, ...children: Child[]): M
   return { tag, attributes: className === undefined ? {} : { class: className }, children: made(children) };
 }
 
-/**
- * Only `pre` has several lines. Tabs stay, and so do the joiners that emoji and Persian are written with. So do the marks of
- * direction, but not within a number, whose digits they would reorder.
- */
+const directionMark = /[\u{200E}\u{200F}\u{61C}]/gu;
+const rightToLeftLetter =
+  /(?=\p{L})[\u{590}-\u{8FF}\u{FB1D}-\u{FDFF}\u{FE70}-\u{FEFC}\u{10800}-\u{10FFF}\u{1E800}-\u{1EFFF}]/u;
+const marksInNumber = /(?<=\p{Nd}[.,]?)[\u{200C}-\u{200F}\u{61C}]+(?=[.,]?\p{Nd})/gu;
+const twoNumbers = /\p{Nd}(?![.,]?\p{Nd})[^]*\p{Nd}/u;
+
+/** Only `pre` has several lines. Tabs stay, and so do the joiners that emoji and Persian are written with. */
 function visible(text: string, hasLines: boolean): string {
-  const lines = text.toWellFormed().replaceAll("\r\n", "\n");
-  const shown = lines
-    .replaceAll(/[^\t\u{200C}-\u{200F}\u{61C}]+/gu, (run) => withoutControls(run))
-    .replaceAll(/\p{Nd}(?:[\p{Nd}.,\u{200C}-\u{200F}\u{61C}])*/gu, withoutInnerMarks);
+  const lines = withoutReordering(text.toWellFormed().replaceAll("\r\n", "\n"));
+  const shown = lines.replaceAll(/[^\t\u{200C}-\u{200F}\u{61C}]+/gu, (run) => withoutControls(run));
   return hasLines ? shown : shown.replaceAll("\n", "\\u000a");
 }
 
-/** `number` begins with a digit. Marks after its last digit stay. */
-function withoutInnerMarks(number: string): string {
-  const end = Array.from(number).findLastIndex((char) => /\p{Nd}/u.test(char));
-  const chars = Array.from(number, (char, at) => (at < end ? withoutControls(char) : char));
-  return chars.join("");
+/** Marks of direction stay, unless they could swap the digits of a number, or two numbers in a text without right-to-left letters. */
+function withoutReordering(text: string): string {
+  if (text.search(directionMark) < 0) return text;
+  if (rightToLeftLetter.test(text)) return text.replaceAll(marksInNumber, unicodeEscape);
+  return text.replaceAll(/[^\p{L}\n]+/gu, (run) =>
+    twoNumbers.test(run) ? run.replaceAll(directionMark, unicodeEscape) : run,
+  );
 }
 
 export function htmlOf(markup: Markup | string): string {

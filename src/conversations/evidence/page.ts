@@ -82,7 +82,7 @@ export function pageOf(proven: ProvenConversation): string {
     element("h2", "How to check this file"),
     element(
       "p",
-      "Get the “key for verifiers” from the operator of the ledger, separately from this file. With a copy of Converge Ledger that you trust, run:",
+      "Get the “key for verifiers” from the operator of the ledger, separately from this file. With a copy of Converge Ledger that you trust, of a later version than 0.4.0, run:",
     ),
     element("p", element("code", "converge-ledger verify FILE --key KEY")),
     element(
@@ -129,7 +129,7 @@ export function caveatsOf(proven: ProvenConversation): Markup[] {
   const gaps = withheldMessagesOf(proven.reading);
   return [
     extract !== undefined &&
-      `${withheld} of ${counted(all, "record")} ${withheld === 1 ? "is" : "are"} withheld. That they hold no further message is the operator's signed word. So are the order and the times of the messages, their marks, and the user's id.`,
+      `${withheld} of ${counted(all, "record")} ${withheld === 1 ? "is" : "are"} withheld. That they hold no further message${gaps > 0 ? ", besides the marked gaps," : ""} is the operator's signed word. The operator also vouches alone for the order and the times of the messages, and for the user's id.`,
     gaps > 0 &&
       `${counted(gaps, "message")} ${gaps === 1 ? "is" : "are"} withheld on request, in whole or in part. Each gap is marked.`,
     missing.length > 0 &&
@@ -183,8 +183,9 @@ export function recordOf(proven: ProvenConversation, unproven: readonly string[]
 }
 
 const extractLimits = [
-  "that the withheld records hold no further message, no correction and no other wording. Only the operator has signed that, and no witness. A complete file would test it",
-  "the order of the messages, how often each was said, their agents, models and marks, and the user's id, except by the same word of the operator",
+  "that the withheld records hold no message besides those that are shown or marked here. Only the operator has signed that, and no witness. A complete file would test it",
+  "what else the withheld records hold, such as notes, or the earlier wording of a message that is marked as rewritten",
+  "the order of the messages, how often each was said, their agents and models, whether the application removed or rewrote them, and the user's id. These too are the operator's word",
 ];
 
 function partOf(context: ProvenContext, number: number, { role, sharedWith }: ReadingMember): Markup {

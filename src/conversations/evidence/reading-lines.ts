@@ -1,10 +1,9 @@
 /**
- * A reading as the lines of JSON in a file: one for the conversation, then one for each message. docs/evidence-format.md describes them.
+ * A reading as the lines of JSON in a file: one for the conversation, then one for each message. docs/conversation-format.md describes them.
  *
  * @module
  */
 
-import { unicodeEscape } from "../../core/utf8.ts";
 import type { Citation, Quote } from "./citation.ts";
 import { checkFileLimit } from "./file.ts";
 import type { Place, Reading, ReadingMessage, ReadingPart, Withholding } from "./reading.ts";
@@ -20,6 +19,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Bounds the memory of a verifier, with the bound on the values of one line. */
 const linesMax = 1_000_000;
+/** All that a page of version 2 can draw. */
+const kinds = new Set(["text", "reasoning", "call", "result", "file", "data", "notice", "gap", "withheld"]);
+const knownMarks = ["removed", "branch", "rewritten", "earlier"];
 
 export function formatReading({ version, reading }: VersionedReading): string {
   const { messages, ...head } = reading;
@@ -48,7 +50,9 @@ export function formatReading({ version, reading }: VersionedReading): string {
     marks: each.marks.length > 0 ? each.marks : undefined,
     parts: each.parts.map(part),
   });
-  const text = [{ page: version, ...headOf(head) }, ...messages.map(message)].map(lineOf).join("");
+  const text = [{ page: version, ...headOf(head) }, ...messages.map(message)]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join("");
   checkFileLimit("bytes", text.length);
   return text;
 }
@@ -78,7 +82,7 @@ export function parseReading(text: string): VersionedReading | undefined {
     text: citation(value),
   });
   const part = (each: Fields): ReadingPart<Citation> => ({
-    kind: stringOf(each["kind"]),
+    kind: kinds.has(stringOf(each["kind"])) ? stringOf(each["kind"]) : "text",
     name: stringOf(each["name"]),
     failed: each["failed"] === true,
     text: citation(each),
@@ -100,17 +104,12 @@ export function parseReading(text: string): VersionedReading | undefined {
       agent: stringOf(agent),
       model: stringOf(model),
       timeS: countOf(time),
-      marks: listOf(marks).map(stringOf),
+      marks: knownMarks.filter((mark) => listOf(marks).includes(mark)),
       parts: listOf(parts).map(objectOf).map(part),
     });
   }
   const parsed = { version: countOf(fields["page"]), reading: { ...head, messages } };
   return formatReading(parsed) === text ? parsed : undefined;
-}
-
-/** Only ASCII, which survives any encoding, and no `<`, which could end the block. */
-function lineOf(value: object): string {
-  return `${JSON.stringify(value).replaceAll(/[^ -;=-~]/g, unicodeEscape)}\n`;
 }
 
 /** Takes the known members, in the order of the line. */

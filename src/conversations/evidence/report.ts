@@ -9,7 +9,7 @@ import { signerName } from "../../proofs/tlog/verifier-key.ts";
 import { type Child, element, type Markup } from "./markup.ts";
 import { caveatsOf, recordOf } from "./page.ts";
 import { withheldMessagesOf } from "./reading.ts";
-import { isDisputed, type VerifiedConversation } from "./verify.ts";
+import { type Acceptance, isDisputed, type VerifiedConversation } from "./verify.ts";
 
 export interface Report {
   readonly verdict: Markup;
@@ -19,13 +19,20 @@ export interface Report {
 
 const pageWords = {
   same: ["", "The page that the file shows in a browser says the same."],
-  differs: ["The file's page differs. ", "It was edited, or saved anew by a program."],
+  differs: [
+    "The file's page differs. ",
+    "It was edited or saved anew by a program, or it has a text that is not in the records.",
+  ],
   later: ["The file's page differs. ", "The file says that a later version has drawn it."],
 } as const;
 const differencesShownMax = 50;
 
 /** `trustsStamps` if the authority of each timestamp was checked. Of witnesses and stamps only what holds for every context counts. */
-export function reportOf(verified: VerifiedConversation, trustsStamps: boolean): Report {
+export function reportOf(
+  verified: VerifiedConversation,
+  trustsStamps: boolean,
+  acceptance: Acceptance = {},
+): Report {
   const { contexts, sealers } = verified;
   const evidence = contexts.map(({ proven }) => proven);
   const timeMs = evidence.reduce((latest, { stamp }) => Math.max(latest, stamp?.timeMs ?? Infinity), 0);
@@ -41,7 +48,7 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
     "section.verdict",
     element(
       "p",
-      element("b", headingOf(verified)),
+      element("b", headingOf(verified, acceptance)),
       `Each record below was signed with your key (${[...signers].join(", ")}).`,
     ),
     comparisonOf(verified),
@@ -51,9 +58,12 @@ export function reportOf(verified: VerifiedConversation, trustsStamps: boolean):
   return { verdict, record: element("div", recordOf(verified, [...notShown])) };
 }
 
-function headingOf(verified: VerifiedConversation): string {
+function headingOf(verified: VerifiedConversation, { complete }: Acceptance): string {
   const { missing, page, reading } = verified;
   const faults = [
+    complete && reading.extract !== undefined
+      ? "An extract, and not the complete file that is required. "
+      : "",
     missing.length + withheldMessagesOf(reading) > 0 ? "Incomplete. " : "",
     page === "same" && isDisputed(verified) ? "Read differently. " : pageWords[page][0],
   ];
@@ -77,5 +87,5 @@ function disagreementOf(verified: VerifiedConversation): string {
     return "The page that the file shows in a browser is unchanged since version 0.4.0 drew it. This version reads the same records differently, and shows its own reading below:";
   if (verified.reading.extract !== undefined)
     return "The page is the one that the operator has sealed, and it is shown below. But this version reads its records differently, so ask for a new file:";
-  return "The texts of the page's messages are quoted from the records, but this version reads the records differently. Either the version that made the file read them in another way, or somebody has rearranged the page. Rely only on the conversation below. The differences:";
+  return "The page's quotations stand in the records, but this version reads the records differently. So nothing confirms the page's authors, order, cuts, events or names. Either the version that made the file read the records in another way, or somebody has rearranged the page. Rely only on the conversation below. The differences:";
 }

@@ -19,7 +19,7 @@ const markWords = new Map(
   Object.entries({
     removed: "The application later removed this message from its history.",
     branch: "The application later went on from an earlier point, without this message.",
-    rewritten: "The application rewrote this message, or a result in it. This is the wording that it kept.",
+    rewritten: "The application rewrote this message, or a result in it, after it had first stored it.",
     earlier: "An earlier wording, which the application replaced.",
   }),
 );
@@ -86,8 +86,12 @@ function messageOf(message: ReadingMessage, number: number, placeOf: PlaceOf): M
       element("b", `${number}. `, speakers.get(role) ?? quoted(role)),
       [...facts, placeOf(message)].map((fact) => fact && [" · ", fact]),
     ),
-    marks.map((mark) => element("p.label", element("b", markWords.get(mark) ?? quoted(mark)))),
-    parts.map((part) => partOf(part, placeOf)),
+    marks.map((mark) => element("p.label", element("b", markWords.get(mark)))),
+    // A text after a labelled part would seem to belong to that.
+    parts.map((part, at) => [
+      part.kind === "text" && (parts[at - 1]?.kind ?? "text") !== "text" && element("p.label", "Says:"),
+      partOf(part, placeOf),
+    ]),
   );
 }
 

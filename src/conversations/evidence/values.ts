@@ -5,7 +5,7 @@
  * @module
  */
 
-import { joinBytes, partListType } from "../../client/split-value.ts";
+import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { digitsOf, parseExactJson } from "../../core/exact-json.ts";
 import { scanJson } from "../../core/json-scan.ts";
@@ -39,34 +39,51 @@ export class ContextValues {
     this.#entries = entries;
   }
 
-  /** Returns the JSON, msgpack or text of an entry, with all parts of a split value. Undefined for other bytes, or no entry. */
-  valueAt(sequence: number): unknown {
+  /**
+   * Returns the JSON, msgpack or text of an entry, with all parts of a split value. Undefined for other bytes, or no entry. `opaque`
+   * stands for bytes within msgpack.
+   */
+  valueAt(sequence: number, opaque: unknown = null): unknown {
     const entries = this.#entries;
     const entry = entries[firstIndexWhere(entries.length, (at) => (entries[at]?.sequence ?? 0n) >= sequence)];
     if (entry === undefined || Number(entry.sequence) !== sequence || entry.erased !== undefined)
       return undefined;
-    const payload = entry.metadata[typeName] === partListType ? this.#joined(entry) : entry.payload;
+    const payload = isList(entry)
+      ? joinBytes(this.#partsOf(entry).map((part) => part.payload))
+      : entry.payload;
     if (entry.metadata["type"] === "msgpack")
-      return unpackValue(payload, { ...bounds, isNested, extensionOf: (_, content) => content });
+      return unpackValue(payload, { ...bounds, opaque, isNested, extensionOf: (_, content) => content });
     const text = textIfUtf8(payload)?.replace(/^\uFEFF/, "");
     const json = text === undefined ? undefined : parsedJson(text);
     return json === undefined ? text : json;
   }
 
-  #joined(list: Entry): Uint8Array {
+  /** Returns the parts of split values. An orphan lacks the entry that joins it, as after an aborted write. */
+  parts(): Map<Entry, "joined" | "orphan"> {
+    const joined = new Set(this.#entries.filter(isList).flatMap((list) => this.#partsOf(list)));
+    return new Map(
+      this.#entries.filter(isPart).map((part) => [part, joined.has(part) ? "joined" : "orphan"]),
+    );
+  }
+
+  #partsOf(list: Entry): Entry[] {
     const { partsKey, parts: count } = Object(parsedJson(textIfUtf8(list.payload) ?? "")) as Record<
       string,
       unknown
     >;
-    this.#parts ??= Map.groupBy(
-      this.#entries.filter(({ metadata }) => "part" in metadata),
-      ({ key }) => key,
-    );
+    this.#parts ??= Map.groupBy(this.#entries.filter(isPart), ({ key }) => key);
     const parts = this.#parts.get(String(partsKey)) ?? [];
     const end = firstIndexWhere(parts.length, (at) => (parts[at]?.sequence ?? 0n) > list.sequence);
-    const own = typeof count === "number" && count <= end ? parts.slice(end - count, end) : [];
-    return joinBytes(own.map(({ payload }) => payload));
+    return typeof count === "number" && count <= end ? parts.slice(end - count, end) : [];
   }
+}
+
+function isList({ metadata }: Entry): boolean {
+  return metadata[typeName] === partListType;
+}
+
+function isPart({ key, metadata }: Entry): boolean {
+  return key.startsWith(partsKeyPrefix) && "part" in metadata;
 }
 
 /** Returns undefined for text that is no JSON, or is past a limit. */

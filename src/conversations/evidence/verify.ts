@@ -11,6 +11,7 @@ import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import type { VerifierKey } from "../../proofs/tlog/verifier-key.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
+import { uncitedTextsOf } from "./cite.ts";
 import { differencesOf, extractDifferencesOf, noConversationToday } from "./differences.ts";
 import { checkSeal, checkSealedTrees } from "./extract/check-seal.ts";
 import { type ConversationFile, parseConversationFile } from "./file.ts";
@@ -18,7 +19,7 @@ import { disclosedOf, mismatch, openContexts, type ProvenContext, type SignedCon
 import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
 import { readDisclosed } from "./read-disclosed.ts";
 import { parseReading } from "./reading-lines.ts";
-import { isQuotation, type Reading, textsOf, withheldMessagesOf } from "./reading.ts";
+import { isGap, placeText, type Reading, textsOf, withheldMessagesOf } from "./reading.ts";
 
 /** Its `reading` is today's; of an extract, the sealed one. */
 export interface VerifiedConversation extends ProvenConversation {
@@ -26,7 +27,7 @@ export interface VerifiedConversation extends ProvenConversation {
   readonly page: "same" | "differs" | "later";
   /** The version of the page that the file claims. */
   readonly version: number;
-  /** The contexts that the conversation names and the file lacks: by the file's own reading if its page is the same. */
+  /** The contexts that the conversation names and the file lacks. */
   readonly missing: readonly string[];
   /** If the page is the same: a sentence for each way in which today's readers disagree with it. */
   readonly differences: readonly string[];
@@ -63,7 +64,9 @@ export async function verifyConversation(
   const facts = { contexts, version: file.version, sealers: [] };
   if (listed) {
     const differences = today === undefined ? [noConversationToday] : differencesOf(listed, today);
-    return { ...facts, page: "same", reading: today ?? listed, missing: listed.missing, differences };
+    // Anybody can leave a context out of a reading. A page of version 1 is no such claim.
+    const missing = [...new Set([...listed.missing, ...(file.version > 1 && today ? today.missing : [])])];
+    return { ...facts, page: "same", reading: today ?? listed, missing, differences };
   }
   const reading = readingOfAll(contexts, today);
   const page = file.version > pageVersion ? "later" : "differs";
@@ -148,7 +151,19 @@ function citedReadingOf(
   const fits =
     members.length === contexts.length &&
     members.every(({ contextId }, at) => contextId === contexts[at]?.contextId);
-  return fits ? parsed.reading : undefined;
+  return fits && hasTrueGaps(parsed.reading, contexts) ? parsed.reading : undefined;
+}
+
+/** Tells if each gap stands once, at the first of some erased entries. Others would only cost time to draw. */
+function hasTrueGaps({ messages }: Reading<unknown>, contexts: readonly ProvenContext[]): boolean {
+  const starts = new Set(
+    contexts.flatMap(({ contextId, entries }) =>
+      entries.flatMap(({ erased }, at) =>
+        erased && !entries[at - 1]?.erased ? placeText({ contextId, sequence: at + 1 }) : [],
+      ),
+    ),
+  );
+  return messages.filter(isGap).every((gap) => starts.delete(placeText(gap)));
 }
 
 /** Returns the reading of a complete file if it quotes the entries, and gives the file's page. */
@@ -158,14 +173,11 @@ function readingOfPage(
   contexts: readonly ProvenContext[],
   today: Reading | undefined,
 ): Reading | undefined {
-  const reading = resolveCitations(cited, disclosedOf(contexts));
+  const reading = resolveCitations(cited, disclosedOf(contexts), file.page.length);
   if (reading === undefined || file.page !== pageOf({ reading, contexts })) return undefined;
   // A text without a citation counts only while today's readers derive it too.
   const derived = new Set(Array.from(textsOf(today?.messages ?? []), ({ text }) => text));
-  for (const { kind, text } of textsOf(cited.messages))
-    if ("words" in text && isQuotation({ kind, text: text.words }) && !derived.has(text.words))
-      return undefined;
-  return reading;
+  return uncitedTextsOf(cited).every((text) => derived.has(text)) ? reading : undefined;
 }
 
 async function readingOfPage1(

@@ -125,7 +125,7 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
 
       await page
         .getByRole("listitem")
-        .filter({ hasText: /^fields: .*\bcwd\b/ })
+        .filter({ hasText: /holds fields: .*\bcwd\b/ })
         .waitFor();
 
       await page.getByLabel("Extract").check();

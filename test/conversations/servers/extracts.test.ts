@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
+import { uncitedTextsOf } from "../../../src/conversations/evidence/cite.ts";
 import { parseConversationFile } from "../../../src/conversations/evidence/file.ts";
 import { proveConversation } from "../../../src/conversations/evidence/make.ts";
-import { isQuotation, textsOf } from "../../../src/conversations/evidence/reading.ts";
 import { verifyConversation } from "../../../src/conversations/evidence/verify.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { send, spanIdOf } from "../../console/recorded-traces.ts";
@@ -31,7 +31,7 @@ await Promise.all(Array.from(samples.values(), (sample) => storeSample(url, samp
 
 /** Returns the page, and the bytes of every record, payload and proof. */
 function contentsOf(file: string): string {
-  const fields = file.slice(file.indexOf('id="evidence"')).match(/(?<= )[\w+/]{8,}=*(?=\s)/g) ?? [];
+  const fields = file.slice(file.indexOf('id="reading"')).match(/(?<=\s)[\w+/]{8,}=*(?=\s)/g) ?? [];
   const decoded = fields.map((field) => Buffer.from(field, "base64").toString("latin1"));
   const records = decoded.flatMap((text) => /^extra (\S+)/m.exec(text)?.[1] ?? []);
   return [
@@ -73,10 +73,7 @@ test.each([...samples.keys()])(
   async (id) => {
     const whole = await proveConversation(client, id, { hasher });
     const extract = await proveConversation(client, id, { hasher, extract: true });
-    const uncited = [...textsOf(citedReadingIn(whole.text).messages)].filter(
-      ({ kind, text }) => "words" in text && isQuotation({ kind, text: text.words }),
-    );
-    expect(uncited).toEqual([]);
+    expect(uncitedTextsOf(citedReadingIn(whole.text))).toEqual([]);
     const withoutPlaces = (name: string, value: unknown): unknown =>
       /^(?:contextId|sequence)$/.test(name) ? undefined : value;
     expect(JSON.stringify(extract.reading.messages, withoutPlaces)).toBe(
@@ -109,15 +106,15 @@ describe("a note", () => {
 
   test("is not in an extract, and neither is its record, although it is the newest entry", async () => {
     const { out, err } = await prove("claim", "--extract");
-    expect(contentsOf(out)).not.toMatch(/Offer half|notes/);
-    expect(err).toContain("beyond its page, this file holds only ids, times, types and counts");
+    expect(contentsOf(out).replace("such as notes", "")).not.toMatch(/Offer half|notes/);
+    expect(err).toContain("nothing was found in this file but ids, times, types and counts");
     const sentence =
       "1 of 3 records is withheld. That they hold no further message is the operator&#39;s signed word.";
     expect(parseConversationFile(out).page.replaceAll("'", "&#39;")).toContain(sentence);
     const { code, out: report } = await check(out);
     expect({ code, report }).toEqual({ code: 0, report: expect.stringMatching(/^Verified extract\. /) });
     expect(report).toMatch(
-      /1 of 3 records is withheld[^]*does not prove\n- that the withheld records hold no further message/,
+      /1 of 3 records is withheld[^]*does not prove\n- that the withheld records hold no message besides/,
     );
   });
 
@@ -136,7 +133,73 @@ test("fields are named, also in JSON within strings, but not names that may be v
   expect(err).not.toMatch(/sk-0123|example\.org|4711|gold/);
 });
 
+test("the application's ids and types are named, as are bytes, keys of entries and parts of an aborted value", async () => {
+  const own = {
+    oauth_tokens: ["sk-0123"],
+    usage: { api_key: "sk-0123", input_tokens: 5 },
+    customer: { id: "7", type: "fraud" },
+    balances: { Kettleworth: 5, "sk-live-abcdef": 1 },
+    seen: { "someone@example.org": null },
+  };
+  await client.append("own", "someone@example.org", { role: "user", content: "Hello", id: "m1", ...own });
+  await client.append("own", "about someone@example.org", "A note");
+  await client.append("own", "parts:1234abcd", "A beginning", { metadata: { part: "1" } });
+  const { notes, fields } = (await proveConversation(client, "own", { hasher })).beyondPage;
+  expect(notes.map(({ name }) => name)).toEqual(["*", "parts:*"]);
+  expect(fields.map(({ name }) => name)).toEqual([
+    ...["oauth_tokens", "usage.api_key"],
+    ...["balances.*", "customer.id", "customer.type", "seen.*", "the key of the entry"],
+  ]);
+
+  await storeSample(
+    url,
+    new Map([["bytes", samples.get("approvals/in-a-node")?.get("approvals/in-a-node") ?? []]]),
+  );
+  const packed = Uint8Array.of(0x81, 0xa3, ...Buffer.from("pem"), 0xc4, 2, 1, 2);
+  await client.append("bytes", "write::1", packed, {
+    metadata: { call: "1/1", channel: "signer", type: "msgpack" },
+  });
+  expect((await prove("bytes")).err).toContain("signer.pem");
+});
+
+test("blocks are cited in any order and number, also empty ones", async () => {
+  const blocks = (...texts: string[]) => texts.map((text) => ({ type: "text", text }));
+  const results = Array.from({ length: 1500 }, (_, at) => ({
+    role: "tool",
+    tool_call_id: String(at),
+    content: blocks(`first ${at}\nline`, "", `last ${at}`),
+  }));
+  const reasoning = { type: "reasoning", id: "r", content: blocks("then"), summary: blocks("first") };
+  await client.append("blocks", "message", [{ role: "user", content: "Go" }, reasoning, ...results]);
+  const { text, reading } = await proveConversation(client, "blocks", { hasher });
+  expect(reading.messages.slice(1, 3).map(({ parts }) => parts[0]?.text)).toEqual([
+    "first\n\nthen",
+    "first 0\nline\n\nlast 0",
+  ]);
+  expect(uncitedTextsOf(citedReadingIn(text))).toEqual([]);
+});
+
+test("the command says that the page shows removed messages, and that an extract withholds nothing", async () => {
+  expect((await prove("stores/langgraph-edited")).err).toMatch(
+    /the page shows \d messages that the application removed/,
+  );
+  expect((await prove("stores/plain-ui-messages", "--extract")).err).toContain(
+    "this extract withholds nothing",
+  );
+});
+
 describe("--withhold", () => {
+  test("leaves a gap for a message whose words another one repeats", async () => {
+    for (const [role, text] of [
+      ["user", "Yes"],
+      ["assistant", "Sure?"],
+      ["user", "Yes"],
+    ] as const)
+      await say("again", role, text);
+    const { out } = await check((await prove("again", "--extract", "--withhold", "again@3")).out);
+    expect(out).toMatch(/^Incomplete[^]*\| Yes[^]*\| Sure[^]*record 3\nWithheld at/);
+  });
+
   test("leaves a marked gap, and the verdict Incomplete", async () => {
     await say("gap", "user", "Hello");
     await say("gap", "assistant", "Welcome back", { api_key: "sk-0123" });
@@ -245,6 +308,17 @@ describe("the server", () => {
   ])("refuses a last entry %d", async (sequence, message) => {
     const lastEntries = [last("claim", sequence)];
     await expect(client.sealExtract({ contextId: "claim", lastEntries })).rejects.toThrow(message);
+  });
+
+  test("does not let a client cut a trace off before the span that names the conversation", async () => {
+    const trace = `late-root/traces/${"2".padStart(32, "0")}`;
+    await sendTurn("late-root/", 1, {});
+    await client.append(trace, "span", { resource: {}, scope: {}, spanId: "9", name: "early" });
+    await sendTurn("late-root/", 2, {});
+    const lastEntries = [last("late-root/shop/7", 2), last(trace.replace(/2$/, "1"), 2), last(trace, 1)];
+    await expect(client.sealExtract({ contextId: "late-root/shop/7", lastEntries })).rejects.toThrow(
+      "is no part of",
+    );
   });
 
   test("refuses entries that were erased after they were signed", async () => {

@@ -9,12 +9,18 @@ import { type Place, placeText, type Reading, type ReadingMessage, type ReadingP
 
 const withheldPart: ReadingPart = { kind: "withheld", name: "", failed: false, text: "" };
 
-/** Gives each text a place at which `disclosed` has it, and marks each text that `disclosed` lacks as withheld. */
-export function relocated(whole: Reading, disclosed: Reading): Reading {
+/**
+ * Gives each text a place at which `disclosed` has it, and marks each text that `disclosed` lacks as withheld. With `sharesCopies`,
+ * one disclosed copy stands for all repeats of a text.
+ */
+export function relocated(whole: Reading, disclosed: Reading, sharesCopies: boolean): Reading {
+  const idOf = (statement: Statement): string => `${placeText(statement)} ${statement.key}`;
   const found = statementsOf(disclosed);
-  const exact = new Set(found.map((statement) => `${placeText(statement)} ${statement.key}`));
+  const exact = new Set(found.map(idOf));
+  const claimed = new Set(statementsOf(whole).map(idOf));
   // Reversed, so that `pop` takes the first.
-  const byKey = Map.groupBy(found.toReversed(), ({ key }) => key);
+  const spare = Map.groupBy(found.filter((each) => !claimed.has(idOf(each))).toReversed(), ({ key }) => key);
+  const shared = new Map(sharesCopies ? found.map((each) => [each.key, each]) : []);
   const contexts = new Set(disclosed.members.map(({ contextId }) => contextId));
   // A context of which nothing is disclosed has no number on the page.
   const nowhere = { contextId: whole.members[0]?.contextId ?? "", sequence: 0 };
@@ -22,9 +28,9 @@ export function relocated(whole: Reading, disclosed: Reading): Reading {
     contexts.has(contextId) ? { contextId, sequence } : nowhere;
   const placeOf = (statement: Statement | undefined): Place | undefined => {
     if (statement === undefined) return undefined;
-    const copies = byKey.get(statement.key) ?? [];
-    const copy = copies.length > 1 ? copies.pop() : copies[0];
-    const place = exact.has(`${placeText(statement)} ${statement.key}`) ? statement : copy;
+    const place = exact.has(idOf(statement))
+      ? statement
+      : (spare.get(statement.key)?.pop() ?? shared.get(statement.key));
     return place === undefined && !statement.isStock ? undefined : kept(place ?? statement);
   };
   const messageOf = (message: ReadingMessage): ReadingMessage => {
@@ -43,7 +49,13 @@ export function relocated(whole: Reading, disclosed: Reading): Reading {
       const isLost = part.result !== undefined && result === undefined;
       return [isLost ? { ...part, failed: false, result: "withheld" } : { ...part, result }];
     });
-    return { ...message, ...(places.find((place) => place !== undefined) ?? kept(message)), parts };
+    const isWithheld = parts.length > 0 && parts.every((part) => part === withheldPart);
+    return {
+      ...message,
+      ...(isWithheld && { agent: "", model: "" }),
+      ...(places.find((place) => place !== undefined) ?? kept(message)),
+      parts,
+    };
   };
   return { ...whole, messages: whole.messages.map(messageOf) };
 }

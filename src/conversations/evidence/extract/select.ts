@@ -63,6 +63,8 @@ class Selector {
   readonly #options: DisclosedOptions;
   /** Gaps, their erasure records, and the pointers to traces. */
   readonly #required = new Set<Entry>();
+  /** The same entries are usually read to find the sources, to check them, and to place the texts. */
+  #last: { readonly chosen: ReadonlySet<Entry>; readonly read: ReadDisclosed | undefined } | undefined;
 
   constructor(all: Disclosed, whole: ReadDisclosed, { withEarlierWordings, pause }: SelectOptions) {
     this.#all = all;
@@ -131,7 +133,7 @@ class Selector {
   /** Adds the entries that the readers need besides the sources, such as the span that names the conversation. */
   async completed(sources: ReadonlySet<Entry>, candidates: readonly Candidate[]): Promise<Set<Entry>> {
     let chosen = new Set(candidates.map(({ entry }) => entry));
-    if (!(await this.agrees(chosen))) throw noExtract();
+    if (!(await this.agrees(chosen))) throw noExtract(this.#whole);
     const bytes = candidates.reduce((sum, { entry }) => sum + sizeOf(entry), 0);
     const further = candidates.filter(({ entry }) => !sources.has(entry)).toSorted((a, b) => b.rank - a.rank);
     const queue = halvesOf(further);
@@ -148,6 +150,10 @@ class Selector {
 
   /** Takes entries out on request. An entry whose texts would then be read differently goes too. */
   async without(chosen: Set<Entry>, withhold: readonly Place[]): Promise<Selection> {
+    const selected = await this.#read(chosen);
+    if (selected === undefined) throw noExtract(this.#whole);
+    const placed = relocated(this.#whole.reading, selected.reading, true);
+    const count = chosen.size;
     for (const place of withhold) {
       const entry = this.#entryAt(place);
       if (entry === undefined) throw cannotWithhold(place, "is no entry of this conversation");
@@ -167,21 +173,26 @@ class Selector {
       if (strange.length > 0) continue;
       const disclosed = this.#disclosed(chosen);
       const reading = {
-        ...relocated(this.#whole.reading, read.reading),
+        ...(chosen.size === count ? placed : relocated(placed, read.reading, false)),
         members: this.#membersOf(disclosed, read),
       };
       if (extractDifferencesOf(reading, read.reading).length > 0) break;
       return { disclosed, reading, sourcesOf: read.sourcesOf };
     }
     throw withhold[0] === undefined
-      ? noExtract()
+      ? noExtract(this.#whole)
       : cannotWithhold(withhold[0], "is needed to read the other entries");
   }
 
-  #read(chosen: ReadonlySet<Entry>): Promise<ReadDisclosed | undefined> {
+  async #read(chosen: ReadonlySet<Entry>): Promise<ReadDisclosed | undefined> {
+    if (this.#last?.chosen.size === chosen.size && chosen.isSubsetOf(this.#last.chosen))
+      return this.#last.read;
+    this.#last = undefined;
     const disclosed = this.#disclosed(chosen);
     const [id = ""] = this.#all.keys();
-    return disclosed.has(id) ? readDisclosed(disclosed, this.#options) : Promise.resolve(undefined);
+    const read = disclosed.has(id) ? await readDisclosed(disclosed, this.#options) : undefined;
+    this.#last = { chosen: new Set(chosen), read };
+    return read;
   }
 
   #disclosed(chosen: ReadonlySet<Entry>): Disclosed {
@@ -236,11 +247,18 @@ function halvesOf(group: readonly Candidate[]): Candidate[][] {
   return [units.slice(0, middle).flat(), units.slice(middle).flat()].filter(({ length }) => length > 0);
 }
 
-function noExtract(): LedgerError {
-  return refused("EVIDENCE_MISMATCH", "no part of the entries gives the messages of this conversation", {
-    field: "extract",
-    remedy: "make a complete file, without --extract",
-  });
+function noExtract({ reading }: ReadDisclosed): LedgerError {
+  const cause = reading.members.some(({ unreadable }) => unreadable > 0)
+    ? ": some cannot be decoded, such as encrypted ones"
+    : "";
+  return refused(
+    "EVIDENCE_MISMATCH",
+    `no part of the entries gives the messages of this conversation${cause}`,
+    {
+      field: "extract",
+      remedy: "make a complete file, without --extract",
+    },
+  );
 }
 
 function cannotWithhold(place: Place, fault: string): LedgerError {

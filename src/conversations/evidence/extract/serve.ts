@@ -64,6 +64,18 @@ async function readingOf(
   const options = { withEarlierWordings, pause: reader.options.pause };
   const whole = await readDisclosed(all, options);
   if (whole === undefined) throw noConversation(id);
+  // A trace that is cut off before the span that names the conversation would vanish without a mark.
+  const members = new Set(whole.reading.members.map(({ contextId }) => contextId));
+  const [stranger] = new Set(sizes.keys()).difference(members);
+  if (stranger !== undefined)
+    throw refused(
+      "PARAMETER_INVALID",
+      `up to its last entry, ${quote(stranger)} is no part of ${quote(id)}`,
+      {
+        field: "last_entries",
+        remedy: "name the last signed entry of each context of the conversation, and no other",
+      },
+    );
   const places = withhold.map(({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }));
   const selection = await selectExtract(all, whole, { ...options, withhold: places });
   const trees: SealedTree[] = [];
@@ -79,9 +91,7 @@ async function readingOf(
       ),
     );
   }
-  const omitted = whole.reading.members
-    .map(({ contextId }) => contextId)
-    .filter((each) => !selection.disclosed.has(each));
+  const omitted = [...members.difference(selection.disclosed)];
   const extract = {
     trees,
     omittedContexts: omitted.length,

@@ -14,6 +14,7 @@ export function unpacked(bytes: Uint8Array): unknown {
   return unpackValue(bytes, {
     depthMax: documentLimits.parsedDepthMax,
     valuesMax: documentLimits.parsedValuesMax,
+    opaque: null,
     isNested: (code) => code !== numpyArrayCode && code <= deltaSnapshotCode,
     extensionOf: objectOf,
   });
