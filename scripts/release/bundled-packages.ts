@@ -55,7 +55,7 @@ function installedPackage(folder: string): Component {
       .toSorted()
       .map((file) => readFileSync(`${folder}/${file}`, "utf8"))
       .filter((text) => text.trim() !== "");
-  const licenses = read(/^(?:licen[cs]e|copying)/i);
+  const licenses = read(/^(?:(?:un)?licen[cs]e|copying)/i);
   if (licenses.length > 0 && license !== undefined)
     return {
       name,

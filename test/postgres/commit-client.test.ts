@@ -2,33 +2,11 @@ import { expect, test } from "bun:test";
 import { chmodSync, copyFileSync, writeFileSync } from "node:fs";
 import { sqlState } from "../../src/store/postgres/connection.ts";
 import { endpointsOf } from "../../src/store/postgres/endpoints.ts";
-import { Authentication } from "../../src/store/postgres/wire/authentication.ts";
-import type { CommitClient } from "../../src/store/postgres/wire/commit-client.ts";
+import type { CommitClient } from "../../src/store/postgres/commit-client.ts";
 import { giveToPostgres, startPostgres } from "../support/postgres-server.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
 import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import { describePostgres } from "./with-postgres.ts";
-
-function request(code: number, data = ""): Buffer {
-  return Buffer.concat([Buffer.of(0, 0, 0, code), Buffer.from(data)]);
-}
-
-function login(channelBinding: string): Authentication {
-  return new Authentication({ username: "u", password: "p", channelBinding }, undefined);
-}
-
-test("a database that does not know the password is refused", () => {
-  const authentication = login("disable");
-  const nonce = String(authentication.answer(request(10, "SCRAM-SHA-256\0\0"))).split("r=")[1];
-  expect(() => authentication.answer(request(11, "r=other,s=AAAA,i=1"))).toThrow("another login");
-  authentication.answer(request(11, `r=${nonce}x,s=AAAA,i=1`));
-  authentication.answer(request(12, "v=AAAA"));
-  expect(() => authentication.answer(request(0))).toThrow("has not proven");
-});
-
-test.each([0, 3, 5, 10])("channel_binding=require answers no request %i without it", (code) => {
-  expect(() => login("require").answer(request(code, "SCRAM-SHA-256\0\0"))).toThrow("does not offer it");
-});
 
 function clientAt(url: string, env: Record<string, string> = {}): CommitClient & Disposable {
   const client = endpointsOf({ url, env })[0]?.commitClient(() => {}) as CommitClient;
@@ -68,12 +46,33 @@ describePostgres("the client for commits", (server) => {
     ]);
   });
 
+  test("returns the rows of the last of several statements", async () => {
+    using client = connect();
+    expect(await client.query("SELECT 1; SELECT 2, 3 UNION ALL SELECT 4, 5", [])).toEqual([
+      [2, 3],
+      [4, 5],
+    ]);
+    expect(await client.query("SELECT 1; SET work_mem = '5MB'", [])).toEqual([]);
+    expect(await client.query("SET work_mem = '5MB'", [])).toEqual([]);
+  });
+
+  test("fails a statement that is running when it is closed, and one that waits for the login", async () => {
+    for (const isLoggedIn of [true, false]) {
+      using client = connect();
+      if (isLoggedIn) await client.query("SELECT 1", []);
+      const sleeping = client.query("SELECT pg_sleep($1)", [600]);
+      await Bun.sleep(0);
+      client.close();
+      await expect(sleeping).rejects.toBeInstanceOf(Error);
+    }
+  });
+
   test("fails all calls when its backend ends", async () => {
     using client = connect();
     const calls = ["SELECT pg_terminate_backend(pg_backend_pid())", "SELECT 1"].map((text) =>
       client.query(text, []).catch(sqlState),
     );
-    expect(await Promise.all(calls)).toEqual(["57P01", undefined]);
+    expect(await Promise.all(calls)).toEqual(["57P01", "57P01"]);
     await expect(client.query("SELECT 1", [])).rejects.toBeInstanceOf(Error);
   });
 
@@ -108,6 +107,7 @@ describePostgres("the client for commits", (server) => {
       }
       const logins = [
         ["clear", "password", "ä", ""],
+        ["hashed_verbatim", "md5", "ª", ""],
         ["hashed", "md5", "ä", ""],
         ["normalized", "scram-sha-256", "ª\u00A0\u00ADb", "channel_binding=prefer"],
         ["verbatim", "scram-sha-256", "ª🔑", ""],
@@ -124,6 +124,8 @@ describePostgres("the client for commits", (server) => {
       for (const [role, , password, parameters] of logins)
         expect([role, await attempt(`${role}@localhost`, parameters, password)]).toEqual([role, "TLS"]);
       expect(await attempt("bound@localhost", "", "guessed")).toBe("refused");
+      for (const role of ["clear", "hashed", "postgres"])
+        expect(await attempt(`${role}@localhost`, "channel_binding=require", "ä")).toBe("refused");
 
       for (const [host, parameters, outcome] of [
         ["127.0.0.1", "sslmode=disable", "plain"],

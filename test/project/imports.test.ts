@@ -50,7 +50,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "system/libc.ts",
       ...files,
     ],
-    packages: ["bun", "bun:sqlite", "node:"],
+    packages: ["bun", "bun:sqlite", "node:", "postgres"],
   },
   copy: {
     mayUse: [

@@ -6,9 +6,8 @@
 
 import { SQL } from "bun";
 import { assert } from "../../core/assert.ts";
+import { CommitClient, type Parameter } from "./commit-client.ts";
 import type { Endpoint } from "./endpoints.ts";
-import { CommitClient } from "./wire/commit-client.ts";
-import type { Parameter } from "./wire/messages.ts";
 
 export type { Parameter };
 

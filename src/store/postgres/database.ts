@@ -13,10 +13,10 @@ import { DatabaseError, type StoreFailure } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { Backends, tieToConnection } from "./backends.ts";
+import { UnreplicatedError } from "./commit-client.ts";
 import { Connection, type Parameter, type Query, sqlState, StalledError } from "./connection.ts";
 import { endpointsOf, type PostgresAddress } from "./endpoints.ts";
 import { failureText, type Primary, PrimaryFinder, promisesOf } from "./primary.ts";
-import { UnreplicatedError } from "./wire/commit-client.ts";
 
 /** What may wait for a lock or a disk has a connection of its own, so that nothing else waits behind it. */
 const lanes = { commits: [0], turns: [1], signals: [2], reads: [3, 4, 5] } as const;

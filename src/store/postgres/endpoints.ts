@@ -13,7 +13,7 @@ import { parsePostgresUrl, type PostgresParameters } from "../../core/postgres-u
 import { asWritten, decodeTextFile } from "../../core/text-file.ts";
 import { readingFailure } from "../../system/file-access.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
-import { CommitClient } from "./wire/commit-client.ts";
+import { CommitClient, type CommitClientOptions } from "./commit-client.ts";
 
 export interface PostgresAddress {
   readonly url: string;
@@ -98,10 +98,10 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
           port,
           username,
           database,
-          tls: mode === "disable" ? undefined : (tls ?? { rejectUnauthorized: false }),
-          requiresTls: tls !== undefined || mode === "require",
+          tls: mode !== "disable" && (tls ?? (mode === "require" ? "require" : "prefer")),
+          connectSeconds: connectionTimeout,
           password: password(),
-          channelBinding: channel_binding,
+          channelBinding: channel_binding as CommitClientOptions["channelBinding"],
           prepare: given.prepare !== "false",
           settings: { ...settings, ...defined({ application_name, options }) },
         },
