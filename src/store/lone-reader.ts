@@ -1,6 +1,7 @@
 import { constants, Database, type SQLQueryBindings } from "bun:sqlite";
 import { pathToFileURL } from "node:url";
-import { createOwnFile, type DataPaths, fileBytes } from "./data-directory.ts";
+import { createOwnFile, type DataPaths } from "./data-directory.ts";
+import { mayHaveFrames } from "./lost-commits.ts";
 import { migrations } from "./migrations.ts";
 import { queryOnce, StoreOpenError } from "./sqlite-failure.ts";
 import { schemaOf } from "./open-unchanged.ts";
@@ -34,7 +35,7 @@ export function openLoneReader(paths: DataPaths): LoneReader {
 
 /** https://www.sqlite.org/uri.html: immutable reads the file alone, and with readonly_shm the index of the log is made in memory. */
 function howToRead({ ledger, wal }: DataPaths): string {
-  if ((fileBytes(wal) ?? 0) === 0) return "immutable=1";
+  if (!mayHaveFrames(wal)) return "immutable=1";
   // An empty file takes no space, and SQLite wants to find it.
   createOwnFile(`${ledger}-shm`);
   return "mode=ro&readonly_shm=1";

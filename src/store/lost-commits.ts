@@ -48,6 +48,14 @@ export function lostCommits({ ledger, wal }: DataPaths): string | undefined {
   );
 }
 
+/**
+ * Tells if the WAL has an intact header and bytes after it. SQLite recovers nothing from any other, such as the header alone that a
+ * crash before the first frame leaves. With `readonly_shm` it retries such a WAL for 10 s, and fails with SQLITE_PROTOCOL.
+ */
+export function mayHaveFrames(wal: string): boolean {
+  return (fileBytes(wal) ?? 0) > header.bytes && withFile(wal, "r", readHeader) !== undefined;
+}
+
 function isFromBeforeBoot(path: string): boolean {
   return (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < Date.now() - 1000 * uptime();
 }
@@ -68,14 +76,21 @@ function readIndex(descriptor: number): { salt: bigint; frames: number; copied: 
   };
 }
 
-/** Returns undefined if the header is damaged. */
-function scanWal(descriptor: number): WalScan | undefined {
+/** Returns undefined if it is damaged. */
+function readHeader(descriptor: number): { first: DataView; checksum: WalChecksum } | undefined {
   const first = new DataView(new ArrayBuffer(header.bytes));
   readSync(descriptor, first, 0, header.bytes, 0);
   const checksum = new WalChecksum(first.getUint32(0) !== magic.bigEndian);
   checksum.add(first, 0, header.checksum);
   const hasMagic = Object.values(magic).includes(first.getUint32(0));
-  if (!hasMagic || !checksum.isAt(first, header.checksum)) return undefined;
+  return hasMagic && checksum.isAt(first, header.checksum) ? { first, checksum } : undefined;
+}
+
+/** Returns undefined if the header is damaged. */
+function scanWal(descriptor: number): WalScan | undefined {
+  const intact = readHeader(descriptor);
+  if (intact === undefined) return undefined;
+  const { first, checksum } = intact;
   const salt = first.getBigUint64(header.salt);
   const view = new DataView(new ArrayBuffer(frame.bytes + first.getUint32(header.pageBytes)));
   const { byteLength } = view;

@@ -9,7 +9,7 @@ import { constants, Database } from "bun:sqlite";
 import { accessSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { type DataPaths, deniedAccess, directoryError, fileBytes } from "./data-directory.ts";
-import { lostCommits } from "./lost-commits.ts";
+import { lostCommits, mayHaveFrames } from "./lost-commits.ts";
 import { applicationId, appliedMigrations, migrations } from "./migrations.ts";
 import { queryOnce, reasonOf, sqliteCode, StoreOpenError } from "./sqlite-failure.ts";
 import { requireSqlite, sqliteVersion } from "./open-ledger.ts";
@@ -86,7 +86,7 @@ function lockError(directory: string, path: string, error: unknown): StoreOpenEr
 /** Opens the file so that SQLite makes no file beside it, with the commits of a write-ahead log that a crash left. */
 function openFile(paths: DataPaths): Database {
   const url = pathToFileURL(paths.ledger).href;
-  const hasLog = (fileBytes(paths.wal) ?? 0) > 0;
+  const hasLog = mayHaveFrames(paths.wal);
   if (hasLog && fileBytes(`${paths.ledger}-shm`) === undefined) {
     throw new StoreOpenError(
       "damaged",

@@ -2,6 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { verifyData } from "../../src/damage/verify-data.ts";
 import { dataPaths } from "../../src/store/data-directory.ts";
+import { openLoneReader } from "../../src/store/lone-reader.ts";
 import { lostCommits } from "../../src/store/lost-commits.ts";
 import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
@@ -89,6 +90,19 @@ test("the index of a ledger that was deleted says nothing about a new one", () =
   const paths = dataPaths(directory.path);
   rmSync(paths.ledger);
   expect(lostCommits(paths)).toBeUndefined();
+});
+
+test.each([
+  ["only its header", crashed.wal.subarray(0, 32), new Uint8Array(crashed.shm.length), 0],
+  ["a damaged header", flipped(8 * 17), crashed.shm, 1],
+])("a ledger whose WAL has %s is read without writing", async (_, wal, shm, reportCount) => {
+  using directory = left(wal, shm);
+  const found = await Array.fromAsync(verifyData(directory.path, hasher));
+  const reports = found.filter((one) => "detail" in one && one.detail.includes("commits are lost"));
+  expect(reports).toHaveLength(reportCount);
+  const { reader, nextLog } = openLoneReader(dataPaths(directory.path));
+  reader.close();
+  expect(nextLog).toBeGreaterThan(8);
 });
 
 test("verify --data and the next start report it", async () => {
