@@ -220,7 +220,7 @@ export const limits = {
   httpConnectionStreamsMax: 240,
   /** A connection to the port for HTTP without a request is closed after so long, the most that the runtime allows. */
   httpIdleSecondsMax: 255,
-  /** Its connections without a stream or a waiting read, for each `httpSpareMemoryBytes`. One holds about 22 KiB, or 60 more with TLS. */
+  /** Its connections without a stream or a waiting call, for each `httpSpareMemoryBytes`. One holds about 22 KiB, or 60 more with TLS. */
   httpSpareConnectionsMax: 4000,
   httpSpareTlsConnectionsMax: 1000,
   httpSpareMemoryBytes: 256 * MiB,

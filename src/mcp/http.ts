@@ -23,6 +23,8 @@ import { createMcpServer, type McpParts } from "./server.ts";
 
 export interface McpHttpParts extends Omit<McpParts, "client" | "callerId"> {
   readonly holder: Holder;
+  /** Called once the whole message has arrived. */
+  readonly onReceived?: () => void;
   /** Answers a call of the ledger's API inside this process, as the caller of the MCP request. */
   readonly callLedger: (request: Request) => Promise<Response>;
 }
@@ -45,6 +47,7 @@ export async function answerMcp(request: Request, parts: McpHttpParts): Promise<
   const received = readMessage(body);
   if ("refusal" in received)
     return refusal(received.refusal, body.length > limits.mcpMessageBytesMax ? 413 : 400);
+  parts.onReceived?.();
   account.add(requestBytes);
   const { message } = received;
   const { headers } = request;

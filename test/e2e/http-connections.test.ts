@@ -5,6 +5,8 @@ import { once } from "node:events";
 import { readdirSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
+import { create, toBinary, toJsonString } from "@bufbuild/protobuf";
+import { GetRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
@@ -19,6 +21,18 @@ const appendPath = "/v1/contexts/c/entries?key=k";
 const watch = `GET /v1/contexts/c/watch HTTP/1.1\r\n${host}\r\n`;
 const secondEntry = encodeURIComponent(JSON.stringify({ contextId: "c", minSequence: "2" }));
 const waitingRead = `GET /converge.context.v1.ContextService/Get?encoding=json&message=${secondEntry} HTTP/1.1\r\n${host}\r\n`;
+const getPath = "/converge.context.v1.ContextService/Get";
+const secondOfC = create(GetRequestSchema, { contextId: "c", minSequence: 2n });
+const follow = { name: "follow", arguments: { context: "c", after: 1, wait_seconds: 50 } };
+const waitingPosts = [
+  post(getPath, "application/proto", Buffer.from(toBinary(GetRequestSchema, secondOfC)).toString()),
+  post(getPath, "application/json", toJsonString(GetRequestSchema, secondOfC)),
+  post(
+    "/mcp",
+    "application/json",
+    JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: follow }),
+  ),
+];
 const idlers = [
   "",
   "GET /healthz HT",
@@ -26,6 +40,10 @@ const idlers = [
   `POST ${appendPath} HTTP/1.1\r\n${host}content-length: 9\r\n\r\nhalf`,
   "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0",
 ];
+
+function post(path: string, type: string, body: string): string {
+  return `POST ${path} HTTP/1.1\r\n${host}content-type: ${type}\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
+}
 
 interface Client {
   readonly socket: Socket;
@@ -118,6 +136,22 @@ describe.skipIf(process.platform !== "linux" || !canSign)("the HTTP port (needs 
       await until("the descriptors are free", () => server.descriptors < descriptorsMax / 2);
     },
   );
+
+  test("keeps calls that wait behind a complete POST: Connect as protobuf and JSON, and MCP", async () => {
+    await using server = await Scarce.start("plain");
+    await server.call(appendPath, "first");
+    const waiting: Client[] = [];
+    for (let round = 0; round < 15; round += 1)
+      for (const request of waitingPosts) waiting.push(await server.open(request));
+    // MCP loads its code with the first call.
+    await server.ask(post("/mcp", "application/json", '{"jsonrpc":"2.0","id":1,"method":"ping"}'));
+    for (let count = 0; count < descriptorsMax; count += 1)
+      await server.ask(`GET /healthz HTTP/1.1\r\n${host}\r\n`);
+    expect((await server.call(appendPath, "second")).status).toBe(201);
+    const isServed = (client: Client): boolean => hasSecond(client) || client.received.includes("second");
+    await until("all have ended", () => waiting.every((client) => isServed(client) || client.socket.closed));
+    expect(waiting.filter(isServed)).toHaveLength(waiting.length);
+  });
 
   test("refuses the watch that would take the place of a probe, and takes one again when another has left", async () => {
     await using server = await Scarce.start("plain");

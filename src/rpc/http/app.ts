@@ -10,6 +10,8 @@ import type { Log } from "../../core/log.ts";
 import { withoutEndlessDeadline } from "../connect-error.ts";
 import { expositionType } from "../exposition.ts";
 import { type Check, isReady, type Readiness } from "../health-service.ts";
+import { isStream } from "../incoming/checked-body.ts";
+import { markComplete, markingComplete } from "./complete-requests.ts";
 import { afterBody, allOf, BodyReader, type ReceivedBody } from "./received-body.ts";
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
@@ -157,6 +159,7 @@ async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Prom
     version: parts.version ?? "0.0.0",
     stopping: parts.shutdown.draining,
     holder: pass.caller,
+    onReceived: () => markComplete(request),
     async callLedger(call) {
       const handler = parts.handlers.get(rawPath(call.url));
       return handler === undefined ? refusePath(call) : await serveRpc(handler, call, pass, undefined);
@@ -178,7 +181,12 @@ export async function serveRpc(
     body === undefined
       ? universalServerRequestFromFetch(request, { httpVersion })
       : { httpVersion, url, method, signal, body: allOf(body) };
-  const answer = await handler({ ...universal, header: withoutEndlessDeadline(headers) }, pass);
+  const received =
+    !handler.isStream && isStream(universal.body) ? markingComplete(request, universal.body) : universal.body;
+  const answer = await handler(
+    { ...universal, body: received, header: withoutEndlessDeadline(headers) },
+    pass,
+  );
   const response = inWords(request, responseOf(answer));
   // Proxies such as nginx would collect a stream until it ends.
   if (streamType.test(response.headers.get("content-type") ?? ""))

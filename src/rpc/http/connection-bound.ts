@@ -1,7 +1,7 @@
 /**
  * The bound on connections to the HTTP port. Bun.serve has none, so they are counted among the descriptors of the process whenever
- * new ones may have passed the bound, and the excess is closed. Connections with a stream or a waiting read are never closed; the
- * others are *spare*. Without Linux and its C library nothing is counted.
+ * new ones may have passed the bound, and the excess is closed. Connections with a stream, or with a complete request that waits for
+ * its answer, are never closed; the others are *spare*. Without Linux and its C library nothing is counted.
  *
  * @module
  */
@@ -12,6 +12,7 @@ import { refused } from "../../core/reasons.ts";
 import type { RecordCut } from "../connection-cuts.ts";
 import { connectionsAt, type LocalAddress, shutDown, type TcpConnection } from "../linux-sockets.ts";
 import { AcceptQueues } from "./accept-queues.ts";
+import { isComplete } from "./complete-requests.ts";
 import { excessConnections } from "./excess-connections.ts";
 
 type Client = Pick<TcpConnection, "address" | "port">;
@@ -212,10 +213,10 @@ export class ConnectionBound {
     const startMs = performance.now();
     const all = connectionsAt(local, open);
     const established = all.filter(({ isEstablished }) => isEstablished);
-    const { reads, posts } = this.#unansweredConnections();
+    const { waiting, sending } = this.#unansweredConnections();
     const spare = established
-      .filter((connection) => !this.#streams.has(nameOf(connection)) && !reads.has(nameOf(connection)))
-      .map((connection) => ({ ...connection, hasPost: posts.has(nameOf(connection)) }));
+      .filter((connection) => !this.#streams.has(nameOf(connection)) && !waiting.has(nameOf(connection)))
+      .map((connection) => ({ ...connection, isSending: sending.has(nameOf(connection)) }));
     const closing = all.length - established.length;
     const freeDescriptors = this.#limits.ceiling - 1 - open + closing * this.#descriptorsEach;
     const otherDescriptors = Math.max(0, open - all.length * this.#descriptorsEach);
@@ -234,15 +235,15 @@ export class ConnectionBound {
     return closing + excess.length;
   }
 
-  /** Returns the names of the connections without a stream on which a request waits for its answer. */
-  #unansweredConnections(): { readonly reads: ReadonlySet<string>; readonly posts: ReadonlySet<string> } {
-    const [reads, posts] = [new Set<string>(), new Set<string>()];
+  /** Returns the names of the connections without a stream on which a request is unanswered: complete, or still arriving. */
+  #unansweredConnections(): { readonly waiting: ReadonlySet<string>; readonly sending: ReadonlySet<string> } {
+    const [waiting, sending] = [new Set<string>(), new Set<string>()];
     for (const { request, clientOf } of this.#unanswered.filter((slot) => slot !== undefined)) {
       const client = clientOf(request);
       if (client !== null && !this.#streams.has(nameOf(client)))
-        (request.method === "GET" ? reads : posts).add(nameOf(client));
+        (isComplete(request) ? waiting : sending).add(nameOf(client));
     }
-    return { reads, posts };
+    return { waiting, sending };
   }
 }
 

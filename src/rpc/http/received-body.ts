@@ -4,6 +4,7 @@ import { shares } from "../../core/memory-shares.ts";
 import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { ByteAccount, ByteBudget } from "../byte-budget.ts";
 import { uncountedBytesMax } from "../fast/plain-requests.ts";
+import { markComplete } from "./complete-requests.ts";
 
 /** Such a body is read however short memory is. It may ask for a read or an erasure. */
 const shortBodyBytesMax = 1024;
@@ -22,7 +23,10 @@ async function readWhile(request: Request, isWanted: (length: number) => boolean
   let length = 0;
   while (reader !== undefined && isWanted(length)) {
     const { done, value } = await reader.read();
-    if (done) return { bytes: Buffer.concat(pieces, length), rest: undefined };
+    if (done) {
+      markComplete(request);
+      return { bytes: Buffer.concat(pieces, length), rest: undefined };
+    }
     pieces.push(value);
     length += value.length;
   }
@@ -67,7 +71,9 @@ export class BodyReader {
       return await this.#inPieces(request, bytesMax, holder);
     this.#announcedBytes += length;
     try {
-      return { bytes: await request.bytes(), rest: undefined };
+      const bytes = await request.bytes();
+      markComplete(request);
+      return { bytes, rest: undefined };
     } finally {
       this.#announcedBytes -= length;
     }

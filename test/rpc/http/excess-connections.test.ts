@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { excessConnections, type SpareConnection } from "../../../src/rpc/http/excess-connections.ts";
 
-const idle = { receivedSegments: 1, unsentBytes: 0, hasPost: false };
+const idle = { receivedSegments: 1, unsentBytes: 0, isSending: false };
 
 /** Returns the quiet times of the connections that are closed, in order. */
 function closed(
@@ -25,7 +25,7 @@ test("regular clients and slow readers outlast newer connections, and former cli
   ]);
 });
 
-test("unanswered POSTs keep half of the places", () => {
-  const posts = [100, 200, 300, 400].map((quietMs) => ({ quietMs, hasPost: true }));
-  expect(closed(4, ...posts, { quietMs: 1 }, { quietMs: 2 }, { quietMs: 3 })).toEqual([400, 300, 3]);
+test("uploads keep half of the places", () => {
+  const uploads = [100, 200, 300, 400].map((quietMs) => ({ quietMs, isSending: true }));
+  expect(closed(4, ...uploads, { quietMs: 1 }, { quietMs: 2 }, { quietMs: 3 })).toEqual([400, 300, 3]);
 });
