@@ -115,8 +115,10 @@ export class TcpProxy implements Disposable {
       if (this.#trap === undefined) return;
       const { text, direction, sprung } = this.#trap;
       const seen = Buffer.concat([tail, bytes]);
-      tail = seen.subarray(-text.length);
-      if (!seen.includes(text)) return;
+      // The client for commits with a standby sends bytes in hexadecimal.
+      const hex = Buffer.from(text).toString("hex");
+      tail = seen.subarray(-hex.length);
+      if (!seen.includes(text) && !seen.includes(hex)) return;
       this.#trap = undefined;
       link[direction].hold();
       sprung(link);

@@ -65,7 +65,9 @@ export class Connection {
 
   async #send(text: string, values: Parameter[]): Promise<never> {
     if (this.pending === 0) this.#dueMs = performance.now();
-    for (const value of values) if (value instanceof Uint8Array) this.#dueMs += value.length / bytesPerMsMin;
+    // The client for commits sends bytes in hexadecimal.
+    const bytesPerMs = this.#client instanceof CommitClient ? bytesPerMsMin / 2 : bytesPerMsMin;
+    for (const value of values) if (value instanceof Uint8Array) this.#dueMs += value.length / bytesPerMs;
     this.pending += 1;
     const [client, statement] = [this.#client, this.#comment + text];
     try {
