@@ -9,7 +9,8 @@ import type { Conversation, PlacedMessage } from "./conversation.ts";
 import type { Span } from "./formats/otel/trace.ts";
 import { firstText } from "./formats/values.ts";
 import { type Recalled, recalledIn } from "./links-recall.ts";
-import type { Part } from "./message.ts";
+import type { Part, ToolCall } from "./message.ts";
+import { type Pairs, pairsOf } from "./pairs.ts";
 
 export type Role = "user" | "assistant" | "tool" | "notice" | "span" | "state";
 
@@ -50,8 +51,10 @@ export class ConversationLinks {
   /** By context, and then by sequence. */
   readonly #nodes = new Map<string, Map<number, LinkNode[]>>();
   readonly #threads = new Map<string, Thread>();
-  /** The calls by id, or by name if there is none, and the interrupts by their question. */
-  readonly #calls = new Map<string, LinkNode>();
+  readonly #pairs: Pairs;
+  readonly #calls = new Map<ToolCall | undefined, LinkNode>();
+  /** By their question. */
+  readonly #interrupts = new Map<string, LinkNode>();
   /** The subagents that a call has started. */
   readonly #delegates = new Map<LinkNode | undefined, Thread[]>();
   readonly #spans: ReadonlyMap<string, Span>;
@@ -60,6 +63,7 @@ export class ConversationLinks {
   readonly #requests = new Map<string, { readonly node: LinkNode; readonly timeNs: bigint }>();
 
   constructor({ source, members, messages, spans = [] }: Conversation) {
+    this.#pairs = pairsOf(messages);
     this.#spans = new Map(spans.map((span) => [`${span.contextId}@${span.sequence}`, span]));
     const subagents = new Set(
       members.flatMap(({ contextId, role }) => (role === "subagent" ? contextId : [])),
@@ -140,11 +144,11 @@ export class ConversationLinks {
     const continues = last?.role === role && last.sequence === sequence && last.contextId === contextId;
     const node = continues && last === this.messages.at(-1) ? last : newNode(contextId, sequence, role);
     node.parts.push(part);
-    if (part.kind === "call") this.#calls.set(part.id || part.name, node);
-    if (part.kind === "notice" && part.pause?.isAnswer) link(node, this.#calls.get(part.pause.question));
-    else if (part.kind === "notice" && part.pause) this.#calls.set(part.pause.question, node);
+    if (part.kind === "call") this.#calls.set(part, node);
+    if (part.kind === "notice" && part.pause?.isAnswer) link(node, this.#interrupts.get(part.pause.question));
+    else if (part.kind === "notice" && part.pause) this.#interrupts.set(part.pause.question, node);
     if (part.kind === "result") {
-      const call = this.#calls.get(part.callId || (part.name ?? ""));
+      const call = this.#calls.get(this.#pairs.get(part));
       const delegated = (this.#delegates.get(call) ?? []).map((each) => each.last);
       for (const cause of [call, ...delegated, thread.approval]) link(node, cause);
       this.#delegates.delete(call);

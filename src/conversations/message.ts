@@ -65,7 +65,7 @@ export interface ToolCall {
   readonly arguments: Json;
 }
 
-/** Shown beside the latest earlier call with this id, or alone if there is none or a pause lies between them. */
+/** Shown beside its call of `pairs.ts`, or alone if there is none or a pause lies between them. */
 export interface ToolResult {
   readonly kind: "result";
   readonly callId: string;

@@ -6,7 +6,8 @@
  */
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
-import type { Part, Tokens, ToolResult } from "./message.ts";
+import type { Part, Tokens, ToolCall, ToolResult } from "./message.ts";
+import { pairsOf } from "./pairs.ts";
 
 export interface Step {
   /** `run` is a failure that belongs to no call of a model or tool. */
@@ -33,8 +34,9 @@ const decoder = new TextDecoder();
 /** Steps are in the order in which they began. Dropped messages have steps too: their tokens were spent. */
 export function stepsOf({ source, messages }: Pick<Conversation, "source" | "messages">): Step[] {
   const steps: Step[] = [];
-  /** The positions in `steps` of the calls without a result, the oldest first. */
-  const waiting = new Map<string, number[]>();
+  const pairs = pairsOf(messages);
+  /** The position of each call in `steps`. */
+  const positions = new Map<ToolCall | undefined, number>();
   const answers = new Map<string, number>();
   let previousAnswer: number | undefined;
   for (const message of messages) {
@@ -53,14 +55,11 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
       if (own !== undefined) steps.push(own);
     }
     for (const part of message.parts) {
-      if (part.kind !== "call" && part.kind !== "result") continue;
-      const key = (part.kind === "call" ? part.id : part.callId) || `name ${part.name}`;
-      const positions = waiting.getOrInsert(key, []);
       if (part.kind === "call") {
         const call = { tool: part.name, id: part.id || undefined, message, request: message };
-        positions.push(steps.push({ kind: "tool", status: "pending", ...call }) - 1);
-      } else {
-        const position = positions.pop() ?? steps.length;
+        positions.set(part, steps.push({ kind: "tool", status: "pending", ...call }) - 1);
+      } else if (part.kind === "result") {
+        const position = positions.get(pairs.get(part)) ?? steps.length;
         steps[position] = resultStep(part, message, steps[position]);
       }
     }
@@ -108,7 +107,7 @@ function resultStep(result: ToolResult, message: PlacedMessage, called: Step | u
     status: result.isError ? "error" : "ok",
     message,
     tool: called?.tool ?? result.name,
-    id: result.callId || undefined,
+    id: result.callId || called?.id,
     error: result.isError ? errorTextOf(result) : undefined,
   };
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Message, Part, ToolCall, ToolResult } from "./message.ts";
+import { pairsOf } from "./pairs.ts";
 
 export interface Answer {
   readonly result: ToolResult;
@@ -29,21 +30,25 @@ export interface Totals {
 }
 
 export function turnsOf(messages: readonly Message[]): Turn[] {
-  const waiting = new Map<string, { call: ToolCall; answers: Map<ToolCall, Answer> }>();
+  const pairs = pairsOf(messages);
+  /** The calls that a result may still move to. */
+  const waiting = new Map<ToolCall, { readonly message: Message; readonly answers: Map<ToolCall, Answer> }>();
   const turns: Turn[] = [];
   const counts = new Map<bigint | undefined, number>();
   for (const message of messages) {
     const answers = new Map<ToolCall, Answer>();
-    // A result that is dropped must keep its label, and must not pass for the answer to a current call.
-    const keyOf = (id: string): string => `${message.dropped} ${id}`;
     const parts = message.parts.filter((part) => {
-      if (part.kind === "call" && part.id !== "") waiting.set(keyOf(part.id), { call: part, answers });
+      if (part.kind === "call") waiting.set(part, { message, answers });
       // A result must not stand above the approval that it waited for.
       if (part.kind === "notice" && part.pause !== undefined) waiting.clear();
       if (part.kind !== "result") return true;
-      const caller = waiting.get(keyOf(part.callId));
-      caller?.answers.set(caller.call, { result: part, message });
-      return !waiting.delete(keyOf(part.callId));
+      const call = pairs.get(part);
+      const caller = call && waiting.get(call);
+      // A result that is dropped must keep its label, and must not pass for the answer to a current call.
+      if (call === undefined || caller === undefined || caller.message.dropped !== message.dropped)
+        return true;
+      caller.answers.set(call, { result: part, message });
+      return false;
     });
     if (parts.length === 0 && message.parts.length > 0) continue;
     const nth = (counts.get(message.sequence) ?? 0) + 1;

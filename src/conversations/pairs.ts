@@ -1,0 +1,114 @@
+/**
+ * Pairs the results of tools with their calls, for every view of a conversation. Some providers repeat an id or give none, so a
+ * result finds its call by id, then by name, then by order, within the latest answer of the model that has such a call.
+ *
+ * @module
+ */
+
+import type { Message, ToolCall, ToolResult } from "./message.ts";
+
+/** The call of each result that has one. A call has at most one result, which comes after it. */
+export type Pairs = ReadonlyMap<ToolResult, ToolCall>;
+
+interface OpenCall {
+  readonly call: ToolCall;
+  /** The queues that have it. */
+  readonly queues: Set<OpenCall>[];
+}
+
+/** The open calls that one answer has under one key, in their order. */
+interface Queue {
+  readonly answer: number;
+  readonly calls: Set<OpenCall>;
+}
+
+export function pairsOf(messages: readonly Message[]): Pairs {
+  const pairs = new Map<ToolResult, ToolCall>();
+  // A result on an abandoned branch must not take the call of the result that replaced it.
+  addPairs(pairs, messages, ({ dropped }) => dropped ?? "");
+  // A shortened history may have dropped only one of the two.
+  if (messages.some(({ dropped }) => dropped !== undefined)) addPairs(pairs, messages, () => "");
+  return pairs;
+}
+
+/** Pairs the calls and results that `pairs` lacks, within each lane. */
+function addPairs(
+  pairs: Map<ToolResult, ToolCall>,
+  messages: readonly Message[],
+  laneOf: (message: Message) => string,
+): void {
+  const answered = new Set(pairs.values());
+  const lanes = new Map<string, OpenCalls>();
+  for (const message of messages) {
+    const open = lanes.get(laneOf(message)) ?? new OpenCalls();
+    lanes.set(laneOf(message), open);
+    const { role, agent = "", parts } = message;
+    for (const part of parts) {
+      if (part.kind === "call" && !answered.has(part)) open.put(part, agent);
+      if (part.kind !== "result") continue;
+      const call = pairs.has(part) ? undefined : open.take(part, agent);
+      if (call !== undefined) pairs.set(part, call);
+      open.endAnswer();
+    }
+    if (role === "user" && parts.some(({ kind }) => kind === "text")) open.endAnswer(agent === "");
+  }
+}
+
+class OpenCalls {
+  /** The latest answer last. */
+  readonly #queues = new Map<string, Queue[]>();
+  /** Some frameworks store each call of an answer as a message, so an answer lasts until a result or a question. */
+  #answer = 0;
+  /** The first answer since the person's last question. Only an id reaches a call before it. */
+  #turnStart = 0;
+
+  put(call: ToolCall, agent: string): void {
+    const open: OpenCall = { call, queues: [] };
+    const { id, name } = call;
+    const keys =
+      id === "" ? [keyOf("", name), keyOf("", "")] : [keyOf(id, name), keyOf(id, ""), keyOf(undefined, name)];
+    for (const key of new Set(keys.flatMap((each) => withAgent(each, agent)))) {
+      const queues = this.#queues.get(key) ?? [];
+      const last = queues.at(-1);
+      const queue =
+        last?.answer === this.#answer ? last : { answer: this.#answer, calls: new Set<OpenCall>() };
+      if (queue !== last) queues.push(queue);
+      this.#queues.set(key, queues);
+      open.queues.push(queue.calls.add(open));
+    }
+  }
+
+  take({ callId, name = "" }: ToolResult, agent: string): ToolCall | undefined {
+    const byId = callId === "" ? [] : [keyOf(callId, name), keyOf(callId, "")];
+    // A result with a name never answers a call of another tool by order alone.
+    const byName = [keyOf("", name), ...(callId === "" && name !== "" ? [keyOf(undefined, name)] : [])];
+    const open = this.#first(byId, agent, 0) ?? this.#first(byName, agent, this.#turnStart);
+    for (const queue of open?.queues ?? []) queue.delete(open as OpenCall);
+    return open?.call;
+  }
+
+  endAnswer(endsTurn = false): void {
+    this.#answer += 1;
+    if (endsTurn) this.#turnStart = this.#answer;
+  }
+
+  #first(keys: readonly string[], agent: string, firstAnswer: number): OpenCall | undefined {
+    for (const key of keys.flatMap((each) => withAgent(each, agent))) {
+      const queues = this.#queues.get(key) ?? [];
+      while (queues.at(-1)?.calls.size === 0) queues.pop();
+      const latest = queues.at(-1);
+      if (latest !== undefined && latest.answer >= firstAnswer) return latest.calls.values().next().value;
+    }
+    return undefined;
+  }
+}
+
+/** An undefined id stands for any id, and an empty name for any name. */
+function keyOf(id: string | undefined, name: string): string {
+  return `${id === undefined ? "*" : id.length} ${id ?? ""}${name}`;
+}
+
+/** The agent's own calls come first. Frameworks may name the agent of a call and not that of its result. */
+function withAgent(key: string, agent: string): string[] {
+  return [`${agent.length} ${agent}${key}`, `* ${key}`];
+}
