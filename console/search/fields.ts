@@ -9,7 +9,7 @@ import type { Entry } from "../../src/core/entry.ts";
 import type { Entry as EntryMessage } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { stepValues } from "../../src/search/documents/step-fields.ts";
 import { indexedFieldsOf } from "../../src/search/documents/fields.ts";
-import { spanFieldsOf } from "../../src/search/documents/span-fields.ts";
+import { spanFieldsOf } from "../../src/conversations/formats/otel/span-fields.ts";
 
 /** The values of each field. */
 export type Suggestions = ReadonlyMap<string, ReadonlySet<string>>;

@@ -5,14 +5,21 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../src/search/documents/payload.ts";
-import { fieldsOfSpan } from "../../src/search/documents/span-fields.ts";
+import {
+  asList,
+  asObject,
+  isJsonObject,
+  type JsonObject,
+  objectAt,
+  scalarText,
+} from "../../src/core/json-values.ts";
+import { fieldsOfSpan } from "../../src/conversations/formats/otel/span-fields.ts";
 import {
   nanosecondsOf,
   recordIn,
   type TelemetryRecord,
-} from "../../src/search/documents/telemetry-record.ts";
-import { asList, asObject, parseJson } from "../../src/conversations/formats/values.ts";
+} from "../../src/conversations/formats/otel/telemetry-record.ts";
+import { parseJson } from "../../src/conversations/formats/values.ts";
 import { factsOf, type SpanFacts } from "../../src/conversations/formats/otel/span.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { trimmed } from "../payload/json.ts";

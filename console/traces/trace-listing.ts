@@ -6,7 +6,7 @@
 
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { SearchHit, SearchOptions } from "../../src/client/search.ts";
-import { scalarText } from "../../src/search/documents/payload.ts";
+import { scalarText } from "../../src/core/json-values.ts";
 import { segmentOf, tracePrefixOf } from "./links.ts";
 import { recordOf } from "./records.ts";
 import { summaryOf, type TraceSummary } from "./trace-summary.ts";

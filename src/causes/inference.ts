@@ -13,7 +13,7 @@ import type { Entry } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { entryTextOf } from "../search/documents/passages.ts";
-import { isPart } from "../search/documents/split-values.ts";
+import { isPart } from "../core/split-values.ts";
 import type { WalkGraph } from "./walk-graph.ts";
 
 export class Inference {

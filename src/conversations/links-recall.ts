@@ -7,8 +7,9 @@
 
 import { type EntryReference, parseReference } from "../core/causes.ts";
 import type { Json } from "../core/json-view.ts";
-import { embeddedJson } from "../search/documents/payload.ts";
-import { asObject, parseJson } from "./formats/values.ts";
+import { embeddedJson } from "../core/payload.ts";
+import { asObject } from "../core/json-values.ts";
+import { parseJson } from "./formats/values.ts";
 
 export interface Recalled extends EntryReference {
   /** When the entry was appended, in ISO 8601 with milliseconds. */

@@ -7,7 +7,7 @@
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
 import type { Span } from "./formats/otel/trace.ts";
-import { firstText } from "./formats/values.ts";
+import { firstText } from "../core/json-values.ts";
 import { type Recalled, recalledIn } from "./links-recall.ts";
 import type { Part, ToolCall } from "./message.ts";
 import { type Pairs, pairsOf } from "./pairs.ts";

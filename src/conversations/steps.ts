@@ -6,6 +6,7 @@
  */
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
+import { frameworkFormatOf } from "./formats/formats.ts";
 import type { Part, Tokens, ToolCall, ToolResult } from "./message.ts";
 import { pairsOf } from "./pairs.ts";
 
@@ -34,6 +35,7 @@ const decoder = new TextDecoder();
 /** Steps are in the order in which they began. Dropped messages have steps too: their tokens were spent. */
 export function stepsOf({ source, messages }: Pick<Conversation, "source" | "messages">): Step[] {
   const steps: Step[] = [];
+  const splitsAnswers = frameworkFormatOf(source)?.splitsAnswers === true;
   const pairs = pairsOf(messages);
   /** The position of each call in `steps`. */
   const positions = new Map<ToolCall | undefined, number>();
@@ -43,9 +45,7 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
     const own = ownStepOf(message);
     if (own?.kind === "model") {
       const key = own.id === undefined ? undefined : `${message.agent} ${own.id}`;
-      // The OpenAI Agents SDK and Codex store the reasoning, the text and each call of one answer as items of their own.
-      const hasItems = source === "openai-agents" || source === "codex";
-      const begun = key === undefined ? (hasItems ? previousAnswer : undefined) : answers.get(key);
+      const begun = key === undefined ? (splitsAnswers ? previousAnswer : undefined) : answers.get(key);
       const whole = begun === undefined ? undefined : joined(steps[begun], own);
       previousAnswer = whole === undefined || begun === undefined ? steps.length : begun;
       steps[previousAnswer] = whole ?? own;

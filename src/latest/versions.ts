@@ -9,7 +9,7 @@ import { decodeStored } from "../ledger/data-loss.ts";
 import { getDefaults } from "../ledger/ledger-api.ts";
 import { fieldTest } from "../search/documents/fields.ts";
 import { isSearchable } from "../search/documents/searchable.ts";
-import { isPart } from "../search/documents/split-values.ts";
+import { isPart } from "../core/split-values.ts";
 import {
   pageBytesMax,
   pageEntriesMax,

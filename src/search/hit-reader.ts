@@ -9,7 +9,7 @@ import { limits } from "../core/limits.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
 import { fieldValues } from "./documents/fields.ts";
-import { isPart } from "./documents/split-values.ts";
+import { isPart } from "../core/split-values.ts";
 import type { ReadEntry } from "./search-port.ts";
 
 type Range = Partial<Pick<GetRequest, "key" | "afterSequence" | "beforeSequence" | "newestFirst">>;

@@ -18,9 +18,9 @@ import { beginningOf } from "./documents/gist.ts";
 import { Matcher } from "./documents/matcher.ts";
 import { isSearchable } from "./documents/searchable.ts";
 import { Repeats } from "./documents/repeats.ts";
-import { isPart } from "./documents/split-values.ts";
+import { isPart } from "../core/split-values.ts";
 import { isAboutSteps } from "./documents/step-fields.ts";
-import { telemetryRecordOf } from "./documents/telemetry-record.ts";
+import { telemetryRecordOf } from "../conversations/formats/otel/telemetry-record.ts";
 import { filterGroups } from "./documents/terms.ts";
 import { isNegated } from "./documents/value-test.ts";
 import { HitReader } from "./hit-reader.ts";
@@ -34,7 +34,7 @@ import type { FoundEntry, Hit, Match, ReadEntry, SearchRequest, SearchResult } f
 import type { ContextPart, FieldFilter } from "./selection.ts";
 import { failuresIn, withErrorFirst } from "./steps/failures.ts";
 import { StepMatcher } from "./steps/step-matcher.ts";
-import { tracedRecords } from "./traced-records.ts";
+import { tracedRecords } from "../conversations/traced-records.ts";
 import { WorkTime } from "./work-time.ts";
 
 export interface RunParts {

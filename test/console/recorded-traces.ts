@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject, objectAt } from "../../src/search/documents/payload.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../../src/core/json-values.ts";
 import { post } from "../adapters/otel/requests.ts";
 import conversations from "../search/documents/recorded-spans.json";
 import toolCalls from "./recorded-tool-calls.json";

@@ -10,7 +10,7 @@ import { TraceReader } from "../../console/traces/trace-reader.ts";
 import type { WatchItem } from "../../src/client/watch.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { JsonObject } from "../../src/search/documents/payload.ts";
+import type { JsonObject } from "../../src/core/json-values.ts";
 import { until } from "../support/until.ts";
 import { longRun, recordings } from "./recorded-traces.ts";
 

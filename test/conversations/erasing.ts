@@ -8,7 +8,7 @@ import { expect } from "bun:test";
 import { createHash } from "node:crypto";
 import { runCli } from "../../src/cli/cli.ts";
 import type { LedgerClient } from "../../src/client/index.ts";
-import { type JsonObject, objectAt } from "../../src/search/documents/payload.ts";
+import { type JsonObject, objectAt } from "../../src/core/json-values.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";

@@ -7,7 +7,7 @@
 import { runCli } from "../../src/cli/cli.ts";
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import { clientMetadata } from "../../src/core/entry.ts";
-import { objectAt } from "../../src/search/documents/payload.ts";
+import { objectAt } from "../../src/core/json-values.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";

@@ -7,7 +7,7 @@
 import { expect } from "bun:test";
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import { reservedMetadataPrefix } from "../../src/core/entry.ts";
-import { objectAt } from "../../src/search/documents/payload.ts";
+import { objectAt } from "../../src/core/json-values.ts";
 import { recordings, send } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";
 

@@ -8,7 +8,7 @@ import { clientPort } from "../../src/conversations/client-port.ts";
 import { conversationIdOf } from "../../src/conversations/members.ts";
 import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
-import type { JsonObject } from "../../src/search/documents/payload.ts";
+import type { JsonObject } from "../../src/core/json-values.ts";
 import { stepFieldNames } from "../../src/search/documents/step-fields.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send, spanIdOf } from "../console/recorded-traces.ts";

@@ -6,7 +6,7 @@ import { excerptOf } from "../../src/search/documents/excerpt.ts";
 import { fieldValues } from "../../src/search/documents/fields.ts";
 import { Matcher } from "../../src/search/documents/matcher.ts";
 import { Repeats } from "../../src/search/documents/repeats.ts";
-import { spanFieldNames } from "../../src/search/documents/span-fields.ts";
+import { spanFieldNames } from "../../src/conversations/formats/otel/span-fields.ts";
 import { filterGroups } from "../../src/search/documents/terms.ts";
 import { documentOf, termsOf } from "../search/documents/terms-of.ts";
 import { entryWith, selectionOf } from "../search/documents/entries.ts";

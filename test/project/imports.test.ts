@@ -269,8 +269,6 @@ const rules: Readonly<Record<string, Rule>> = {
       "access/scopes.ts",
       "backup/backup-tools.ts",
       "search/scan/output",
-      "search/documents/field-time.ts",
-      "search/documents/telemetry-record.ts",
       "search/documents/step-fields.ts",
       "adapters/names.ts",
       "adapters/text.ts",
@@ -316,6 +314,7 @@ const composition: Rule = {
 /** Files with more freedom than their folder, or less. */
 const exceptions: Readonly<Record<string, (reference: string) => boolean>> = {
   "src/client": (reference) => !reference.startsWith("src/hash/native.ts"),
+  "src/conversations/formats": (reference) => !reference.startsWith("src/search/"),
 };
 
 const sources = await readSources("src");
@@ -349,6 +348,11 @@ describe("the check itself sees", () => {
     ["a built-in module", "src/core/a.ts", 'import { readFile } from "node:fs";'],
     ["a package", "src/core/a.ts", 'import { Hono } from "hono";'],
     ["more of the ledger than its ports", "src/store/a.ts", 'import { b } from "../ledger/appender.ts";'],
+    [
+      "the search in a format",
+      "src/conversations/formats/a.ts",
+      'import { b } from "../../search/documents/b.ts";',
+    ],
     ["native hashing in the client", "src/client/a.ts", 'import { b } from "../hash/native.ts";'],
   ])("%s", (_, path, text) => {
     expect(violations(path, text)).toHaveLength(1);

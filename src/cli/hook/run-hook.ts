@@ -5,7 +5,8 @@
  */
 
 import { resolve } from "node:path";
-import { asObject, firstText, parseJson } from "../../conversations/formats/values.ts";
+import { asObject, firstText } from "../../core/json-values.ts";
+import { parseJson } from "../../conversations/formats/values.ts";
 import { memoryDirectory } from "../../system/memory-directory.ts";
 import { readAll } from "../../tasks/read-all.ts";
 import type { CliIo } from "../cli-io.ts";

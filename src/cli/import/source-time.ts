@@ -1,4 +1,4 @@
-import { fieldTimeNs } from "../../search/documents/field-time.ts";
+import { fieldTimeNs } from "../../core/field-time.ts";
 
 const nsPerSecond = 1_000_000_000n;
 /** From 1973 to 2200. Other numbers are durations, counters, or dates without punctuation. */

@@ -6,7 +6,7 @@
 
 import { hash } from "node:crypto";
 import { decodeUtf8 } from "../../core/utf8.ts";
-import { fieldTimeNs } from "../../search/documents/field-time.ts";
+import { fieldTimeNs } from "../../core/field-time.ts";
 import type { ContextIndex } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import { isConversationEntry } from "./fingerprint.ts";

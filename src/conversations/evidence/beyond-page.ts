@@ -9,7 +9,7 @@ import { authorMetadataName, causesMetadataName, reservedMetadataPrefix } from "
 import { erasesMetadataName } from "../../core/erasure.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Disclosure } from "../formats/format.ts";
-import { disclosureOf } from "../formats/formats.ts";
+import { frameworkFormatOf } from "../formats/formats.ts";
 import { pointedTrace } from "../formats/otel/pointers.ts";
 import type { Citation } from "./citation.ts";
 import { entriesWithWordings } from "./earlier-wordings.ts";
@@ -56,7 +56,7 @@ const opaque = "\0bytes";
 
 export async function beyondPageOf(facts: PageFacts): Promise<BeyondPage> {
   const { whole, reading, disclosed } = facts;
-  const disclosure = disclosureOf(whole.conversation.source);
+  const disclosure = frameworkFormatOf(whole.conversation.source)?.disclosure;
   const members = new Map(whole.conversation.members.map((member) => [member.contextId, member]));
   const isShown = shownValuesOf(facts);
   const namer = new FieldNamer(disclosure);

@@ -11,7 +11,8 @@ import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { StoredMessage } from "../message.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
-import { asObject, firstText, parseJson } from "./values.ts";
+import { asObject, firstText } from "../../core/json-values.ts";
+import { parseJson } from "./values.ts";
 
 export interface Conversation {
   /** A message that has not changed is the same object in each result. */

@@ -19,6 +19,8 @@ export interface FrameworkFormat {
   readonly wordsOf: WordsOf;
   /** Returns the user that the id of a context names, for one whose entries do not. */
   readonly userOf?: (contextId: string) => string | undefined;
+  /** True if the reasoning, the text and each call of one answer are messages of their own, without an id of the answer. */
+  readonly splitsAnswers?: boolean;
   /** For evidence. Missing if the payload's own members name all values of an entry, and no entry repeats another. */
   readonly disclosure?: Disclosure;
   /** Missing if a conversation is one context. */

@@ -10,7 +10,7 @@ import { adk } from "./adk/reader.ts";
 import { aiSdk } from "./ai-sdk/reader.ts";
 import { claude } from "./claude/reader.ts";
 import { codex } from "./codex/reader.ts";
-import type { Disclosure, FrameworkFormat } from "./format.ts";
+import type { FrameworkFormat } from "./format.ts";
 import { gemini } from "./gemini/reader.ts";
 import { langGraph } from "./langgraph/reader.ts";
 import { langGraphStoreEntry } from "./langgraph/store-words.ts";
@@ -32,9 +32,9 @@ export const frameworks = {
 
 export type Framework = keyof typeof frameworks;
 
-/** `source` is a framework, `plain` or `otel`. */
-export function disclosureOf(source: string): Disclosure | undefined {
-  return Object.hasOwn(frameworks, source) ? frameworks[source as Framework].disclosure : undefined;
+/** Returns undefined for the sources `plain` and `otel`. */
+export function frameworkFormatOf(source: string): FrameworkFormat | undefined {
+  return Object.hasOwn(frameworks, source) ? frameworks[source as Framework] : undefined;
 }
 
 /** The store is first: the key of its item is the user's, and may look like that of any other format. */

@@ -5,10 +5,10 @@
  */
 
 import { digitsOf } from "../../core/exact-json.ts";
-import type { JsonObject } from "../../search/documents/payload.ts";
+import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
 import type { Message, Part, Tokens } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
-import { asList, asObject, firstText, timeNsOf } from "./values.ts";
+import { timeNsOf } from "./values.ts";
 
 export const roles: ReadonlyMap<string, string> = new Map([
   ["human", "user"],

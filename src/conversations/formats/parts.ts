@@ -4,9 +4,8 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
 import { type Attachment, dataPart, jsonOf, type Part, type ToolCall } from "../message.ts";
-import { asList, asObject, firstText } from "./values.ts";
 
 const textType = /^(?:(?:input_|output_)?text|refusal)$/;
 const reasoningType = /^(?:(?:redacted_)?thinking|reasoning)$/;

@@ -6,8 +6,7 @@
 
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { typeName } from "../../core/readable-payload.ts";
-import type { Framework } from "./formats.ts";
-import { isJsonObject, type JsonObject } from "../../search/documents/payload.ts";
+import { isJsonObject, type JsonObject } from "../../core/json-values.ts";
 
 /** One value of the payload. */
 export interface Content {
@@ -20,7 +19,6 @@ export interface Content {
 }
 
 export interface FrameworkEntry {
-  readonly framework: Framework | "langgraph-store" | "telemetry" | "chatgpt";
   readonly contents: readonly Content[];
   /** The texts that have words in place of the key and the metadata, where these are the adapter's. */
   readonly header?: readonly string[];
@@ -28,6 +26,16 @@ export interface FrameworkEntry {
   readonly isVerbatim?: boolean;
   /** True for the span of a tool, whose name, arguments and result are shown together. */
   readonly isToolCall?: boolean;
+  /** Which messages other entries have brought: `all`, as in a saved state, or the `unnamed`, whose `messageId` is empty. */
+  readonly copies?: "all" | "unnamed";
+  /** True if the contents are an agent's state: messages with ids of their own, the newest last, among other values. */
+  readonly isState?: boolean;
+  /** True if the contents are the requests and answers of models: with their settings and history, and often in several forms. */
+  readonly isTraced?: boolean;
+  /** Returns the value that a record of the framework's serializer stands for; undefined for any other object. */
+  readonly unwrap?: (record: JsonObject) => unknown;
+  /** True for the chunks of a stream, and for the message that repeats a stream. */
+  readonly isStreamed?: boolean;
   /** Of chunks of the AI SDK: the sequence at which their producer began. */
   readonly stream?: number;
 }

@@ -4,9 +4,9 @@ import { refused } from "../../core/reasons.ts";
 import { readCause } from "../../json-lines/line-causes.ts";
 import type { Selection } from "../selection.ts";
 import { parseQueryText } from "../text/query-text.ts";
-import { documentLimits } from "./document-limits.ts";
+import { documentLimits } from "../../core/document-limits.ts";
 import { canonicalNumber } from "./numbers.ts";
-import { spanFieldNames } from "./span-fields.ts";
+import { spanFieldNames } from "../../conversations/formats/otel/span-fields.ts";
 import { isStepField, stepFieldNames, stepValues } from "./step-fields.ts";
 
 export const filterLimits = {

@@ -9,10 +9,15 @@ import { authorMetadataName, causesMetadataName, type Entry, saltMetadataName } 
 import { digitsOf } from "../../core/exact-json.ts";
 import { limits } from "../../core/limits.ts";
 import type { FieldFilter } from "../selection.ts";
-import { documentLimits } from "./document-limits.ts";
+import { documentLimits } from "../../core/document-limits.ts";
 import { canonicalNumber, indexedNumber } from "./numbers.ts";
-import { embeddedJson, fieldJsonOf, isJsonObject, parsedForFields, scalarText } from "./payload.ts";
-import { type Field, isNumericSpanField, spanFieldsOf } from "./span-fields.ts";
+import { isJsonObject, scalarText } from "../../core/json-values.ts";
+import { embeddedJson, fieldJsonOf, parsedForFields } from "../../core/payload.ts";
+import {
+  type Field,
+  isNumericSpanField,
+  spanFieldsOf,
+} from "../../conversations/formats/otel/span-fields.ts";
 import { isNegated, type ValueType, valueTest } from "./value-test.ts";
 
 /** Returns false to end the walk. */

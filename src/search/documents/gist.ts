@@ -39,7 +39,7 @@ export function gistPassages({ passages, source }: EntryText): readonly Passage[
   const newestId = contents.findLast(({ message }) => message.id !== "")?.message.id;
   if (source === undefined || newestId === undefined) return contents;
   return contents.filter(({ message }) =>
-    source.framework === "langgraph" ? message.id === newestId : message.id !== "" || !message.mayRepeat,
+    source.isState ? message.id === newestId : message.id !== "" || !message.mayRepeat,
   );
 }
 

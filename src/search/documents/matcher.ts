@@ -7,7 +7,7 @@
 import type { Entry } from "../../core/entry.ts";
 import type { FieldFilter, Selection } from "../selection.ts";
 import { parseQueryText, type QueryText } from "../text/query-text.ts";
-import { fieldTimeNs } from "./field-time.ts";
+import { fieldTimeNs } from "../../core/field-time.ts";
 import { fieldTest, fieldValues } from "./fields.ts";
 import { findingsOf } from "./findings.ts";
 import { isSearchable } from "./searchable.ts";

@@ -5,10 +5,10 @@
  */
 
 import { wordsOf } from "../text/words.ts";
-import { documentLimits } from "./document-limits.ts";
+import { documentLimits } from "../../core/document-limits.ts";
 import type { Content, FrameworkEntry } from "../../conversations/formats/words.ts";
-import { recordValue } from "../../conversations/formats/langgraph/words.ts";
-import { embeddedJson, isJsonObject, type JsonObject, readableText, scalarText } from "./payload.ts";
+import { isJsonObject, type JsonObject, scalarText } from "../../core/json-values.ts";
+import { embeddedJson, readableText } from "../../core/payload.ts";
 
 export interface Passage {
   /** The name of the JSON member, if that says something, as `invoice` does and `text` does not. */
@@ -49,14 +49,14 @@ const partType =
 
 export class PassageWriter {
   readonly passages: Passage[] = [];
-  readonly #framework: FrameworkEntry["framework"] | undefined;
+  readonly #source: FrameworkEntry | undefined;
   readonly #isVerbatim: boolean;
   /** Instrumentations put one message into several attributes of a span. */
   readonly #telemetryTexts = new Set<string>();
   #room: number = documentLimits.textLengthMax;
 
   constructor(source: FrameworkEntry | undefined) {
-    this.#framework = source?.framework;
+    this.#source = source;
     this.#isVerbatim = source?.isVerbatim === true;
   }
 
@@ -78,7 +78,7 @@ export class PassageWriter {
     if (text !== undefined) {
       const embedded = embeddings < documentLimits.embeddingsMax ? embeddedJson(text) : undefined;
       if (embedded !== undefined) this.#walk(embedded, name, message, embeddings + 1);
-      else if (this.#framework !== undefined && isBase64(text)) {
+      else if (this.#source !== undefined && isBase64(text)) {
         if (this.#isVerbatim) this.#add(name, "", message);
       } else if (text !== "") this.#add(name, readableText(text), message);
     } else if (Array.isArray(value)) this.#walkList(value, name, message, embeddings);
@@ -95,7 +95,7 @@ export class PassageWriter {
     if (items.length === 0 || isVector(items)) return;
     if (!message.mayRepeat || this.#isVerbatim || !isJsonObject(items[0])) this.#add(name, "", message);
     // In the input of a model, all before the user's last message is from earlier traces.
-    const hasHistory = this.#framework === "telemetry" && message.mayRepeat;
+    const hasHistory = this.#source?.isTraced === true && message.mayRepeat;
     const historyEnd = hasHistory
       ? items.findLastIndex((item) => isJsonObject(item) && item["role"] === "user")
       : 0;
@@ -104,7 +104,7 @@ export class PassageWriter {
   }
 
   #walkFrameworkObject(object: JsonObject, name: string, outer: PassageMessage, embeddings: number): void {
-    const recorded = this.#framework === "langgraph" ? recordValue(object) : undefined;
+    const recorded = this.#source?.unwrap?.(object);
     if (recorded !== undefined) {
       if (embeddings < documentLimits.embeddingsMax) this.#walk(recorded, name, outer, embeddings + 1);
       return;
@@ -115,9 +115,8 @@ export class PassageWriter {
     const isMessage =
       members !== object || ("role" in members && ("content" in members || "parts" in members));
     const isPart = typeof members["type"] === "string" && partType.test(members["type"]);
-    const isCall = this.#framework === "telemetry" && ("messages" in members || "choices" in members);
-    const ownId =
-      isMessage && this.#framework === "langgraph" ? scalarText(members["id"] ?? undefined) : undefined;
+    const isCall = this.#source?.isTraced === true && ("messages" in members || "choices" in members);
+    const ownId = isMessage && this.#source?.isState ? scalarText(members["id"] ?? undefined) : undefined;
     const message =
       isMessage || isPart ? { id: ownId?.slice(0, idLengthMax) ?? outer.id, mayRepeat: true } : outer;
     if (!isMessage && !isPart) this.#add(name, "", message);
@@ -136,7 +135,7 @@ export class PassageWriter {
   #add(name: string, text: string, message: PassageMessage): void {
     const label = structuralNames.has(name) ? "" : name.slice(0, documentLimits.fieldNameLengthMax);
     if (this.#room <= 0 || (label === "" && text === "")) return;
-    if (this.#framework === "telemetry" && text.includes(" ")) {
+    if (this.#source?.isTraced && text.includes(" ")) {
       const identity = `${message.id} ${text}`;
       if (this.#telemetryTexts.has(identity)) return;
       this.#telemetryTexts.add(identity);

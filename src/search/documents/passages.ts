@@ -9,8 +9,8 @@ import { lastResult } from "../../core/last-result.ts";
 import { frameworkEntryOf } from "../../conversations/formats/formats.ts";
 import type { FrameworkEntry } from "../../conversations/formats/words.ts";
 import { type Passage, PassageWriter, plainMessage } from "./passage-writer.ts";
-import { decodedPayload } from "./payload.ts";
-import { isPart } from "./split-values.ts";
+import { decodedPayload } from "../../core/payload.ts";
+import { isPart } from "../../core/split-values.ts";
 
 export interface EntryText {
   readonly passages: readonly Passage[];

@@ -41,15 +41,15 @@ export class Repeats {
       ({ passage }) => source.stream !== undefined || !this.#messages.has(scope, passage),
     );
     const own = matches.filter(({ passage }) => !passage.message.mayRepeat && passage.kind !== "header");
-    if (source.framework === "ai-sdk") {
+    if (source.isStreamed) {
       const texts = unseen.map(({ passage }) => passage.text);
       if (!this.#streams.take(scope, entry.sequence, source.stream, texts)) return undefined;
     } else if (unseen.length === 0 && own.length === 0) return undefined;
 
     const message = bestMessage(unseen);
     // The entry that brought the message is the better hit, since `why` explains an entry's own message.
-    if (postpone !== undefined && own.length === 0 && isCopy(entry, source.framework, message))
-      return postpone();
+    const isCopy = source.copies === "all" || (source.copies === "unnamed" && message?.id === "");
+    if (postpone !== undefined && own.length === 0 && isCopy) return postpone();
     const shown = passages.filter((passage) => passage.message === message);
     if (source.stream === undefined) for (const passage of shown) this.#messages.add(scope, passage);
     if (own.length > 0 || source.isToolCall === true) return excerptOf(entry, this.#query, lengthMax);
@@ -72,12 +72,6 @@ export class Repeats {
     if (match === undefined || (this.#query.phrases.length > 0 && match.phraseStart < 0)) return undefined;
     return { passage, words: match.words };
   }
-}
-
-/** True for a message in LangGraph's saved state, in the history of a span, or in a note of Claude's. */
-function isCopy({ key }: Entry, framework: string, message: PassageMessage | undefined): boolean {
-  if (framework === "langgraph") return !key.startsWith("write:");
-  return (framework === "claude" || key === "span") && message?.id === "";
 }
 
 /** Returns the message with the most different query words; of equal ones the last, which the entry has added. */

@@ -6,10 +6,10 @@
 
 import type { FieldFilter } from "../selection.ts";
 import { wordsOf } from "../text/words.ts";
-import { documentLimits } from "./document-limits.ts";
+import { documentLimits } from "../../core/document-limits.ts";
 import { isIndexed } from "./fields.ts";
 import { indexedSpellings } from "./numbers.ts";
-import { type Field, isNumericSpanField } from "./span-fields.ts";
+import { type Field, isNumericSpanField } from "../../conversations/formats/otel/span-fields.ts";
 
 /** The term of a document that has more fields than the index takes. */
 const overflowTerm = "\0";

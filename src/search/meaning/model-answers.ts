@@ -1,7 +1,7 @@
 import { limits } from "../../core/limits.ts";
 import { jsonIfValid } from "../../core/unless-thrown.ts";
 import { quantized, type Vector } from "../../core/vector.ts";
-import { isJsonObject } from "../documents/payload.ts";
+import { isJsonObject } from "../../core/json-values.ts";
 
 /** Returns the vectors of an answer of `/v1/embeddings` in the order of the inputs; undefined unless it has one for each of `count`. */
 export function parseEmbeddings(text: string, model: string, count: number): Vector[] | undefined {

@@ -11,7 +11,7 @@ import { fieldValues } from "../documents/fields.ts";
 import { beginningOf, gistPassages } from "../documents/gist.ts";
 import { entryTextOf } from "../documents/passages.ts";
 import { isSearchable } from "../documents/searchable.ts";
-import { isPart } from "../documents/split-values.ts";
+import { isPart } from "../../core/split-values.ts";
 import type { HitReader } from "../hit-reader.ts";
 
 const lengthMax = 200;
@@ -51,8 +51,7 @@ function lineOf(entry: Entry): { readonly text: string; readonly isState: boolea
   const passages = gistPassages(entryText);
   return {
     text: excerptOfPassages(passages, undefined, lengthMax),
-    isState:
-      entryText.source?.framework === "langgraph" && passages.every(({ message }) => message.id === ""),
+    isState: entryText.source?.isState === true && passages.every(({ message }) => message.id === ""),
   };
 }
 

@@ -11,7 +11,7 @@ import { Tally, totalsOf } from "../../core/tally.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkFieldName, checkSelection } from "../documents/check-selection.ts";
 import { fieldValues } from "../documents/fields.ts";
-import { isPart } from "../documents/split-values.ts";
+import { isPart } from "../../core/split-values.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";

@@ -9,7 +9,7 @@ import { limits } from "../../core/limits.ts";
 import { typeName, typeOf, utf8Of } from "../../core/readable-payload.ts";
 import { jsonIfValid } from "../../core/unless-thrown.ts";
 import { Matcher } from "../documents/matcher.ts";
-import { isPart } from "../documents/split-values.ts";
+import { isPart } from "../../core/split-values.ts";
 import type { SelectionReader, Unread } from "./selection-reader.ts";
 
 const partListType = "application/vnd.converge-ledger.parts+json";

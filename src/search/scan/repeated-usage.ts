@@ -1,6 +1,6 @@
 import { repeatingSpans } from "../../conversations/formats/otel/calls.ts";
 import { factsOf, type SpanFacts } from "../../conversations/formats/otel/span.ts";
-import { telemetryRecordOf } from "../documents/telemetry-record.ts";
+import { telemetryRecordOf } from "../../conversations/formats/otel/telemetry-record.ts";
 import { pageEntriesMax, type SelectionReader, type Unread } from "./selection-reader.ts";
 
 const spanBytes = 1024;

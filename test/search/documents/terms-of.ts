@@ -2,7 +2,7 @@ import type { Entry } from "../../../src/core/entry.ts";
 import { indexedFieldsOf } from "../../../src/search/documents/fields.ts";
 import { entryTextOf, labelledText } from "../../../src/search/documents/passages.ts";
 import { isSearchable } from "../../../src/search/documents/searchable.ts";
-import type { Field } from "../../../src/search/documents/span-fields.ts";
+import type { Field } from "../../../src/conversations/formats/otel/span-fields.ts";
 import { fieldTermsOf, lengthMin } from "../../../src/search/documents/terms.ts";
 import { aliasTerm } from "../../../src/search/text/word-forms.ts";
 import { visitWords } from "../../../src/search/text/words.ts";

@@ -10,7 +10,7 @@ import type { LedgerError } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import { sizeOf } from "../../entry-size.ts";
-import { disclosureOf } from "../../formats/formats.ts";
+import { frameworkFormatOf } from "../../formats/formats.ts";
 import { pointedTrace } from "../../formats/otel/pointers.ts";
 import { extractDifferencesOf, type Statement, statementsOf } from "../differences.ts";
 import { entriesWithWordings } from "../earlier-wordings.ts";
@@ -79,7 +79,7 @@ class Selector {
   /** Returns the entries that may be needed. Notes and other foreign entries never are. */
   async candidates(): Promise<Candidate[]> {
     const { conversation, reading } = this.#whole;
-    const disclosure = disclosureOf(conversation.source);
+    const disclosure = frameworkFormatOf(conversation.source)?.disclosure;
     const hidden = reading.withEarlierWordings
       ? []
       : await entriesWithWordings(this.#whole, this.#all, this.#options);

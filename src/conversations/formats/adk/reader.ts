@@ -5,14 +5,14 @@
  */
 
 import { idOf } from "../../../adapters/names.ts";
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { tokensOf, userIn } from "../message-of.ts";
 import { partsOf, prose } from "../parts.ts";
-import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import { adkEntry, memoryKey } from "./words.ts";
 
 class AdkReader implements FormatReader {

@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject, objectAt } from "../../../search/documents/payload.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../../../core/json-values.ts";
 import {
   type Content,
   type FrameworkEntry,
@@ -19,7 +19,7 @@ export const memoryKey = /^[\da-f]{32}$/;
 
 export function adkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const contents = memoryKey.test(entry.key) ? memoryContents(entry, json) : sessionContents(entry, json);
-  return contents && { framework: "adk", contents, header: [], isVerbatim: true };
+  return contents && { contents, header: [], isVerbatim: true };
 }
 
 /** A memory is two entries: its JSON and its text. The memory service searches the texts, so no two memories may fold. */

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, type Part, type StoredMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, outcomeParts, partsOf } from "../parts.ts";
-import { asList, asObject, firstText, parseJson } from "../values.ts";
+import { parseJson } from "../values.ts";
 import { aiSdkEntry } from "./words.ts";
 
 interface Step {

@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, scalarText } from "../../../search/documents/payload.ts";
+import { isJsonObject, scalarText } from "../../../core/json-values.ts";
 import { type FrameworkEntry, metadataValue } from "../words.ts";
 
 export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
@@ -14,9 +14,9 @@ export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefi
     if (producer === undefined || !/^\d+$/.test(producer) || metadataValue(entry, "batch") === undefined)
       return undefined;
     return {
-      framework: "ai-sdk",
       contents: joinedEvents(json).map((value) => ({ value, messageId: "" })),
       header: [],
+      isStreamed: true,
       stream: Number(producer),
     };
   }
@@ -24,7 +24,8 @@ export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefi
   const { id, role, parts, metadata, ...others } = json;
   if (Object.keys(others).length > 0) return undefined;
   if (typeof id !== "string" || role !== "assistant" || !Array.isArray(parts)) return undefined;
-  return { framework: "ai-sdk", contents: [parts, metadata].map((value) => ({ value, messageId: id })) };
+  const contents = [parts, metadata].map((value) => ({ value, messageId: id }));
+  return { contents, isStreamed: true };
 }
 
 /** A model sends words in pieces, so the deltas that follow each other become one text. */

@@ -5,13 +5,13 @@
  */
 
 import { encodeName } from "../../../adapters/names.ts";
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { costOf, messageOf } from "../message-of.ts";
-import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import { claudeEntry, summaryKey } from "./words.ts";
 
 interface Line {

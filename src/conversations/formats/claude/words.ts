@@ -6,7 +6,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, objectAt } from "../../../search/documents/payload.ts";
+import { isJsonObject, objectAt } from "../../../core/json-values.ts";
 import { type Content, type FrameworkEntry, hasOnlyMetadata } from "../words.ts";
 
 export const summaryKey = /^summary(?::python)?$/;
@@ -22,18 +22,18 @@ export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undef
   if (!isJsonObject(json)) return undefined;
   const isSummary = summaryKey.test(key) && typeof json["through"] === "number" && isJsonObject(json["data"]);
   const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);
-  if (isSummary && hasOnlyMetadata(entry)) return { framework: "claude", contents: [], header: [] };
+  if (isSummary && hasOnlyMetadata(entry)) return { contents: [], header: [] };
   if (!isLine) return undefined;
   const attached = objectAt(json, "attachment")["type"];
   const isSetting = typeof attached === "string" && !usersAttachment.test(attached);
-  if (isSetting || key.startsWith("line:api-request")) return { framework: "claude", contents: [] };
+  if (isSetting || key.startsWith("line:api-request")) return { contents: [] };
   const messageId = typeof json["uuid"] === "string" ? json["uuid"] : "";
   const message = objectAt(json, "message")["content"];
-  if (message !== undefined) return { framework: "claude", contents: [{ value: message, messageId }] };
+  if (message !== undefined) return { contents: [{ value: message, messageId }], copies: "unnamed" };
   const contents = Object.entries(json).flatMap(([name, value]): Content[] =>
     bookkeeping.has(name) || /(?:Id|[Uu]uid)$/.test(name) || typeof value === "boolean"
       ? []
       : [{ value, messageId }],
   );
-  return { framework: "claude", contents };
+  return { contents, copies: "unnamed" };
 }

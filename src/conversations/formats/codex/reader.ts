@@ -4,13 +4,13 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
 import { claude } from "../claude/reader.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { messageOf, tokensOf } from "../message-of.ts";
-import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import { codexEntry, codexKey, isInstruction } from "./words.ts";
 
 const failedExit = /^(?:Chunk ID: .*\n.*\nProcess exited with code|Exit code:) [1-9]/;
@@ -83,4 +83,5 @@ export const codex: FrameworkFormat = {
   recognises: ({ key }) => codexKey.test(key),
   Reader: CodexReader,
   wordsOf: codexEntry,
+  splitsAnswers: true,
 };

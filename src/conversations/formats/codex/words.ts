@@ -5,9 +5,8 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import type { JsonObject } from "../../../search/documents/payload.ts";
+import { asList, asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { valuesOf } from "../openai-agents/words.ts";
-import { asList, asObject, firstText } from "../values.ts";
 import { type FrameworkEntry, objectsIn } from "../words.ts";
 
 export const codexKey = /^codex-line:/;
@@ -37,5 +36,5 @@ export function codexEntry({ key, sequence }: Entry, json: unknown): FrameworkEn
     .flatMap((item) => contentNames.map((name) => item[name]))
     .map((member) => (typeof member === "string" ? member.replace(outputHeader, "") : valuesOf(member)));
   const messageId = key.endsWith(":response_item") ? String(sequence) : "";
-  return { framework: "codex", contents: [{ value, messageId }], header: [], isVerbatim: true };
+  return { contents: [{ value, messageId }], header: [], isVerbatim: true };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, noticeOf, type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import { claude } from "../claude/reader.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
@@ -12,7 +12,7 @@ import type { FrameworkFormat } from "../format.ts";
 import { contentKeyOf, marked } from "../history-order.ts";
 import { tokensOf } from "../message-of.ts";
 import { callOf, partsOf, prose } from "../parts.ts";
-import { asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 import { geminiEntry, geminiKey, withoutContext } from "./words.ts";
 

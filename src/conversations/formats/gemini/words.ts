@@ -6,7 +6,7 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { valuesOf } from "../openai-agents/words.ts";
-import { asObject, firstText } from "../values.ts";
+import { asObject, firstText } from "../../../core/json-values.ts";
 import { type FrameworkEntry, objectsIn } from "../words.ts";
 
 export const geminiKey = /^gemini-line:/;
@@ -35,5 +35,5 @@ export function geminiEntry({ key }: Entry, json: unknown): FrameworkEntry | und
     messageId:
       type === "user" && "functionResponse" in asObject(objectsIn(content)[0]) ? "" : (firstText(id) ?? ""),
   }));
-  return { framework: "gemini", contents, header: [], isVerbatim: true };
+  return { contents, header: [], isVerbatim: true };
 }

@@ -5,7 +5,7 @@
  */
 
 import { unpackValue } from "../../../core/msgpack-value.ts";
-import { documentLimits } from "../../../search/documents/document-limits.ts";
+import { documentLimits } from "../../../core/document-limits.ts";
 
 const [numpyArrayCode, deltaSnapshotCode] = [6, 7];
 

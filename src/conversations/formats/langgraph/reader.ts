@@ -7,7 +7,7 @@
 
 import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
 import { idOf } from "../../../adapters/names.ts";
-import { isJsonObject } from "../../../search/documents/payload.ts";
+import { asList, asObject, firstText, isJsonObject } from "../../../core/json-values.ts";
 import type { Source } from "../../message.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
@@ -17,7 +17,7 @@ import { PieceDecoder } from "./piece-decoder.ts";
 import { type Place, shownMessage, type Slot, Slots, type Version, versionOf } from "./slots.ts";
 import { type ChannelItem, decoded, itemsIn, mainChannel, noticeIn, removeAllId } from "./values.ts";
 import { userIn } from "../message-of.ts";
-import { asList, asObject, firstText, timeNsOf } from "../values.ts";
+import { timeNsOf } from "../values.ts";
 import { versionKinds } from "./store-words.ts";
 import { langGraphEntry } from "./words.ts";
 

@@ -5,7 +5,7 @@
  */
 
 import { type Message, type Source, type StoredMessage, storedMessage } from "../../message.ts";
-import { asObject, firstText } from "../values.ts";
+import { asObject, firstText } from "../../../core/json-values.ts";
 
 /** One message with all its edits. */
 export interface Slot {

@@ -6,11 +6,11 @@
 
 import { unpacked } from "./msgpack.ts";
 import { recordValue } from "./words.ts";
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, noticeOf } from "../../message.ts";
 import type { StoredValue } from "../format-reader.ts";
 import { fieldsOf, messageOf } from "../message-of.ts";
-import { asList, asObject, firstText, parseJson } from "../values.ts";
+import { parseJson } from "../values.ts";
 
 export const mainChannel = "messages";
 /** The id of a `RemoveMessage` that empties the list. */

@@ -6,7 +6,7 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import { isJsonObject, type JsonObject, objectAt } from "../../../search/documents/payload.ts";
+import { isJsonObject, type JsonObject, objectAt } from "../../../core/json-values.ts";
 import { type Content, type FrameworkEntry, metadataValue } from "../words.ts";
 import { unpacked } from "./msgpack.ts";
 
@@ -17,7 +17,14 @@ const markKey = /^id:[^:]*:[\da-f-]{36}$/;
 export function langGraphEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const isPacked = packedKey.test(entry.key) && metadataValue(entry, "type") === "msgpack";
   const channels = channelsOf(entry, isPacked ? unpacked(entry.payload) : json);
-  return channels && { framework: "langgraph", contents: channels.flatMap(contentOf), header: [] };
+  if (channels === undefined) return undefined;
+  return {
+    contents: channels.flatMap(contentOf),
+    header: [],
+    isState: true,
+    unwrap: recordValue,
+    ...(!entry.key.startsWith("write:") && { copies: "all" }),
+  };
 }
 
 /** Returns the value that a record of the serializers stands for, or null if it has no words; undefined for any other object. */

@@ -5,13 +5,13 @@
  */
 
 import { firstIndexWhere } from "../../../core/bisect.ts";
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asList, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { messageOf } from "../message-of.ts";
-import { asList, firstText, parseJson } from "../values.ts";
+import { parseJson } from "../values.ts";
 import { openAiAgentsEntry } from "./words.ts";
 
 interface Item {
@@ -119,6 +119,7 @@ export const openAiAgents: FrameworkFormat = {
   recognises: isItem,
   Reader: OpenAiAgentsReader,
   wordsOf: openAiAgentsEntry,
+  splitsAnswers: true,
 };
 
 function isItem({ key, metadata }: Sample): boolean {

@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Content, type FrameworkEntry, hasMembers, hasOnlyMetadata, metadataValue } from "../words.ts";
 
 const itemType =
@@ -18,7 +18,7 @@ const idName = /(?:_id|[a-z]Id)$/;
 
 export function openAiAgentsEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const contents = isJsonObject(json) ? contentsOf(entry, json) : undefined;
-  return contents && { framework: "openai-agents", contents, header: [], isVerbatim: true };
+  return contents && { contents, header: [], isVerbatim: true };
 }
 
 function contentsOf(entry: Entry, json: JsonObject): Content[] | undefined {

@@ -6,7 +6,7 @@
 
 import type { PlacedMessage } from "../../conversation.ts";
 import { jsonOf, type Message, noticeOf, type Part } from "../../message.ts";
-import { asObject, firstText } from "../values.ts";
+import { asObject, firstText } from "../../../core/json-values.ts";
 import { type Call, callKinds, callsOf, idOf } from "./calls.ts";
 import { conversationSegmentOf } from "./pointers.ts";
 import { contentsOf, type Side, type SpanContents } from "./span-contents.ts";

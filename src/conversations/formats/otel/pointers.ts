@@ -7,7 +7,8 @@
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
-import { asObject, firstText, parseJson } from "../values.ts";
+import { asObject, firstText } from "../../../core/json-values.ts";
+import { parseJson } from "../values.ts";
 
 /** Returns the context of a trace if the entry is a pointer as the server writes it to `PREFIX + SERVICE/CONVERSATION`. */
 export function pointedTrace(

@@ -4,11 +4,11 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
-import { spanKindOf } from "../../../search/documents/span-fields.ts";
+import { asList, asObject, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { spanKindOf } from "./span-fields.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import * as stored from "../message-of.ts";
-import { asList, asObject, parseJson } from "../values.ts";
+import { parseJson } from "../values.ts";
 import { decoded, messageOf, partsOf } from "./span-messages.ts";
 
 const langSmithNames = { input: "gen_ai.prompt", output: "gen_ai.completion" };

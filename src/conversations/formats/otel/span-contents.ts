@@ -4,10 +4,9 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
-import type { TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
+import { asObject, isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
-import { asObject } from "../values.ts";
 import { runMessages, runValue } from "./run-contents.ts";
 import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
 

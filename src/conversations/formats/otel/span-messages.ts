@@ -6,11 +6,18 @@
  */
 
 import { encodeUtf8 } from "../../../core/utf8.ts";
-import { isJsonObject, type JsonObject, scalarText } from "../../../search/documents/payload.ts";
+import {
+  asList,
+  asObject,
+  firstText,
+  isJsonObject,
+  type JsonObject,
+  scalarText,
+} from "../../../core/json-values.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import { roles } from "../message-of.ts";
 import * as provider from "../parts.ts";
-import { asList, asObject, firstText, parseJson } from "../values.ts";
+import { parseJson } from "../values.ts";
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {

@@ -5,17 +5,12 @@
  */
 
 import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
-import { langfuseSum } from "../../../search/documents/langfuse-usage.ts";
-import { type JsonObject, objectAt } from "../../../search/documents/payload.ts";
-import { fieldsOfSpan } from "../../../search/documents/span-fields.ts";
-import {
-  attributeText,
-  nanosecondsOf,
-  type TelemetryRecord,
-} from "../../../search/documents/telemetry-record.ts";
+import { langfuseSum } from "./langfuse-usage.ts";
+import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
+import { fieldsOfSpan } from "./span-fields.ts";
+import { attributeText, nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
 import type { Tokens } from "../../message.ts";
 import { tokensOf } from "../message-of.ts";
-import { asObject, firstText } from "../values.ts";
 import { runValue } from "./run-contents.ts";
 import { decoded } from "./span-messages.ts";
 

@@ -5,10 +5,11 @@
  */
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { recordIn, type TelemetryRecord } from "../../../search/documents/telemetry-record.ts";
+import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 import type { Source } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
-import { firstText, parseJson } from "../values.ts";
+import { firstText } from "../../../core/json-values.ts";
+import { parseJson } from "../values.ts";
 import { treeOf } from "./calls.ts";
 import { factsOf, type SpanFacts, userOf } from "./span.ts";
 

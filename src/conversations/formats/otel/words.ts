@@ -5,15 +5,10 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import {
-  isJsonObject,
-  type JsonObject,
-  objectAt,
-  scalarText,
-  unquoted,
-} from "../../../search/documents/payload.ts";
-import { spanKindOf } from "../../../search/documents/span-fields.ts";
-import { telemetryRecordOf } from "../../../search/documents/telemetry-record.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import { unquoted } from "../../../core/payload.ts";
+import { spanKindOf } from "./span-fields.ts";
+import { telemetryRecordOf } from "./telemetry-record.ts";
 import type { Content, FrameworkEntry } from "../words.ts";
 import { eventOf } from "./span-contents.ts";
 
@@ -57,7 +52,12 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
     ...events.flatMap((event) => eventContents(event, messageId)),
     ...["traceId", "spanId"].map((name) => ({ value: { id: record[name] }, messageId, isUnique: true })),
   ];
-  return { framework: "telemetry", contents, isToolCall: kind === "tool" };
+  return {
+    contents,
+    isTraced: true,
+    isToolCall: kind === "tool",
+    ...(entry.key === "span" && { copies: "unnamed" }),
+  };
 }
 
 function eventContents(event: JsonObject, messageId: string): Content[] {

@@ -2,7 +2,7 @@
 
 import type { Message, Part } from "../../message.ts";
 import { callOf, partsOf, resultParts } from "../parts.ts";
-import { asList, asObject, firstText } from "../values.ts";
+import { asList, asObject, firstText } from "../../../core/json-values.ts";
 import { metadataValue, type WordsOf } from "../words.ts";
 
 /** The metadata with the time of the chat's last change in the export that brought the message. */
@@ -38,7 +38,7 @@ export const chatGptEntry: WordsOf = (entry, json) => {
   const values = partsOf(blocksOf(asObject(json)["content"])).map((part) =>
     "text" in part ? part.text : "",
   );
-  return { framework: "chatgpt", contents: [{ value: values, messageId: "", isUnique: true }] };
+  return { contents: [{ value: values, messageId: "", isUnique: true }] };
 };
 
 /** Returns a content or one of its parts as blocks for `partsOf`. An unknown type is kept as data. */

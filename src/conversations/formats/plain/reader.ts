@@ -10,7 +10,8 @@ import type { FormatReader, History, Outcome, StoredValue } from "../format-read
 import { contentKeyOf } from "../history-order.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
 import { partsOf } from "../parts.ts";
-import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { asList, asObject, firstText } from "../../../core/json-values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import { Branches } from "./branches.ts";
 import { chatGptMessageOf } from "./chatgpt.ts";
 import { conversationKey, listNames } from "./import.ts";

@@ -4,7 +4,7 @@ import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { Message } from "../../message.ts";
 import { messageOf } from "../message-of.ts";
 import { Fields } from "../record-fields.ts";
-import { asObject, firstText } from "../values.ts";
+import { asObject, firstText } from "../../../core/json-values.ts";
 
 const speakers = [
   ["user", /^(?:human|user)$/i],

@@ -6,14 +6,14 @@
  */
 
 import { idOf } from "../../../adapters/names.ts";
-import { isJsonObject, type JsonObject } from "../../../search/documents/payload.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, fileOf, prose, resultParts } from "../parts.ts";
-import { asList, asObject, firstText, parseJson, timeNsOf } from "../values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import { mediaKind, pydanticAiEntry } from "./words.ts";
 
 interface Link {

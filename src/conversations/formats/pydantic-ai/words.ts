@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../search/documents/payload.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import {
   type Content,
   type FrameworkEntry,
@@ -25,7 +25,7 @@ export function pydanticAiEntry(entry: Entry, json: unknown): FrameworkEntry | u
   const kind = match[1] ?? match[2] ?? "";
   const isOwnJson = isJsonObject(json) && hasOnlyMetadata(entry, "run");
   const contents = isOwnJson ? contentsOf(entry, kind, json) : isOfIndex(entry, kind) ? [] : undefined;
-  return contents && { framework: "pydantic-ai", contents, header: [], isVerbatim: true };
+  return contents && { contents, header: [], isVerbatim: true };
 }
 
 function isOfIndex(entry: Entry, kind: string): boolean {

@@ -5,7 +5,8 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject, parsed, scalarText } from "./payload.ts";
+import { isJsonObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
+import { parsed } from "../../../core/payload.ts";
 
 const members = {
   input: /input|^prompt_?tokens$/i,

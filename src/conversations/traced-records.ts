@@ -1,7 +1,7 @@
-import { conversationSegmentOf } from "../conversations/formats/otel/pointers.ts";
-import { eventOf } from "../conversations/formats/otel/span-contents.ts";
-import { LedgerPort, type ReadingCall } from "../conversations/ledger-port.ts";
-import { readTrace } from "../conversations/members.ts";
+import { conversationSegmentOf } from "./formats/otel/pointers.ts";
+import { eventOf } from "./formats/otel/span-contents.ts";
+import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
+import { readTrace } from "./members.ts";
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Entry } from "../../core/entry.ts";
+import type { Entry } from "./entry.ts";
 
 /** All parts of a value share their key, which the entry after them names as `partsKey`. */
 export function isPart({ key, metadata }: Entry): boolean {

@@ -5,11 +5,11 @@
  * @module
  */
 
-import type { Entry } from "../../core/entry.ts";
-import { lastResult } from "../../core/last-result.ts";
-import { conversationOf } from "../../core/span-conversation.ts";
+import type { Entry } from "../../../core/entry.ts";
+import { lastResult } from "../../../core/last-result.ts";
+import { conversationOf } from "../../../core/span-conversation.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
-import { isJsonObject, type JsonObject, objectAt, scalarText } from "./payload.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { attributeText, nanosecondsOf, type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
 
 /** The name is that of `FieldFilter.field`. The value is a string as it is; a number, `true`, `false` and `null` as JSON writes them. */

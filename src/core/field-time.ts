@@ -1,4 +1,4 @@
-import { parseTime } from "../../core/time-text.ts";
+import { parseTime } from "./time-text.ts";
 
 /**
  * Returns nanoseconds since 1970 for an ISO date or time, or for a number of seconds, milliseconds, microseconds or nanoseconds.

@@ -1,20 +1,18 @@
 /**
- * Decodes a payload for searches: JSON with exact integers, text, or nothing.
+ * Decodes a payload: JSON with exact integers, text, or nothing.
  *
  * @module
  */
 
-import type { Entry } from "../../core/entry.ts";
-import { digitsOf, mayHaveLongNumbers, parseExactJson, parseWrittenNumbers } from "../../core/exact-json.ts";
-import { scanJson } from "../../core/json-scan.ts";
-import { lastResult } from "../../core/last-result.ts";
-import { quoteNonFinite } from "../../core/python-json.ts";
-import { isJsonType, readPayload, typeOf, utf8Of } from "../../core/readable-payload.ts";
-import { unescaped } from "../../core/text-search.ts";
+import type { Entry } from "./entry.ts";
+import { mayHaveLongNumbers, parseExactJson, parseWrittenNumbers } from "./exact-json.ts";
+import { scanJson } from "./json-scan.ts";
+import { lastResult } from "./last-result.ts";
+import { quoteNonFinite } from "./python-json.ts";
+import { isJsonType, readPayload, typeOf, utf8Of } from "./readable-payload.ts";
+import { unescaped } from "./text-search.ts";
 import { documentLimits } from "./document-limits.ts";
 import { isPart } from "./split-values.ts";
-
-export type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Both are undefined for bytes. */
 export interface DecodedPayload {
@@ -75,25 +73,6 @@ export function readableText(text: string): string {
 export function unquoted(value: unknown): unknown {
   const isQuoted = typeof value === "string" && value.startsWith('"') && value.endsWith('"');
   return (isQuoted ? parsed(value) : undefined) ?? value;
-}
-
-export function isJsonObject(value: unknown): value is JsonObject {
-  return (
-    typeof value === "object" && value !== null && !Array.isArray(value) && digitsOf(value) === undefined
-  );
-}
-
-/** Returns an empty object if the member is missing or is no object. */
-export function objectAt(parent: JsonObject, name: string): JsonObject {
-  const value = parent[name];
-  return isJsonObject(value) ? value : {};
-}
-
-/** Returns a string as it is, and any other scalar as JSON writes it; undefined for lists and objects. */
-export function scalarText(value: unknown): string | undefined {
-  if (typeof value === "string") return value;
-  if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);
-  return digitsOf(value);
 }
 
 /** Returns undefined for text that is no JSON, or is past a limit. */

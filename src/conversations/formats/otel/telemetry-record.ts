@@ -4,9 +4,10 @@
  * @module
  */
 
-import type { Entry } from "../../core/entry.ts";
-import { attributeValue } from "../../core/span-conversation.ts";
-import { decodedPayload, isJsonObject, type JsonObject, objectAt, scalarText } from "./payload.ts";
+import type { Entry } from "../../../core/entry.ts";
+import { attributeValue } from "../../../core/span-conversation.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import { decodedPayload } from "../../../core/payload.ts";
 
 export interface TelemetryRecord {
   readonly record: JsonObject;
