@@ -43,6 +43,16 @@ export interface FrameworkEntry {
 /** Returns undefined for an entry of another format. `json` is the decoded payload. */
 export type WordsOf = (entry: Entry, json: unknown) => FrameworkEntry | undefined;
 
+/** Tells if a member has the arguments or the result of a tool. Its own members are the user's, whatever their names. */
+export function isToolValue(holder: JsonObject, member: string): boolean {
+  if (member === "args" || member === "arguments" || member === "input")
+    return "name" in holder || "toolName" in holder || "toolCallId" in holder;
+  if (member === "response") return "name" in holder;
+  if (member === "output") return "toolCallId" in holder && holder["type"] !== "tool-result";
+  const isResult = "tool_call_id" in holder || "tool_use_id" in holder;
+  return member === "content" && isResult && typeof holder[member] === "string";
+}
+
 export function metadataValue({ metadata }: Entry, wanted: string): string | undefined {
   return metadata.find(([name]) => name === wanted)?.[1];
 }

@@ -6,7 +6,7 @@
 
 import { wordsOf } from "../text/words.ts";
 import { documentLimits } from "../../core/document-limits.ts";
-import type { Content, FrameworkEntry } from "../../conversations/formats/words.ts";
+import { type Content, type FrameworkEntry, isToolValue } from "../../conversations/formats/words.ts";
 import { isJsonObject, type JsonObject, scalarText } from "../../core/json-values.ts";
 import { embeddedJson, readableText } from "../../core/payload.ts";
 
@@ -50,7 +50,8 @@ const partType =
 export class PassageWriter {
   readonly passages: Passage[] = [];
   readonly #source: FrameworkEntry | undefined;
-  readonly #isVerbatim: boolean;
+  /** Also true within the arguments or the result of a tool. */
+  #isVerbatim: boolean;
   /** Instrumentations put one message into several attributes of a span. */
   readonly #telemetryTexts = new Set<string>();
   #room: number = documentLimits.textLengthMax;
@@ -128,7 +129,9 @@ export class PassageWriter {
         continue;
       if (isMessage && member === "status" && members[member] === "success") continue;
       const isInstruction = isCall && member === "system";
+      this.#isVerbatim = isToolValue(members, member);
       this.#walk(members[member], member, isInstruction ? { id: "", mayRepeat: true } : message, embeddings);
+      this.#isVerbatim = false;
     }
   }
 

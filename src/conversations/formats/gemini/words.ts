@@ -29,7 +29,7 @@ export function geminiEntry({ key }: Entry, json: unknown): FrameworkEntry | und
     value: valuesOf([
       withoutContext(content),
       objectsIn(thoughts).map(({ subject, description }) => [subject, description]),
-      objectsIn(toolCalls).map(({ name, args, result }) => [name, args, result]),
+      objectsIn(toolCalls).map(({ name, args, result }) => ({ name, args, result })),
     ]),
     // A result is also in the next message.
     messageId:

@@ -6,7 +6,14 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type Content, type FrameworkEntry, hasMembers, hasOnlyMetadata, metadataValue } from "../words.ts";
+import {
+  type Content,
+  type FrameworkEntry,
+  hasMembers,
+  hasOnlyMetadata,
+  isToolValue,
+  metadataValue,
+} from "../words.ts";
 
 const itemType =
   /^(?:message|reasoning|compaction|item_reference|tool_search_output|mcp_\w+|\w+_call(?:_output|_result)?)$/;
@@ -45,11 +52,11 @@ function isItem(entry: Entry, json: JsonObject): boolean {
   );
 }
 
-/** Leaves out the names of members, which are the SDK's. Arguments and results of functions are strings, and keep theirs. */
+/** Leaves out the names of members, which are the SDK's. The arguments and results of tools keep theirs. */
 export function valuesOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(valuesOf);
   if (!isJsonObject(value)) return value;
   return Object.entries(value).flatMap(([name, member]) =>
-    bookkeeping.has(name) || idName.test(name) ? [] : [valuesOf(member)],
+    bookkeeping.has(name) || idName.test(name) ? [] : [isToolValue(value, name) ? member : valuesOf(member)],
   );
 }
