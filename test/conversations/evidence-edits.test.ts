@@ -272,7 +272,7 @@ describe("an extract", () => {
   });
 
   test("that discloses an entry which its seal withholds is refused, also with a page that fits", async () => {
-    const [{ entries = [] } = {}] = parseConversationFile(refund).contexts;
+    const entries = parseConversationFile(refund).contexts[0]?.entries ?? [];
     const contexts = file.contexts.map((context) => ({ ...context, entries }));
     const forged = await withReading(
       formatConversationFile({ ...file, contexts }),
