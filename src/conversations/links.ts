@@ -53,6 +53,8 @@ export class ConversationLinks {
   readonly #threads = new Map<string, Thread>();
   readonly #pairs: Pairs;
   readonly #calls = new Map<ToolCall | undefined, LinkNode>();
+  /** The calls that have a result, by its id. A tool that runs for long reports again. */
+  readonly #answered = new Map<string, LinkNode>();
   /** By their question. */
   readonly #interrupts = new Map<string, LinkNode>();
   /** The subagents that a call has started. */
@@ -148,7 +150,8 @@ export class ConversationLinks {
     if (part.kind === "notice" && part.pause?.isAnswer) link(node, this.#interrupts.get(part.pause.question));
     else if (part.kind === "notice" && part.pause) this.#interrupts.set(part.pause.question, node);
     if (part.kind === "result") {
-      const call = this.#calls.get(this.#pairs.get(part));
+      const call = this.#calls.get(this.#pairs.get(part)) ?? this.#answered.get(part.callId);
+      if (call !== undefined && part.callId !== "") this.#answered.set(part.callId, call);
       const delegated = (this.#delegates.get(call) ?? []).map((each) => each.last);
       for (const cause of [call, ...delegated, thread.approval]) link(node, cause);
       this.#delegates.delete(call);

@@ -12,8 +12,8 @@ export type Pairs = ReadonlyMap<ToolResult, ToolCall>;
 
 interface OpenCall {
   readonly call: ToolCall;
-  /** The queues that have it. */
-  readonly queues: Set<OpenCall>[];
+  /** The queues that have it, by their keys. */
+  readonly queues: Map<string, Set<OpenCall>>;
 }
 
 /** The open calls that one answer has under one key, in their order. */
@@ -42,28 +42,49 @@ function addPairs(
   for (const message of messages) {
     const open = lanes.get(laneOf(message)) ?? new OpenCalls();
     lanes.set(laneOf(message), open);
-    const { role, agent = "", parts } = message;
+    const { agent = "", parts } = message;
+    open.begin(message);
     for (const part of parts) {
       if (part.kind === "call" && !answered.has(part)) open.put(part, agent);
-      if (part.kind !== "result") continue;
-      const call = pairs.has(part) ? undefined : open.take(part, agent);
-      if (call !== undefined) pairs.set(part, call);
-      open.endAnswer();
+      const call = part.kind === "result" && !pairs.has(part) ? open.take(part, agent) : undefined;
+      if (part.kind === "result" && call !== undefined) pairs.set(part, call);
+      if (part.kind === "result" || part.kind === "notice") open.endAnswer();
     }
-    if (role === "user" && parts.some(({ kind }) => kind === "text")) open.endAnswer(agent === "");
   }
 }
 
 class OpenCalls {
   /** The latest answer last. */
   readonly #queues = new Map<string, Queue[]>();
-  /** Some frameworks store each call of an answer as a message, so an answer lasts until a result or a question. */
+  /** Some frameworks store each call of an answer as a message, so an answer lasts until something shows its end. */
   #answer = 0;
-  /** The first answer since the person's last question. Only an id reaches a call before it. */
+  #responseId: string | undefined;
+  #hasTokens = false;
+  /** The model's first answer to the person's last question. Only an id reaches a call before it. */
   #turnStart = 0;
+  /** True from a question until the model answers. The person may only have approved a call. */
+  #isAsked = false;
+
+  begin({ role, agent, parts, responseId, tokens, dropped }: Message): void {
+    if (role === "user" && parts.some(({ kind }) => kind === "text")) {
+      this.endAnswer();
+      this.#isAsked ||= agent === undefined;
+    }
+    if (role !== "assistant") return;
+    // Regenerated answers follow each other on abandoned branches.
+    const isAnother =
+      responseId === undefined
+        ? dropped === "branch" || (tokens && this.#hasTokens)
+        : responseId !== this.#responseId;
+    if (isAnother) this.endAnswer();
+    if (this.#isAsked) this.#turnStart = this.#answer;
+    this.#isAsked = false;
+    this.#responseId = responseId;
+    this.#hasTokens ||= tokens !== undefined;
+  }
 
   put(call: ToolCall, agent: string): void {
-    const open: OpenCall = { call, queues: [] };
+    const open: OpenCall = { call, queues: new Map() };
     const { id, name } = call;
     const keys =
       id === "" ? [keyOf("", name), keyOf("", "")] : [keyOf(id, name), keyOf(id, ""), keyOf(undefined, name)];
@@ -74,7 +95,7 @@ class OpenCalls {
         last?.answer === this.#answer ? last : { answer: this.#answer, calls: new Set<OpenCall>() };
       if (queue !== last) queues.push(queue);
       this.#queues.set(key, queues);
-      open.queues.push(queue.calls.add(open));
+      open.queues.set(key, queue.calls.add(open));
     }
   }
 
@@ -83,20 +104,24 @@ class OpenCalls {
     // A result with a name never answers a call of another tool by order alone.
     const byName = [keyOf("", name), ...(callId === "" && name !== "" ? [keyOf(undefined, name)] : [])];
     const open = this.#first(byId, agent, 0) ?? this.#first(byName, agent, this.#turnStart);
-    for (const queue of open?.queues ?? []) queue.delete(open as OpenCall);
-    return open?.call;
+    if (open === undefined) return undefined;
+    for (const [key, calls] of open.queues) {
+      calls.delete(open);
+      const queues = this.#queues.get(key) ?? [];
+      while (queues.at(-1)?.calls.size === 0) queues.pop();
+      if (queues.length === 0) this.#queues.delete(key);
+    }
+    return open.call;
   }
 
-  endAnswer(endsTurn = false): void {
+  endAnswer(): void {
     this.#answer += 1;
-    if (endsTurn) this.#turnStart = this.#answer;
+    this.#hasTokens = false;
   }
 
   #first(keys: readonly string[], agent: string, firstAnswer: number): OpenCall | undefined {
     for (const key of keys.flatMap((each) => withAgent(each, agent))) {
-      const queues = this.#queues.get(key) ?? [];
-      while (queues.at(-1)?.calls.size === 0) queues.pop();
-      const latest = queues.at(-1);
+      const latest = this.#queues.get(key)?.at(-1);
       if (latest !== undefined && latest.answer >= firstAnswer) return latest.calls.values().next().value;
     }
     return undefined;

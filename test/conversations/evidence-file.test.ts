@@ -80,6 +80,8 @@ test.each([
   ["\u0641\u064A 28\u200F/12\u200F/2026", "\u0641\u064A 28\u200F/12\u200F/2026"],
   ["pay \u200F100 - 900 now\u200F", "pay \\u200f100 - 900 now\u200F"],
   ["\u05D0 0\u200F4\u200F2\u200F", "\u05D0 0\\u200f4\\u200f2\u200F"],
+  ["\u05D0 10\u200F.\u200F50", "\u05D0 10\\u200f.\\u200f50"],
+  ["\u05D0\n100\u200F 200", "\u05D0\\u000a100\\u200f 200"],
   ["\u202E042", "\\u202e042"],
 ])("marks of direction stay, unless they reorder numbers: %j", (stored, shown) => {
   expect(htmlOf(element("p", stored))).toBe(`<p>${shown}</p>\n`);

@@ -1,10 +1,11 @@
 /** Search finds every word of a question, an answer, an argument and a result that `show` prints. */
 
+import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
 import { readDisclosed } from "../../src/conversations/evidence/read-disclosed.ts";
 import { isQuotation, textsOf } from "../../src/conversations/evidence/reading.ts";
 import { embeddedIn, isContainer, walk } from "../../src/conversations/evidence/values.ts";
-import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { entryTextOf, labelledText } from "../../src/search/documents/passages.ts";
 import { allSamples, type Sample } from "./evidence-samples.ts";
 
@@ -64,4 +65,22 @@ test.each([...samples])("in %s", async (_, recorded) => {
     const shown = await shownWordsOf(sample);
     expect([...shown.difference(indexedWordsOf(sample))]).toEqual([]);
   }
+});
+
+test("a serializer's records within arguments give their values, and a state's input is no tool's", () => {
+  const passagesOf = (value: unknown): string[] => {
+    const metadata = Object.entries({ call: "1/1", channel: "state" });
+    const payload = new TextEncoder().encode(JSON.stringify(value));
+    const entry = { ...create(EntrySchema), key: "write::1", sequence: 1, metadata, payload };
+    return entryTextOf(entry)
+      .passages.map(({ text }) => text)
+      .filter(Boolean);
+  };
+  const base64 = Uint8Array.of(0xa6, ...Buffer.from("quince")).toBase64();
+  const packed = { lc: 2, type: "constructor", id: ["converge_ledger", "msgpack"], kwargs: { base64 } };
+  expect(passagesOf({ name: "water", args: { plant: packed } })).toEqual(["water", "quince"]);
+  expect(passagesOf({ name: "garden", input: [{ role: "user", content: "Hello" }] })).toEqual([
+    "garden",
+    "Hello",
+  ]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Conversation, PlacedMessage } from "../../src/conversations/conversation.ts";
 import { ConversationLinks } from "../../src/conversations/links.ts";
-import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
+import { jsonOf, type Message, noticeOf, type Part } from "../../src/conversations/message.ts";
 import { pairsOf } from "../../src/conversations/pairs.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { turnsOf } from "../../src/conversations/turns.ts";
@@ -25,6 +25,8 @@ function result(written: string, more: Partial<Message> = {}): Message {
   };
 }
 
+const tokens = { input: 1, output: 1 };
+const branch = { dropped: "branch" } as const;
 const question: Message = { role: "user", parts: [{ kind: "text", text: "And now?" }] };
 
 test.each<[string, Message[], string]>([
@@ -42,7 +44,28 @@ test.each<[string, Message[], string]>([
   ["an id only in the result", [calls("a::x"), result("A:1:x")], "aA"],
   ["an id that an earlier turn left open", [calls("a:1:x"), question, calls("b:1:x"), result("B:1")], "bB"],
   ["an id across a question", [calls("a:1:x"), question, result("A:1")], "aA"],
-  ["nothing by name across a question", [calls("a::x"), question, result("A::x")], ""],
+  ["by name across an approval", [calls("a::x"), question, result("A::x")], "aA"],
+  ["nothing by name from an earlier turn", [calls("a::x"), question, calls("b::y"), result("A::x")], ""],
+  [
+    "the call after a failure or a pause",
+    [calls("a:1:x"), noticeOf("Failed", true), calls("b:1:y"), result("B:1")],
+    "bB",
+  ],
+  [
+    "the call of a later response",
+    [calls("a:1:x", { responseId: "1" }), calls("b:1:x", { responseId: "2" }), result("B:1")],
+    "bB",
+  ],
+  [
+    "the call of a later answer with tokens",
+    [calls("a:1:x", { tokens }), calls("b:1:x", { tokens }), result("B:1")],
+    "bB",
+  ],
+  [
+    "the later of two abandoned calls",
+    [calls("a:1:x", branch), calls("b:1:x", branch), result("B:1", branch)],
+    "bB",
+  ],
   ["nothing with another id", [calls("a:1:x"), result("A:2:x")], ""],
   ["nothing with another name and no id", [calls("a::x"), result("A::y")], ""],
   ["one result for a call", [calls("a:1:x"), result("A:1"), result("B:1")], "aA"],
@@ -94,3 +117,14 @@ test.each(["1", ""])(
     ).toEqual([[1], [2]]);
   },
 );
+
+test("a second result of one call links to that call", () => {
+  const stored = [calls("a:1:x"), result("pending:1"), question, calls("b:2:y"), result("approved:1")];
+  const messages = stored.map((message, at): PlacedMessage => ({
+    ...message,
+    contextId: "c",
+    sequence: BigInt(at + 1),
+  }));
+  const links = new ConversationLinks({ source: "plain", members: [], messages } as unknown as Conversation);
+  expect(links.nodeAt("c", 5, false)?.causes.map(({ sequence }) => sequence)).toEqual([1]);
+});

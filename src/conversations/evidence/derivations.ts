@@ -33,7 +33,7 @@ export class Derivations {
       .filter((between) => between !== "")
       .map((between) => ({
         between,
-        byStart: Map.groupBy(distinct, (each) => each.split(between, 1)[0] ?? ""),
+        byStart: Map.groupBy(distinct, (each) => each.split(between.charAt(0), 1)[0] ?? ""),
       }));
     return (text) => {
       for (const { between, byStart } of indexes) {
@@ -46,7 +46,7 @@ export class Derivations {
     };
   }
 
-  /** Blocks may be empty, and stand in any order. `byStart` has them by their text before the first separator. */
+  /** Blocks may be empty, and stand in any order. `byStart` has them by their text before the separator's first character. */
   #blocksOf(
     text: string,
     between: string,
@@ -56,7 +56,7 @@ export class Derivations {
     const reached = new Set<number>();
     for (let before; (before = open.pop());) {
       const start = before.end + between.length;
-      const next = text.indexOf(between, start);
+      const next = text.indexOf(between.charAt(0), start);
       for (const piece of byStart.get(text.slice(start, next < 0 ? undefined : next)) ?? []) {
         if ((this.#comparisons += 1) > comparisonsMax) return undefined;
         const chain = { end: start + piece.length, piece, before };

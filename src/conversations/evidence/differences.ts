@@ -13,6 +13,7 @@ import {
   type Reading,
   type ReadingMessage,
   type ReadingPart,
+  withheldMessagesOf,
 } from "./reading.ts";
 import { timeOf } from "./transcript.ts";
 
@@ -60,7 +61,8 @@ export function extractDifferencesOf(listed: Reading, today: Reading): string[] 
     const keys = new Set(others.map(({ key }) => key));
     return some.filter(({ key, isStock }) => !isStock && !keys.has(key));
   };
-  const pairsToday = resultsByCall(today);
+  // Calls without ids are paired by their order, which a gap shifts.
+  const pairsToday = resultsByCall(withheldMessagesOf(listed) > 0 ? listed : today);
   const mispaired = [...resultsByCall(listed)].filter(([call, results]) =>
     pairsToday.get(call)?.isDisjointFrom(results),
   );

@@ -33,7 +33,8 @@ export function element(name: Tag | `${Tag}.${string}`, ...children: Child[]): M
 const directionMark = /[\u{200E}\u{200F}\u{61C}]/gu;
 const rightToLeftLetter =
   /(?=\p{L})[\u{590}-\u{8FF}\u{FB1D}-\u{FDFF}\u{FE70}-\u{FEFC}\u{10800}-\u{10FFF}\u{1E800}-\u{1EFFF}]/u;
-const marksInNumber = /(?<=\p{Nd}[.,]?)[\u{200C}-\u{200F}\u{61C}]+(?=[.,]?\p{Nd})/gu;
+/** From the first digit of a number to its last. */
+const wholeNumber = /\p{Nd}(?:[\p{Nd}.,\u{200C}-\u{200F}\u{61C}]*\p{Nd})?/gu;
 const twoNumbers = /\p{Nd}(?![.,]?\p{Nd})[^]*\p{Nd}/u;
 
 /** Only `pre` has several lines. Tabs stay, and so do the joiners that emoji and Persian are written with. */
@@ -43,12 +44,14 @@ function visible(text: string, hasLines: boolean): string {
   return hasLines ? shown : shown.replaceAll("\n", "\\u000a");
 }
 
-/** Marks of direction stay, unless they could swap the digits of a number, or two numbers in a text without right-to-left letters. */
+/** Marks of direction stay, unless they could swap the digits of a number, or two numbers in a line without right-to-left letters. */
 function withoutReordering(text: string): string {
   if (text.search(directionMark) < 0) return text;
-  if (rightToLeftLetter.test(text)) return text.replaceAll(marksInNumber, unicodeEscape);
-  return text.replaceAll(/[^\p{L}\n]+/gu, (run) =>
-    twoNumbers.test(run) ? run.replaceAll(directionMark, unicodeEscape) : run,
+  const escaped = (run: string): string => run.replaceAll(directionMark, unicodeEscape);
+  return text.replaceAll(/[^\n]+/g, (line) =>
+    rightToLeftLetter.test(line)
+      ? line.replaceAll(wholeNumber, escaped)
+      : line.replaceAll(/\P{L}+/gu, (run) => (twoNumbers.test(run) ? escaped(run) : run)),
   );
 }
 

@@ -45,8 +45,9 @@ export type WordsOf = (entry: Entry, json: unknown) => FrameworkEntry | undefine
 
 /** Tells if a member has the arguments or the result of a tool. Its own members are the user's, whatever their names. */
 export function isToolValue(holder: JsonObject, member: string): boolean {
-  if (member === "args" || member === "arguments" || member === "input")
-    return "name" in holder || "toolName" in holder || "toolCallId" in holder;
+  if (member === "args" || member === "arguments") return "name" in holder || "toolCallId" in holder;
+  if (member === "input")
+    return ("name" in holder && "id" in holder && "type" in holder) || "toolCallId" in holder;
   if (member === "response") return "name" in holder;
   if (member === "output") return "toolCallId" in holder && holder["type"] !== "tool-result";
   const isResult = "tool_call_id" in holder || "tool_use_id" in holder;

@@ -9,7 +9,7 @@ import type { Passage } from "./passage-writer.ts";
 import { type EntryText, entryTextOf, labelledText } from "./passages.ts";
 import { isSearchable } from "./searchable.ts";
 
-/** Raise it when `gistOf` changes: all entries are then embedded again. */
+/** Raise it when `gistOf` changes so much that older embeddings would mislead: all entries are then embedded again. */
 export const gistVersion: number = 1;
 
 /** A piece fits a model of 256 tokens in English. Pieces overlap, so that a sentence at a cut is whole in one of them. */

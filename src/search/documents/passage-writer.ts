@@ -50,8 +50,9 @@ const partType =
 export class PassageWriter {
   readonly passages: Passage[] = [];
   readonly #source: FrameworkEntry | undefined;
-  /** Also true within the arguments or the result of a tool. */
-  #isVerbatim: boolean;
+  readonly #isVerbatim: boolean;
+  /** True within the arguments or the result of a tool. Only the records of a serializer are the framework's there. */
+  #isInTool = false;
   /** Instrumentations put one message into several attributes of a span. */
   readonly #telemetryTexts = new Set<string>();
   #room: number = documentLimits.textLengthMax;
@@ -84,7 +85,8 @@ export class PassageWriter {
       } else if (text !== "") this.#add(name, readableText(text), message);
     } else if (Array.isArray(value)) this.#walkList(value, name, message, embeddings);
     else if (isJsonObject(value)) {
-      if (message.mayRepeat && !this.#isVerbatim) this.#walkFrameworkObject(value, name, message, embeddings);
+      const isVerbatim = this.#isVerbatim || (this.#isInTool && !("lc" in value));
+      if (message.mayRepeat && !isVerbatim) this.#walkFrameworkObject(value, name, message, embeddings);
       else {
         this.#add(name, "", message);
         for (const member in value) this.#walk(value[member], member, message, embeddings);
@@ -121,6 +123,7 @@ export class PassageWriter {
     const message =
       isMessage || isPart ? { id: ownId?.slice(0, idLengthMax) ?? outer.id, mayRepeat: true } : outer;
     if (!isMessage && !isPart) this.#add(name, "", message);
+    const wasInTool = this.#isInTool;
     for (const member in members) {
       const isOfMessage =
         (isMessage || isPart) && (member === "type" || member === "state" || (member === "id" && isMessage));
@@ -129,10 +132,10 @@ export class PassageWriter {
         continue;
       if (isMessage && member === "status" && members[member] === "success") continue;
       const isInstruction = isCall && member === "system";
-      this.#isVerbatim = isToolValue(members, member);
+      this.#isInTool = isToolValue(members, member);
       this.#walk(members[member], member, isInstruction ? { id: "", mayRepeat: true } : message, embeddings);
-      this.#isVerbatim = false;
     }
+    this.#isInTool = wasInTool;
   }
 
   #add(name: string, text: string, message: PassageMessage): void {

@@ -169,11 +169,11 @@ test("blocks are cited in any order and number, also empty ones", async () => {
     tool_call_id: String(at),
     content: blocks(`first ${at}\nline`, "", `last ${at}`),
   }));
-  const reasoning = { type: "reasoning", id: "r", content: blocks("then"), summary: blocks("first") };
+  const reasoning = { type: "reasoning", id: "r", content: blocks("then"), summary: blocks("first\n") };
   await client.append("blocks", "message", [{ role: "user", content: "Go" }, reasoning, ...results]);
   const { text, reading } = await proveConversation(client, "blocks", { hasher });
   expect(reading.messages.slice(1, 3).map(({ parts }) => parts[0]?.text)).toEqual([
-    "first\n\nthen",
+    "first\n\n\nthen",
     "first 0\nline\n\nlast 0",
   ]);
   expect(uncitedTextsOf(citedReadingIn(text))).toEqual([]);
@@ -231,6 +231,14 @@ describe("--withhold", () => {
     expect(await report("tool@2")).toMatch(/^Incomplete(?![^]*"eur")[^]*Withheld at[^]*\| refunded/);
   });
 
+  test("of one result among calls without ids keeps the others beside their calls", async () => {
+    const calls = [1, 2, 3].map((number) => ({ function: { name: "get", arguments: `{"n":${number}}` } }));
+    await say("no-ids", "assistant", null, { tool_calls: calls });
+    for (const text of ["one", "two", "three"]) await say("no-ids", "tool", text);
+    const { out } = await check((await prove("no-ids", "--extract", "--withhold", "no-ids@2")).out);
+    expect(out).toMatch(/"n":1}\nThe result is withheld[^]*"n":2}\n.*\n.*two[^]*"n":3}\n.*\n.*three/);
+  });
+
   test("of a span leaves the other turns", async () => {
     await sendTurn("spans/", 1, { "app.api_key": "sk-0123" });
     await sendTurn("spans/", 2, {});
@@ -268,6 +276,16 @@ test("an extract shows an erased entry as a gap", async () => {
   expect({ code, out }).toEqual({
     code: 0,
     out: expect.stringMatching(/One\n\nErased\n[^]*asked for[^]*Three/),
+  });
+});
+
+test("an extract shows a gap in a context of which it needs nothing else", async () => {
+  const id = "pydantic-ai-python/conversations/garden";
+  const run = [...(samples.get(id)?.keys() ?? [])].find((each) => each.includes("/runs/")) ?? "";
+  await client.erase(run, 3);
+  expect(await check((await prove(id, "--extract")).out)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("Record 3 of part 2 was erased"),
   });
 });
 

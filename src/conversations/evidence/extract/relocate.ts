@@ -5,7 +5,14 @@
  */
 
 import { resultStatementOf, type Statement, statementOf, statementsOf } from "../differences.ts";
-import { type Place, placeText, type Reading, type ReadingMessage, type ReadingPart } from "../reading.ts";
+import {
+  isGap,
+  type Place,
+  placeText,
+  type Reading,
+  type ReadingMessage,
+  type ReadingPart,
+} from "../reading.ts";
 
 const withheldPart: ReadingPart = { kind: "withheld", name: "", failed: false, text: "" };
 
@@ -34,9 +41,9 @@ export function relocated(whole: Reading, disclosed: Reading, sharesCopies: bool
     return place === undefined && !statement.isStock ? undefined : kept(place ?? statement);
   };
   const messageOf = (message: ReadingMessage): ReadingMessage => {
+    if (isGap(message)) return message;
     const places = message.parts.map((part) => placeOf(statementOf(message, part)));
     const parts = message.parts.flatMap((part, at): ReadingPart[] => {
-      if (part.kind === "gap") return [part];
       const place = placeOf(resultStatementOf(part));
       const result =
         place && typeof part.result === "object" ? { ...place, text: part.result.text } : undefined;

@@ -13,12 +13,10 @@ export const versionKinds: ReadonlySet<string> = new Set(["indexeditem", "plaini
 
 export function langGraphStoreEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const [kind = "", version] = [metadataValue(entry, "kind"), metadataValue(entry, "version")];
-  const framework = "langgraph-store";
-  if (kind === "deleteditem" && entry.payload.length === "{}".length)
-    return { framework, contents: [], header: [] };
+  if (kind === "deleteditem" && entry.payload.length === "{}".length) return { contents: [], header: [] };
   if (!versionKinds.has(kind) || version === undefined) return undefined;
   // A long key may be cut inside an escape.
   const header = [percentDecoded(metadataValue(entry, "key") ?? entry.key)];
   const content = { value: json, messageId: version, isUnique: kind === "indexeditem" };
-  return { framework, contents: [content], header, isVerbatim: true };
+  return { contents: [content], header, isVerbatim: true };
 }
