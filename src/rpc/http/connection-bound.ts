@@ -79,7 +79,7 @@ export class ConnectionBound {
   readonly #parts: ConnectionBoundParts;
   readonly #descriptorsEach: number;
   readonly #spareInMemory: number;
-  readonly #queues = new AcceptQueues(() => this.#checkWhenDue());
+  readonly #queues = new AcceptQueues(() => this.#onConnection());
   /** Slots that are used again, because a Map would hash every request. */
   readonly #unanswered: (Unanswered | undefined)[] = [];
   readonly #freeSlots: number[] = [];
@@ -163,6 +163,12 @@ export class ConnectionBound {
   get #streamConnectionsMax(): number {
     const callPlaces = Math.max(callPlacesMin, Math.ceil(this.#limits.reserve / 4 / this.#descriptorsEach));
     return Math.max(0, this.#placesBeside(this.#counted.otherDescriptors) - callPlaces);
+  }
+
+  /** The signal may come before the runtime has accepted the connection, so a check follows the next turn of the event loop. */
+  #onConnection(): void {
+    this.#checkWhenDue();
+    setImmediate(() => setImmediate(() => this.#checkWhenDue()));
   }
 
   #checkWhenDue(): void {
