@@ -187,7 +187,7 @@ for (const method of services.flatMap(({ methods }) => methods))
 
 /** The one request that all methods get makes no sense to some. */
 const pastTheGuard =
-  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|CONSUMER_NOT_FOUND|CONVERSATION_NOT_FOUND|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
+  /^(OK|TOKEN_NAME_INVALID|TOKEN_NOT_FOUND|CONSUMER_NOT_FOUND|CONVERSATION_NOT_FOUND|SEQUENCE_NOT_IN_TREE|WITNESSES_OFF|(SNAPSHOT|GOSSIP|JOIN|MEMBER|ERASURE|BACKUP)_\w+)$/;
 
 async function firstAnswer(transport: Transport, method: DescMethod, token: string): Promise<string> {
   const isAppend = method.name.startsWith("Append");

@@ -41,7 +41,11 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     const { page } = tab;
     await shows(page, "Calls track_parcel");
     const speakers = await page.locator(".message > .message-head > b, .no-message b").allTextContents();
-    expect(speakers.join(" ")).toBe("user assistant tool decisions assistant user assistant");
+    expect(speakers.join(" ")).toBe("user assistant decisions assistant user assistant");
+    // The result has no id, and stands beside its call by the tool's name.
+    expect(await page.locator(".message", { hasText: "Calls track_parcel" }).textContent()).toContain(
+      "Hamburg",
+    );
     await page.locator(".trust summary").press("Enter");
     await press(page, "Accept this key");
     await page.locator(".trust summary:focus").press("Enter");

@@ -9,6 +9,7 @@ import { verifyConversation } from "../../../src/conversations/evidence/verify.t
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { send, spanIdOf } from "../../console/recorded-traces.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
+import { isReleaseTier } from "../../support/release-tier.ts";
 import { cli, verify } from "../evidence-data.ts";
 import { citedReadingIn } from "../evidence-forgery.ts";
 import { allSamples, storeSample } from "../evidence-samples.ts";
@@ -26,7 +27,14 @@ const prove = (id: string, ...flags: string[]) =>
 const check = (file: string, ...flags: string[]) => verify(file, "--key", key, ...flags);
 const say = (id: string, role: string, content: unknown, more: object = {}) =>
   client.append(id, "message", { role, content, ...more });
-const samples = await allSamples();
+/** The other instrumentations repeat these. */
+const usualTraces =
+  /^traced\/(?:adk\.schema-1|ai-sdk\.legacy|langgraph\.langsmith|openai\.openinference\.trimmed|pydantic-ai)\//;
+const samples = new Map(
+  [...(await allSamples())].filter(
+    ([id]) => isReleaseTier || !id.startsWith("traced/") || usualTraces.test(id),
+  ),
+);
 await Promise.all(Array.from(samples.values(), (sample) => storeSample(url, sample)));
 
 /** Returns the page, and the bytes of every record, payload and proof. */
