@@ -1,6 +1,5 @@
 /**
- * Runs each framework with a stand-in model, and writes what it has stored to test/console/recordings. The recorders
- * of chats write all contexts below a prefix, and the model's log, to test/conversations/recordings.
+ * Runs each framework with a stand-in model, and writes what it has stored to test/recordings.
  *
  *   bun scripts/record-conversations.ts PYTHON [RECORDER...]
  *

@@ -1,6 +1,6 @@
 /**
  * Runs one chat through each instrumentation with a stand-in model, and writes the model's log and the stored traces to
- * test/conversations/traces.
+ * test/recordings/otel.
  *
  *   bun scripts/record-traces.ts PYTHON NODE_MODULES [SETUP...]
  *
@@ -12,11 +12,8 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import {
-  type ModelLog,
-  type TraceRecording,
-  traceRecordingsFolder,
-} from "../test/conversations/trace-recording.ts";
+import { type ModelLog, tracedConversation } from "../test/conversations/trace-recording.ts";
+import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
 import { temporaryDirectory } from "../test/store/temporary-directory.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { runChat, tracerSetups } from "../test/tracers/programs.ts";
@@ -55,24 +52,16 @@ const setups = [
 const [python, nodeModules, ...wanted] = process.argv.slice(2);
 
 for (const setup of wanted.length > 0 ? wanted : setups) {
-  const contexts: TraceRecording["contexts"] = {};
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
   const log = tracerSetups.includes(setup)
     ? (await runChat(setup, server)).log
     : await instrumented(setup, server.url);
-  const ledger = createLedgerClient({ url: server.url });
-  for await (const { contextId } of ledger.list({ prefix: "otel/" }))
-    contexts[contextId] = await Array.fromAsync(ledger.get(contextId), ({ key, payload }) => ({
-      key,
-      json: JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>,
-    }));
-  // Stack traces have the paths of this machine.
-  const text = JSON.stringify({ log, contexts }).replaceAll(
-    /(?<=[" (])\/[\w./-]*\/(?=site-packages|node_modules|trace-recorders|tracers|python3)/g,
-    "/app/",
+  const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "otel/");
+  await saveRecording(
+    { scenario: "orders", name: setup },
+    { head: { context: tracedConversation, log }, contexts },
   );
-  await Bun.write(`${traceRecordingsFolder}/${setup}.json.gz`, Bun.gzipSync(text, { level: 9 }));
-  console.log(`${setup}: ${log.length} calls, ${Object.values(contexts).flat().length} entries`);
+  console.log(`${setup}: ${log.length} calls, ${[...contexts.values()].flat().length} entries`);
 }
 
 async function instrumented(setup: string, url: string): Promise<ModelLog> {

@@ -5,14 +5,15 @@
  */
 
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { allSamples, type PinnedFiles, storeSample } from "../../test/conversations/evidence-samples.ts";
+import type { PinnedFiles } from "../../test/conversations/evidence-samples.ts";
+import { allSamples, storeSample } from "../../test/recordings/samples.ts";
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
 import { type Release, stop } from "./release.ts";
 
 export async function recordConversationFiles(release: Release, path: string): Promise<void> {
   using data = temporaryDirectory();
   await using server = await release.serve(data.path, []);
-  const samples = await allSamples();
+  const samples = allSamples();
   for (const sample of samples.values()) await storeSample(server.url, sample);
   const ids = [...samples.keys(), ...(await storeUnusualChats(server.url))];
   const proveAll = async (...flags: string[]): Promise<Record<string, string>> => {

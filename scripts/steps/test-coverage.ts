@@ -79,6 +79,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "src/cluster": ["sim", "e2e/{cluster*,groups,leave,lost-majority,membership-part,minority-dead,repair}"],
   "src/cluster/{membership,swim}": ["interop/{membership,memberlist,serf}", "fuzz/gossip"],
   "src/{config,config.ts}": ["config", "project/generated-pages"],
+  "src/conversations": ["recordings"],
   "src/conversations/evidence": ["**/evidence*"],
   "src/copy": ["{consumers,postgres}/copy*", "postgres/offline-commands"],
   "src/core/reasons.ts": ["project/error-reasons"],

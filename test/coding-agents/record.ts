@@ -5,7 +5,9 @@
  */
 
 import { mkdtemp, rm } from "node:fs/promises";
+import { saveRecording } from "../recordings/recordings.ts";
 import { agentNames, converse } from "./programs.ts";
+import { recordedContexts } from "./recordings.ts";
 
 for (const name of agentNames) {
   // Codex does not run its tools with a home in /tmp or /dev.
@@ -25,8 +27,11 @@ for (const name of agentNames) {
         string.length > 600 ? JSON.stringify(shortened(JSON.parse(string) as string)) : string,
       );
   }
-  const recording = JSON.stringify({ modelCalls: requests.length, files });
-  await Bun.write(`${import.meta.dir}/recordings/${name}.json.gz`, Bun.gzipSync(recording));
+  const head = { context: `${name}/chat`, modelCalls: requests.length, files };
+  const contexts = new Map(
+    Array.from(await recordedContexts(name, head), ([id, entries]) => [`${name}/${id}`, entries]),
+  );
+  await saveRecording({ scenario: "harbour", name }, { head, contexts });
   await rm(home, { recursive: true });
 }
 

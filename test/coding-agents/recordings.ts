@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { expect } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { agentShape } from "../../src/cli/import/shapes/coding-agents.ts";
@@ -6,6 +5,7 @@ import type { Conversation } from "../../src/conversations/conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { summaryOf } from "../../src/conversations/summary.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { loadRecording } from "../recordings/recordings.ts";
 import { type AgentName, prompts } from "./programs.ts";
 import { usage } from "./stand-in-model.ts";
 
@@ -16,14 +16,16 @@ export interface Recording {
 }
 
 export function readRecording(name: AgentName): Recording {
-  const bytes = Bun.gunzipSync(readFileSync(`${import.meta.dir}/recordings/${name}.json.gz`));
-  return JSON.parse(new TextDecoder().decode(bytes)) as Recording;
+  return loadRecording<Recording>({ scenario: "harbour", name }).head;
 }
 
 /** Returns the entries of a recording's transcripts, as one conversation below `chat`. */
-export async function recordedContexts(name: AgentName): Promise<Map<string, Entry[]>> {
+export async function recordedContexts(
+  name: AgentName,
+  { files } = readRecording(name),
+): Promise<Map<string, Entry[]>> {
   const contexts = new Map<string, Entry[]>();
-  for (const [path, text] of Object.entries(readRecording(name).files)) {
+  for (const [path, text] of Object.entries(files)) {
     const lines = text.trimEnd().split("\n");
     const shape = await agentShape(`/${path}`, lines[0] ?? "");
     for (const { context = "", key, payload } of lines.flatMap((line) => [...(shape?.(line) ?? [])])) {

@@ -2,7 +2,7 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { type EntryLine, entryOf } from "../console/recording.ts";
+import { loadRecording } from "../recordings/recordings.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { cli } from "./erasing.ts";
 
@@ -12,8 +12,8 @@ const { url } = server;
 const client = createLedgerClient({ url });
 
 async function store(name: string): Promise<string> {
-  const lines = Bun.JSONL.parse(await Bun.file(`${import.meta.dir}/approvals/${name}.jsonl`).text());
-  const entries = (lines as EntryLine[]).map(entryOf).map(({ key, payload, metadata }) => ({
+  const { contexts } = loadRecording({ scenario: "approval", name });
+  const entries = [...contexts.values()].flat().map(({ key, payload, metadata }) => ({
     key,
     payload,
     metadata: Object.fromEntries(

@@ -52,7 +52,7 @@ test("no reader throws when entries are changed, lost, reordered or of another f
   const recordings = [
     ...allRecordings().map(({ entries }) => ({ context: "chat", contexts: new Map([["chat", entries]]) })),
     ...chatNames.map(readChat),
-    ...(await Promise.all(agentNames.map(recordedContexts))).map((contexts) => ({
+    ...(await Promise.all(agentNames.map((name) => recordedContexts(name)))).map((contexts) => ({
       context: "chat",
       contexts,
     })),

@@ -1,14 +1,12 @@
 /**
- * One chat through each framework, as scripts/record-conversations.ts writes it: a line with the model's log, then a line for
- * each entry of each context below the adapter's prefix.
+ * The recordings of the scenario `chat`: the model's log, and each context below the adapter's prefix.
  *
  * @module
  */
 
-import { readdirSync, readFileSync } from "node:fs";
 import type { LedgerClient } from "../../src/client/index.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { type EntryLine, entryOf, lineOf, writeLines } from "../console/recording.ts";
+import { contextsBelow, loadRecording, recordingFiles, saveRecording } from "../recordings/recordings.ts";
 
 export interface LoggedCall {
   readonly id: string;
@@ -34,11 +32,9 @@ export interface RecordedChat extends ChatReport {
   readonly contexts: Map<string, Entry[]>;
 }
 
-const folder = `${import.meta.dir}/recordings`;
+const scenario = "chat";
 
-export const chatNames: readonly string[] = readdirSync(folder)
-  .map((file) => file.replace(/\.jsonl$/, ""))
-  .toSorted();
+export const chatNames: readonly string[] = recordingFiles(scenario).map(({ name }) => name);
 
 export async function writeChat(
   report: ChatReport,
@@ -46,16 +42,12 @@ export async function writeChat(
   ledger: LedgerClient,
   home: string,
 ): Promise<void> {
-  const lines: object[] = [{ ...report, log: log.filter(({ model }) => model === report.name) }];
-  for await (const { contextId } of ledger.list({ prefix: `${report.name}/` }))
-    for await (const entry of ledger.get(contextId)) lines.push({ contextId, ...lineOf(entry) });
-  await writeLines(`${folder}/${report.name}.jsonl`, lines, home);
+  const head = { ...report, log: log.filter(({ model }) => model === report.name) };
+  const contexts = await contextsBelow(ledger, `${report.name}/`);
+  await saveRecording({ scenario, name: report.name }, { head, contexts }, home);
 }
 
 export function readChat(name: string): RecordedChat {
-  const [head = "", ...rest] = readFileSync(`${folder}/${name}.jsonl`, "utf8").trimEnd().split("\n");
-  const lines = rest.map((line) => JSON.parse(line) as EntryLine & { readonly contextId: string });
-  const groups = [...Map.groupBy(lines, ({ contextId }) => contextId)];
-  const contexts = new Map(groups.map(([contextId, own]) => [contextId, own.map(entryOf)]));
-  return { ...(JSON.parse(head) as Omit<RecordedChat, "contexts">), contexts };
+  const { head, contexts } = loadRecording<Omit<RecordedChat, "contexts">>({ scenario, name });
+  return { ...head, contexts };
 }

@@ -1,13 +1,13 @@
 /**
- * The files that scripts/record-traces.ts writes. Each has one chat of three turns, in which the user says the same thing twice and
+ * The recordings of the scenario `orders`. Each has one chat of three turns, in which the user says the same thing twice and
  * the second tool fails: the log of the stand-in model, and the entries that the ledger has stored.
  *
  * @module
  */
 
-import { readdirSync, readFileSync } from "node:fs";
 import { create } from "@bufbuild/protobuf";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 
 /** One item for each call of the model. An embedding has neither `id` nor `error`. */
 export type ModelLog = {
@@ -26,18 +26,23 @@ export interface TraceRecording {
   readonly contexts: Record<string, { readonly key: string; readonly json: Record<string, unknown> }[]>;
 }
 
-export const traceRecordingsFolder = `${import.meta.dir}/traces`;
+const scenario = "orders";
 export const tracedConversation = "otel/shop/chat-7";
 
 export function traceRecordingNames(): string[] {
-  return readdirSync(traceRecordingsFolder)
-    .map((file) => file.replace(".json.gz", ""))
-    .toSorted();
+  return recordingFiles(scenario).map(({ name }) => name);
 }
 
 export function readTraceRecording(name: string): TraceRecording {
-  const bytes = Bun.gunzipSync(readFileSync(`${traceRecordingsFolder}/${name}.json.gz`));
-  return JSON.parse(new TextDecoder().decode(bytes)) as TraceRecording;
+  const { head, contexts } = loadRecording<Pick<TraceRecording, "log">>({ scenario, name });
+  const itemOf = ({ key, payload }: Entry): TraceRecording["contexts"][string][number] => ({
+    key,
+    json: JSON.parse(new TextDecoder().decode(payload)) as Record<string, unknown>,
+  });
+  return {
+    log: head.log,
+    contexts: Object.fromEntries(Array.from(contexts, ([id, entries]) => [id, entries.map(itemOf)])),
+  };
 }
 
 export function entriesOfRecording({ contexts }: Pick<TraceRecording, "contexts">): Map<string, Entry[]> {

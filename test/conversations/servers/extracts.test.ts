@@ -12,7 +12,7 @@ import { startInProcessServer } from "../../support/in-process-server.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
 import { cli, verify } from "../evidence-data.ts";
 import { citedReadingIn } from "../evidence-forgery.ts";
-import { allSamples, storeSample } from "../evidence-samples.ts";
+import { allSamples, storeSample } from "../../recordings/samples.ts";
 
 const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url), {
   logIntervalMs: "100",
@@ -31,9 +31,7 @@ const say = (id: string, role: string, content: unknown, more: object = {}) =>
 const usualTraces =
   /^traced\/(?:adk\.schema-1|ai-sdk\.legacy|langgraph\.langsmith|openai\.openinference\.trimmed|pydantic-ai)\//;
 const samples = new Map(
-  [...(await allSamples())].filter(
-    ([id]) => isReleaseTier || !id.startsWith("traced/") || usualTraces.test(id),
-  ),
+  [...allSamples()].filter(([id]) => isReleaseTier || !id.startsWith("traced/") || usualTraces.test(id)),
 );
 await Promise.all(Array.from(samples.values(), (sample) => storeSample(url, sample)));
 
