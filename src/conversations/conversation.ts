@@ -5,6 +5,7 @@
  */
 
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Caveat } from "./caveat.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { MemberRole } from "./formats/format.ts";
 import type { Span } from "./formats/otel/trace.ts";
@@ -65,4 +66,7 @@ export interface Conversation {
   readonly spans?: readonly Span[];
   /** True if the history refers to earlier messages that are erased. */
   readonly lacksBeginning: boolean;
+  readonly caveats: readonly Caveat[];
+  /** The name that the program or the user has given it. */
+  readonly title?: string | undefined;
 }

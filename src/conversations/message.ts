@@ -7,7 +7,17 @@
 import type { Json } from "../core/json-view.ts";
 
 export interface Message {
-  /** `user`, `assistant`, `system` or `tool`. Any other role is shown as it is written. */
+  /**
+   * `user` is a person, and no other role begins a turn. Besides `assistant`, `system` and `tool` there are:
+   *
+   * - `summary`: a model's summary that replaces a part of the history
+   * - `task`: the request of an agent to a subagent
+   * - `prompt`: the application's own input to a model, such as a side call's request, examples, or a question with documents
+   * - `notice`: a program's text among the messages, such as the output of a command or a framework's hand-back
+   * - `retrieval`: one search for documents, with the data `query` and a data part `document` for each, or its failure
+   *
+   * Any other role is shown as it is written.
+   */
   readonly role: string;
   readonly parts: readonly Part[];
   /** The entry that first stored the message in this form. Missing outside a context, as in a span. */
@@ -18,14 +28,23 @@ export interface Message {
   readonly tokens?: Tokens | undefined;
   /** The provider's id of a model's answer. */
   readonly responseId?: string | undefined;
+  /** Of the model's call, the retrieval, or the tool whose result the message has. Only if the source tells both ends. */
+  readonly durationMs?: number | undefined;
+  /** Is equal in each fork or copy of the conversation that has the message, and in no other conversation. Sums count one of them. */
+  readonly originId?: string | undefined;
   /** Only as the source reports it. */
   readonly cost?: number | undefined;
   readonly model?: string | undefined;
-  /** The subgraph or subagent that the message belongs to. Missing in the main conversation. */
+  /** The subgraph, subagent or side call that the message belongs to. Missing in the main conversation. */
   readonly agent?: string | undefined;
+  /** True for a call that the application makes beside the chat, such as a rewriter, a judge or a guardrail. `agent` names it. */
+  readonly isSideCall?: boolean | undefined;
   /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */
   readonly dropped?: "removed" | "branch" | undefined;
-  /** Set if the application has rewritten the message: its other wordings, oldest first. They may have been redacted. */
+  /**
+   * Set if the application has rewritten the message: its other wordings, oldest first. They may have been redacted. The message
+   * keeps the place, the time and the facts of the call of its first wording; sums ignore this list.
+   */
   readonly earlier?: readonly StoredMessage[] | undefined;
 }
 
@@ -46,6 +65,10 @@ export interface Tokens {
   readonly output: number;
   /** The part of `input` that was read from the provider's cache. */
   readonly cached?: number | undefined;
+  /** The part of `input` that was written to the cache. */
+  readonly cacheWritten?: number | undefined;
+  /** The part of `output` that the model spent on reasoning. */
+  readonly reasoning?: number | undefined;
 }
 
 export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice;
@@ -71,7 +94,12 @@ export interface ToolResult {
   readonly callId: string;
   readonly name?: string | undefined;
   readonly value: Json;
+  /** The tool ran and failed. A call that waits has no result. */
   readonly isError: boolean;
+  /** A person or a rule refused the call, so the tool did not run. That is no error. */
+  readonly isRejected?: boolean | undefined;
+  /** With `isError`: a part of a coding agent's usual work, such as a failing test. It does not make the conversation a failed one. */
+  readonly isRoutine?: boolean | undefined;
 }
 
 /** An image or another file. An address is shown as text and never loaded. */

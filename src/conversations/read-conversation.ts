@@ -8,6 +8,7 @@ import { type LedgerError, quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import { distinctCaveats } from "./caveat.ts";
 import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
 import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
@@ -36,7 +37,7 @@ interface MemberContents extends Contents {
   readonly member: ReadMember;
 }
 
-type Told = Pick<Conversation, "spans" | "users" | "messages" | "lacksBeginning">;
+type Told = Pick<Conversation, "spans" | "users" | "messages" | "lacksBeginning" | "caveats" | "title">;
 
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
@@ -70,6 +71,8 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
     messages: merged(read),
+    caveats: distinctCaveats(read.flatMap(({ caveats }) => caveats)),
+    title: read[0]?.title,
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
   };
 }
@@ -83,6 +86,7 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
     users: usersOfSpans(spans),
     spans: traces.flatMap((trace) => trace.spans),
     messages,
+    caveats: distinctCaveats(traces.flatMap(({ caveats }) => caveats)),
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
   };
 }

@@ -9,6 +9,7 @@ import { firstIndexWhere } from "../../core/bisect.ts";
 import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { type Caveat, distinctCaveats } from "../caveat.ts";
 import type { StoredMessage } from "../message.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
@@ -19,6 +20,8 @@ export interface Conversation {
   readonly messages: readonly StoredMessage[];
   readonly users: readonly string[];
   readonly owner?: string | undefined;
+  readonly title?: string | undefined;
+  readonly caveats: readonly Caveat[];
   /** The last sequence that was added. */
   readonly size: bigint;
   /** The number of erased entries. */
@@ -81,11 +84,13 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   conversation(): Conversation {
     if (this.#conversation !== undefined) return this.#conversation;
     const history: History = this.#isStale ? { messages: [] } : this.format.history(this.#options);
-    const { messages, users = [], owner, lacksBeginning = false } = history;
+    const { messages, users = [], owner, title, caveats = [], lacksBeginning = false } = history;
     this.#conversation = {
       messages,
       users: [...users].filter((user) => user !== undefined),
       owner,
+      title,
+      caveats: distinctCaveats(caveats),
       size: this.#latest,
       erased: this.#erased,
       unreadable: [...this.#skipped.unreadable],

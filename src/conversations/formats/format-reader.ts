@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Caveat } from "../caveat.ts";
 import type { Source, StoredMessage } from "../message.ts";
 
 /** An entry that is not erased, with the whole payload of a split value. */
@@ -24,6 +25,9 @@ export interface History {
   readonly owner?: string | undefined;
   /** True if an entry refers to messages that were not added: they are erased, or stand before the first added entry. */
   readonly lacksBeginning?: boolean;
+  readonly caveats?: Iterable<Caveat>;
+  /** The name that the program or the user has given the conversation. */
+  readonly title?: string | undefined;
 }
 
 export interface HistoryOptions {

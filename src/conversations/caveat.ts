@@ -1,0 +1,22 @@
+/**
+ * The reasons why a reading may lack something that happened. The list, `show`, sums and evidence name them.
+ *
+ * @module
+ */
+
+export interface Caveat {
+  /**
+   * `cut`: the sender shortened or dropped values. `encrypted`: values are encrypted or pickled. `unknown`: the format is not
+   * understood. `missing`: the sender does not record something, or has removed it.
+   */
+  readonly kind: "cut" | "encrypted" | "unknown" | "missing";
+  /** The cause, a colon, and the remedy, without a full stop. It has no stored text and no count, so that equal causes merge. */
+  readonly text: string;
+  /** True if calls or tokens may be lacking, and not only words. */
+  readonly affectsSums: boolean;
+}
+
+/** Returns each caveat once, in the order of their first appearance. */
+export function distinctCaveats(caveats: Iterable<Caveat>): Caveat[] {
+  return [...new Map(Array.from(caveats, (caveat) => [caveat.text, caveat])).values()];
+}
