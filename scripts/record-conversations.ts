@@ -21,6 +21,7 @@ import { startServerProcess } from "../test/support/server-process.ts";
 import { callLog } from "./recorders/call-log.ts";
 import { answerCompletion, answerContent } from "./recorders/garden-apis.ts";
 import { answerMessages } from "./recorders/messages-api.ts";
+import { saveScenario, type ScenarioReport } from "./recorders/scenario-report.ts";
 import { projectRoot } from "./steps/project.ts";
 
 const [python, ...wanted] = process.argv.slice(2);
@@ -69,7 +70,12 @@ for (const recorder of recorders) {
   const lines = (await run.stdout.text()).split("\n").filter((line) => line.startsWith("{"));
   if ((await run.exited) !== 0) throw new Error(`${basename(recorder)} has failed`);
   for (const line of lines) {
-    const report = JSON.parse(line) as Report | ChatReport;
+    const report = JSON.parse(line) as Report | ChatReport | ScenarioReport;
+    if ("truth" in report) {
+      await saveScenario(report, ledger, home.path);
+      console.log(`${report.scenario}.${report.name}`);
+      continue;
+    }
     if ("prompts" in report) {
       await writeChat(report, callLog, ledger, home.path);
       continue;
