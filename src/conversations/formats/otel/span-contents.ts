@@ -6,6 +6,7 @@
 
 import { asObject, isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
+import type { Caveat } from "../../caveat.ts";
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import { runMessages, runValue } from "./run-contents.ts";
 import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
@@ -24,7 +25,14 @@ export interface Failure {
 export interface SpanContents {
   readonly input: Side;
   readonly output: Side;
+  /** The answers after the first, if the model was asked for several. */
+  readonly otherChoices: readonly Message[];
+  /** The results of a retriever or reranker. The query is the value of `input`. */
+  readonly documents: readonly unknown[];
+  /** Set if a tool did not run: it was refused, or waits for a person. */
+  readonly toolState: "rejected" | "waiting" | undefined;
   readonly failures: readonly Failure[];
+  readonly caveats: readonly Caveat[];
 }
 
 /** An event of a span, or a log record. */
@@ -82,6 +90,10 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   return {
     input: ofRun("input") ?? side(inputMessages, /^gen_ai\.(\w+)\.message$/, inputNames),
     output: ofRun("output") ?? side(outputMessages, /^gen_ai\.choice$/, outputNames),
+    otherChoices: [],
+    documents: unflattened(attributes, "retrieval.documents") ?? [],
+    toolState: undefined,
+    caveats: [],
     failures: failuresOf(span, events),
   };
 }

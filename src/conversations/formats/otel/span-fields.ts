@@ -138,6 +138,17 @@ function tokens(attributes: JsonObject, kind: string, part: keyof typeof tokenNa
   return count === undefined ? undefined : Number(count);
 }
 
+export function usageOf(attributes: JsonObject): { input: number; output: number } | undefined {
+  const [input, output] = [tokens(attributes, "llm", "input"), tokens(attributes, "llm", "output")];
+  return (input ?? output) === undefined ? undefined : { input: input ?? 0, output: output ?? 0 };
+}
+
+/** Tells whether a span has a model's messages under names of no known instrumentation. */
+export function isUnknownModelCall({ attributes }: TelemetryRecord): boolean {
+  const hasMessages = (value: unknown): boolean => /"role":/.test(scalarText(value) ?? "");
+  return spanKindOf(attributes) === "other" && Object.values(attributes).some(hasMessages);
+}
+
 function totalTokens({ attributes }: TelemetryRecord, kind: string): number | undefined {
   const [input, output] = [tokens(attributes, kind, "input"), tokens(attributes, kind, "output")];
   const sum = input === undefined && output === undefined ? undefined : (input ?? 0) + (output ?? 0);

@@ -7,7 +7,7 @@
 import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
-import { fieldsOfSpan } from "./span-fields.ts";
+import { fieldsOfSpan, usageOf } from "./span-fields.ts";
 import { attributeText, nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
 import type { Tokens } from "../../message.ts";
 import { tokensOf } from "../message-of.ts";
@@ -29,7 +29,11 @@ export interface SpanFacts {
   readonly tool: string | undefined;
   readonly model: string | undefined;
   readonly tokens: Tokens | undefined;
+  /** The usage that the span of an agent or chain reports. It includes that of the calls below it, if they are traced. */
+  readonly ownUsage: Tokens | undefined;
   readonly cost: number | undefined;
+  /** The agent that the span itself names. */
+  readonly agentName: string | undefined;
   /** The response id of a model call, or the id of a tool call. */
   readonly callId: string | undefined;
 }
@@ -91,6 +95,8 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
       (input ?? output) === undefined
         ? undefined
         : { input: Number(input ?? 0), output: Number(output ?? 0), cached },
+    ownUsage: kind === "agent" || kind === "chain" ? usageOf(attributes) : undefined,
+    agentName: attributeText(attributes, ["gen_ai.agent.name", "agent.name"]),
     cost: amountOf(attributes, costNames) ?? langfuseCost(attributes),
     callId: callIdOf(kind, attributes),
   };
