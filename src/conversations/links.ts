@@ -7,7 +7,6 @@
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
 import type { Span } from "./formats/otel/trace.ts";
-import { firstText } from "../core/json-values.ts";
 import { type Recalled, recalledIn } from "./links-recall.ts";
 import type { Part, ToolCall } from "./message.ts";
 import { type Pairs, pairsOf } from "./pairs.ts";
@@ -177,9 +176,9 @@ export class ConversationLinks {
     for (let each: Span | undefined = span; each && !this.#spanNodes.has(each); each = each.parent)
       missing.push(each);
     for (const each of missing.toReversed()) {
-      const { contextId, parent, record, startNs } = each;
+      const { contextId, parent, name, startNs } = each;
       const node = newNode(contextId, Number(each.sequence), "span");
-      node.parts.push({ kind: "text", text: firstText(record["name"]) ?? "" });
+      node.parts.push({ kind: "text", text: name });
       const [first] = this.#nodesAt(contextId, node.sequence);
       const request = this.#requests.get(contextId);
       if (first !== undefined)

@@ -5,13 +5,11 @@
  */
 
 import { nameOf } from "../adapters/names.ts";
-import { sha256Of } from "../adapters/text.ts";
 import { readFailure } from "../client/failure.ts";
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { refused } from "../core/reasons.ts";
-import { conversationOf, releasedConversationOf } from "../core/span-conversation.ts";
-import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../core/trace-contexts.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import {
   type ConversationPort,
@@ -20,13 +18,11 @@ import {
   sampleEntries,
 } from "./conversation.ts";
 import { sizeOf } from "./entry-size.ts";
-import { type Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
-import type { FormatReader } from "./formats/format-reader.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
-import { type PlacedRecord, type Trace, traceOf, TraceReader } from "./formats/otel/trace.ts";
 import { formatOf, frameworkOf } from "./formats/recognise.ts";
+import { readTrace, type ReadTrace } from "./read-context.ts";
 
 export interface MemberOptions {
   /** True to return a member that the caller may not read with `isWithheld`. Otherwise the port's refusal is thrown. */
@@ -38,8 +34,6 @@ export interface Identity {
   readonly id: string;
   readonly source: ConversationSource;
 }
-
-export type ReadTrace = Trace & Contents;
 
 interface Found extends Candidate {
   readonly isProbe?: boolean;
@@ -177,35 +171,6 @@ async function tracedMainOf(
   const outermost = named.find((each) => isSameConversation(each, contextId)) ?? contextId;
   if (outermost === contextId) return contextId;
   return (await tracedMainOf(port, outermost, [...path, contextId])) ?? contextId;
-}
-
-/** Reads again without the entries that an erasure has recorded but not yet removed. */
-export async function readContext<Format extends FormatReader>(
-  port: ConversationPort,
-  contextId: string,
-  reader: ConversationReader<Format>,
-): Promise<ConversationReader<Format>> {
-  for await (const entry of port.entries(contextId, 0n)) reader.add(entry);
-  return reader.conversation().isStale ? await readContext(port, contextId, reader.restarted()) : reader;
-}
-
-export async function readTrace(port: ConversationPort, contextId: string): Promise<ReadTrace> {
-  const reader = await readContext(port, contextId, new ConversationReader(TraceReader));
-  const records: PlacedRecord[] = [];
-  for (const record of reader.format.records) {
-    const named = await segmentOf(conversationOf(record.attributes, record.resourceAttributes));
-    const service = serviceSegmentOf(await segmentOf(record.resourceAttributes["service.name"]));
-    const isNamedByTracer =
-      named !== undefined &&
-      releasedConversationOf(record.attributes, record.resourceAttributes) === undefined;
-    records.push({ ...record, contextId, named, service, isNamedByTracer });
-  }
-  return { ...reader.conversation(), ...traceOf(contextId, records) };
-}
-
-async function segmentOf(name: unknown): Promise<string | undefined> {
-  const start = segmentStartOf(name);
-  return start?.endsWith(hashMark) ? start + (await sha256Of(String(name))) : start;
 }
 
 function isSameConversation(one: string, other: string): boolean {

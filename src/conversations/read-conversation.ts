@@ -18,14 +18,8 @@ import { contentKeyOf } from "./formats/history-order.ts";
 import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
-import {
-  identify,
-  type MemberOptions,
-  membersOfKnown,
-  readContext,
-  readTrace,
-  type ReadTrace,
-} from "./members.ts";
+import { identify, type MemberOptions, membersOfKnown } from "./members.ts";
+import { readContext, readTrace, type ReadTrace } from "./read-context.ts";
 
 /** The limits are for all members together. */
 export interface ReadOptions extends Partial<ReadLimits>, MemberOptions, HistoryOptions {

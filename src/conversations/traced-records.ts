@@ -1,7 +1,6 @@
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
-import { eventOf } from "./formats/otel/span-contents.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
-import { readTrace } from "./members.ts";
+import { readTrace } from "./read-context.ts";
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
@@ -31,7 +30,7 @@ export function tracedRecords(call: ReadingCall): (contextId: string) => Promise
       const named = Map.groupBy(conversations, conversationSegmentOf);
       for (const span of spans) {
         const [conversation] = named.get(span.conversation ?? "") ?? [];
-        const turn = span.logs.findLastIndex(({ record }) => eventOf(record).name === "gen_ai.user.message");
+        const turn = span.logs.findLastIndex(({ name }) => name === "gen_ai.user.message");
         for (const [at, { sequence }] of [...span.logs, span].entries())
           records.set(Number(sequence), { conversation, isHistory: at < turn });
       }

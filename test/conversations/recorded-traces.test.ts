@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { repeatingSpans } from "../../src/conversations/formats/otel/calls.ts";
-import { readTrace } from "../../src/conversations/members.ts";
+import { readTrace } from "../../src/conversations/read-context.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { portOf } from "./contexts-port.ts";
 import {

@@ -8,7 +8,6 @@ import { sha256Of } from "../../adapters/text.ts";
 import type { SelectionOptions } from "../../client/selection.ts";
 import { rangesOfValue } from "../../client/value-calls.ts";
 import type { ConversationSource, Member } from "../../conversations/conversation.ts";
-import { userOf } from "../../conversations/formats/otel/span.ts";
 import type { PlacedRecord, Span, Trace } from "../../conversations/formats/otel/trace.ts";
 import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
@@ -42,7 +41,7 @@ export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, 
   for (const span of spans)
     if (span.conversation === segment && (span.named === segment || inherits(span))) own.add(span);
   const rank = (record: PlacedRecord): number =>
-    Number(record.named === segment) + Number(userOf(record) !== undefined);
+    Number(record.named === segment) + Number(record.user !== undefined);
   const records = [...own].toReversed().flatMap((span) => [...span.logs, span]);
   const all = [...records, ...logs.filter(({ named }) => named === segment)]
     .filter(({ named = segment }) => named === segment)

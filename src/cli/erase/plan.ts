@@ -9,7 +9,8 @@ import type { ConversationPort, ConversationSource } from "../../conversations/c
 import { spansOfConversation } from "../../conversations/formats/otel/messages.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import { type Trace, usersOfSpans } from "../../conversations/formats/otel/trace.ts";
-import { identify, membersOfKnown, readTrace } from "../../conversations/members.ts";
+import { identify, membersOfKnown } from "../../conversations/members.ts";
+import { readTrace } from "../../conversations/read-context.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";

@@ -8,7 +8,7 @@ import { firstIndexWhere } from "../../core/bisect.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../conversation.ts";
-import { readTrace } from "../members.ts";
+import { readTrace } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
 import { transcriptItems, type TranscriptItem, wireMessage } from "../transcript.ts";
 import type { Disclosed } from "./open.ts";

@@ -8,7 +8,7 @@ import { ConversationReader } from "./conversation-reader.ts";
 import type { HistoryOptions } from "./format-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
-import { TraceReader } from "./otel/trace.ts";
+import { TraceReader } from "./otel/trace-reader.ts";
 import { messagesIn, PlainReader } from "./plain/reader.ts";
 
 export type Format = Framework | "plain";

@@ -85,9 +85,9 @@ class Selector {
       : await entriesWithWordings(this.#whole, this.#all, this.#options);
     const withWordings = new Set(hidden.map((place) => this.#entryAt(place)));
     const spanNames = new Map(
-      conversation.spans?.map(({ contextId, sequence, record }) => [
+      conversation.spans?.map(({ contextId, sequence, name }) => [
         this.#entryAt({ contextId, sequence: Number(sequence) }),
-        String(record["name"]),
+        name,
       ]),
     );
     return conversation.members.flatMap(({ contextId, foreign, unreadable }) => {

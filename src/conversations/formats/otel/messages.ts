@@ -9,7 +9,7 @@ import { jsonOf, type Message, noticeOf, type Part } from "../../message.ts";
 import { asObject, firstText } from "../../../core/json-values.ts";
 import { type Call, callKinds, callsOf, idOf } from "./calls.ts";
 import { conversationSegmentOf } from "./pointers.ts";
-import { contentsOf, type Side, type SpanContents } from "./span-contents.ts";
+import type { Side, SpanContents } from "./span-contents.ts";
 import { decoded, messagesOf } from "./span-messages.ts";
 import type { Span, Trace } from "./trace.ts";
 import { type Place, Transcript } from "./transcript.ts";
@@ -60,7 +60,7 @@ function* runActions(transcript: Transcript, spans: readonly Span[]): Generator<
     if (isRun || inRun.has(span.parent)) inRun.add(span);
     if (!isRun || inRun.has(span.parent) || (hasModel && !span.isError)) continue;
     const place = placeOf([span], undefined);
-    const contents = contentsOf(span, span.logs);
+    const { contents } = span;
     const said = ({ messages, value }: Side, role: string): readonly Message[] =>
       hasModel ? [] : messages.length > 0 ? messages : messagesOf(value, role);
     const ending = [...said(contents.output, "assistant")];
@@ -94,7 +94,7 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
     model: fact("model"),
     responseId: fact("callId"),
   };
-  const layers = call.map((layer) => contentsOf(layer, layer.logs));
+  const layers = call.map((layer) => layer.contents);
   const failure = call.some(({ isError }) => isError) ? noticeOf(errorOf(span, layers), true).parts : [];
   if (span.kind === "embedding")
     return transcript.add(
@@ -110,9 +110,9 @@ function addModelCall(transcript: Transcript, call: Call<Span>, place: Place): v
       ? { role: "user", parts: [{ kind: "text", text: notRecorded }] }
       : message;
   // Pydantic AI records no input of a failed call, but the run that it ends has the history.
-  const run = span.isError && span.parent?.isError ? span.parent.attributes : {};
+  const run = span.isError && span.parent?.isError ? span.parent.contents.history : [];
   const input = fullest("input").map(shown);
-  transcript.addInput(input.length > 0 ? input : messagesOf(run["pydantic_ai.all_messages"], "user"), place);
+  transcript.addInput(input.length > 0 ? input : run, place);
   const parts: Part[] = [...fullest("output").flatMap((message) => message.parts), ...failure];
   transcript.addAnswer(
     { role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts },
@@ -129,13 +129,13 @@ function addToolCall(transcript: Transcript, call: Call<Span>, place: Place): vo
   const [span] = call;
   const { tool: name = "", isError } = span;
   const id = idOf(call) ?? "";
-  const layers = call.map((layer) => contentsOf(layer, layer.logs));
+  const layers = call.map((layer) => layer.contents);
   const valueOf = (side: "input" | "output"): unknown =>
     layers.find((layer) => layer[side].value !== undefined)?.[side].value;
   const output = unwrapped(valueOf("output"));
   const error = isError ? errorOf(span, layers) : undefined;
   // ADK gives only a code, and has the error in the result.
-  const value = error === undefined || error === span.attributes["error.type"] ? output : error;
+  const value = error === undefined || error === span.contents.errorType ? output : error;
   transcript.addToolRun(
     { kind: "call", id, name, arguments: jsonOf(valueOf("input") ?? notRecorded) },
     { kind: "result", callId: id, name, value: jsonOf(value ?? error ?? notRecorded), isError },
@@ -152,9 +152,9 @@ function unwrapped(output: unknown): unknown {
   return (id !== undefined && name !== undefined ? response : undefined) ?? output;
 }
 
-function errorOf({ attributes }: Span, layers: readonly SpanContents[]): string {
+function errorOf({ contents }: Span, layers: readonly SpanContents[]): string {
   const told = layers
     .flatMap(({ failures }) => failures)
     .map(({ message }) => message.split("Traceback (most recent call last)", 1)[0]);
-  return firstText(told.find(Boolean), attributes["error.type"]) ?? "The call failed.";
+  return firstText(told.find(Boolean), contents.errorType) ?? "The call failed.";
 }

@@ -32,6 +32,9 @@ export interface SpanContents {
   /** Set if a tool did not run: it was refused, or waits for a person. */
   readonly toolState: "rejected" | "waiting" | undefined;
   readonly failures: readonly Failure[];
+  readonly errorType: string | undefined;
+  /** All messages at the end of a run, as Pydantic AI records them. */
+  readonly history: readonly Message[];
   readonly caveats: readonly Caveat[];
 }
 
@@ -95,6 +98,8 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     toolState: undefined,
     caveats: [],
     failures: failuresOf(span, events),
+    errorType: scalarText(attributes["error.type"]),
+    history: messagesOf(attributes["pydantic_ai.all_messages"], "user"),
   };
 }
 

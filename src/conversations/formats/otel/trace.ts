@@ -5,26 +5,17 @@
  */
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
-import type { Source } from "../../message.ts";
-import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { firstText } from "../../../core/json-values.ts";
-import { parseJson } from "../values.ts";
 import { treeOf } from "./calls.ts";
-import { factsOf, type SpanFacts, userOf } from "./span.ts";
-
-interface ParsedRecord extends TelemetryRecord, Source {
-  /** Missing for a log record. */
-  readonly facts?: SpanFacts | undefined;
-}
+import { withLogs } from "./log-contents.ts";
+import type { SpanFacts } from "./span.ts";
+import type { ParsedRecord } from "./trace-reader.ts";
 
 export interface PlacedRecord extends ParsedRecord {
   readonly contextId: string;
   /** The conversation that the record itself names, and its service, as parts of a context id. */
   readonly named: string | undefined;
   readonly service: string;
-  /** Only LangSmith or Langfuse names the conversation. Servers up to 0.3.0 wrote no pointer for such a name. */
-  readonly isNamedByTracer: boolean;
 }
 
 export interface Span extends SpanFacts, PlacedRecord {
@@ -44,33 +35,19 @@ export interface Trace {
   readonly conversations: readonly string[];
 }
 
-/** Parses each entry when it is added, so a caller can pause between entries. Only all traces together tell the messages. */
-export class TraceReader implements FormatReader {
-  readonly records: ParsedRecord[] = [];
-
-  add({ key, payload, sequence, alsoIn, timeNs }: StoredValue): Outcome {
-    if (key !== "span" && key !== "log") return "foreign";
-    const record = recordIn(parseJson(payload));
-    if (record === undefined) return "unreadable";
-    const facts = key === "span" ? factsOf(record, timeNs) : undefined;
-    this.records.push({ ...record, facts, sequence, alsoIn, timeNs });
-    return "read";
-  }
-
-  history(): History {
-    return { messages: [] };
-  }
-}
-
 export function traceOf(contextId: string, records: readonly PlacedRecord[]): Trace {
   const logs = records.filter(({ facts }) => facts === undefined);
-  const bySpan = Map.groupBy(logs, ({ record }) => firstText(record["spanId"]) ?? "");
+  const bySpan = Map.groupBy(logs, ({ spanId }) => spanId);
   const parsed = records.flatMap(({ facts, ...record }): Span[] => {
     if (facts === undefined) return [];
     const own = bySpan.get(facts.id) ?? [];
     bySpan.delete(facts.id);
     const conversation = record.named ?? own.find(({ named }) => named !== undefined)?.named;
-    return [{ ...record, ...facts, parent: undefined, conversation, logs: own }];
+    const contents = withLogs(
+      record.contents,
+      own.map((log) => log.contents),
+    );
+    return [{ ...record, ...facts, contents, parent: undefined, conversation, logs: own }];
   });
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
   preferOuterNames(spans);
@@ -86,9 +63,7 @@ export function traceOf(contextId: string, records: readonly PlacedRecord[]): Tr
 }
 
 export function usersOfSpans(spans: readonly Span[]): string[] {
-  return [
-    ...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => userOf(record) ?? [])),
-  ];
+  return [...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap(({ user }) => user ?? []))];
 }
 
 /** The conversation that an application names around a graph comes before the graph's thread. */

@@ -1,0 +1,31 @@
+/**
+ * Some instrumentations put the messages of a span into log records, which may arrive before or after it.
+ *
+ * @module
+ */
+
+import { contentsOf, type Side, type SpanContents } from "./span-contents.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
+
+const emptySpan: TelemetryRecord = { record: {}, attributes: {}, resourceAttributes: {} };
+
+export function contentsOfLog(log: TelemetryRecord): SpanContents {
+  return contentsOf(emptySpan, [log]);
+}
+
+/** A span's own messages come before those of its log records. */
+export function withLogs(own: SpanContents, logs: readonly SpanContents[]): SpanContents {
+  if (logs.length === 0) return own;
+  const sideOf = (name: "input" | "output"): Side =>
+    own[name].messages.length > 0
+      ? own[name]
+      : { ...own[name], messages: logs.flatMap((log) => log[name].messages) };
+  return {
+    ...own,
+    input: sideOf("input"),
+    output: sideOf("output"),
+    failures: [...logs, own].flatMap(({ failures }) => failures),
+    otherChoices: [own, ...logs].flatMap(({ otherChoices }) => otherChoices),
+    caveats: [own, ...logs].flatMap(({ caveats }) => caveats),
+  };
+}
