@@ -6,9 +6,12 @@
 
 import { digitsOf } from "../../core/exact-json.ts";
 import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
-import type { Message, Part, Tokens } from "../message.ts";
+import type { Message, Part } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
+import { tokensOf } from "./usage.ts";
 import { timeNsOf } from "./values.ts";
+
+export { tokensOf };
 
 export const roles: ReadonlyMap<string, string> = new Map([
   ["human", "user"],
@@ -19,10 +22,6 @@ export const roles: ReadonlyMap<string, string> = new Map([
   ["function", "tool"],
 ]);
 const langChainType = /^(human|ai|system|tool|function)(?:Message(?:Chunk)?)?$/i;
-const cachedPaths =
-  `cache_read_input_tokens cache_read_tokens input_token_details.cache_read input_tokens_details.cached_tokens
-  prompt_tokens_details.cached_tokens cached_content_token_count inputTokenDetails.cacheReadTokens cachedInputTokens
-  cached_input_tokens`.split(/\s+/);
 const providerId = /^(?:chatcmpl-|resp_|gen-)/;
 const itemType = /^(?:reasoning|\w+_call(?:_output|_result)?)$/;
 
@@ -40,8 +39,7 @@ export function messageOf(value: unknown): Message | undefined {
   const facts = role === "assistant" ? answerFactsOf(fields) : {};
   if (parts.length === 0 && facts.tokens === undefined) return undefined;
   return {
-    // Anthropic sends the results of tools as the user.
-    role: parts[0]?.kind === "result" && !parts.some(({ kind }) => kind === "text") ? "tool" : role,
+    role: speakerOf(role, parts, fields),
     parts,
     timeNs: timeNsOf(outer["timestamp"] ?? outer["created_at"] ?? outer["createdAt"]),
     ...facts,
@@ -52,7 +50,7 @@ export function messageOf(value: unknown): Message | undefined {
 export function answerFactsOf(fields: JsonObject): Pick<Message, "tokens" | "cost" | "model" | "responseId"> {
   const response = asObject(fields["response_metadata"] ?? fields["provider_data"] ?? fields["providerData"]);
   const rawUsage = fields["usage"] ?? response["token_usage"] ?? response["usage"];
-  const tokens = tokensOf(fields["usage_metadata"] ?? rawUsage);
+  const tokens = tokensOf(fields["usage_metadata"] ?? fields["usageMetadata"] ?? rawUsage);
   const model = firstText(fields["model"], response["model_name"], response["model"]);
   const id = firstText(fields["id"]) ?? "";
   // Anthropic's responses and OpenAI's items both begin with `msg_`.
@@ -81,25 +79,10 @@ export function fieldsOf(outer: JsonObject): JsonObject {
   return "role" in outer ? outer : asObject(outer["kwargs"] ?? outer["message"] ?? outer["data"] ?? outer);
 }
 
-/** Returns undefined if nothing is counted. */
-export function tokensOf(value: unknown): Tokens | undefined {
-  const usage = asObject(value);
-  const sum = (names: string): number =>
-    names.split(" ").reduce((total, path) => {
-      const count = path.split(".").reduce<unknown>((parent, name) => asObject(parent)[name], usage);
-      return total + (typeof count === "number" && Number.isSafeInteger(count) && count > 0 ? count : 0);
-    }, 0);
-  // Anthropic counts cached input apart, and Gemini counts thoughts apart.
-  const input =
-    sum("input_tokens cache_read_input_tokens cache_creation_input_tokens") ||
-    sum("prompt_tokens") ||
-    sum("inputTokens promptTokens prompt_token_count tool_use_prompt_token_count");
-  const output =
-    sum("output_tokens") ||
-    sum("completion_tokens") ||
-    sum("outputTokens completionTokens candidates_token_count thoughts_token_count");
-  const cached = cachedPaths.map(sum).find(Boolean);
-  return input + output === 0 ? undefined : { input, output, ...(cached !== undefined && { cached }) };
+/** Anthropic sends the results of tools as the user, and so does LangChain its summary of the history. */
+function speakerOf(role: string, parts: readonly Part[], fields: JsonObject): string {
+  if (asObject(fields["additional_kwargs"])["lc_source"] === "summarization") return "summary";
+  return parts[0]?.kind === "result" && !parts.some(({ kind }) => kind === "text") ? "tool" : role;
 }
 
 function partsOfMessage(role: string, fields: JsonObject): Part[] {

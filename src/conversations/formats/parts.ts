@@ -1,5 +1,5 @@
 /**
- * The content blocks of OpenAI, Anthropic, Gemini, LangChain and the AI SDK as parts.
+ * The content blocks of OpenAI, Anthropic, Gemini, Bedrock, Genkit, LangChain and the AI SDK as parts.
  *
  * @module
  */
@@ -55,12 +55,17 @@ export function resultParts(
   return [{ kind: "result", callId, name, value, isError }, ...(isContent ? files : [])];
 }
 
+/** Returns a result as that of a call that a person or a rule has refused; any other part as it is. */
+export function asRejected(part: Part): Part {
+  return part.kind === "result" ? { ...part, isError: false, isRejected: true } : part;
+}
+
 function partsOfBlock(block: unknown): Part[] {
   if (typeof block === "string") return prose("text", block);
   if (block === null || block === undefined) return [];
   if (!isJsonObject(block)) return [dataPart("content", block)];
   const type = firstText(block["type"]);
-  if (type === undefined) return geminiParts(block);
+  if (type === undefined) return untypedParts(block);
   if (type === "step-start") return [];
   if (textType.test(type)) return prose("text", block["text"] ?? block["refusal"]);
   if (reasoningType.test(type)) return reasoningParts(block);
@@ -71,8 +76,9 @@ function partsOfBlock(block: unknown): Part[] {
   return [file !== undefined && hasSource(file) ? file : dataPart(type, block)];
 }
 
-function callIdOf({ call_id, callId, toolCallId, tool_call_id, tool_use_id, id }: JsonObject): string {
-  return firstText(call_id, callId, toolCallId, tool_call_id, tool_use_id, id) ?? "";
+function callIdOf(block: JsonObject): string {
+  const { call_id, callId, toolCallId, tool_call_id, tool_use_id, toolUseId, id, ref } = block;
+  return firstText(call_id, callId, toolCallId, tool_call_id, tool_use_id, toolUseId, id, ref) ?? "";
 }
 
 function reasoningParts({ thinking, reasoning, text, summary, content, rawContent }: JsonObject): Part[] {
@@ -85,12 +91,18 @@ function reasoningParts({ thinking, reasoning, text, summary, content, rawConten
 function resultOf(block: JsonObject): Part[] {
   const output = block["output"] ?? block["result"] ?? block["content"];
   // The AI SDK wraps an output in an object that names its type.
-  const { type, value } = block["type"] === "tool-result" ? asObject(output) : {};
+  const { type, value, reason } = block["type"] === "tool-result" ? asObject(output) : {};
+  const name = firstText(block["name"], block["toolName"]);
+  if (type === "execution-denied") return denialParts(callIdOf(block), name, reason);
   const isError =
     block["is_error"] === true ||
     block["isError"] === true ||
     /^(?:error|failed)/.test(firstText(type, block["status"]) ?? "");
-  return resultParts(callIdOf(block), firstText(block["name"], block["toolName"]), value ?? output, isError);
+  return resultParts(callIdOf(block), name, value ?? output, isError);
+}
+
+function denialParts(callId: string, name: string | undefined, reason: unknown): Part[] {
+  return resultParts(callId, name, firstText(reason) ?? "The call was denied.", false).map(asRejected);
 }
 
 /** A part of the AI SDK's UI messages has a call together with its result. */
@@ -110,7 +122,7 @@ export function outcomeParts(state: unknown, block: JsonObject, name?: string): 
   const id = callIdOf(block);
   if (state === "output-available" || state === "result") return resultParts(id, name, output, false);
   if (state === "output-error" || state === "input-error") return resultParts(id, name, errorText, true);
-  return state === "output-denied" ? resultParts(id, undefined, "The call was denied.", true) : [];
+  return state === "output-denied" ? denialParts(id, name, asObject(block["approval"])["reason"]) : [];
 }
 
 /** Providers name the same facts differently, and some nest them in one member. */
@@ -125,7 +137,7 @@ export function fileOf(block: JsonObject): Attachment {
   return {
     kind: "file",
     name: member("filename display_name displayName title"),
-    mediaType: member("media_type mediaType mime_type mimeType"),
+    mediaType: member("media_type mediaType mime_type mimeType contentType"),
     url: isAddress ? content : member("url file_url file_uri fileUri file_id fileId id"),
     // Pydantic writes the alphabet for URLs.
     base64: isAddress ? undefined : content?.replaceAll("-", "+").replaceAll("_", "/"),
@@ -136,10 +148,15 @@ function hasSource({ url, base64 }: Attachment): boolean {
   return url !== undefined || base64 !== undefined;
 }
 
-/** Gemini's parts have no type. Its Python SDK spells their members in snake case. */
-function geminiParts(block: JsonObject): Part[] {
+/** The parts of Gemini, Bedrock and Genkit have no type: the name of a member tells it. */
+function untypedParts(block: JsonObject): Part[] {
   if (typeof block["text"] === "string")
     return prose(block["thought"] === true ? "reasoning" : "text", block["text"]);
+  return geminiParts(block) ?? bedrockParts(block) ?? genkitParts(block) ?? [dataPart("content", block)];
+}
+
+/** Gemini's Python SDK spells the members in snake case. */
+function geminiParts(block: JsonObject): Part[] | undefined {
   const call = block["function_call"] ?? block["functionCall"];
   if (isJsonObject(call)) return [callOf(call)];
   const answer = block["function_response"] ?? block["functionResponse"];
@@ -152,5 +169,50 @@ function geminiParts(block: JsonObject): Part[] {
     return resultParts(callIdOf(answer), firstText(answer["name"]), output, isError);
   }
   const file = block["inline_data"] ?? block["inlineData"] ?? block["file_data"] ?? block["fileData"];
-  return [isJsonObject(file) ? fileOf(file) : dataPart("content", block)];
+  return isJsonObject(file) ? [fileOf(file)] : undefined;
+}
+
+function bedrockParts(block: JsonObject): Part[] | undefined {
+  const { toolUse, toolResult, reasoningContent, guardContent, citationsContent, cachePoint, json } = block;
+  if (isJsonObject(toolUse)) return [callOf(toolUse)];
+  if (isJsonObject(toolResult)) return bedrockResultParts(toolResult);
+  if (isJsonObject(reasoningContent))
+    return prose("reasoning", asObject(reasoningContent["reasoningText"] ?? reasoningContent)["text"]);
+  if (isJsonObject(guardContent)) return partsOf(guardContent["text"] ?? guardContent);
+  if (isJsonObject(citationsContent)) return partsOf(citationsContent["content"]);
+  if (isJsonObject(cachePoint)) return [];
+  if (json !== undefined) return [dataPart("json", json)];
+  const file = bedrockFileOf(block);
+  return file && [file];
+}
+
+function bedrockResultParts(result: JsonObject): Part[] {
+  const { content, status, name } = result;
+  const blocks = asList(content).map(asObject);
+  const files = blocks.flatMap((block) => bedrockFileOf(block) ?? []);
+  const texts = blocks.map(({ text }) => text).filter((text) => typeof text === "string");
+  const isContent = blocks.length > 0 && texts.length + files.length === blocks.length;
+  const json = blocks.length === 1 ? blocks[0]?.["json"] : undefined;
+  const output = isContent ? texts.join("\n") : (json ?? content);
+  return [...resultParts(callIdOf(result), firstText(name), output, status === "error"), ...files];
+}
+
+function bedrockFileOf({ image, document, video }: JsonObject): Attachment | undefined {
+  const { format, name, source } = asObject(image ?? document ?? video);
+  const { bytes, s3Location } = asObject(source);
+  const file: Attachment = {
+    kind: "file",
+    name: firstText(name),
+    mediaType: image !== undefined && typeof format === "string" ? `image/${format}` : undefined,
+    url: firstText(asObject(s3Location)["uri"]),
+    base64: firstText(bytes),
+  };
+  return hasSource(file) ? file : undefined;
+}
+
+function genkitParts({ toolRequest, toolResponse, reasoning, media }: JsonObject): Part[] | undefined {
+  if (isJsonObject(toolRequest)) return [callOf(toolRequest)];
+  if (isJsonObject(toolResponse)) return resultOf(toolResponse);
+  if (typeof reasoning === "string") return prose("reasoning", reasoning);
+  return isJsonObject(media) ? [fileOf(media)] : undefined;
 }

@@ -7,6 +7,9 @@
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { isJsonObject, type JsonObject } from "../../core/json-values.ts";
+import { parseExactJson } from "../../core/exact-json.ts";
+import type { Json } from "../../core/json-view.ts";
+import type { Message, Part } from "../message.ts";
 
 /** One value of the payload. */
 export interface Content {
@@ -42,6 +45,36 @@ export interface FrameworkEntry {
 
 /** Returns undefined for an entry of another format. `json` is the decoded payload. */
 export type WordsOf = (entry: Entry, json: unknown) => FrameworkEntry | undefined;
+
+const decoder = new TextDecoder();
+
+/** Returns a content for each message, with all that `show` prints of it. It is for an entry with `isVerbatim`. */
+export function contentsOf(messages: readonly Pick<Message, "parts">[], messageId: string): Content[] {
+  return messages.map(({ parts }) => ({ value: parts.map(searchedValueOf), messageId }));
+}
+
+function searchedValueOf(part: Part): unknown {
+  switch (part.kind) {
+    case "text":
+    case "reasoning":
+      return part.text;
+    case "call":
+      return [part.name, valueOf(part.arguments)];
+    case "result":
+      return [part.name, valueOf(part.value)];
+    case "data":
+      return valueOf(part.value);
+    case "file":
+      return [part.name, part.url];
+    case "notice":
+      // Other notices are the reader's own words.
+      return part.isError === true ? part.text : null;
+  }
+}
+
+function valueOf(json: Json): unknown {
+  return parseExactJson(decoder.decode(json));
+}
 
 /** Tells if a member has the arguments or the result of a tool. Its own members are the user's, whatever their names. */
 export function isToolValue(holder: JsonObject, member: string): boolean {
