@@ -66,6 +66,7 @@ export class TracedTranscript {
       members = [],
       users = [],
       messages = [],
+      caveats = [],
       lacksBeginning = false,
     } = (await readConversation(held, id, { marksWithheld: true, pause })) ?? {};
     const erased = members.reduce((sum, member) => sum + member.erased, 0);
@@ -74,6 +75,7 @@ export class TracedTranscript {
       conversation: {
         messages,
         users,
+        caveats,
         lacksBeginning,
         erased,
         unreadable: [],

@@ -10,7 +10,10 @@ export interface Caveat {
    * understood. `missing`: the sender does not record something, or has removed it.
    */
   readonly kind: "cut" | "encrypted" | "unknown" | "missing";
-  /** The cause, a colon, and the remedy, without a full stop. It has no stored text and no count, so that equal causes merge. */
+  /**
+   * The cause, a colon, and the remedy, without a full stop. It has no stored text and no count, so that equal causes merge.
+   * Evidence carries it: after a change of a released text, files that have it are read differently.
+   */
   readonly text: string;
   /** True if calls or tokens may be lacking, and not only words. */
   readonly affectsSums: boolean;

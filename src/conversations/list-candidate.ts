@@ -69,7 +69,7 @@ async function examine(
     if (source !== "" && conversation.source !== source) return {};
     const summary = summaryOf(conversation, head.appendedAtNs);
     summary.problem = cut || summary.problem;
-    if ((user !== "" && !conversation.users.includes(user)) || (failed && summary.failures === 0))
+    if ((user !== "" && !conversation.users.includes(user)) || (failed && !summary.failed))
       return undecided(summary.problem);
     // An erasure by user must also find the traces and threads that have no messages.
     return conversation.messages.some(isSaid) || summary.problem !== "" || user !== "" ? { summary } : {};

@@ -128,6 +128,9 @@ export interface Notice {
   readonly pause?: { readonly question: string; readonly isAnswer: boolean };
 }
 
+/** The roles that ask a model for an answer. */
+export const requestRoles: ReadonlySet<string> = new Set(["user", "task", "prompt"]);
+
 /** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */
 export function jsonOf(value: unknown): Json {
   return new TextEncoder().encode(JSON.stringify(value ?? null));
@@ -136,6 +139,11 @@ export function jsonOf(value: unknown): Json {
 /** A message's own time is preferred to that of its entry. */
 export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: Source): StoredMessage {
   return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
+}
+
+/** A result within a model's answer has no duration of its own. */
+export function toolDurationOf({ role, durationMs }: Message): number | undefined {
+  return role === "assistant" ? undefined : durationMs;
 }
 
 export function noticeOf(text: string, isError = false, pause?: Notice["pause"]): Message {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Message, ToolCall, ToolResult } from "./message.ts";
+import { type Message, requestRoles, type ToolCall, type ToolResult } from "./message.ts";
 
 /** The call of each result that has one. A call has at most one result, which comes after it. */
 export type Pairs = ReadonlyMap<ToolResult, ToolCall>;
@@ -66,9 +66,9 @@ class OpenCalls {
   #isAsked = false;
 
   begin({ role, agent, parts, responseId, tokens, dropped }: Message): void {
-    if (role === "user" && parts.some(({ kind }) => kind === "text")) {
+    if (requestRoles.has(role) && parts.some(({ kind }) => kind === "text")) {
       this.endAnswer();
-      this.#isAsked ||= agent === undefined;
+      this.#isAsked ||= role === "user" && agent === undefined;
     }
     if (role !== "assistant") return;
     // Regenerated answers follow each other on abandoned branches.

@@ -18,6 +18,7 @@ import { contentKeyOf } from "./formats/history-order.ts";
 import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
+import { withTrueSpeaker } from "./formats/speakers.ts";
 import { identify, type MemberOptions, membersOfKnown } from "./members.ts";
 import { readContext, readTrace, type ReadTrace } from "./read-context.ts";
 
@@ -79,7 +80,7 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
   return {
     users: usersOfSpans(spans),
     spans: traces.flatMap((trace) => trace.spans),
-    messages,
+    messages: messages.map(withTrueSpeaker),
     caveats: distinctCaveats(traces.flatMap(({ caveats }) => caveats)),
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
   };

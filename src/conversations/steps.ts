@@ -1,5 +1,5 @@
 /**
- * The steps of a conversation: each user message, model call and tool call once. A tool call and its result are one step,
+ * The steps of a conversation: each user message, model call, retrieval and tool call once. A tool call and its result are one step,
  * so that no count has it twice.
  *
  * @module
@@ -7,14 +7,14 @@
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
-import type { Part, Tokens, ToolCall, ToolResult } from "./message.ts";
+import { type Part, type Tokens, type ToolCall, toolDurationOf, type ToolResult } from "./message.ts";
 import { pairsOf } from "./pairs.ts";
 
 export interface Step {
   /** `run` is a failure that belongs to no call of a model or tool. */
-  readonly kind: "user" | "model" | "tool" | "run";
-  /** `pending`: a tool call without a result. */
-  readonly status: "ok" | "error" | "pending";
+  readonly kind: "user" | "model" | "tool" | "retrieval" | "run";
+  /** `pending`: a tool call without a result, as while it waits for approval. `rejected`: it was refused, and did not run. */
+  readonly status: "ok" | "error" | "pending" | "rejected";
   /** Its `contextId`, `sequence` and `timeNs` are the step's. Of a tool call: the result's message, if there is one. */
   readonly message: PlacedMessage;
   /** Of a tool call: the model's message that asked for it. */
@@ -25,6 +25,9 @@ export interface Step {
   readonly model?: string | undefined;
   readonly tokens?: Tokens | undefined;
   readonly cost?: number | undefined;
+  readonly durationMs?: number | undefined;
+  /** As in `ToolResult`. */
+  readonly isRoutine?: boolean | undefined;
   /** The beginning of a failure's text. */
   readonly error?: string | undefined;
 }
@@ -68,16 +71,17 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
 }
 
 function ownStepOf(message: PlacedMessage): Step | undefined {
-  const { role, parts, model, tokens, cost, responseId: id } = message;
+  const { role, parts, model, tokens, cost, durationMs, responseId: id } = message;
   const error = parts.map(failureOf).find((text) => text !== undefined);
   const status = error === undefined ? "ok" : "error";
+  if (role === "retrieval") return { kind: "retrieval", status, message, tokens, cost, durationMs, error };
   const hasContent = parts.some(({ kind }) => kind !== "result" && kind !== "notice");
   if (
     tokens !== undefined ||
     cost !== undefined ||
     (role === "assistant" && (hasContent || model !== undefined))
   )
-    return { kind: "model", status, message, id, model, tokens, cost, error };
+    return { kind: "model", status, message, id, model, tokens, cost, durationMs, error };
   if (error !== undefined) return { kind: "run", status, message, error };
   return role === "user" && hasContent ? { kind: "user", status, message } : undefined;
 }
@@ -96,6 +100,7 @@ function joined(first: Step | undefined, next: Step): Step | undefined {
     model: first.model ?? next.model,
     tokens: first.tokens ?? next.tokens,
     cost: first.cost ?? next.cost,
+    durationMs: first.durationMs ?? next.durationMs,
     error,
   };
 }
@@ -104,7 +109,9 @@ function resultStep(result: ToolResult, message: PlacedMessage, called: Step | u
   return {
     ...called,
     kind: "tool",
-    status: result.isError ? "error" : "ok",
+    status: result.isError ? "error" : result.isRejected === true ? "rejected" : "ok",
+    durationMs: toolDurationOf(message),
+    isRoutine: result.isRoutine,
     message,
     tool: called?.tool ?? result.name,
     id: result.callId || called?.id,

@@ -11,36 +11,49 @@ import {
   ConversationSummarySchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "./conversation.ts";
-import type { Message } from "./message.ts";
-import { totalsOf } from "./turns.ts";
+import type { Tokens } from "./message.ts";
+import { type Step, stepsOf } from "./steps.ts";
 
+/** Its numbers are those of the steps, so that the list, `show` and `count` agree. */
 export function summaryOf(conversation: Conversation, updatedAtNs: bigint): ConversationSummary {
-  const { id, source, user = "", members, messages } = conversation;
-  const { calls, failures, input, output } = totalsOf(messages);
-  const questions = messages.filter(isQuestion);
-  const costs = messages.flatMap(({ cost }) => cost ?? []);
-  const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
-  const withheld = members.filter(({ isWithheld }) => isWithheld).length;
-  const question = questions.flatMap(({ parts }) => parts).find(({ kind }) => kind === "text");
+  const { id, source, user = "", title = "", members, messages, caveats } = conversation;
+  const steps = stepsOf(conversation);
+  const questions = steps.filter(({ kind }) => kind === "user");
+  const failures = steps.filter(({ status }) => status === "error");
+  const costs = steps.flatMap(({ cost }) => cost ?? []);
+  const sum = (part: keyof Tokens): bigint =>
+    unsigned(steps.reduce((total, { tokens }) => total + (tokens?.[part] ?? 0), 0));
   return create(ConversationSummarySchema, {
     id,
     source,
     user,
-    firstQuestion: question?.kind === "text" ? shortened(question.text.trim()).replaceAll(/\s+/g, " ") : "",
+    title: lineOf(title),
+    firstQuestion: lineOf(firstTextOf(questions)),
     turns: questions.length,
-    toolCalls: calls,
-    failures,
-    inputTokens: unsigned(input),
-    outputTokens: unsigned(output),
-    cost: costs.length === 0 ? undefined : costs.reduce((sum, cost) => sum + cost),
+    toolCalls: steps.filter(({ kind }) => kind === "tool").length,
+    failures: failures.length,
+    failed: failures.some(({ isRoutine }) => isRoutine !== true),
+    inputTokens: sum("input"),
+    outputTokens: sum("output"),
+    cachedTokens: sum("cached"),
+    cacheWriteTokens: sum("cacheWritten"),
+    reasoningTokens: sum("reasoning"),
+    cost: costs.length === 0 ? undefined : costs.reduce((total, cost) => total + cost),
     startedAtNs: unsigned(messages[0]?.timeNs),
     updatedAtNs,
-    erasedEntries: members.reduce((sum, { erased }) => sum + erased, 0),
-    problem: [
-      ...(unreadable === 0 ? [] : [`${unreadable} of its entries cannot be decoded`]),
-      ...(withheld === 0 ? [] : [`you may not read ${withheld} of its contexts`]),
-    ].join("; "),
+    erasedEntries: members.reduce((total, { erased }) => total + erased, 0),
+    problem: [unreadPartsOf(conversation), ...caveats.map(({ text }) => text)].filter(Boolean).join("; "),
   });
+}
+
+/** Names the entries that the reader could not look into. Empty if there are none. */
+export function unreadPartsOf({ members }: Pick<Conversation, "members">): string {
+  const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
+  const withheld = members.filter(({ isWithheld }) => isWithheld).length;
+  return [
+    ...(unreadable === 0 ? [] : [`${unreadable} of its entries cannot be decoded`]),
+    ...(withheld === 0 ? [] : [`you may not read ${withheld} of its contexts`]),
+  ].join("; ");
 }
 
 /** Returns 0 for a stored number that is no count or time. */
@@ -48,9 +61,12 @@ export function unsigned(value: number | bigint = 0): bigint {
   return value > 0 && value < 2 ** 63 ? BigInt(typeof value === "number" ? Math.round(value) : value) : 0n;
 }
 
-/** Some frameworks send a tool's result, or the task of a subagent, in the user's role. */
-function isQuestion({ role, agent, parts }: Message): boolean {
-  return (
-    role === "user" && agent === undefined && parts.some(({ kind }) => kind !== "result" && kind !== "notice")
-  );
+function firstTextOf(steps: readonly Step[]): string {
+  for (const { message } of steps)
+    for (const part of message.parts) if (part.kind === "text") return part.text;
+  return "";
+}
+
+function lineOf(text: string): string {
+  return shortened(text.trim()).replaceAll(/\s+/g, " ");
 }

@@ -22,39 +22,77 @@ export function transcriptText(transcript: Transcript): string {
 }
 
 function summaryLine(summary: Transcript): string {
-  const { id, source, user, turns, toolCalls, failures, cost, problem } = summary;
+  const { id, source, title, user, turns, toolCalls, failures, cost, problem } = summary;
   const counts = [counted(turns, "turn"), counted(toolCalls, "tool call"), counted(failures, "failure")];
   const costText = cost === undefined ? "" : `cost ${Number(cost.toPrecision(6))}`;
-  const facts = [user && `user ${user}`, counts.join(", "), tokensText(summary), costText];
+  const facts = [
+    title && JSON.stringify(title),
+    user && `user ${user}`,
+    counts.join(", "),
+    tokensText(summary),
+    costText,
+  ];
   return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);
 }
 
 function messageText(message: TranscriptMessage): string {
-  const { context, sequence, role, time, agent, model, dropped, parts } = message;
+  const { context, sequence, time, model, dropped, parts, earlier } = message;
   const [first] = parts;
   if (first?.kind === "gap") return `[${safe(`${context}: ${first.text}`)}]\n`;
   const heading = joined([
-    agent === "" ? role : `${role} (${agent})`,
+    speakerText(message),
     time === undefined ? "" : `${time.toISOString().slice(0, -".000Z".length)}Z`,
     `${context}@${sequence}`,
     model,
     tokensText(message),
+    durationText(message.durationMs),
     droppedLabels[dropped] ?? dropped,
+    earlier.length > 0 ? "(rewritten)" : "",
   ]);
-  return `${heading}\n${parts.map(partText).join("")}`;
+  const wordings = earlier.map(
+    (wording) =>
+      `  earlier wording  ${safe(wording.context)}@${wording.sequence}\n${wording.parts.map(partText).join("")}`,
+  );
+  const replaced = wordings.length === 0 ? "" : `${wordings.join("")}  rewritten as\n`;
+  return `${heading}\n${replaced}${parts.map(partText).join("")}`;
 }
 
-function partText({ kind, text, name, failed, result }: TranscriptPart): string {
+function speakerText({ role, agent, sideCall }: TranscriptMessage): string {
+  const within = [sideCall ? "side call" : "", agent].filter(Boolean).join(": ");
+  return within === "" ? role : `${role} (${within})`;
+}
+
+function partText({ kind, text, name, failed, rejected, result }: TranscriptPart): string {
   if (kind === "text") return indented(text);
-  const label = `  ${safe(`${failed && kind !== "call" ? "FAILED" : kind} ${name}`).trimEnd()}\n`;
+  const outcome = failed ? "FAILED" : rejected ? "REJECTED" : undefined;
+  const label = `  ${safe(`${kind === "call" ? kind : (outcome ?? kind)} ${name}`).trimEnd()}\n`;
   const own = label + indented(kind === "file" && text.startsWith("data:") ? shortened(text) : text);
   if (kind !== "call") return own;
   if (result === undefined) return `${own}  no result here\n`;
-  return `${own}  ${failed ? "FAILED" : "result"}  ${safe(result.context)}@${result.sequence}\n${indented(result.text)}`;
+  const heading = joined([
+    outcome ?? "result",
+    `${result.context}@${result.sequence}`,
+    durationText(result.durationMs),
+  ]);
+  return `${own}  ${heading}\n${indented(result.text)}`;
 }
 
-function tokensText({ inputTokens, outputTokens }: Transcript | TranscriptMessage): string {
-  return inputTokens + outputTokens === 0 ? "" : `tokens: ${inputTokens} in, ${outputTokens} out`;
+function tokensText(counts: Transcript | TranscriptMessage): string {
+  const { inputTokens, outputTokens, cachedTokens, cacheWriteTokens, reasoningTokens } = counts;
+  if (inputTokens + outputTokens === 0) return "";
+  const details = Object.entries({
+    "from the cache": cachedTokens,
+    "to the cache": cacheWriteTokens,
+    reasoning: reasoningTokens,
+  })
+    .flatMap(([label, count]) => (count > 0 ? `${count} ${label}` : []))
+    .join(", ");
+  return `tokens: ${inputTokens} in, ${outputTokens} out${details && ` (${details})`}`;
+}
+
+function durationText(ms: number | undefined): string {
+  if (ms === undefined) return "";
+  return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 }
 
 function indented(text: string): string {

@@ -14,10 +14,11 @@ import {
   ReadConversationResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
-import type { Part } from "./message.ts";
+import { withTrueSpeaker } from "./formats/speakers.ts";
+import { type Part, toolDurationOf } from "./message.ts";
 import { readConversation, type ReadOptions } from "./read-conversation.ts";
 import { summaryOf, unsigned } from "./summary.ts";
-import { type Turn, turnsOf } from "./turns.ts";
+import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
 
 export interface TranscriptItem {
   readonly message: ConversationMessage;
@@ -129,30 +130,56 @@ function* withGaps(
 export function wireMessage(turn: Turn): ConversationMessage {
   const message = turn.message as PlacedMessage;
   return create(ConversationMessageSchema, {
-    ...message,
+    contextId: message.contextId,
+    sequence: message.sequence,
+    role: message.role,
     model: message.model ?? "",
     agent: message.agent ?? "",
     dropped: message.dropped ?? "",
-    parts: turn.parts.map((part) => wirePart(part, turn)),
+    parts: turn.parts.map((part) => wirePart(part, turn.answers)),
     timeNs: unsigned(message.timeNs),
     inputTokens: unsigned(message.tokens?.input),
     outputTokens: unsigned(message.tokens?.output),
+    cachedTokens: unsigned(message.tokens?.cached),
+    cacheWriteTokens: unsigned(message.tokens?.cacheWritten),
+    reasoningTokens: unsigned(message.tokens?.reasoning),
+    durationMs: message.durationMs,
+    sideCall: message.isSideCall === true,
+    earlier: earlierWordingsOf(turn).map(({ contextId, sequence, parts }) => ({
+      contextId,
+      sequence,
+      parts: parts.map((part) => wirePart(part)),
+    })),
   });
 }
 
-function wirePart(part: Part, { answers }: Turn): MessageInitShape<typeof MessagePartSchema> {
+/** Also those of the results that stand beside the message's calls. */
+export function earlierWordingsOf(turn: Turn): PlacedMessage[] {
+  return (messagesOfTurn(turn) as PlacedMessage[]).flatMap(({ contextId, earlier = [] }) =>
+    earlier.map((stored) => ({ ...withTrueSpeaker(stored), contextId })),
+  );
+}
+
+function wirePart(part: Part, answers?: Turn["answers"]): MessageInitShape<typeof MessagePartSchema> {
   const { kind } = part;
   switch (part.kind) {
     case "call": {
       const call = { kind, text: textOf(part.arguments), name: part.name, callId: part.id };
-      const answer = answers.get(part);
+      const answer = answers?.get(part);
       if (answer === undefined) return call;
       const { contextId, sequence } = answer.message as PlacedMessage;
-      const { value, isError } = answer.result;
-      return { ...call, failed: isError, result: { contextId, sequence, text: textOf(value) } };
+      const { value, isError, isRejected = false } = answer.result;
+      const result = { contextId, sequence, text: textOf(value), durationMs: toolDurationOf(answer.message) };
+      return { ...call, failed: isError, rejected: isRejected, result };
     }
     case "result":
-      return { ...part, name: part.name ?? "", text: textOf(part.value), failed: part.isError };
+      return {
+        ...part,
+        name: part.name ?? "",
+        text: textOf(part.value),
+        failed: part.isError,
+        rejected: part.isRejected === true,
+      };
     case "file": {
       const { name = "", url = "", mediaType = "", base64 } = part;
       return { kind, name, text: base64 === undefined ? url : `data:${mediaType};base64,${base64}` };

@@ -58,6 +58,11 @@ export function turnsOf(messages: readonly Message[]): Turn[] {
   return turns;
 }
 
+/** Returns the turn's message, and those that its results came in. */
+export function messagesOfTurn({ message, answers }: Turn): Message[] {
+  return [...new Set([message, ...Array.from(answers.values(), (answer) => answer.message)])];
+}
+
 export function isFailure(part: Part): boolean {
   return (part.kind === "result" || part.kind === "notice") && part.isError === true;
 }

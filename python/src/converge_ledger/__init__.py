@@ -16,6 +16,7 @@ from ._client.contexts import ContextInfo
 from ._client.conversations import (
     ConversationMember,
     ConversationSummary,
+    EarlierWording,
     ToolResult,
     Transcript,
     TranscriptMessage,
@@ -50,6 +51,7 @@ __all__ = [
     "ConversationSummary",
     "CountGroup",
     "Counts",
+    "EarlierWording",
     "Entry",
     "EntryLike",
     "Erased",

@@ -41,6 +41,7 @@ export function differencesOf(listed: Reading, today: Reading): string[] {
   const facts: readonly (readonly [name: keyof Reading, title: string, (reading: Reading) => string])[] = [
     ["user", "The user", ({ user }) => user],
     ["lacksBeginning", "The beginning", ({ lacksBeginning }) => (lacksBeginning ? "not there" : "there")],
+    ["caveats", "The notices", ({ caveats }) => caveats.join("; ")],
     ["members", "The parts", ({ members }) => members.map(memberText).join("; ")],
     ["missing", "The lacking parts", ({ missing }) => missing.map((id) => JSON.stringify(id)).join(", ")],
   ];
@@ -84,10 +85,11 @@ export function statementsOf({ messages }: Reading): Statement[] {
 /** Returns undefined for a gap. */
 export function statementOf(
   { contextId, sequence, role }: ReadingMessage,
-  { kind, name, failed, text }: ReadingPart,
+  part: ReadingPart,
 ): Statement | undefined {
+  const { kind, name, failed, text } = part;
   if (kind === "gap" || kind === "withheld") return undefined;
-  if (kind === "result") return resultAt({ contextId, sequence }, text, failed);
+  if (kind === "result") return resultAt({ contextId, sequence }, text, part);
   // A call is the same whether the model's span or the tool's tells of it. Its failure is that of its result.
   const label = kind === "call" ? [kind, name] : [role, failed ? `failed ${kind}` : kind, name];
   return {
@@ -98,15 +100,20 @@ export function statementOf(
   };
 }
 
-export function resultStatementOf({ failed, result }: ReadingPart): Statement | undefined {
-  return typeof result === "object" ? resultAt(result, result.text, failed) : undefined;
+export function resultStatementOf(part: ReadingPart): Statement | undefined {
+  const { result } = part;
+  return typeof result === "object" ? resultAt(result, result.text, part) : undefined;
 }
 
-function resultAt({ contextId, sequence }: Place, text: string, failed: boolean): Statement {
+function resultAt(
+  { contextId, sequence }: Place,
+  text: string,
+  { failed, rejected }: ReadingPart,
+): Statement {
   return {
     contextId,
     sequence,
-    key: `${failed ? "failure" : "result"}: ${text}`,
+    key: `${failed ? "failure" : rejected === true ? "rejection" : "result"}: ${text}`,
     isStock: isStockPhrase(text),
   };
 }
@@ -134,8 +141,8 @@ function messageDifferences(listed: readonly ReadingMessage[], today: readonly R
   const keyOf = (message: ReadingMessage): string =>
     JSON.stringify([
       [placeText(message), message.role, message.agent, message.model, message.timeS, message.marks],
-      message.parts.map(({ kind, name, failed, text, result }) => [
-        [kind, name, failed, text],
+      message.parts.map(({ kind, name, failed, rejected = false, text, result }) => [
+        [kind, name, failed, rejected, text],
         typeof result === "object" ? [placeText(result), result.text] : result,
       ]),
     ]);
@@ -186,8 +193,11 @@ function messageText({ role, parts }: ReadingMessage): string {
   return shortened(`${role}: ${parts.map(partText).join("; ")}`);
 }
 
-function partText({ kind, name, failed, text, result }: ReadingPart): string {
-  const own = kind === "text" ? text : [failed && "failed", kind, name, text].filter(Boolean).join(" ");
+function partText({ kind, name, failed, rejected, text, result }: ReadingPart): string {
+  const own =
+    kind === "text"
+      ? text
+      : [failed && "failed", rejected && "rejected", kind, name, text].filter(Boolean).join(" ");
   return typeof result === "object" ? `${own} → ${result.text} (${placeText(result)})` : own;
 }
 

@@ -123,7 +123,7 @@ export function entryCountsOf({
 
 /** Returns a paragraph for each way in which the messages are not all that was stored. */
 export function caveatsOf(proven: ProvenConversation): Markup[] {
-  const { members, lacksBeginning, missing, extract } = proven.reading;
+  const { members, lacksBeginning, caveats, missing, extract } = proven.reading;
   const { all, withheld, erased } = entryCountsOf(proven);
   const unreadable = members.reduce((sum, member) => sum + member.unreadable, 0);
   const gaps = withheldMessagesOf(proven.reading);
@@ -139,6 +139,7 @@ export function caveatsOf(proven: ProvenConversation): Markup[] {
     lacksBeginning && "The beginning of the conversation is not there.",
     unreadable > 0 &&
       `The conversation has ${counted(unreadable, "record")} that cannot be shown, such as encrypted ones.`,
+    ...caveats.map((text) => ["The page may lack something that happened: ", element("bdi", text), "."]),
   ].flatMap((sentence) => (sentence === false ? [] : element("p", sentence)));
 }
 

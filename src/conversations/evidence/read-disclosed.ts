@@ -10,7 +10,7 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../conversation.ts";
 import { readTrace } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
-import { transcriptItems, type TranscriptItem, wireMessage } from "../transcript.ts";
+import { earlierWordingsOf, transcriptItems, wireMessage } from "../transcript.ts";
 import type { Disclosed } from "./open.ts";
 import {
   type Place,
@@ -51,7 +51,7 @@ export async function readDisclosed(
   const earlier: ReadingMessage[] = [];
   for (const item of await transcriptItems(port, conversation)) {
     await options.pause?.();
-    const wordings = earlierWordingsOf(item);
+    const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);
     for (const wording of wordings) {
       earlier.push(wording);
       if (withEarlierWordings) messages.push(wording);
@@ -66,17 +66,10 @@ export async function readDisclosed(
   return { conversation, reading, earlier, sourcesOf: sourcesIn(conversation) };
 }
 
-/** Also those of the results that stand beside the message's calls. */
-function earlierWordingsOf({ turn }: TranscriptItem): ReadingMessage[] {
-  if (turn === undefined) return [];
-  const messages = new Set([turn.message, ...Array.from(turn.answers.values(), ({ message }) => message)]);
-  return ([...messages] as PlacedMessage[]).flatMap(({ contextId, earlier = [] }) =>
-    earlier.map((stored) => {
-      const message = { ...stored, contextId };
-      const wire = wireMessage({ key: "", message, parts: stored.parts, answers: new Map() });
-      return readingMessageOf(wire, ["earlier"]);
-    }),
-  );
+function wordingOf(message: PlacedMessage): ReadingMessage {
+  return readingMessageOf(wireMessage({ key: "", message, parts: message.parts, answers: new Map() }), [
+    "earlier",
+  ]);
 }
 
 function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { asList, asObject } from "../../core/json-values.ts";
 import type { Citation, Quote } from "./citation.ts";
 import { checkFileLimit } from "./file.ts";
 import type { Place, Reading, ReadingMessage, ReadingPart, Withholding } from "./reading.ts";
@@ -21,7 +22,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const linesMax = 1_000_000;
 /** All that a page of version 2 can draw. */
 const kinds = new Set(["text", "reasoning", "call", "result", "file", "data", "notice", "gap", "withheld"]);
-const knownMarks = ["removed", "branch", "rewritten", "earlier"];
+const knownMarks = ["side", "removed", "branch", "rewritten", "earlier"];
 
 export function formatReading({ version, reading }: VersionedReading): string {
   const { messages, ...head } = reading;
@@ -34,10 +35,11 @@ export function formatReading({ version, reading }: VersionedReading): string {
     if ("file" in text) return { file: quote(text.file), mediaType: text.mediaType };
     return { excerpt: quote(text.excerpt), range: text.range };
   };
-  const part = ({ kind, name, failed, text, result }: ReadingPart<Citation>): object => ({
+  const part = ({ kind, name, failed, rejected, text, result }: ReadingPart<Citation>): object => ({
     kind,
     name: name || undefined,
     failed: failed || undefined,
+    rejected: rejected === true || undefined,
     ...citation(text),
     result: typeof result === "object" ? { at: place(result), ...citation(result.text) } : result,
   });
@@ -60,43 +62,44 @@ export function formatReading({ version, reading }: VersionedReading): string {
 /** Returns undefined unless `text` is exactly what {@link formatReading} writes. */
 export function parseReading(text: string): VersionedReading | undefined {
   const [first = "", ...lines] = text.slice(0, -1).split("\n", linesMax);
-  const fields = objectOf(parsedJson(first));
+  const fields = asObject(parsedJson(first));
   const head = headOf(fields);
   const place = ([number, sequence]: readonly unknown[]): Place => ({
     contextId: head.members[countOf(number) - 1]?.contextId ?? "",
     sequence: countOf(sequence),
   });
   const quote = (value: unknown): Quote => ({
-    ...place(listOf(value)),
-    path: listOf(value).slice(2).map(stepOf),
+    ...place(asList(value)),
+    path: asList(value).slice(2).map(stepOf),
   });
   const citation = ({ words, quotes, between, file, mediaType, excerpt, range }: Fields): Citation => {
-    if (quotes !== undefined) return { quotes: listOf(quotes).map(quote), between: stringOf(between) };
+    if (quotes !== undefined) return { quotes: asList(quotes).map(quote), between: stringOf(between) };
     if (file !== undefined) return { file: quote(file), mediaType: stringOf(mediaType) };
     return excerpt === undefined
       ? { words: stringOf(words) }
       : { excerpt: quote(excerpt), range: pairOf(range) };
   };
   const result = (value: Fields): Place & { text: Citation } => ({
-    ...place(listOf(value["at"])),
+    ...place(asList(value["at"])),
     text: citation(value),
   });
   const part = (each: Fields): ReadingPart<Citation> => ({
     kind: kinds.has(stringOf(each["kind"])) ? stringOf(each["kind"]) : "text",
     name: stringOf(each["name"]),
     failed: each["failed"] === true,
+    rejected: each["rejected"] === true,
     text: citation(each),
     result:
       each["result"] === "withheld"
         ? "withheld"
         : each["result"]
-          ? result(objectOf(each["result"]))
+          ? result(asObject(each["result"]))
           : undefined,
   });
   const messages: ReadingMessage<Citation>[] = [];
   for (const line of lines) {
-    const { at, role, agent, model, time, marks, parts } = objectOf(parsedJson(line));
-    const own = place(listOf(at));
+    const { at, role, agent, model, time, marks, parts } = asObject(parsedJson(line));
+    const own = place(asList(at));
     if (own.contextId === "") return undefined;
     messages.push({
       ...own,
@@ -104,8 +107,8 @@ export function parseReading(text: string): VersionedReading | undefined {
       agent: stringOf(agent),
       model: stringOf(model),
       timeS: countOf(time),
-      marks: knownMarks.filter((mark) => listOf(marks).includes(mark)),
-      parts: listOf(parts).map(objectOf).map(part),
+      marks: knownMarks.filter((mark) => asList(marks).includes(mark)),
+      parts: asList(parts).map(asObject).map(part),
     });
   }
   const parsed = { version: countOf(fields["page"]), reading: { ...head, messages } };
@@ -116,6 +119,7 @@ export function parseReading(text: string): VersionedReading | undefined {
 function headOf({
   user,
   lacksBeginning,
+  caveats,
   withEarlierWordings,
   members,
   missing,
@@ -124,28 +128,29 @@ function headOf({
   return {
     user: stringOf(user),
     lacksBeginning: lacksBeginning === true,
+    caveats: asList(caveats).map(stringOf),
     withEarlierWordings: withEarlierWordings === true,
-    members: listOf(members)
-      .map(objectOf)
+    members: asList(members)
+      .map(asObject)
       .map(({ contextId, role, sharedWith, unreadable }) => ({
         contextId: stringOf(contextId),
         role: stringOf(role),
-        sharedWith: listOf(sharedWith).map(stringOf),
+        sharedWith: asList(sharedWith).map(stringOf),
         unreadable: countOf(unreadable),
       })),
-    missing: listOf(missing).map(stringOf),
-    extract: extract === undefined ? undefined : withholdingOf(objectOf(extract)),
+    missing: asList(missing).map(stringOf),
+    extract: extract === undefined ? undefined : withholdingOf(asObject(extract)),
   };
 }
 
 function withholdingOf({ trees, omittedContexts, omittedEntries }: Fields): Withholding {
   return {
-    trees: listOf(trees)
-      .map(objectOf)
+    trees: asList(trees)
+      .map(asObject)
       .map(({ size, root, withheld }) => ({
         size: countOf(size),
         root: stringOf(root),
-        withheld: listOf(withheld).map(pairOf),
+        withheld: asList(withheld).map(pairOf),
       })),
     omittedContexts: countOf(omittedContexts),
     omittedEntries: countOf(omittedEntries),
@@ -153,14 +158,6 @@ function withholdingOf({ trees, omittedContexts, omittedEntries }: Fields): With
 }
 
 // A value of another type becomes an empty one, and so is not written again as it was.
-
-function objectOf(value: unknown): Fields {
-  return Object(value) as Fields;
-}
-
-function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
-}
 
 function stringOf(value: unknown): string {
   return typeof value === "string" ? value : "";
@@ -171,7 +168,7 @@ function countOf(value: unknown): number {
 }
 
 function pairOf(value: unknown): [number, number] {
-  return [countOf(listOf(value)[0]), countOf(listOf(value)[1])];
+  return [countOf(asList(value)[0]), countOf(asList(value)[1])];
 }
 
 function stepOf(value: unknown): Step {

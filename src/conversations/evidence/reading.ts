@@ -13,6 +13,8 @@ export interface Reading<Text = string> {
   /** Empty if the source names none. */
   readonly user: string;
   readonly lacksBeginning: boolean;
+  /** The texts of the conversation's caveats. */
+  readonly caveats: readonly string[];
   /** True if the earlier wordings of rewritten messages were asked for. */
   readonly withEarlierWordings: boolean;
   /** The parts of the page, the main context first. */
@@ -60,7 +62,7 @@ export interface ReadingMessage<Text = string> extends Place {
   readonly model: string;
   /** Whole seconds since 1970; 0 if it is not known. */
   readonly timeS: number;
-  /** `removed`, `branch`, `rewritten` or `earlier`. */
+  /** `side`, `removed`, `branch`, `rewritten` or `earlier`. */
   readonly marks: readonly string[];
   readonly parts: readonly ReadingPart<Text>[];
 }
@@ -70,6 +72,7 @@ export interface ReadingPart<Text = string> {
   readonly kind: string;
   readonly name: string;
   readonly failed: boolean;
+  readonly rejected?: boolean | undefined;
   readonly text: Text;
   /** Of a call that has been answered. */
   readonly result?: (Place & { readonly text: Text }) | "withheld" | undefined;
@@ -103,12 +106,18 @@ export function isQuotation({ kind, text }: Pick<PlacedText, "kind" | "text">): 
 }
 
 export function readingOf(
-  { user = "", lacksBeginning, members }: Pick<Conversation, "user" | "lacksBeginning" | "members">,
+  {
+    user = "",
+    lacksBeginning,
+    members,
+    caveats,
+  }: Pick<Conversation, "user" | "lacksBeginning" | "members" | "caveats">,
   rest: Pick<Reading, "messages" | "missing" | "withEarlierWordings">,
 ): Reading {
   return {
     user,
     lacksBeginning,
+    caveats: caveats.map(({ text }) => text),
     members: members.map(({ contextId, role, sharedWith, unreadable }) => ({
       contextId,
       role,
@@ -123,11 +132,12 @@ export function readingMessageOf(
   message: ConversationMessage,
   marks: readonly string[] = [],
 ): ReadingMessage {
-  const { contextId, sequence, role, agent, model, timeNs, dropped } = message;
-  const parts = message.parts.map(({ kind, name, failed, text, result }) => ({
+  const { contextId, sequence, role, agent, model, timeNs, dropped, sideCall } = message;
+  const parts = message.parts.map(({ kind, name, failed, rejected, text, result }) => ({
     kind,
     name,
     failed,
+    rejected,
     // The page words a gap from its erasure record.
     text: kind === "gap" ? "" : text,
     result: result && { contextId: result.contextId, sequence: Number(result.sequence), text: result.text },
@@ -139,7 +149,7 @@ export function readingMessageOf(
     agent,
     model,
     timeS: Number(timeNs / 1_000_000_000n),
-    marks: dropped === "" ? marks : [dropped, ...marks],
+    marks: [sideCall ? "side" : "", dropped, ...marks].filter(Boolean),
     parts,
   };
 }

@@ -14,9 +14,15 @@ const speakers = new Map([
   ["assistant", "Assistant"],
   ["system", "System"],
   ["tool", "Tool"],
+  ["summary", "A model's summary of earlier messages"],
+  ["task", "Task for a subordinate agent"],
+  ["prompt", "The application's prompt to a model"],
+  ["notice", "Notice from a program"],
+  ["retrieval", "Search for documents"],
 ]);
 const markWords = new Map(
   Object.entries({
+    side: "A side call: the application asked a model for its own purposes, beside the conversation.",
     removed: "The application later removed this message from its history.",
     branch: "The application later went on from an earlier point, without this message.",
     rewritten: "The application rewrote this message, or a result in it, after it had first stored it.",
@@ -95,7 +101,7 @@ function messageOf(message: ReadingMessage, number: number, placeOf: PlaceOf): M
   );
 }
 
-function partOf({ kind, name, text, failed, result }: ReadingPart, placeOf: PlaceOf): Child {
+function partOf({ kind, name, text, failed, rejected, result }: ReadingPart, placeOf: PlaceOf): Child {
   if (kind === "text") return element("pre", text);
   if (kind === "withheld")
     return element("section.gap", element("p", element("b", "Withheld "), withheldWords));
@@ -106,6 +112,7 @@ function partOf({ kind, name, text, failed, result }: ReadingPart, placeOf: Plac
   return element(
     failed ? "div.tool failed" : "div.tool",
     own,
+    rejected === true && element("p.label", element("b", "The call was rejected, so the tool did not run.")),
     kind === "call" && outcomeOf(result, failed, placeOf),
   );
 }

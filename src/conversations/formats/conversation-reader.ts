@@ -13,6 +13,7 @@ import { type Caveat, distinctCaveats } from "../caveat.ts";
 import type { StoredMessage } from "../message.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
+import { withTrueSpeaker } from "./speakers.ts";
 import { parseJson } from "./values.ts";
 
 export interface Conversation {
@@ -86,7 +87,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     const history: History = this.#isStale ? { messages: [] } : this.format.history(this.#options);
     const { messages, users = [], owner, title, caveats = [], lacksBeginning = false } = history;
     this.#conversation = {
-      messages,
+      messages: messages.map(withTrueSpeaker),
       users: [...users].filter((user) => user !== undefined),
       owner,
       title,

@@ -14,18 +14,22 @@ export const stepFieldNames = [
   "step.status",
   "step.tool",
   "step.model",
+  "step.agent",
   "step.input_tokens",
   "step.output_tokens",
   "step.cached_tokens",
+  "step.cache_write_tokens",
+  "step.reasoning_tokens",
   "step.total_tokens",
   "step.cost",
   "step.time",
+  "step.duration_ms",
   "step.error",
 ] as const;
 
 export const stepValues: ReadonlyMap<string, readonly string[]> = new Map([
-  ["step.kind", ["user", "model", "tool", "run"]],
-  ["step.status", ["error", "ok", "pending"]],
+  ["step.kind", ["user", "model", "tool", "retrieval", "run"]],
+  ["step.status", ["error", "ok", "pending", "rejected"]],
 ]);
 
 /** A step lacks the fields that its source does not report. */

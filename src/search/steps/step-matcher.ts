@@ -137,7 +137,7 @@ export class StepMatcher {
 /** Numbers match by value, and a conversation also by the last part of its id. */
 function stepTest(filter: FieldFilter): (fields: StepFields) => boolean {
   const [{ field }, test] = [filter, valueTest(filter)];
-  const isNumeric = /(?:_tokens|cost)$/.test(field);
+  const isNumeric = /(?:_tokens|_ms|cost)$/.test(field);
   const passes = (value: string): boolean =>
     isNumeric
       ? test(canonicalNumber(value) ?? value, "number")

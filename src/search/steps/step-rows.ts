@@ -78,13 +78,17 @@ function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {
     "step.status": step.status,
     "step.tool": step.tool?.slice(0, valueLengthMax),
     "step.model": step.model?.slice(0, valueLengthMax),
+    "step.agent": (step.request ?? message).agent?.slice(0, valueLengthMax),
     "step.input_tokens": tokens?.input,
     "step.output_tokens": tokens?.output,
     "step.cached_tokens": tokens?.cached,
+    "step.cache_write_tokens": tokens?.cacheWritten,
+    "step.reasoning_tokens": tokens?.reasoning,
     "step.total_tokens": tokens && tokens.input + tokens.output,
     // The difference of two reported totals has the noise of binary fractions.
     "step.cost": step.cost && Number(step.cost.toPrecision(12)),
     "step.time": timeNs < timeNsMax ? timeText(timeNs) : undefined,
+    "step.duration_ms": step.durationMs,
     "step.error": step.error,
   };
   const text = JSON.stringify(values, (_, value: unknown) =>

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
-from dataclasses import dataclass, fields
+from dataclasses import KW_ONLY, dataclass, field, fields
 from datetime import datetime
 
 from .._wire.connection import Patience
@@ -40,6 +40,13 @@ class ConversationSummary:
     erased_entries: int
     problem: str
     """Why the other fields may be incomplete."""
+    _: KW_ONLY
+    title: str = ""
+    failed: bool = False
+    """It has a failure, other than a tool's error in the usual work of a coding agent."""
+    cached_tokens: int = 0
+    cache_write_tokens: int = 0
+    reasoning_tokens: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +66,7 @@ class ToolResult:
     context: str
     sequence: int
     text: str
+    duration_ms: float | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +79,17 @@ class TranscriptPart:
     call_id: str
     failed: bool
     result: ToolResult | None
+    rejected: bool = False
+    """A person or a rule refused the call, so the tool did not run."""
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierWording:
+    """A wording of a message that the application has replaced."""
+
+    context: str
+    sequence: int
+    parts: list[TranscriptPart]
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,11 +101,18 @@ class TranscriptMessage:
     time: datetime | None
     model: str
     agent: str
-    """The subgraph or subagent."""
+    """The subgraph, subagent or side call."""
     dropped: str
     """`removed` or `branch`, if the framework's history no longer has the message."""
     input_tokens: int
     output_tokens: int
+    cached_tokens: int = 0
+    cache_write_tokens: int = 0
+    reasoning_tokens: int = 0
+    duration_ms: float | None = None
+    side_call: bool = False
+    earlier: list[EarlierWording] = field(default_factory=list)
+    """Oldest first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +164,7 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
     whole = await transport.retried(attempt)
     summary = _read_summary(whole["summary"])
     return Transcript(
-        **{field.name: getattr(summary, field.name) for field in fields(summary)},
+        **{each.name: getattr(summary, each.name) for each in fields(summary)},
         members=[_read_member(each) for each in whole.get("members", ())],
         messages=[_read_message(each) for each in whole["messages"]],
     )
@@ -159,11 +185,16 @@ def _read_summary(message: Message) -> ConversationSummary:
         failures=message.get("failures", 0),
         input_tokens=int(message.get("inputTokens", 0)),
         output_tokens=int(message.get("outputTokens", 0)),
-        cost=float(message["cost"]) if "cost" in message else None,
+        cost=_float_in(message, "cost"),
         started=_time_in(message, "startedAtNs"),
         updated=_time_in(message, "updatedAtNs"),
         erased_entries=message.get("erasedEntries", 0),
         problem=message.get("problem", ""),
+        title=message.get("title", ""),
+        failed=message.get("failed", False),
+        cached_tokens=int(message.get("cachedTokens", 0)),
+        cache_write_tokens=int(message.get("cacheWriteTokens", 0)),
+        reasoning_tokens=int(message.get("reasoningTokens", 0)),
     )
 
 
@@ -184,7 +215,18 @@ def _read_message(message: Message) -> TranscriptMessage:
         dropped=message.get("dropped", ""),
         input_tokens=int(message.get("inputTokens", 0)),
         output_tokens=int(message.get("outputTokens", 0)),
+        cached_tokens=int(message.get("cachedTokens", 0)),
+        cache_write_tokens=int(message.get("cacheWriteTokens", 0)),
+        reasoning_tokens=int(message.get("reasoningTokens", 0)),
+        duration_ms=_float_in(message, "durationMs"),
+        side_call=message.get("sideCall", False),
+        earlier=[_read_wording(each) for each in message.get("earlier", ())],
     )
+
+
+def _read_wording(message: Message) -> EarlierWording:
+    parts = [_read_part(part) for part in message.get("parts", ())]
+    return EarlierWording(message.get("contextId", ""), int(message.get("sequence", 0)), parts)
 
 
 def _read_part(message: Message) -> TranscriptPart:
@@ -195,12 +237,24 @@ def _read_part(message: Message) -> TranscriptPart:
         name=message.get("name", ""),
         call_id=message.get("callId", ""),
         failed=message.get("failed", False),
-        result=None
-        if result is None
-        else ToolResult(result.get("contextId", ""), int(result.get("sequence", 0)), result.get("text", "")),
+        result=None if result is None else _read_result(result),
+        rejected=message.get("rejected", False),
     )
 
 
-def _time_in(message: Message, field: str) -> datetime | None:
-    nanoseconds = int(message.get(field, 0))
+def _read_result(message: Message) -> ToolResult:
+    return ToolResult(
+        context=message.get("contextId", ""),
+        sequence=int(message.get("sequence", 0)),
+        text=message.get("text", ""),
+        duration_ms=_float_in(message, "durationMs"),
+    )
+
+
+def _float_in(message: Message, name: str) -> float | None:
+    return float(message[name]) if name in message else None
+
+
+def _time_in(message: Message, name: str) -> datetime | None:
+    nanoseconds = int(message.get(name, 0))
     return time_of(nanoseconds) if nanoseconds else None

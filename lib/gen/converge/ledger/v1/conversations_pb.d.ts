@@ -37,7 +37,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     untilNs: bigint;
     /**
-     * Only those with a failure.
+     * Only those that have failed, as in ConversationSummary.
      *
      * @generated from field: bool failed = 6;
      */
@@ -139,7 +139,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      */
     toolCalls: number;
     /**
-     * Failed tool calls, model calls and runs.
+     * Failed tool calls, model calls, retrievals and runs.
      *
      * @generated from field: uint32 failures = 7;
      */
@@ -175,11 +175,39 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      */
     erasedEntries: number;
     /**
-     * Why the other fields may be incomplete: the conversation is too large for a list, or entries cannot be read. Usually empty.
+     * Why the other fields may be incomplete, with the remedy: entries cannot be read, or the sender has cut them. Usually empty.
      *
      * @generated from field: string problem = 14;
      */
     problem: string;
+    /**
+     * The name that the program or the user has given it; empty if the source has none.
+     *
+     * @generated from field: string title = 15;
+     */
+    title: string;
+    /**
+     * True if it has a failure, other than a tool's error in the usual work of a coding agent.
+     *
+     * @generated from field: bool failed = 16;
+     */
+    failed: boolean;
+    /**
+     * The parts of input_tokens that were read from the provider's cache, and written to it.
+     *
+     * @generated from field: uint64 cached_tokens = 17;
+     */
+    cachedTokens: bigint;
+    /**
+     * @generated from field: uint64 cache_write_tokens = 18;
+     */
+    cacheWriteTokens: bigint;
+    /**
+     * A part of output_tokens.
+     *
+     * @generated from field: uint64 reasoning_tokens = 19;
+     */
+    reasoningTokens: bigint;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationSummary.
@@ -359,7 +387,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      */
     sequence: bigint;
     /**
-     * user, assistant, system, tool, or another role as the source wrote it.
+     * user (a person), assistant, system, tool, summary, task, prompt, notice, retrieval, or another role as the source wrote it.
      *
      * @generated from field: string role = 3;
      */
@@ -377,7 +405,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      */
     model: string;
     /**
-     * The subgraph or subagent; empty in the main conversation.
+     * The subgraph, subagent or side call; empty in the main conversation.
      *
      * @generated from field: string agent = 7;
      */
@@ -396,12 +424,66 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: uint64 output_tokens = 10;
      */
     outputTokens: bigint;
+    /**
+     * As in ConversationSummary.
+     *
+     * @generated from field: uint64 cached_tokens = 11;
+     */
+    cachedTokens: bigint;
+    /**
+     * @generated from field: uint64 cache_write_tokens = 12;
+     */
+    cacheWriteTokens: bigint;
+    /**
+     * @generated from field: uint64 reasoning_tokens = 13;
+     */
+    reasoningTokens: bigint;
+    /**
+     * Of the call of a model, a retrieval or a tool, if the source tells it.
+     *
+     * @generated from field: optional double duration_ms = 14;
+     */
+    durationMs?: number | undefined;
+    /**
+     * True for a call that the application makes beside the chat, such as a rewriter or a guardrail.
+     *
+     * @generated from field: bool side_call = 15;
+     */
+    sideCall: boolean;
+    /**
+     * If the application has rewritten the message, or a result in it: the wordings that it replaced, oldest first.
+     *
+     * @generated from field: repeated converge.ledger.v1.EarlierWording earlier = 16;
+     */
+    earlier: EarlierWording[];
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export declare const ConversationMessageSchema: GenMessage<ConversationMessage>;
+/**
+ * @generated from message converge.ledger.v1.EarlierWording
+ */
+export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+    /**
+     * @generated from field: repeated converge.ledger.v1.MessagePart parts = 3;
+     */
+    parts: MessagePart[];
+};
+/**
+ * Describes the message converge.ledger.v1.EarlierWording.
+ * Use `create(EarlierWordingSchema)` to create a new message.
+ */
+export declare const EarlierWordingSchema: GenMessage<EarlierWording>;
 /**
  * @generated from message converge.ledger.v1.MessagePart
  */
@@ -441,6 +523,12 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
      * @generated from field: converge.ledger.v1.ToolResult result = 6;
      */
     result?: ToolResult | undefined;
+    /**
+     * Of a call or its result: a person or a rule refused the call, so the tool did not run.
+     *
+     * @generated from field: bool rejected = 7;
+     */
+    rejected: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.MessagePart.
@@ -465,6 +553,12 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
      * @generated from field: string text = 3;
      */
     text: string;
+    /**
+     * Of the tool's run, if the source tells it.
+     *
+     * @generated from field: optional double duration_ms = 4;
+     */
+    durationMs?: number | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ToolResult.

@@ -465,6 +465,12 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
      * @generated from field: string next_page_token = 4;
      */
     nextPageToken: string;
+    /**
+     * Why a count of steps may differ from what happened, with the remedy: for example, a sender has cut or encrypted its calls.
+     *
+     * @generated from field: repeated string notices = 5;
+     */
+    notices: string[];
 };
 /**
  * Describes the message converge.ledger.v1.CountEntriesResponse.

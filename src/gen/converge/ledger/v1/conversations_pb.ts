@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKsAgoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCUIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSLmAQoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEIogBCgtNZXNzYWdlUGFydBIMCgRraW5kGAEgASgJEgwKBHRleHQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdjYWxsX2lkGAQgASgJEg4KBmZhaWxlZBgFIAEoCBIuCgZyZXN1bHQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuVG9vbFJlc3VsdCJACgpUb29sUmVzdWx0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEdGV4dBgDIAEoCTLfAgoTQ29udmVyc2F0aW9uU2VydmljZRJ1ChFMaXN0Q29udmVyc2F0aW9ucxIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QaLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEm8KEFJlYWRDb252ZXJzYXRpb24SKy5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlcXVlc3QaLC5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlMAESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwAWIGcHJvdG8z");
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKYAwoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBEIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSKlAwoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZ0IOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMy3wIKE0NvbnZlcnNhdGlvblNlcnZpY2USdQoRTGlzdENvbnZlcnNhdGlvbnMSLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi0uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEmAKC1NlYWxFeHRyYWN0EiYuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlc3BvbnNlMAFiBnByb3RvMw");
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -52,7 +52,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   untilNs: bigint;
 
   /**
-   * Only those with a failure.
+   * Only those that have failed, as in ConversationSummary.
    *
    * @generated from field: bool failed = 6;
    */
@@ -172,7 +172,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
   toolCalls: number;
 
   /**
-   * Failed tool calls, model calls and runs.
+   * Failed tool calls, model calls, retrievals and runs.
    *
    * @generated from field: uint32 failures = 7;
    */
@@ -215,11 +215,44 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
   erasedEntries: number;
 
   /**
-   * Why the other fields may be incomplete: the conversation is too large for a list, or entries cannot be read. Usually empty.
+   * Why the other fields may be incomplete, with the remedy: entries cannot be read, or the sender has cut them. Usually empty.
    *
    * @generated from field: string problem = 14;
    */
   problem: string;
+
+  /**
+   * The name that the program or the user has given it; empty if the source has none.
+   *
+   * @generated from field: string title = 15;
+   */
+  title: string;
+
+  /**
+   * True if it has a failure, other than a tool's error in the usual work of a coding agent.
+   *
+   * @generated from field: bool failed = 16;
+   */
+  failed: boolean;
+
+  /**
+   * The parts of input_tokens that were read from the provider's cache, and written to it.
+   *
+   * @generated from field: uint64 cached_tokens = 17;
+   */
+  cachedTokens: bigint;
+
+  /**
+   * @generated from field: uint64 cache_write_tokens = 18;
+   */
+  cacheWriteTokens: bigint;
+
+  /**
+   * A part of output_tokens.
+   *
+   * @generated from field: uint64 reasoning_tokens = 19;
+   */
+  reasoningTokens: bigint;
 };
 
 /**
@@ -433,7 +466,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
   sequence: bigint;
 
   /**
-   * user, assistant, system, tool, or another role as the source wrote it.
+   * user (a person), assistant, system, tool, summary, task, prompt, notice, retrieval, or another role as the source wrote it.
    *
    * @generated from field: string role = 3;
    */
@@ -455,7 +488,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
   model: string;
 
   /**
-   * The subgraph or subagent; empty in the main conversation.
+   * The subgraph, subagent or side call; empty in the main conversation.
    *
    * @generated from field: string agent = 7;
    */
@@ -477,6 +510,44 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
    * @generated from field: uint64 output_tokens = 10;
    */
   outputTokens: bigint;
+
+  /**
+   * As in ConversationSummary.
+   *
+   * @generated from field: uint64 cached_tokens = 11;
+   */
+  cachedTokens: bigint;
+
+  /**
+   * @generated from field: uint64 cache_write_tokens = 12;
+   */
+  cacheWriteTokens: bigint;
+
+  /**
+   * @generated from field: uint64 reasoning_tokens = 13;
+   */
+  reasoningTokens: bigint;
+
+  /**
+   * Of the call of a model, a retrieval or a tool, if the source tells it.
+   *
+   * @generated from field: optional double duration_ms = 14;
+   */
+  durationMs?: number | undefined;
+
+  /**
+   * True for a call that the application makes beside the chat, such as a rewriter or a guardrail.
+   *
+   * @generated from field: bool side_call = 15;
+   */
+  sideCall: boolean;
+
+  /**
+   * If the application has rewritten the message, or a result in it: the wordings that it replaced, oldest first.
+   *
+   * @generated from field: repeated converge.ledger.v1.EarlierWording earlier = 16;
+   */
+  earlier: EarlierWording[];
 };
 
 /**
@@ -485,6 +556,33 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 9);
+
+/**
+ * @generated from message converge.ledger.v1.EarlierWording
+ */
+export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.MessagePart parts = 3;
+   */
+  parts: MessagePart[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.EarlierWording.
+ * Use `create(EarlierWordingSchema)` to create a new message.
+ */
+export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 10);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -530,6 +628,13 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
    * @generated from field: converge.ledger.v1.ToolResult result = 6;
    */
   result?: ToolResult | undefined;
+
+  /**
+   * Of a call or its result: a person or a rule refused the call, so the tool did not run.
+   *
+   * @generated from field: bool rejected = 7;
+   */
+  rejected: boolean;
 };
 
 /**
@@ -537,7 +642,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 10);
+  messageDesc(file_converge_ledger_v1_conversations, 11);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -559,6 +664,13 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
    * @generated from field: string text = 3;
    */
   text: string;
+
+  /**
+   * Of the tool's run, if the source tells it.
+   *
+   * @generated from field: optional double duration_ms = 4;
+   */
+  durationMs?: number | undefined;
 };
 
 /**
@@ -566,7 +678,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 11);
+  messageDesc(file_converge_ledger_v1_conversations, 12);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
