@@ -16,6 +16,10 @@ const states: Readonly<Record<Exclude<LinkState, "stored">, readonly [Tone, stri
 const roleNames: Readonly<Record<string, string>> = {
   user: "User",
   assistant: "Assistant",
+  summary: "Summary",
+  task: "Task",
+  prompt: "Prompt",
+  retrieval: "Documents",
   tool: "Tool result",
   notice: "Failure",
   span: "Step of a trace",

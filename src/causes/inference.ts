@@ -7,7 +7,8 @@
 import { formatOf } from "../conversations/formats/recognise.ts";
 import type { ReadingCall } from "../conversations/ledger-port.ts";
 import { KeptConversations } from "../conversations/kept-conversations.ts";
-import { ConversationLinks, type LinkNode } from "../conversations/links.ts";
+import type { LinkNode } from "../conversations/link-node.ts";
+import { ConversationLinks } from "../conversations/links.ts";
 import { referenceText } from "../core/causes.ts";
 import type { Entry } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { LinkNode } from "../conversations/links.ts";
+import type { LinkNode } from "../conversations/link-node.ts";
 import { causesText } from "../core/causes.ts";
 import { limits } from "../core/limits.ts";
 import type { LinkedEntry, WalkResult } from "./walk-port.ts";

@@ -6,7 +6,7 @@
 
 import type { Pass } from "../access/pass.ts";
 import { onContext } from "../access/scopes.ts";
-import type { LinkNode } from "../conversations/links.ts";
+import type { LinkNode } from "../conversations/link-node.ts";
 import type { Recalled } from "../conversations/links-recall.ts";
 import { wordsOfNode } from "../conversations/links-words.ts";
 import { type Cause, causesOf, type EntryReference, referenceText } from "../core/causes.ts";

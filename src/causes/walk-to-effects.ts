@@ -1,4 +1,4 @@
-import type { LinkNode } from "../conversations/links.ts";
+import type { LinkNode } from "../conversations/link-node.ts";
 import { referenceText } from "../core/causes.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { causeTerm } from "../search/documents/terms.ts";

@@ -10,7 +10,7 @@ import { excerptOfPassages } from "../search/documents/excerpt.ts";
 import { PassageWriter } from "../search/documents/passage-writer.ts";
 import { parseJson } from "./formats/values.ts";
 import { recalledIn } from "./links-recall.ts";
-import type { LinkNode } from "./links.ts";
+import type { LinkNode } from "./link-node.ts";
 import type { Part } from "./message.ts";
 
 const partsMax = 8;
