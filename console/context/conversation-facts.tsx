@@ -7,6 +7,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { tokensText } from "../conversation/turn.tsx";
+import type { Caveat } from "../../src/conversations/caveat.ts";
 import { isFailure, totalsOf, turnsOf } from "../../src/conversations/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { count, counted } from "../shell/format.ts";
@@ -71,7 +72,7 @@ export function Omissions({
 }: {
   readonly of: TranscriptState;
 }): JSX.Element | null {
-  const { unreadable, lacksBeginning } = conversation;
+  const { unreadable, lacksBeginning, caveats } = conversation;
   if (traced) return <TraceOmissions of={traced} conversation={conversation} />;
   const sentences = [
     after > 0n
@@ -80,15 +81,20 @@ export function Omissions({
     unreadable.length > 0 &&
       `${counted(unreadable.length, "entry", "entries")} could not be read, the first being entry ${unreadable[0]}: encrypted, or in an unknown format.`,
     erasing > 0 && `An erasure of ${counted(erasing, "entry", "entries")} is under way.`,
+    ...caveats.map(caveatSentence),
   ].filter(Boolean);
   return sentences.length === 0 ? null : (
     <p class="notice warn">{sentences.join(" ")} The table shows all that is stored.</p>
   );
 }
 
+function caveatSentence({ text }: Caveat): string {
+  return `Incomplete: ${text}.`;
+}
+
 function TraceOmissions({
   of: { members },
-  conversation: { erased },
+  conversation: { erased, caveats },
 }: { readonly of: Traced } & Pick<TranscriptState, "conversation">): JSX.Element | null {
   const withheld = members.filter(({ isWithheld }) => isWithheld).length;
   const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
@@ -97,6 +103,7 @@ function TraceOmissions({
       `Your token may not read ${counted(withheld, "trace")} of this conversation, so messages may be missing.`,
     erased > 0 && `Erased, with the messages in them: ${counted(erased, "entry", "entries")}.`,
     unreadable > 0 && `${counted(unreadable, "span")} could not be read.`,
+    ...caveats.map(caveatSentence),
   ].filter(Boolean);
   return sentences.length === 0 ? null : <p class="notice warn">{sentences.join(" ")}</p>;
 }

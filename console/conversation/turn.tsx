@@ -14,7 +14,7 @@ import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Attached } from "./attachment.tsx";
 import type { Message, Part, ToolCall, ToolResult } from "../../src/conversations/message.ts";
-import type { Turn } from "../../src/conversations/turns.ts";
+import { messagesOfTurn, type Turn, turnOf } from "../../src/conversations/turns.ts";
 import { Value } from "./value.tsx";
 
 /** Returns the links and the proof state of the entry that a message came from. */
@@ -33,7 +33,8 @@ const droppedLabels = { removed: "removed from the history", branch: "on an aban
 
 export function TurnView({ of: turn, aside, isMarked = false }: TurnProps): JSX.Element {
   const { message, parts, answers } = turn;
-  const { role, model, tokens, timeNs, dropped } = message;
+  const { role, model, tokens, timeNs, durationMs, dropped, isSideCall } = message;
+  const wordings = messagesOfTurn(turn).flatMap(({ earlier = [] }) => earlier);
   const [isSource, setSource] = useState(false);
   const shown = (part: Part): JSX.Element => {
     if (part.kind === "result") return <Tool result={part} />;
@@ -53,9 +54,12 @@ export function TurnView({ of: turn, aside, isMarked = false }: TurnProps): JSX.
           <Text of={shortened(role)} />
         </b>
         {dropped && <Badge tone="warn">{droppedLabels[dropped]}</Badge>}
+        {wordings.length > 0 && <Badge tone="warn">rewritten</Badge>}
+        {isSideCall && <span>side call</span>}
         {timeNs !== undefined && <Time ns={timeNs} />}
         {model && <Text of={shortened(model)} />}
         {tokens && <span>{tokensText(tokens.input, tokens.output)}</span>}
+        {durationMs !== undefined && <span>{count(Math.round(durationMs))} ms</span>}
         <span class="source">
           {parts.some(
             (part) => (part.kind === "text" || part.kind === "reasoning") && hasMarkdown(part.text),
@@ -76,6 +80,13 @@ export function TurnView({ of: turn, aside, isMarked = false }: TurnProps): JSX.
           parts.length,
         ]}
       />
+      {wordings.map((wording) => (
+        <div class="other" key={wording.sequence}>
+          <Fold head={<b>Earlier wording</b>}>
+            <TurnView of={turnOf(wording)} aside={aside} />
+          </Fold>
+        </div>
+      ))}
     </div>
   );
 }
@@ -131,6 +142,7 @@ function Tool({ call, result, source }: ToolProps): JSX.Element {
           </b>
         </span>
         {result?.isError && <Badge tone="bad">failed</Badge>}
+        {result?.isRejected && <Badge tone="warn">rejected</Badge>}
         {!result && <span>no result here</span>}
         {source && <span class="source">result: {source}</span>}
       </div>

@@ -37,10 +37,10 @@ export function ConversationTable({ of, query }: TableProps): JSX.Element {
     const tokens = summary.inputTokens + summary.outputTokens;
     const twin = named.get(nameOf(summary))?.find((other) => areTwins(summary, other));
     return (
-      <tr key={id} class={failures > 0 ? "failed-trace" : ""}>
+      <tr key={id} class={summary.failed ? "failed-trace" : ""}>
         <th scope="row">
           <a href={contextLink(id, undefined, { view: "conversation" })}>
-            <Text of={firstQuestion || "No question is stored"} />
+            <Text of={summary.title || firstQuestion || "No question is stored"} />
           </a>
           <p class="remark">
             {source && `${sourceNames[source] ?? source} · `}

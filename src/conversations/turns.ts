@@ -58,6 +58,11 @@ export function turnsOf(messages: readonly Message[]): Turn[] {
   return turns;
 }
 
+/** Returns a message by itself, without results. */
+export function turnOf(message: Message): Turn {
+  return { key: "", message, parts: message.parts, answers: new Map() };
+}
+
 /** Returns the turn's message, and those that its results came in. */
 export function messagesOfTurn({ message, answers }: Turn): Message[] {
   return [...new Set([message, ...Array.from(answers.values(), (answer) => answer.message)])];

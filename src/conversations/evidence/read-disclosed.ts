@@ -11,6 +11,7 @@ import type { Conversation, ConversationPort, PlacedMessage } from "../conversat
 import { readTrace } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
 import { earlierWordingsOf, transcriptItems, wireMessage } from "../transcript.ts";
+import { turnOf } from "../turns.ts";
 import type { Disclosed } from "./open.ts";
 import {
   type Place,
@@ -67,9 +68,7 @@ export async function readDisclosed(
 }
 
 function wordingOf(message: PlacedMessage): ReadingMessage {
-  return readingMessageOf(wireMessage({ key: "", message, parts: message.parts, answers: new Map() }), [
-    "earlier",
-  ]);
+  return readingMessageOf(wireMessage(turnOf(message)), ["earlier"]);
 }
 
 function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {
