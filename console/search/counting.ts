@@ -14,6 +14,7 @@ export interface Counted {
   /** Values of the summed field that are no numbers. */
   readonly skipped: number;
   readonly gaps: readonly string[];
+  readonly notices: readonly string[];
   /** The path of the next part; undefined after the last. */
   readonly next: string | undefined;
 }
@@ -35,6 +36,7 @@ interface Part extends Totals {
   readonly groups: readonly (Totals & { readonly group: Readonly<Record<string, string | null>> })[];
   readonly skipped: Readonly<Record<string, number>>;
   readonly gaps: readonly string[];
+  readonly notices?: readonly string[];
   readonly next?: string;
 }
 
@@ -48,6 +50,7 @@ export function useCounting(path: string): Counting {
     total: 0,
     skipped: 0,
     gaps: [],
+    notices: [],
     next: path,
   });
   const [{ isRunning, problem }, setRun] = useState<{ isRunning: boolean; problem?: string }>({
@@ -90,6 +93,7 @@ function added(counted: Counted, part: Part): Counted {
     total: counted.total + amount(part),
     skipped: counted.skipped + (Object.values(part.skipped)[0] ?? 0),
     gaps: [...new Set([...counted.gaps, ...part.gaps])],
+    notices: [...new Set([...counted.notices, ...(part.notices ?? [])])],
     next: part.next,
   };
 }

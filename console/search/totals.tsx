@@ -92,6 +92,7 @@ function Count({ question }: { readonly question: Question }): JSX.Element {
       <Problem text={counting.problem} />
       <Gaps title="Some entries were not counted" gaps={gaps} />
       <Gaps title="The total may be too high" gaps={overlaps} />
+      <Gaps title="The total may differ from what happened" gaps={counting.notices} />
       {overlaps.length > 0 && (
         <a href={searchLink(changed(question, { group_by: "step.source" }))}>Show the sums for each source</a>
       )}

@@ -18,12 +18,15 @@ export async function count(options, send) {
     };
     const tally = new Tally(sums.length);
     const tell = gapTeller(options);
+    const notices = new Set();
     let pageToken = "";
     do {
         const page = await send({ ...request, pageToken }).catch((error) => {
             throw explained(error);
         });
         tell(page.gaps);
+        for (const notice of page.notices)
+            notices.add(notice);
         tally.addTotal(totalsOf(page.totals));
         for (const { values, totals } of page.groups)
             tally.addGroup(values.map(({ text }) => text ?? null), totalsOf(totals));
@@ -31,7 +34,7 @@ export async function count(options, send) {
             throw new RangeError(`there are over ${limits.countAllGroupsMax} groups, or 100 MB of their values: group by fields with fewer values, or select fewer entries`);
         pageToken = page.nextPageToken;
     } while (pageToken !== "");
-    return countsOf(tally, groupBy, sums);
+    return countsOf(tally, groupBy, sums, [...notices]);
 }
 function totalsOf(message) {
     const sums = (message?.sums ?? []).map(({ sum: text, values, skipped }) => {

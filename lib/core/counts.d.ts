@@ -23,7 +23,9 @@ export interface CountGroup extends CountTotals {
 export interface Counts extends CountTotals {
     /** In the order of their values. */
     readonly groups: readonly CountGroup[];
+    /** Set if a count of steps may differ from what happened: each cause, with its remedy. */
+    readonly notices?: readonly string[];
 }
-export declare function countsOf(tally: Tally, groupBy: readonly string[], sums: readonly string[]): Counts;
+export declare function countsOf(tally: Tally, groupBy: readonly string[], sums: readonly string[], notices?: readonly string[]): Counts;
 /** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */
 export declare function countsJson(counts: Counts, gaps: readonly string[], next?: string): string;

@@ -1,10 +1,10 @@
 import { decimalText } from "./decimal.js";
-export function countsOf(tally, groupBy, sums) {
+export function countsOf(tally, groupBy, sums, notices = []) {
     const groups = tally.groups().map(({ values, totals }) => ({
         group: Object.fromEntries(groupBy.map((name, index) => [name, values[index] ?? null])),
         ...named(totals, sums),
     }));
-    return { ...named(tally.total, sums), groups };
+    return { ...named(tally.total, sums), groups, ...(notices.length > 0 && { notices }) };
 }
 function named(totals, fields) {
     const byField = (valueOf) => Object.fromEntries(totals.sums.map((sum, index) => [fields[index] ?? "", valueOf(sum)]));
@@ -22,6 +22,11 @@ export function countsJson(counts, gaps, next) {
         return `"count":${count},"sums":{${sums.join(",")}}`;
     };
     const groups = counts.groups.map((group) => `{"group":${JSON.stringify(group.group)},${totalsText(group)}}`);
-    const end = JSON.stringify({ complete: next === undefined && gaps.length === 0, gaps, next }).slice(1);
+    const end = JSON.stringify({
+        complete: next === undefined && gaps.length === 0,
+        gaps,
+        notices: counts.notices,
+        next,
+    }).slice(1);
     return `{${totalsText(counts)},"skipped":${JSON.stringify(counts.skipped)},"groups":[${groups.join(",")}],${end}`;
 }

@@ -46,12 +46,14 @@ export async function count(
   };
   const tally = new Tally(sums.length);
   const tell = gapTeller(options);
+  const notices = new Set<string>();
   let pageToken = "";
   do {
     const page = await send({ ...request, pageToken }).catch((error: unknown) => {
       throw explained(error);
     });
     tell(page.gaps);
+    for (const notice of page.notices) notices.add(notice);
     tally.addTotal(totalsOf(page.totals));
     for (const { values, totals } of page.groups)
       tally.addGroup(
@@ -64,7 +66,7 @@ export async function count(
       );
     pageToken = page.nextPageToken;
   } while (pageToken !== "");
-  return countsOf(tally, groupBy, sums);
+  return countsOf(tally, groupBy, sums, [...notices]);
 }
 
 function totalsOf(message: TotalsMessage | undefined): Totals {

@@ -28,14 +28,21 @@ export interface CountGroup extends CountTotals {
 export interface Counts extends CountTotals {
   /** In the order of their values. */
   readonly groups: readonly CountGroup[];
+  /** Set if a count of steps may differ from what happened: each cause, with its remedy. */
+  readonly notices?: readonly string[];
 }
 
-export function countsOf(tally: Tally, groupBy: readonly string[], sums: readonly string[]): Counts {
+export function countsOf(
+  tally: Tally,
+  groupBy: readonly string[],
+  sums: readonly string[],
+  notices: readonly string[] = [],
+): Counts {
   const groups = tally.groups().map(({ values, totals }) => ({
     group: Object.fromEntries(groupBy.map((name, index) => [name, values[index] ?? null])),
     ...named(totals, sums),
   }));
-  return { ...named(tally.total, sums), groups };
+  return { ...named(tally.total, sums), groups, ...(notices.length > 0 && { notices }) };
 }
 
 function named(totals: Totals, fields: readonly string[]): CountTotals {
@@ -59,6 +66,11 @@ export function countsJson(counts: Counts, gaps: readonly string[], next?: strin
   const groups = counts.groups.map(
     (group) => `{"group":${JSON.stringify(group.group)},${totalsText(group)}}`,
   );
-  const end = JSON.stringify({ complete: next === undefined && gaps.length === 0, gaps, next }).slice(1);
+  const end = JSON.stringify({
+    complete: next === undefined && gaps.length === 0,
+    gaps,
+    notices: counts.notices,
+    next,
+  }).slice(1);
   return `{${totalsText(counts)},"skipped":${JSON.stringify(counts.skipped)},"groups":[${groups.join(",")}],${end}`;
 }

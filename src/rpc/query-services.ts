@@ -119,7 +119,7 @@ export function queryMethods(
     async countEntries(request, context) {
       const { countEntries } = await import("../search/scan/count.ts");
       const selection = selectionOf(request.selection);
-      const { tally, gaps, nextPageToken } = await countEntries(callOf(scans, context), {
+      const { tally, gaps, notices, nextPageToken } = await countEntries(callOf(scans, context), {
         ...request,
         selection,
       });
@@ -127,7 +127,13 @@ export function queryMethods(
         values: values.map((text) => (text === null ? {} : { text })),
         totals: totalsMessage(totals),
       }));
-      return { totals: totalsMessage(tally.total), groups, gaps: [...gaps], nextPageToken };
+      return {
+        totals: totalsMessage(tally.total),
+        groups,
+        gaps: [...gaps],
+        notices: [...notices],
+        nextPageToken,
+      };
     },
 
     async getLatest(request, context) {

@@ -74,6 +74,7 @@ async function count(
       table.map((cells) => csvRecord(cells.map((cell) => cell && escapeText(cell)))).join(""),
     );
   else await io.stdout.write(`${byteOrderMark}${table.map((cells) => csvRecord(cells)).join("")}`);
+  for (const notice of counts.notices ?? []) await notify(session, "caveat", escapeText(notice));
   if (counts.count === 0) await sayWhyNone(session, selection);
   else for (const field of sum) await tellOfSum(session, counts, field);
 }

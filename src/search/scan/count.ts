@@ -16,6 +16,7 @@ import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import { checkNames } from "./check-names.ts";
+import { CountedOrigins, type KeptOrigins } from "./counted-origins.ts";
 import { findStart } from "./find-start.ts";
 import { type Counted, groupingBy, type GroupsOf } from "./grouping.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
@@ -48,6 +49,8 @@ export interface CountRequest {
 export interface CountPage {
   readonly tally: Tally;
   readonly gaps: readonly string[];
+  /** Why a count of steps may differ from what happened. */
+  readonly notices: readonly string[];
   /** Empty unless the answer was cut. */
   readonly nextPageToken: string;
 }
@@ -75,9 +78,9 @@ export async function countEntries(
   const selection = { ...request.selection, sinceNs, untilNs };
   using slot = call.pool.open(call.holder, call.signal);
   const count = new Count(call.ledger, slot, { ...request, selection }, bounds);
-  const unread = await count.run(token?.unread);
+  const unread = await count.run(token?.unread, call.pool.origins);
   const nextPageToken = unread === undefined ? "" : formatCountToken({ sinceNs, untilNs, unread });
-  return { tally: count.tally, gaps: count.reader.gaps.take(), nextPageToken };
+  return { tally: count.tally, gaps: count.reader.gaps.take(), notices: [...count.notices], nextPageToken };
 }
 
 /** A context with its first page; without one if none of its entries can match. */
@@ -89,6 +92,7 @@ interface Opened {
 class Count {
   readonly tally: Tally;
   readonly reader: SelectionReader;
+  readonly notices = new Set<string>();
   readonly #request: CountRequest;
   readonly #bounds: CountBounds;
   readonly #joiner: ValueJoiner;
@@ -113,8 +117,13 @@ class Count {
   }
 
   /** Counts from a place on. Returns the place at which it was cut, or undefined at the end. */
-  async run(from: Unread | undefined): Promise<Unread | undefined> {
-    if (this.reader.steps !== undefined) return await this.#countSteps(this.reader.steps, from?.contextId);
+  async run(from: Unread | undefined, kept: KeptOrigins): Promise<Unread | undefined> {
+    if (this.reader.steps !== undefined) {
+      const origins = new CountedOrigins(kept, from?.afterHash);
+      const cut = await this.#countSteps(this.reader.steps, from?.contextId, origins);
+      if (origins.notice !== undefined) this.notices.add(origins.notice);
+      return cut && { ...cut, afterHash: origins.suspend() };
+    }
     if (from !== undefined && from.after < from.through) {
       const cut = await this.#countContext({
         unread: from,
@@ -136,7 +145,11 @@ class Count {
   }
 
   /** A count of steps is cut only between contexts. */
-  async #countSteps(matcher: StepMatcher, startAfter: string | undefined): Promise<Unread | undefined> {
+  async #countSteps(
+    matcher: StepMatcher,
+    startAfter: string | undefined,
+    origins: CountedOrigins,
+  ): Promise<Unread | undefined> {
     let last: Unread | undefined;
     for await (const contexts of this.reader.contexts(startAfter))
       for (const { contextId, head } of contexts) {
@@ -144,7 +157,10 @@ class Count {
         last = { contextId, after: head.latest, through: head.latest };
         this.#entries += 1;
         if (head.appendedAtNs < this.reader.times.fromNs) continue;
-        for await (const step of countedSteps(matcher, this.#request, this.reader, contextId)) {
+        for await (const step of countedSteps(matcher, this.#request, this.reader, contextId, {
+          origins,
+          notices: this.notices,
+        })) {
           if (this.reader.slot.mustPause) await this.reader.slot.pause();
           this.#add(step);
         }

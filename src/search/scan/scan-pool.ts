@@ -14,6 +14,7 @@ import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { Turns } from "../../tasks/turns.ts";
 import { threadTime } from "../work-time.ts";
+import { KeptOrigins } from "./counted-origins.ts";
 
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
@@ -45,6 +46,7 @@ export const sliceMs = 1;
 export const silenceMs = 1000;
 
 export class ScanPool {
+  readonly origins = new KeptOrigins();
   readonly #clock: ScanClock;
   readonly #turns: Turns;
   readonly #places: SharedPool;

@@ -11,16 +11,18 @@ import { fieldValues } from "../documents/fields.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import type { CountRequest } from "./count.ts";
+import type { CountedOrigins } from "./counted-origins.ts";
 import type { Counted } from "./grouping.ts";
 import type { SelectionReader } from "./selection-reader.ts";
 import { timeUnits } from "./time-buckets.ts";
 
-/** The entry of a step is read only if the count uses it. */
+/** The entry of a step is read only if the count uses it. Adds the notices of the conversations that may have selected steps. */
 export async function* countedSteps(
   matcher: StepMatcher,
   { groupBy, sums }: CountRequest,
   { gaps, times }: SelectionReader,
   contextId: string,
+  { origins, notices }: { readonly origins: CountedOrigins; readonly notices: Set<string> },
 ): AsyncGenerator<Counted, void> {
   const needsEntry = matcher.needsEntry || [...groupBy, ...sums].some(isOfEntry);
   const countsElsewhere = async (id: string): Promise<boolean> => {
@@ -31,11 +33,17 @@ export async function* countedSteps(
   if (owner === undefined || (await countsElsewhere(owner))) return;
   for await (const steps of matcher.conversations.in(contextId)) {
     if (steps.id !== owner && (await countsElsewhere(steps.id))) continue;
+    if (matcher.mayHaveSteps(steps)) for (const notice of steps.notices) notices.add(notice);
     for (const row of steps.rows) {
-      if ((steps.id !== contextId && row.contextId !== contextId) || !(await matcher.selects(steps, row)))
+      if (steps.id !== contextId && row.contextId !== contextId) continue;
+      if (!(await matcher.selects(steps, row))) {
+        if (row.origin !== undefined && steps.overlap?.copied.has(row) === true)
+          origins.addTraced(row.origin);
         continue;
+      }
       const entry = needsEntry ? await matcher.matchingEntry(row) : undefined;
       if (needsEntry && entry === undefined) continue;
+      if (row.origin !== undefined && !origins.add(row.origin)) continue;
       // Calls that match nothing on either side may be the same calls.
       if (
         steps.overlap?.tracedKinds.has(row.fields["step.kind"]) === true &&

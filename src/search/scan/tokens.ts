@@ -29,7 +29,7 @@ export interface CountToken {
   /** The bounds of the first call, so that "an hour ago" does not move. */
   readonly sinceNs: bigint | undefined;
   readonly untilNs: bigint | undefined;
-  /** The rest of the context at which the count was cut, which may be empty. */
+  /** The rest of the context at which the count was cut, which may be empty. In a count of steps, `afterHash` is the key of its origins. */
   readonly unread: Unread;
 }
 

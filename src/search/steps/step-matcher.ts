@@ -94,6 +94,11 @@ export class StepMatcher {
     return !(steps.overlap ??= await this.#overlapOf(steps)).copied.has(row);
   }
 
+  /** Tells if the filters on the conversation's own fields hold, whatever steps could not be read. */
+  mayHaveSteps({ fields }: ConversationSteps): boolean {
+    return this.#selection.filters.every((filter) => !(filter.field in fields) || stepTest(filter)(fields));
+  }
+
   /** Returns the entry of a step if it matches. */
   async matchingEntry(row: StepRow, matcher = this.entryMatcher): Promise<Entry | undefined> {
     const { entry } = (await readEntry(this.#call.ledger, row, { holder: this.#call.holder })) ?? {};

@@ -18,10 +18,16 @@ export interface StepRow {
   readonly fields: StepFields;
   /** Hashes that are equal for a stored step and its traced copy: of the response id, of a tool call's id, and of the text. */
   readonly marks: readonly (bigint | number | undefined)[];
+  /** A hash that is equal for the copies of the step in forked conversations. */
+  readonly origin: bigint | undefined;
 }
 
 export interface ConversationSteps extends Pick<Conversation, "id" | "source"> {
   readonly rows: readonly StepRow[];
+  /** The fields that all its steps share. */
+  readonly fields: StepFields;
+  /** Why steps or their tokens may be lacking. */
+  readonly notices: readonly string[];
   /** By `CONTEXT@SEQUENCE`. A tool call is also at the entry of its request. */
   readonly byPlace: ReadonlyMap<string, readonly StepRow[]>;
   /** Set once a stored thread has been compared with its traces. */
@@ -41,10 +47,11 @@ export async function conversationSteps(
   owners: Pick<KeptConversations<unknown>, "ownerOf">,
   pause: () => Promise<void> | undefined,
 ): Promise<ConversationSteps> {
-  const { id, source, members } = conversation;
+  const { id, source, user, members } = conversation;
   const hasServices = members.some(({ role }) => role === "service");
   const rows: StepRow[] = [];
   const byPlace = new Map<string, StepRow[]>();
+  const occurrences = new Map<string, number>();
   for (const step of stepsOf(conversation)) {
     await pause();
     const { contextId, sequence, timeNs = 0n } = step.message;
@@ -58,13 +65,39 @@ export async function conversationSteps(
       timeNs,
       fields: fieldsOf(conversation, step),
       marks,
+      origin: originOf(step, marks, occurrences),
     };
     rows.push(row);
     const requested = step.request?.contextId === contextId ? step.request.sequence : sequence;
     for (const place of new Set([sequence, requested].map((each) => `${contextId}@${each}`)))
       byPlace.getOrInsert(place, []).push(row);
   }
-  return { id, source, rows, byPlace };
+  const fields = {
+    "step.conversation": id,
+    "step.source": source,
+    "step.user": user ?? "",
+  };
+  return { id, source, rows, byPlace, fields, notices: noticesOf(conversation) };
+}
+
+/** Steps of one conversation never have the same origin, even if they look alike. */
+function originOf(
+  { kind, tool, tokens, message: { originId } }: Step,
+  marks: StepRow["marks"],
+  occurrences: Map<string, number>,
+): bigint | undefined {
+  if (originId === undefined) return undefined;
+  const key = [originId, kind, tool, tokens?.input, tokens?.output, ...marks].join();
+  const nth = (occurrences.get(key) ?? 0) + 1;
+  occurrences.set(key, nth);
+  return Bun.hash.wyhash(`${nth} ${key}`);
+}
+
+function noticesOf({ caveats, members }: Conversation): string[] {
+  const causes = caveats.filter(({ affectsSums }) => affectsSums).map(({ text }) => text);
+  if (causes.length === 0 && members.some(({ unreadable }) => unreadable.length > 0))
+    causes.push("entries cannot be decoded: the list of conversations names their number");
+  return causes.map((cause) => `steps or tokens of some conversations may be lacking; ${cause}`);
 }
 
 function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {

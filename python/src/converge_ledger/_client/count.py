@@ -43,6 +43,8 @@ class Counts(Totals):
 
     groups: list[CountGroup] = field(default_factory=list)
     """In the order of their values."""
+    notices: list[str] = field(default_factory=list)
+    """Why a count of steps may differ from what happened: each cause, with its remedy."""
 
 
 async def count(
@@ -62,6 +64,7 @@ async def count(
     while True:
         page = await transport.call(LEDGER_SERVICE + "CountEntries", request)
         await gaps.tell(page)
+        counts.notices += [notice for notice in page.get("notices", ()) if notice not in counts.notices]
         _add(counts, page.get("totals", {}), fields)
         for group in page.get("groups", ()):
             values = tuple(value.get("text") for value in group.get("values", ()))

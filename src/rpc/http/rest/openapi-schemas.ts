@@ -139,6 +139,7 @@ export const schemas = {
       description: "Values that are no numbers, by field.",
     },
     groups: list(ref("CountGroup")),
+    "notices?": { ...list(text), description: "Why a count of steps may differ from what happened." },
     complete: { type: "boolean" },
     gaps: list(text),
     "next?": next,

@@ -41,7 +41,7 @@ export async function answerLatest({ query, ledger, scanCall, path }: Asked): Pr
 /** Answers one part of a count, with the path of the next if it was cut. */
 export async function answerCount({ query, ledger, scanCall, path }: Asked): Promise<Response> {
   const [groupBy, sums] = [listValues(query, "group_by"), listValues(query, "sum")];
-  const { tally, gaps, nextPageToken } = await countEntries(scanCall(), {
+  const { tally, gaps, notices, nextPageToken } = await countEntries(scanCall(), {
     selection: await readSelection(ledger, query),
     groupBy,
     sums,
@@ -50,7 +50,7 @@ export async function answerCount({ query, ledger, scanCall, path }: Asked): Pro
     pageToken: query.text("after") ?? "",
   });
   const next = nextPathOf(path, query, nextPageToken);
-  const body = withoutControls(countsJson(countsOf(tally, groupBy, sums), gaps, next));
+  const body = withoutControls(countsJson(countsOf(tally, groupBy, sums, notices), gaps, next));
   return new Response(`${body}\n`, { headers: jsonHeaders(next) });
 }
 

@@ -204,7 +204,7 @@ export type LinkedEntry = Message<"converge.ledger.v1.LinkedEntry"> & {
   inferred: number[];
 
   /**
-   * Of an entry of a conversation: user, assistant, tool, notice, span or state.
+   * Of an entry of a conversation: user, assistant, tool, task, prompt, summary, retrieval, notice, span or state.
    *
    * @generated from field: string role = 15;
    */
