@@ -27,9 +27,13 @@ const otherAttributes: readonly string[] = [
   "session.id",
   ...propertyPrefixes.flatMap((prefix) => propertyNames.map((name) => prefix + name)),
 ];
+/** Traces that earlier releases have stored may lack the pointers for these. */
 const tracerAttributes: readonly string[] = [
   "langfuse.session.id",
   ...metadataPrefixes.flatMap((prefix) => propertyNames.map((name) => prefix + name)),
+  "spring.ai.chat.client.conversation.id",
+  "mastra.metadata.threadId",
+  "genkit:sessionId",
 ];
 
 /** `gen_ai.conversation.id` comes first, and of each attribute that of the record before that of its resource. */

@@ -78,7 +78,7 @@ describe.each(Object.entries(recordings))("%s", (name, records) => {
   });
 });
 
-test("attributes of any shape give contents, and messages that were cut off stay text", () => {
+test("attributes of any shape give contents, and messages that were cut off stay raw", () => {
   const attributes = Object.values(recordings).flatMap((records) =>
     records.flatMap((record) => Object.entries(recordOf(jsonOf(record)).attributes)),
   );
@@ -103,7 +103,7 @@ test("attributes of any shape give contents, and messages that were cut off stay
     }
   const cut = '[{"role":"user","parts":[{"ty';
   const { input } = contentsOf(recordOf(jsonOf({ attributes: { "gen_ai.input.messages": cut } })), []);
-  expect(lines(input.messages)).toEqual([`user: ${cut}`]);
+  expect(lines(input.messages)).toEqual(["notice: (data)"]);
 });
 
 describe("the reader of a trace", () => {

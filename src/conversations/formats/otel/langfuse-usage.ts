@@ -6,13 +6,17 @@
  */
 
 import { isJsonObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
-import { parsed } from "../../../core/payload.ts";
+import { decodedAttribute } from "./attributes.ts";
+
+const names = { usage: "langfuse.observation.usage_details", cost: "langfuse.observation.cost_details" };
 
 const members = {
   input: /input|^prompt_?tokens$/i,
   output: /output|^completion_?tokens$/i,
   total: /^total(?:_?tokens)?$/i,
   cached: /cache_?read|cached/i,
+  cacheWritten: /cache_?(?:creation|write)/i,
+  reasoning: /reasoning/i,
 };
 
 /** Returns undefined if the span has no member of that part. */
@@ -21,9 +25,9 @@ export function langfuseSum(
   details: "usage" | "cost",
   part: keyof typeof members,
 ): number | undefined {
-  const text = scalarText(attributes[`langfuse.observation.${details}_details`]);
-  const all = text === undefined ? undefined : parsed(text);
-  const amounts = Object.entries(isJsonObject(all) ? all : {}).flatMap(([name, value]) => {
+  const all = decodedAttribute(attributes, names[details]);
+  if (!isJsonObject(all)) return undefined;
+  const amounts = Object.entries(all).flatMap(([name, value]) => {
     const amount = members[part].test(name) ? Number(scalarText(value)) : Number.NaN;
     return amount >= 0 && amount < 1e15 ? [amount] : [];
   });

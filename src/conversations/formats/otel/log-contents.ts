@@ -16,10 +16,13 @@ export function contentsOfLog(log: TelemetryRecord): SpanContents {
 /** A span's own messages come before those of its log records. */
 export function withLogs(own: SpanContents, logs: readonly SpanContents[]): SpanContents {
   if (logs.length === 0) return own;
-  const sideOf = (name: "input" | "output"): Side =>
-    own[name].messages.length > 0
-      ? own[name]
-      : { ...own[name], messages: logs.flatMap((log) => log[name].messages) };
+  const sideOf = (name: "input" | "output"): Side => {
+    const sides = logs.map((log) => log[name]);
+    const logged = sides.flatMap(({ messages }) => messages);
+    if (logged.length === 0 || own[name].messages.some(({ role }) => role !== "system")) return own[name];
+    const instructions = logged[0]?.role === "system" ? [] : own[name].messages;
+    return { ...own[name], messages: [...instructions, ...logged], isCut: sides.some(({ isCut }) => isCut) };
+  };
   return {
     ...own,
     input: sideOf("input"),

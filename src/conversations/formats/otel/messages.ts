@@ -6,11 +6,10 @@
 
 import type { PlacedMessage } from "../../conversation.ts";
 import { jsonOf, type Message, noticeOf, type Part } from "../../message.ts";
-import { asObject, firstText } from "../../../core/json-values.ts";
+import { firstText } from "../../../core/json-values.ts";
 import { type Call, callKinds, callsOf, idOf } from "./calls.ts";
 import { conversationSegmentOf } from "./pointers.ts";
 import type { Side, SpanContents } from "./span-contents.ts";
-import { decoded, messagesOf } from "./span-messages.ts";
 import type { Span, Trace } from "./trace.ts";
 import { type Place, Transcript } from "./transcript.ts";
 
@@ -61,11 +60,10 @@ function* runActions(transcript: Transcript, spans: readonly Span[]): Generator<
     if (!isRun || inRun.has(span.parent) || (hasModel && !span.isError)) continue;
     const place = placeOf([span], undefined);
     const { contents } = span;
-    const said = ({ messages, value }: Side, role: string): readonly Message[] =>
-      hasModel ? [] : messages.length > 0 ? messages : messagesOf(value, role);
-    const ending = [...said(contents.output, "assistant")];
+    const said = ({ messages }: Side): readonly Message[] => (hasModel ? [] : messages);
+    const ending = [...said(contents.output)];
     if (span.isError && !explained.has(span.traceId)) ending.push(noticeOf(errorOf(span, [contents]), true));
-    yield [span.startNs, () => transcript.addInput(said(contents.input, "user"), place)];
+    yield [span.startNs, () => transcript.addInput(said(contents.input), place)];
     for (const message of ending)
       yield [span.endNs, () => transcript.addAnswer(message, { ...place, timeNs: span.endNs })];
   }
@@ -132,7 +130,7 @@ function addToolCall(transcript: Transcript, call: Call<Span>, place: Place): vo
   const layers = call.map((layer) => layer.contents);
   const valueOf = (side: "input" | "output"): unknown =>
     layers.find((layer) => layer[side].value !== undefined)?.[side].value;
-  const output = unwrapped(valueOf("output"));
+  const output = valueOf("output");
   const error = isError ? errorOf(span, layers) : undefined;
   // ADK gives only a code, and has the error in the result.
   const value = error === undefined || error === span.contents.errorType ? output : error;
@@ -142,14 +140,6 @@ function addToolCall(transcript: Transcript, call: Call<Span>, place: Place): vo
     value !== undefined,
     { ...place, timeNs: span.endNs },
   );
-}
-
-/** Instrumentations of LangChain and ADK record the framework's message around a result. */
-function unwrapped(output: unknown): unknown {
-  const { data, output: inner, id, name, response } = asObject(output);
-  const message = asObject(data ?? asObject(inner)["kwargs"] ?? output);
-  if (message["tool_call_id"] !== undefined && "content" in message) return decoded(message["content"]);
-  return (id !== undefined && name !== undefined ? response : undefined) ?? output;
 }
 
 function errorOf({ contents }: Span, layers: readonly SpanContents[]): string {

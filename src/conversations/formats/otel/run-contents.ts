@@ -1,66 +1,77 @@
 /**
- * LangSmith and Langfuse record the arguments and the result of a call as they are, in the form of the framework or provider.
+ * Tracers record the arguments and the result of any function, each in a wrapper of its own. This finds the values in them, and the
+ * question and the answer if there are any.
  *
  * @module
  */
 
-import { asList, asObject, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { spanKindOf } from "./span-fields.ts";
-import { jsonOf, type Message, type Part } from "../../message.ts";
-import * as stored from "../message-of.ts";
-import { parseJson } from "../values.ts";
-import { decoded, messageOf, partsOf } from "./span-messages.ts";
+import { asList, asObject, isJsonObject, type JsonObject, objectAt } from "../../../core/json-values.ts";
+import type { Message } from "../../message.ts";
+import { decoded } from "./attributes.ts";
+import { isCutJson } from "./cut-json.ts";
+import { itemsIn, listOf } from "./message-lists.ts";
+import type { Direction } from "./span-events.ts";
+import { isMessage, withoutTextBlocks } from "./span-messages.ts";
+import { isPrintedObject, isRedaction } from "./stock-texts.ts";
 
-const langSmithNames = { input: "gen_ai.prompt", output: "gen_ai.completion" };
+/** The usual names of the member that has the question or the answer, the most telling first. */
+const spokenMembers: Readonly<Record<Direction, readonly string[]>> = {
+  input:
+    `question user_message userMessage user_msg user_input userInput user_query new_message message messages input
+    inputs query query_str prompt task text`.split(/\s+/),
+  output:
+    `answer final_answer final_output reply response output result content text raw message messages`.split(
+      " ",
+    ),
+};
+const spokenDepthMax = 3;
+/** A value with only these members is a wrapper: of a Python call, or of OpenLLMetry for LangChain. */
+const argumentWrapper = /^(?:args|kwargs|sanitize_inputs_outputs|inputs|input_str|tags|metadata)$/;
 
-/** Returns undefined for a span of another tracer, or one without this side. */
-export function runValue(attributes: JsonObject, side: "input" | "output"): unknown {
-  const name = "langsmith.span.kind" in attributes ? langSmithNames[side] : `langfuse.observation.${side}`;
-  const value = decoded(attributes[name]);
-  const { output, args, kwargs, ...rest } = asObject(value);
-  if (Object.keys(rest).length > 0) return value;
-  // LangSmith wraps a result, and Langfuse the arguments of a Python function.
-  if (args === undefined && kwargs === undefined) return output === undefined ? value : output;
-  return asList(args).length === 0 ? kwargs : value;
+export function argumentsIn(value: unknown): unknown {
+  if (!isJsonObject(value) || !Object.keys(value).every((name) => argumentWrapper.test(name))) return value;
+  const { args, kwargs, inputs, input_str } = value;
+  if (kwargs === undefined || asList(args).length > 0) return value;
+  return inputs ?? input_str ?? kwargs;
 }
 
-/** Returns the messages of a model's request or response, or of a graph's state. */
-export function runMessages(attributes: JsonObject, side: "input" | "output"): Message[] {
-  const value = runValue(attributes, side) ?? [];
-  const body = asObject(value);
-  const kind = spanKindOf(attributes);
-  if (kind === "tool" || (kind !== "llm" && body["messages"] === undefined)) return [];
-  const listed = body["messages"] ?? body["generations"] ?? body["choices"] ?? body["prompts"] ?? body[side];
-  const messages = [listed ?? value]
-    .flat()
-    .flatMap(itemsOf)
-    .map(withoutGeneration)
-    .filter((item) => !isToolDefinition(item))
-    .map((item) => stored.messageOf(item) ?? messageOf(item, side === "input" ? "user" : "assistant"))
-    .map(({ role, parts }) => ({ role, parts: parts.map(withDecodedArguments) }));
-  const instructions = side === "input" ? partsOf(body["system"] ?? body["instructions"]) : [];
-  return instructions.length === 0 ? messages : [{ role: "system", parts: instructions }, ...messages];
+/** LangSmith and OpenLLMetry wrap a result. */
+export function resultIn(value: unknown, attributes: JsonObject): unknown {
+  const { output, outputs, kwargs, ...rest } = asObject(value);
+  const mayWrap = kwargs !== undefined || "langsmith.span.kind" in attributes;
+  return mayWrap && Object.keys(rest).length === 0 ? (output ?? outputs ?? value) : value;
 }
 
-/** LangChain has a list for each prompt of a batch, and takes a pair of role and text as a message. */
-function itemsOf(item: unknown): readonly unknown[] {
-  if (!Array.isArray(item)) return [item];
-  const [role, content] = asList(item);
-  return typeof role === "string" ? [{ role, content }] : asList(item);
+/** Removes the message that LangChain, ADK, LlamaIndex and MCP put around a tool's result. */
+export function toolResultIn(output: unknown): { value: unknown; isError: boolean } {
+  const outer = asObject(output);
+  const message = asObject(outer["data"] ?? outer["kwargs"] ?? outer);
+  if (message["tool_call_id"] !== undefined && "content" in message)
+    return { value: withoutTextBlocks(decoded(message["content"])), isError: message["status"] === "error" };
+  if ("raw_output" in outer && "tool_name" in outer)
+    return { value: outer["raw_output"], isError: outer["is_error"] === true };
+  if ("id" in outer && "name" in outer && "response" in outer)
+    return { value: outer["response"], isError: false };
+  return { value: withoutTextBlocks(output), isError: outer["isError"] === true };
 }
 
-function withoutGeneration(item: unknown): unknown {
-  const { type, message, text } = asObject(item);
-  return message ?? (type === "Generation" || type === "GenerationChunk" ? text : item);
+/** Returns no messages for a program's state, or for an object that was printed. */
+export function spokenIn(value: unknown, direction: Direction, depth = 0): readonly Message[] {
+  const role = direction === "input" ? "user" : "assistant";
+  if (typeof value === "string") return isPlainText(value) ? listOf(value, role).messages : [];
+  if (isMessage(itemsIn(value)[0])) return listOf(value, role).messages;
+  if (!isJsonObject(value) || depth === spokenDepthMax) return [];
+  const named = { ...objectAt(value, "kwargs"), ...value };
+  for (const name of spokenMembers[direction]) {
+    const messages = name in named ? spokenIn(named[name], direction, depth + 1) : [];
+    if (messages.length > 0) return messages;
+  }
+  // Among several texts without names, nothing tells the question from an id.
+  const positional = asList(value["args"]).map((item) => spokenIn(item, direction, depth + 1));
+  const [only = [], ...others] = positional.filter(({ length }) => length > 0);
+  return others.length === 0 ? only : [];
 }
 
-/** A model writes arguments as a string, and the span of the tool has them as an object. */
-function withDecodedArguments(part: Part): Part {
-  return part.kind === "call" ? { ...part, arguments: jsonOf(decoded(parseJson(part.arguments))) } : part;
-}
-
-/** Langfuse appends the tools that a model may call to its messages. */
-function isToolDefinition(item: unknown): boolean {
-  const { role, content, ...rest } = asObject(item);
-  return role === "tool" && Object.keys(rest).length === 0 && isJsonObject(content);
+function isPlainText(text: string): boolean {
+  return text.trim() !== "" && !isPrintedObject(text) && !isRedaction(text) && !isCutJson(text);
 }

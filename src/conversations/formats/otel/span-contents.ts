@@ -1,25 +1,40 @@
 /**
- * Finds the input, output and errors of a span in the attributes of each instrumentation.
+ * The input, the output and the errors of a span, whichever instrumentation wrote it.
  *
  * @module
  */
 
-import { asObject, isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import {
+  asList,
+  asObject,
+  firstText,
+  isJsonObject,
+  type JsonObject,
+  scalarText,
+} from "../../../core/json-values.ts";
+import { type Caveat, distinctCaveats } from "../../caveat.ts";
+import type { Message } from "../../message.ts";
+import { parseJson } from "../values.ts";
+import { decoded, factList, factValue } from "./attributes.ts";
+import { isCutJson } from "./cut-json.ts";
+import { listOf, type MessageList, noMessages, withInstructions } from "./message-lists.ts";
+import { listedMessagesOf, modelMessagesOf } from "./recorded-messages.ts";
+import { argumentsIn, resultIn, spokenIn, toolResultIn } from "./run-contents.ts";
+import { cutValue, droppedAttributes, droppedEvents, redactedValue, unknownDialect } from "./span-caveats.ts";
+import { type Direction, eventOf, eventsOf, messageEventsOf, type SpanEvent } from "./span-events.ts";
+import { spanKindOf } from "./span-kind.ts";
+import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
+import { tokensOfSpan } from "./span-usage.ts";
+import { asksForApproval, isRedaction, isRefusal } from "./stock-texts.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
-import type { Caveat } from "../../caveat.ts";
-import { jsonOf, type Message, type Part } from "../../message.ts";
-import { runMessages, runValue } from "./run-contents.ts";
-import { callOf, decoded, messageOf, messagesOf, partsOf } from "./span-messages.ts";
+import { isUnknownModelCall } from "./unknown-dialect.ts";
 
 /** Messages if the span has any; otherwise a plain value, or neither. */
 export interface Side {
   readonly messages: readonly Message[];
   readonly value: unknown;
-}
-
-export interface Failure {
-  readonly message: string;
-  readonly stack: string;
+  /** The sender has cut the list, so its last message may not be the newest. */
+  readonly isCut?: boolean;
 }
 
 export interface SpanContents {
@@ -38,173 +53,142 @@ export interface SpanContents {
   readonly caveats: readonly Caveat[];
 }
 
-/** An event of a span, or a log record. */
-interface SpanEvent {
-  readonly name: string;
-  readonly attributes: JsonObject;
-  readonly body: unknown;
+interface ReadSide extends MessageList {
+  readonly value?: unknown;
 }
 
-const inputNames = [
-  "gen_ai.tool.call.arguments",
-  "ai.toolCall.args",
-  "ai.toolCall.input",
-  "tool_arguments",
-  "input.value",
-  "traceloop.entity.input",
-  "gcp.vertex.agent.tool_call_args",
-  "ai.values",
-  "ai.value",
-];
-const outputNames = [
-  "gen_ai.tool.call.result",
-  "ai.toolCall.result",
-  "ai.toolCall.output",
-  "tool_response",
-  "output.value",
-  "traceloop.entity.output",
-  "gcp.vertex.agent.tool_response",
-  "final_result",
-];
-const flattenedDepthMax = 12;
+type SideReader = (span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction) => ReadSide;
+
+/** By kind. All other spans are read as runs. */
+const sideReaders: Readonly<Record<string, SideReader>> = {
+  llm: modelMessagesOf,
+  tool: toolSideOf,
+  embedding: plainSideOf,
+  retriever: searchSideOf,
+  reranker: searchSideOf,
+};
 
 /** `logs` are the log records of the span, in which some instrumentations put its messages. */
 export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord[]): SpanContents {
-  const { record, attributes } = span;
-  const events = [...[record["events"]].flat().filter(isJsonObject), ...logs.map((log) => log.record)].map(
-    eventOf,
-  );
-  const sources = [attributes, ...events.map((event) => event.attributes)];
-  const side = (
-    read: (from: JsonObject) => Message[],
-    eventName: RegExp,
-    names: readonly string[],
-  ): Side => ({
-    messages: sources.map(read).find(({ length }) => length > 0) ?? eventMessages(events, eventName),
-    value: decoded(names.map((name) => attributes[name]).find((value) => value !== undefined)),
-  });
-  const ofRun = (name: "input" | "output"): Side | undefined => {
-    // LangSmith gives an empty output to a run that an exception has ended.
-    const isEmpty = name === "output" && attributes["gen_ai.completion"] === "{}";
-    if (isEmpty && events.some((one) => one.name === "exception")) return { messages: [], value: undefined };
-    const value = runValue(attributes, name);
-    return value === undefined ? undefined : { messages: runMessages(attributes, name), value };
-  };
+  const { attributes } = span;
+  const events = [...eventsOf(span), ...logs.map(({ record }) => eventOf(record))];
+  const isUnknown = isUnknownModelCall(span);
+  const kind = isUnknown ? "llm" : spanKindOf(span);
+  const read = sideReaders[kind] ?? runSideOf;
+  const input: ReadSide = withInstructions(read(span, events, "input"), instructionsOf([span, ...events]));
+  const output = read(span, events, "output");
+  const caveats = [
+    input.caveat,
+    output.caveat,
+    isUnknown ? unknownDialect : undefined,
+    kind === "llm" ? limitCaveatOf(span) : undefined,
+    [input, output].some(lacksContents) && [span, ...events].some(hasRedaction) ? redactedValue : undefined,
+  ];
   return {
-    input: ofRun("input") ?? side(inputMessages, /^gen_ai\.(\w+)\.message$/, inputNames),
-    output: ofRun("output") ?? side(outputMessages, /^gen_ai\.choice$/, outputNames),
-    otherChoices: [],
-    documents: unflattened(attributes, "retrieval.documents") ?? [],
-    toolState: undefined,
-    caveats: [],
+    input: sideOf(input),
+    output: sideOf(output),
+    otherChoices: output.otherChoices ?? [],
+    documents: read === searchSideOf ? documentsOf(attributes, output.value) : [],
+    toolState: kind === "tool" ? toolStateOf(span, output.value) : undefined,
     failures: failuresOf(span, events),
     errorType: scalarText(attributes["error.type"]),
-    history: messagesOf(attributes["pydantic_ai.all_messages"], "user"),
+    history: listOf(factValue(attributes, "history"), "user").messages,
+    caveats: distinctCaveats(caveats.filter((caveat) => caveat !== undefined)),
   };
 }
 
-export function eventOf(event: JsonObject): SpanEvent {
-  const attributes = objectAt(event, "attributes");
-  const name = scalarText(event["name"] ?? event["eventName"] ?? attributes["event.name"]) ?? "";
-  return { name, attributes, body: event["body"] };
+function sideOf({ messages, value, caveat }: ReadSide): Side {
+  return { messages, value, isCut: caveat?.kind === "cut" };
 }
 
-function inputMessages(attributes: JsonObject): Message[] {
-  const prompt = decoded(attributes["ai.prompt"]);
-  const call = isJsonObject(prompt) ? prompt : {};
-  const request = asObject(decoded(attributes["gcp.vertex.agent.llm_request"]));
-  const instructions = partsOf(
-    decoded(attributes["gen_ai.system_instructions"]) ??
-      call["system"] ??
-      objectAt(request, "config")["system_instruction"],
-  );
-  const messages = messagesOf(
-    attributes["gen_ai.input.messages"] ??
-      attributes["ai.prompt.messages"] ??
-      call["messages"] ??
-      call["prompt"] ??
-      unflattened(attributes, "llm.input_messages") ??
-      unflattened(attributes, "gen_ai.prompt") ??
-      attributes["gen_ai.prompt"] ??
-      request["contents"] ??
-      (isJsonObject(prompt) ? undefined : prompt),
-    "user",
-  );
-  const isRepeated = messages[0]?.role === "system";
-  return instructions.length === 0 || isRepeated
-    ? messages
-    : [{ role: "system", parts: instructions }, ...messages];
+function plainSideOf(
+  { attributes }: TelemetryRecord,
+  events: readonly SpanEvent[],
+  direction: Direction,
+): ReadSide {
+  const value = factValue(attributes, direction);
+  // LangSmith gives an empty output to a run that an exception has ended.
+  const isUnfinished =
+    direction === "output" && attributes["gen_ai.completion"] === "{}" && events.some(isException);
+  if (isUnfinished || isRedaction(value)) return noMessages;
+  return { messages: [], value: direction === "input" ? argumentsIn(value) : resultIn(value, attributes) };
 }
 
-function outputMessages(attributes: JsonObject): Message[] {
-  const listed =
-    attributes["gen_ai.output.messages"] ??
-    unflattened(attributes, "llm.output_messages") ??
-    unflattened(attributes, "gen_ai.completion") ??
-    attributes["gen_ai.completion"] ??
-    asObject(decoded(attributes["gcp.vertex.agent.llm_response"]))["content"];
-  if (listed !== undefined) return messagesOf(listed, "assistant");
-  const reasoning = scalarText(attributes["ai.response.reasoning"]);
-  const object = attributes["ai.response.object"];
-  const parts: Part[] = [
-    ...(reasoning ? [{ kind: "reasoning", text: reasoning } as const] : []),
-    ...[decoded(attributes["ai.response.toolCalls"])].flat().filter(isJsonObject).map(callOf),
-    ...partsOf(attributes["ai.response.text"]),
-    ...(object === undefined
-      ? []
-      : [{ kind: "data", label: "object", value: jsonOf(decoded(object)) } as const]),
-  ];
-  return parts.length === 0 ? [] : [{ role: "assistant", parts }];
+function runSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {
+  // OpenInference lists only the first message of a graph's state, so the value comes first.
+  const { value } = plainSideOf(span, events, direction);
+  const messages = spokenIn(value, direction);
+  if (messages.length > 0) return { messages };
+  return { ...listedMessagesOf(span.attributes, events, direction), value };
 }
 
-/** Earlier GenAI conventions have one event for each message. The first group of `name` is the role. */
-function eventMessages(events: readonly SpanEvent[], name: RegExp): Message[] {
-  return events.flatMap((event) => {
-    const found = name.exec(event.name);
-    const role = found?.[1] ?? "assistant";
-    // Without a body, the attributes are the message, or nothing was recorded.
-    const body = decoded(event.body ?? event.attributes["gen_ai.event.content"]) ?? {
-      role,
-      ...event.attributes,
-    };
-    return found && asObject(body)["content"] !== "<elided>" ? messageOf(body, role) : [];
+function searchSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {
+  const { value } = plainSideOf(span, events, direction);
+  const query = direction === "input" ? spokenIn(value, direction)[0]?.parts[0] : undefined;
+  return { messages: [], value: query?.kind === "text" ? query.text : value };
+}
+
+function toolSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {
+  const { value = toolValueInMessages(span, events, direction) } = plainSideOf(span, events, direction);
+  if (isCutJson(value)) return { messages: [], value, caveat: cutValue };
+  if (direction === "output") return { messages: [], value: toolResultIn(value).value };
+  const { input, ...rest } = asObject(value);
+  const isWrapped =
+    "langsmith.span.kind" in span.attributes && isJsonObject(input) && Object.keys(rest).length === 0;
+  return { messages: [], value: isWrapped ? input : value };
+}
+
+/** Strands records a tool's arguments and its result as messages. */
+function toolValueInMessages(
+  { attributes }: TelemetryRecord,
+  events: readonly SpanEvent[],
+  direction: Direction,
+): unknown {
+  const { content, message } = asObject(messageEventsOf(events, direction)[0]?.body);
+  if ((content ?? message) !== undefined) return decoded(content ?? message);
+  const part = listedMessagesOf(attributes, events, direction).messages[0]?.parts[0];
+  if (part?.kind === "call") return parseJson(part.arguments);
+  if (part?.kind === "result") return parseJson(part.value);
+  return part?.kind === "text" ? part.text : undefined;
+}
+
+function toolStateOf(span: TelemetryRecord, result: unknown): SpanContents["toolState"] {
+  if (isWaiting(span) || asksForApproval(result)) return "waiting";
+  return isRefusal(result) ? "rejected" : undefined;
+}
+
+function documentsOf(attributes: JsonObject, output: unknown): unknown[] {
+  const listed = factList(attributes, "documents") ?? asObject(output)["documents"] ?? output ?? [];
+  return [listed].flat().map((item) => {
+    const { document, kwargs } = asObject(item);
+    return [document, kwargs].find(isJsonObject) ?? item;
   });
 }
 
-/** Returns the list that is spread over attributes such as `PREFIX.0.message.role`; undefined if there is none. */
-function unflattened(attributes: JsonObject, prefix: string): unknown[] | undefined {
-  const leaves = Object.entries(attributes)
-    .filter(([name]) => name.startsWith(`${prefix}.`) && /^\d/.test(name.slice(prefix.length + 1)))
-    .map(([name, value]): Leaf => [name.slice(prefix.length + 1).split(".", flattenedDepthMax), value]);
-  return leaves.length === 0 ? undefined : [nested(leaves)].flat();
+function instructionsOf(holders: readonly { readonly attributes: JsonObject }[]): unknown {
+  return holders.map(({ attributes }) => factValue(attributes, "instructions")).find(Boolean);
 }
 
-type Leaf = readonly [path: readonly string[], value: unknown];
-
-function nested(leaves: readonly Leaf[]): unknown {
-  const whole = leaves.find(([path]) => path.length === 0);
-  if (whole !== undefined) return whole[1];
-  const members = Array.from(
-    Map.groupBy(leaves, ([path]) => path[0] ?? ""),
-    ([name, inner]) => [name, nested(inner.map(([path, value]) => [path.slice(1), value]))] as const,
-  );
-  if (!members.every(([name]) => /^\d+$/.test(name))) return Object.fromEntries(members);
-  return members.toSorted(([one], [other]) => Number(one) - Number(other)).map(([, value]) => value);
+/** Returns the limit of the SDK that a model's span has met, where its messages do not show it. */
+function limitCaveatOf(span: TelemetryRecord): Caveat | undefined {
+  const { record, attributes } = span;
+  if (Number(record["droppedAttributesCount"]) > 0 && tokensOfSpan(span) === undefined)
+    return droppedAttributes;
+  if (Number(record["droppedEventsCount"]) > 0) return droppedEvents;
+  // A body that was cut tells the limit, and a message of the same length has met it too.
+  const limit = [attributes["input.value"], attributes["output.value"]]
+    .map((body) => firstText(body) ?? "")
+    .find((body) => !/[\]}]/.test(body.slice(-1)) && isCutJson(body))?.length;
+  if (limit === undefined) return undefined;
+  const isCut = ([name, value]: [string, unknown]): boolean =>
+    name.includes("_messages.") && firstText(value)?.length === limit;
+  return Object.entries(attributes).some(isCut) ? cutValue : undefined;
 }
 
-function failuresOf({ record, attributes: own }: TelemetryRecord, events: readonly SpanEvent[]): Failure[] {
-  const thrown = events
-    .filter(({ name }) => name === "exception")
-    .map(({ attributes }) => {
-      const text = (name: string): string => scalarText(attributes[`exception.${name}`]) ?? "";
-      return {
-        message: [text("type"), text("message")].filter(Boolean).join(": "),
-        stack: text("stacktrace"),
-      };
-    });
-  const told =
-    own["langfuse.observation.level"] === "ERROR" ? own["langfuse.observation.status_message"] : undefined;
-  const message = scalarText(objectAt(record, "status")["message"] ?? told) ?? "";
-  const isTold = message === "" || thrown.some((failure) => failure.message.includes(message));
-  return isTold ? thrown : [{ message, stack: "" }, ...thrown];
+function lacksContents({ messages, value }: ReadSide): boolean {
+  return value === undefined && asList(messages.at(-1)?.parts).length === 0;
+}
+
+function hasRedaction({ attributes }: { readonly attributes: JsonObject }): boolean {
+  return Object.values(attributes).some(isRedaction);
 }

@@ -1,83 +1,193 @@
 /**
- * Reads the messages of OpenTelemetry's GenAI conventions, OpenInference and OpenLLMetry. Content blocks in the form of a provider or
- * of the AI SDK are read as in conversations.
+ * Reads one message of a span: in the form of the GenAI conventions, OpenInference or OpenLLMetry, or as a provider or framework has it.
  *
  * @module
  */
 
-import { encodeUtf8 } from "../../../core/utf8.ts";
 import {
   asList,
   asObject,
   firstText,
   isJsonObject,
   type JsonObject,
+  objectAt,
   scalarText,
 } from "../../../core/json-values.ts";
-import { jsonOf, type Message, type Part } from "../../message.ts";
-import { roles } from "../message-of.ts";
+import { jsonOf, type Message, type Part, type ToolCall } from "../../message.ts";
+import * as stored from "../message-of.ts";
 import * as provider from "../parts.ts";
 import { parseJson } from "../values.ts";
+import { decoded } from "./attributes.ts";
+import { isRedaction, isRefusal, isSummary } from "./stock-texts.ts";
 
-/** Returns the value of a string that is JSON; any other value as it is. */
-export function decoded(value: unknown): unknown {
-  if (typeof value !== "string" || !/^\s*["[{]/.test(value)) return value;
-  return parseJson(encodeUtf8(value.toWellFormed())) ?? value;
-}
+/** The only member of a block of Bedrock. */
+const bedrockMember =
+  /^(?:text|toolUse|toolResult|reasoningContent|guardContent|citationsContent|cachePoint|image|document|video)$/;
+/** The JSON of a longer result is not parsed again to look for a refusal. */
+const refusalBytesMax = 1024;
 
-/** `role` is for messages that name none. A value that is no list of messages, such as JSON that was cut off, is one message. */
-export function messagesOf(value: unknown, role: string): Message[] {
-  if (value === undefined || value === null) return [];
-  return [decoded(value)].flat().map((item) => messageOf(item, role));
-}
-
+/** `defaultRole` is for a message that names none. */
 export function messageOf(value: unknown, defaultRole: string): Message {
-  if (!isJsonObject(value)) return { role: defaultRole, parts: partsOf(value) };
-  const message = asObject(value["message"] ?? value);
-  const named = firstText(message["role"]) ?? defaultRole;
-  const role = roles.get(named) ?? named;
-  const content = message["parts"] ?? message["contents"] ?? message["content"];
-  const callId = firstText(message["tool_call_id"], role === "tool" && message["id"]);
-  const hasResults = asList(content).some((block) => asObject(block)["type"] === "tool-result");
-  if ((callId !== undefined || role === "tool") && message["parts"] === undefined && !hasResults)
-    return { role, parts: resultOf(callId, message["name"], content) };
-  const calls = [decoded(message["tool_calls"]) ?? message["function_call"] ?? []].flat();
-  if (content === undefined && calls.length === 0 && message["role"] === undefined)
-    return { role, parts: partsOf(value) };
-  return { role, parts: [...partsOf(blocksIn(content)), ...calls.filter(isJsonObject).map(callOf)] };
+  const { role, parts } = isJsonObject(value)
+    ? (frameworkMessageOf(value) ?? conventionalMessageOf(value, defaultRole))
+    : { role: defaultRole, parts: partsOf(value) };
+  const shown = parts.filter((part) => part.kind !== "text" || !isRedaction(part.text)).map(withRefusal);
+  return { role: speakerOf(role, shown), parts: shown };
 }
 
-function resultOf(id: unknown, name: unknown, value: unknown): Part[] {
-  return value === undefined
-    ? []
-    : provider.resultParts(firstText(id) ?? "", firstText(name), decoded(value), false);
-}
-
-/** OpenLLMetry writes a list of content blocks as a string of JSON. */
-function blocksIn(content: unknown): unknown {
-  const list = decoded(content);
-  const isBlock = (item: unknown): boolean => typeof asObject(item)["type"] === "string";
-  return Array.isArray(list) && list.length > 0 && list.every(isBlock) ? list : content;
+/** Tells whether a value names its speaker and has contents. */
+export function isMessage(value: unknown): boolean {
+  if (!isJsonObject(value)) return false;
+  const { role, content, parts, contents, blocks, text, tool_calls, additional_kwargs } = fieldsOf(value);
+  if (typeof role !== "string") return stored.messageOf(value) !== undefined;
+  return [content, parts, contents, blocks, text, tool_calls, additional_kwargs].some(
+    (each) => each !== undefined,
+  );
 }
 
 export function partsOf(content: unknown): Part[] {
-  return [content ?? []].flat().flatMap((item: unknown): Part[] => {
-    if (!isJsonObject(item)) return provider.partsOf([scalarText(item) ?? item]);
-    const block = asObject(item["message_content"] ?? item);
-    const { type, content: inner, id, name, response, result, uri, image } = block;
-    if (typeof inner === "string" && (type === "text" || type === "reasoning" || type === "thinking"))
-      return provider.prose(type === "text" ? type : "reasoning", inner);
-    if (type === "tool_call") return [callOf(block)];
-    if (type === "tool_call_response") return resultOf(id, name, response ?? result);
-    if (type === "blob" || type === "uri") return [provider.fileOf({ ...block, data: inner, url: uri })];
-    // OpenInference nests the address of an image twice.
-    return provider.partsOf({ ...block, image: asObject(image)["image"] ?? image });
-  });
+  if (typeof content === "string") return provider.prose("text", content);
+  return [content ?? []]
+    .flat()
+    .flatMap((item: unknown) =>
+      isJsonObject(item) ? partsOfBlock(item) : provider.partsOf([scalarText(item) ?? item]),
+    );
 }
 
-export function callOf(outer: JsonObject): Part {
+export function callOf(outer: JsonObject): ToolCall {
   const call = asObject(outer["tool_call"] ?? outer);
-  const called = asObject(call["function"] ?? call);
-  const given = called["arguments"] ?? called["input"] ?? called["args"] ?? {};
-  return { ...provider.callOf(call), arguments: jsonOf(decoded(given)) };
+  const { name, toolName, input, args, server_tool_call, ...rest } = asObject(call["function"] ?? call);
+  const given = rest["arguments"] ?? input ?? args ?? server_tool_call ?? rest["tool.args"] ?? {};
+  return {
+    kind: "call",
+    id: firstText(call["call_id"], call["toolCallId"], call["tool_call_id"], call["id"]) ?? "",
+    name: firstText(name, toolName, rest["tool.name"], call["name"], call["type"]) ?? "",
+    arguments: jsonOf(decoded(given)),
+  };
+}
+
+/** Returns the text of a tool's result that consists of blocks of text; any other result as it is. */
+export function withoutTextBlocks(result: unknown): unknown {
+  const texts = asList(result).map((block) => {
+    const { text, type = "text", ...rest } = asObject(block);
+    return type === "text" && Object.keys(rest).length === 0 ? text : undefined;
+  });
+  return texts.length > 0 && texts.every((text) => typeof text === "string") ? texts.join("\n") : result;
+}
+
+/** OpenInference, a choice of OpenAI and a candidate of Gemini each wrap the fields of a message. */
+function fieldsOf(outer: JsonObject): JsonObject {
+  const inner = outer["message"] ?? outer["prompt"] ?? outer["completion"];
+  if (isJsonObject(inner)) return inner;
+  const content = objectAt(outer, "content");
+  return "parts" in content && !("role" in outer) ? content : outer;
+}
+
+/** LangChain's messages and the items of OpenAI's Responses API have a type in place of a role. */
+function frameworkMessageOf(outer: JsonObject): Message | undefined {
+  const fields = fieldsOf(outer);
+  const message = "role" in fields ? undefined : stored.messageOf(fields);
+  return message && { role: message.role, parts: message.parts.map(withDecodedArguments) };
+}
+
+function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message {
+  const fields = fieldsOf(outer);
+  const named = firstText(fields["role"])?.toLowerCase() ?? defaultRole;
+  const role = stored.roles.get(named) ?? named;
+  const { parts, contents, content, blocks, text, message, refusal } = fields;
+  const body = parts ?? contents ?? content ?? blocks ?? text ?? message ?? refusal;
+  const said = partsOf(blocksIn(body));
+  const callId = firstText(fields["tool_call_id"], fields["toolCallId"], role === "tool" && fields["id"]);
+  const isResult = (callId !== undefined || role === "tool") && parts === undefined;
+  if (isResult && !said.some(({ kind }) => kind === "result")) {
+    const result =
+      contents === undefined
+        ? body
+        : asList(contents).map((item) => asObject(item)["message_content"] ?? item);
+    return { role, parts: resultOf({ ...fields, id: callId }, result) };
+  }
+  const calls = callsOf(fields);
+  if (body === undefined && calls.length === 0 && fields["role"] === undefined)
+    return { role, parts: "finish_reason" in outer || Object.keys(outer).length === 0 ? [] : partsOf(outer) };
+  // A call may stand both among the contents and in the list of calls.
+  const listed = new Set(calls.map(({ id }) => id));
+  const reasoning = provider.prose("reasoning", fields["reasoning_content"] ?? fields["reasoning"]);
+  const besideBlocks =
+    contents === undefined || said.some(({ kind }) => kind === "text") ? [] : partsOf(content);
+  const unlisted = said.filter((part) => part.kind !== "call" || !listed.has(part.id));
+  return { role, parts: [...reasoning, ...unlisted, ...besideBlocks, ...calls] };
+}
+
+function callsOf(fields: JsonObject): ToolCall[] {
+  const { tool_calls, toolCalls, function_call, function_call_name: name } = fields;
+  if (name !== undefined) return [callOf({ name, arguments: fields["function_call_arguments_json"] })];
+  const listed =
+    tool_calls ?? toolCalls ?? function_call ?? objectAt(fields, "additional_kwargs")["tool_calls"];
+  return listed === undefined ? [] : [decoded(listed)].flat().filter(isJsonObject).map(callOf);
+}
+
+function partsOfBlock(item: JsonObject): Part[] {
+  if (isJsonObject(item["tool_call"])) return [callOf(item)];
+  const block = asObject(item["message_content"] ?? item);
+  const { type, content, image } = block;
+  switch (type) {
+    case "text":
+    case "reasoning":
+    case "thinking":
+      if (typeof content !== "string") return provider.partsOf(block);
+      return provider.prose(type === "text" ? type : "reasoning", content);
+    case "tool_call":
+    case "server_tool_call":
+      return [callOf(block)];
+    case "tool_call_response":
+    case "server_tool_call_response":
+      return resultOf(
+        block,
+        [block["response"], block["result"], block[type]].find((each) => each !== undefined),
+      );
+    case "blob":
+    case "uri":
+      return [provider.fileOf({ ...block, data: content, url: block["uri"] })];
+    default:
+      // OpenInference nests the address of an image twice.
+      return provider.partsOf({ ...block, image: asObject(image)["image"] ?? image });
+  }
+}
+
+function resultOf({ id, name, status, is_error }: JsonObject, value: unknown): Part[] {
+  if (value === undefined || isRedaction(value)) return [];
+  const isError = status === "error" || is_error === true;
+  return provider.resultParts(
+    firstText(id) ?? "",
+    firstText(name),
+    withoutTextBlocks(decoded(value)),
+    isError,
+  );
+}
+
+/** OpenLLMetry and Strands write a list of content blocks as a string of JSON. */
+function blocksIn(content: unknown): unknown {
+  if (typeof content !== "string" || !content.startsWith("[")) return content;
+  const list = asList(decoded(content));
+  const isBlock = (block: JsonObject): boolean =>
+    typeof block["type"] === "string" || bedrockMember.test(Object.keys(block).join());
+  return list.length > 0 && list.map(asObject).every(isBlock) ? list : content;
+}
+
+/** A model writes arguments as a string, and the span of the tool has them as an object. */
+function withDecodedArguments(part: Part): Part {
+  return part.kind === "call" ? { ...part, arguments: jsonOf(decoded(parseJson(part.arguments))) } : part;
+}
+
+function withRefusal(part: Part): Part {
+  if (part.kind !== "result" || part.value.length > refusalBytesMax) return part;
+  return isRefusal(parseJson(part.value)) ? provider.asRejected(part) : part;
+}
+
+/** Providers take the results of tools and a summary of the history in the role of the user. */
+function speakerOf(role: string, parts: readonly Part[]): string {
+  const [first] = parts;
+  if (role !== "assistant" && first?.kind === "text" && isSummary(first.text)) return "summary";
+  const hasOnlyResults = first?.kind === "result" && !parts.some(({ kind }) => kind === "text");
+  return role === "user" && hasOnlyResults ? "tool" : role;
 }

@@ -4,15 +4,18 @@
  * @module
  */
 
-import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
-import { langfuseSum } from "./langfuse-usage.ts";
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
-import { fieldsOfSpan, usageOf } from "./span-fields.ts";
-import { attributeText, nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
 import type { Tokens } from "../../message.ts";
-import { tokensOf } from "../message-of.ts";
-import { runValue } from "./run-contents.ts";
-import { decoded } from "./span-messages.ts";
+import { tokensOf } from "../usage.ts";
+import { factText, factValue } from "./attributes.ts";
+import { resultIn, toolResultIn } from "./run-contents.ts";
+import { toolOf } from "./span-fields.ts";
+import { modelOf, spanKindOf } from "./span-kind.ts";
+import { hasFailed } from "./span-status.ts";
+import { costOfSpan, enclosingKinds, tokensOfSpan } from "./span-usage.ts";
+import { asksForApproval, isRefusal } from "./stock-texts.ts";
+import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
+import { guessOf, isUnknownModelCall } from "./unknown-dialect.ts";
 
 /** Without contents, so a scan can keep those of a whole trace. */
 export interface SpanFacts {
@@ -21,8 +24,10 @@ export interface SpanFacts {
   readonly parentId: string;
   /** Tells instrumentations apart: the name of the scope, and the conventions that the span follows. */
   readonly scope: string;
-  /** As in `span.kind`. */
+  /** As in `span.kind`, or `guardrail` or `evaluator`. */
   readonly kind: string;
+  /** True if the span is in no known dialect, and only looks like a model's call. */
+  readonly isGuessed: boolean;
   readonly startNs: bigint;
   readonly endNs: bigint;
   readonly isError: boolean;
@@ -38,93 +43,71 @@ export interface SpanFacts {
   readonly callId: string | undefined;
 }
 
-const cachedTokenNames = [
-  "gen_ai.usage.cache_read.input_tokens",
-  "gen_ai.usage.cache_read_input_tokens",
-  "gen_ai.usage.details.cache_read_tokens",
-  "llm.token_count.prompt_details.cache_read",
-  "ai.usage.inputTokenDetails.cacheReadTokens",
-  "ai.usage.cachedInputTokens",
-];
-const usageNames = ["langsmith.metadata.usage_metadata", "langfuse.observation.usage_details"];
 const conventionNames = ["openinference.span.kind", "ai.operationId", "gen_ai.operation.name"];
-const costNames = ["gen_ai.usage.cost", "llm.cost.total", "operation.cost", "litellm.cost.total"];
-const responseIdNames = ["gen_ai.response.id", "ai.response.id"];
-const toolCallIdNames = [
-  "gen_ai.tool.call.id",
-  "ai.toolCall.id",
-  "tool.id",
-  "traceloop.association.properties.lc_tool_call_id",
-  "langfuse.observation.metadata.tool_call_id",
-];
-const userNames = [
-  "user.id",
-  "enduser.id",
-  ...propertyPrefixes.flatMap((prefix) => [`${prefix}user_id`, `${prefix}userId`]),
-  "langfuse.user.id",
-  ...metadataPrefixes.map((prefix) => `${prefix}user_id`),
-  "enduser.pseudo.id",
-];
 
 /** `timeNs` stands in for times that the span lacks. */
 export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const { record, attributes } = span;
-  const fields = new Map(fieldsOfSpan(span));
+  const tool = toolOf(span, spanKindOf(span));
   // ADK adds a span for the joined results of parallel calls.
-  const isMerged = fields.get("span.tool") === "(merged tools)";
-  const kind = isMerged ? "other" : (fields.get("span.kind") ?? "");
-  const [input, output] = [fields.get("span.input_tokens"), fields.get("span.output_tokens")];
-  const cached =
-    amountOf(attributes, cachedTokenNames) ??
-    tokensOf(decoded(attributeText(attributes, usageNames)))?.cached ??
-    langfuseSum(attributes, "usage", "cached");
+  const kind = tool === "(merged tools)" ? "other" : spanKindOf(span);
+  const tokens = tokensOfSpan(span);
   const endNs = nanosecondsOf(record["endTimeUnixNano"]);
   const startNs = nanosecondsOf(record["startTimeUnixNano"]) ?? endNs ?? timeNs;
-  return {
+  const facts: SpanFacts = {
     traceId: firstText(record["traceId"]) ?? "",
     id: firstText(record["spanId"]) ?? "",
     parentId: firstText(record["parentSpanId"]) ?? "",
     scope: `${firstText(objectAt(record, "scope")["name"])} ${conventionNames.find((name) => name in attributes)}`,
     kind,
+    isGuessed: false,
     startNs,
     endNs: endNs ?? startNs,
-    isError: fields.get("span.status") === "error",
-    tool: fields.get("span.tool"),
-    model: fields.get("span.model"),
-    tokens:
-      (input ?? output) === undefined
-        ? undefined
-        : { input: Number(input ?? 0), output: Number(output ?? 0), cached },
-    ownUsage: kind === "agent" || kind === "chain" ? usageOf(attributes) : undefined,
-    agentName: attributeText(attributes, ["gen_ai.agent.name", "agent.name"]),
-    cost: amountOf(attributes, costNames) ?? langfuseCost(attributes),
+    isError: kind === "tool" ? hasToolFailed(span) : hasFailed(span),
+    tool,
+    model: modelOf(attributes),
+    tokens: enclosingKinds.has(kind) ? undefined : tokens,
+    ownUsage: kind === "agent" || kind === "chain" ? tokens : undefined,
+    cost: costOfSpan(span),
+    agentName: factText(attributes, "agent"),
     callId: callIdOf(kind, attributes),
   };
+  return isUnknownModelCall(span) ? asGuessedCall(facts, attributes) : facts;
 }
 
 export function userOf({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
-  return attributeText(attributes, userNames) ?? attributeText(resourceAttributes, userNames);
+  const userIn = (holder: JsonObject): string | undefined =>
+    factText(holder, "user") ?? factText(holder, "pseudonym");
+  return userIn(attributes) ?? userIn(resourceAttributes);
+}
+
+function asGuessedCall(facts: SpanFacts, attributes: JsonObject): SpanFacts {
+  const { model = "", inputTokens = "", outputTokens = "" } = guessOf(attributes);
+  const usage = {
+    inputTokens: Number(attributes[inputTokens]),
+    outputTokens: Number(attributes[outputTokens]),
+  };
+  const tokens = facts.tokens ?? tokensOf(usage);
+  return { ...facts, kind: "llm", isGuessed: true, model: firstText(attributes[model]), tokens };
+}
+
+/** A framework may catch an error and mark only the result, or report a refusal as an error. */
+function hasToolFailed(span: TelemetryRecord): boolean {
+  const { value, isError } = toolResultIn(outputOf(span.attributes));
+  return (isError || hasFailed(span)) && !isRefusal(value) && !asksForApproval(value);
 }
 
 /** OpenInference and LangSmith have these ids only within the output. */
 function callIdOf(kind: string, attributes: JsonObject): string | undefined {
   if (kind !== "tool" && kind !== "llm") return undefined;
-  const named = attributeText(attributes, kind === "tool" ? toolCallIdNames : responseIdNames);
+  const named = factText(attributes, kind === "tool" ? "toolCallId" : "responseId");
   if (named !== undefined) return named;
-  const output = asObject(decoded(attributes["output.value"]) ?? runValue(attributes, "output"));
+  const output = asObject(outputOf(attributes));
   return kind === "tool"
-    ? firstText(objectAt(output, "data")["tool_call_id"])
+    ? firstText(asObject(output["data"] ?? output["kwargs"] ?? output)["tool_call_id"])
     : firstText(output["id"], objectAt(output, "llm_output")["id"]);
 }
 
-function langfuseCost(attributes: JsonObject): number | undefined {
-  const [total, input, output] = (["total", "input", "output"] as const).map((part) =>
-    langfuseSum(attributes, "cost", part),
-  );
-  return total ?? (input === undefined ? output : input + (output ?? 0));
-}
-
-function amountOf(attributes: JsonObject, names: readonly string[]): number | undefined {
-  const amount = Number(attributeText(attributes, names));
-  return amount >= 0 && amount < 1e15 ? amount : undefined;
+function outputOf(attributes: JsonObject): unknown {
+  return resultIn(factValue(attributes, "output"), attributes);
 }

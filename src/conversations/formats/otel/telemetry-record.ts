@@ -31,7 +31,12 @@ export function recordIn(record: unknown): TelemetryRecord | undefined {
 
 /** Returns the first of the attributes that is not empty. */
 export function attributeText(attributes: JsonObject, names: readonly string[]): string | undefined {
-  return names.map((name) => scalarText(attributeValue(attributes, name) ?? undefined)).find(Boolean);
+  for (const name of names) {
+    if (attributes[name] === undefined) continue;
+    const text = scalarText(attributeValue(attributes, name) ?? undefined);
+    if (text) return text;
+  }
+  return undefined;
 }
 
 export function nanosecondsOf(value: unknown): bigint | undefined {

@@ -10,7 +10,8 @@ import type { Source } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { parseJson } from "../values.ts";
 import { contentsOfLog } from "./log-contents.ts";
-import { contentsOf, eventOf, type SpanContents } from "./span-contents.ts";
+import { contentsOf, type SpanContents } from "./span-contents.ts";
+import { eventOf } from "./span-events.ts";
 import { factsOf, type SpanFacts, userOf } from "./span.ts";
 import { recordIn } from "./telemetry-record.ts";
 

@@ -7,17 +7,17 @@
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { unquoted } from "../../../core/payload.ts";
-import { spanKindOf } from "./span-fields.ts";
+import { spanKindOf } from "./span-kind.ts";
 import { telemetryRecordOf } from "./telemetry-record.ts";
 import type { Content, FrameworkEntry } from "../words.ts";
-import { eventOf } from "./span-contents.ts";
+import { eventOf } from "./span-events.ts";
 
 /** Attributes of instrumentations that describe the call, not its subject. They can be filtered by. */
 const settings = new RegExp(
   [
     String.raw`^gen_ai\.(?:request|response|usage|client|operation|provider|openai|execute_tool|system$|is_streaming|output\.type)`,
     String.raw`^gen_ai\.tool\.(?:definitions|description|type)`,
-    String.raw`^llm\.(?!input_messages|output_messages|prompts|prompt_template|function_call)`,
+    String.raw`^llm\.(?!input_messages|output_messages|choices|prompts|prompt_template|function_call)`,
     String.raw`^ai\.(?:operationId|model|usage|request\.headers|schema|embedding|stream|prompt\.tool|settings\.(?!context\.))`,
     String.raw`^ai\.response\.(?!text|object|toolCalls|reasoning)`,
     String.raw`^(?:openinference\.|openai\.|tool\.(?:parameters|description)|traceloop\.(?:span|workflow|entity\.(?:name|path))|operation\.name|resource\.name)`,
@@ -28,7 +28,7 @@ const settings = new RegExp(
   ].join("|"),
 );
 const ofModels =
-  /^(?:gen_ai|llm|ai|traceloop|input|output|tool|retrieval|reranker|embedding|session|metadata|langsmith|langfuse)(?:\.|$)/;
+  /^(?:gen_ai|llm|ai|mastra|traceloop|input|output|tool|retrieval|reranker|embedding|session|metadata|langsmith|langfuse|genkit)(?:[.:]|$)/;
 const property =
   /^(?:traceloop\.association\.properties|ai\.telemetry\.metadata|ai\.settings\.context|(?:langsmith|langfuse\.\w+)\.metadata)\.(.+)/;
 /** One member of one message, where a list of messages is spread over attributes. */
@@ -42,7 +42,7 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   const messageId = scalarText(record["traceId"]) ?? "";
   const isMessageEvent = eventOf(record).name.startsWith("gen_ai.");
   const events = Array.isArray(record["events"]) ? record["events"].filter(isJsonObject) : [];
-  const kind = spanKindOf(attributes);
+  const kind = spanKindOf(found);
   const contents: Content[] = [
     { value: record["name"], messageId, isUnique: !/^(?:llm|agent|chain)$/.test(kind) },
     { value: objectAt(record, "status")["message"], label: "error", messageId, isUnique: true },

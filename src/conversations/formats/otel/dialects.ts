@@ -1,0 +1,209 @@
+/**
+ * The attributes in which each instrumentation tells the facts of a span. A span may mix dialects, so each fact is looked for in all
+ * of them, in the order of the table. The ids of conversations are in `core/span-conversation.ts`.
+ *
+ * @module
+ */
+
+import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
+
+interface Dialect {
+  readonly kind?: Names;
+  /** Tells the kind if no `kind` does. */
+  readonly operation?: Names;
+  readonly model?: Names;
+  readonly requestedModel?: Names;
+  readonly responseId?: Names;
+  readonly agent?: Names;
+  readonly tool?: Names;
+  readonly toolCallId?: Names;
+  readonly user?: Names;
+  /** Stands in for a missing `user`. */
+  readonly pseudonym?: Names;
+  readonly inputTokens?: Names;
+  readonly outputTokens?: Names;
+  readonly totalTokens?: Names;
+  readonly cachedTokens?: Names;
+  readonly cacheWrittenTokens?: Names;
+  readonly reasoningTokens?: Names;
+  /** An object with all counts of tokens. */
+  readonly usage?: Names;
+  readonly cost?: Names;
+  readonly inputCost?: Names;
+  readonly outputCost?: Names;
+  readonly instructions?: Names;
+  /** Lists: as JSON, or spread over attributes such as `NAME.0.role`. */
+  readonly inputMessages?: Names;
+  readonly outputMessages?: Names;
+  readonly documents?: Names;
+  /** All messages at the end of a run. */
+  readonly history?: Names;
+  /** Any value: a provider's request and response, or the arguments and the result of a function. */
+  readonly input?: Names;
+  readonly output?: Names;
+}
+
+type Names = readonly string[];
+export type Fact = keyof Dialect;
+
+const mastraSpanTypes = [
+  "agent_run",
+  "workflow_run",
+  "workflow_step",
+  "model_generation",
+  "model_step",
+  "model_inference",
+  "tool_call",
+  "mcp_tool_call",
+  "generic",
+];
+
+const dialects: Readonly<Record<string, Dialect>> = {
+  "GenAI conventions, with their earlier and unofficial spellings": {
+    operation: ["gen_ai.operation.name"],
+    model: ["gen_ai.response.model"],
+    requestedModel: ["gen_ai.request.model"],
+    responseId: ["gen_ai.response.id"],
+    agent: ["gen_ai.agent.name"],
+    tool: ["gen_ai.tool.name"],
+    toolCallId: ["gen_ai.tool.call.id"],
+    user: ["user.id", "enduser.id"],
+    pseudonym: ["enduser.pseudo.id"],
+    inputTokens: ["gen_ai.usage.input_tokens", "gen_ai.usage.prompt_tokens"],
+    outputTokens: ["gen_ai.usage.output_tokens", "gen_ai.usage.completion_tokens"],
+    totalTokens: ["gen_ai.usage.total_tokens"],
+    cachedTokens: [
+      "gen_ai.usage.cache_read.input_tokens",
+      "gen_ai.usage.cache_read_input_tokens",
+      "gen_ai.usage.cached_input_tokens",
+    ],
+    cacheWrittenTokens: [
+      "gen_ai.usage.cache_creation.input_tokens",
+      "gen_ai.usage.cache_creation_input_tokens",
+      "gen_ai.usage.cache_write.input_tokens",
+      "gen_ai.usage.cache_write_input_tokens",
+    ],
+    reasoningTokens: ["gen_ai.usage.reasoning.output_tokens", "gen_ai.usage.reasoning_tokens"],
+    cost: ["gen_ai.usage.cost"],
+    instructions: ["gen_ai.system_instructions"],
+    inputMessages: ["gen_ai.input.messages"],
+    outputMessages: ["gen_ai.output.messages"],
+    documents: ["gen_ai.retrieval.documents"],
+    input: ["gen_ai.tool.call.arguments", "gen_ai.retrieval.query.text", "gen_ai.prompt"],
+    output: ["gen_ai.tool.call.result", "gen_ai.completion"],
+  },
+  "Properties that the application names": {
+    user: propertyPrefixes.flatMap((prefix) => [`${prefix}user_id`, `${prefix}userId`]),
+  },
+  "AI SDK": {
+    kind: ["ai.operationId"],
+    model: ["ai.response.model"],
+    requestedModel: ["ai.model.id"],
+    responseId: ["ai.response.id"],
+    tool: ["ai.toolCall.name"],
+    toolCallId: ["ai.toolCall.id"],
+    inputTokens: ["ai.usage.inputTokens", "ai.usage.promptTokens", "ai.usage.tokens"],
+    outputTokens: ["ai.usage.outputTokens", "ai.usage.completionTokens"],
+    totalTokens: ["ai.usage.totalTokens"],
+    cachedTokens: ["ai.usage.inputTokenDetails.cacheReadTokens", "ai.usage.cachedInputTokens"],
+    cacheWrittenTokens: ["ai.usage.inputTokenDetails.cacheWriteTokens"],
+    reasoningTokens: ["ai.usage.outputTokenDetails.reasoningTokens", "ai.usage.reasoningTokens"],
+    inputMessages: ["ai.prompt.messages"],
+    input: ["ai.toolCall.args", "ai.toolCall.input", "ai.prompt", "ai.values", "ai.value"],
+    output: ["ai.toolCall.result", "ai.toolCall.output"],
+  },
+  "Pydantic AI and Logfire": {
+    agent: ["agent_name"],
+    cachedTokens: ["gen_ai.usage.details.cache_read_tokens"],
+    cacheWrittenTokens: ["gen_ai.usage.details.cache_write_tokens"],
+    reasoningTokens: ["gen_ai.usage.details.reasoning_tokens", "gen_ai.usage.details.thoughts_tokens"],
+    cost: ["operation.cost"],
+    history: ["pydantic_ai.all_messages", "all_messages_events"],
+    input: ["tool_arguments", "request_data"],
+    output: ["tool_response", "final_result", "response_data"],
+  },
+  OpenInference: {
+    kind: ["openinference.span.kind"],
+    model: ["llm.model_name", "llm.response.model_name", "embedding.model_name"],
+    requestedModel: ["llm.request.model_name"],
+    agent: ["agent.name", "graph.node.name", "graph.node.id"],
+    tool: ["tool.name"],
+    toolCallId: ["tool.id"],
+    inputTokens: ["llm.token_count.prompt"],
+    outputTokens: ["llm.token_count.completion"],
+    totalTokens: ["llm.token_count.total"],
+    cachedTokens: ["llm.token_count.prompt_details.cache_read"],
+    cacheWrittenTokens: ["llm.token_count.prompt_details.cache_write"],
+    reasoningTokens: ["llm.token_count.completion_details.reasoning"],
+    cost: ["llm.cost.total"],
+    inputCost: ["llm.cost.prompt"],
+    outputCost: ["llm.cost.completion"],
+    inputMessages: ["llm.input_messages", "llm.prompts"],
+    outputMessages: ["llm.output_messages", "llm.choices"],
+    documents: ["retrieval.documents", "reranker.output_documents"],
+    input: ["reranker.query", "input.value"],
+    output: ["output.value"],
+  },
+  OpenLLMetry: {
+    kind: ["traceloop.span.kind"],
+    operation: ["llm.request.type"],
+    tool: ["traceloop.entity.name"],
+    toolCallId: ["traceloop.association.properties.lc_tool_call_id"],
+    totalTokens: ["llm.usage.total_tokens"],
+    reasoningTokens: ["llm.usage.reasoning_tokens"],
+    inputMessages: ["gen_ai.prompt"],
+    outputMessages: ["gen_ai.completion"],
+    input: ["traceloop.entity.input"],
+    output: ["traceloop.entity.output"],
+  },
+  ADK: {
+    reasoningTokens: ["gen_ai.usage.experimental.reasoning_tokens"],
+    input: ["gcp.vertex.agent.tool_call_args", "gcp.vertex.agent.llm_request"],
+    output: ["gcp.vertex.agent.tool_response", "gcp.vertex.agent.llm_response"],
+  },
+  "LangSmith and Langfuse": {
+    kind: ["langsmith.span.kind"],
+    operation: ["langfuse.observation.type"],
+    requestedModel: ["langfuse.observation.model.name"],
+    toolCallId: ["langfuse.observation.metadata.tool_call_id"],
+    user: ["langfuse.user.id", ...metadataPrefixes.map((prefix) => `${prefix}user_id`)],
+    usage: ["langsmith.metadata.usage_metadata", "langfuse.observation.usage_details"],
+    input: ["langfuse.observation.input", "langfuse.trace.input"],
+    output: ["langfuse.observation.output", "langfuse.trace.output"],
+  },
+  LiteLLM: { cost: ["litellm.cost.total"] },
+  Mastra: {
+    user: ["mastra.metadata.userId", "mastra.metadata.resourceId"],
+    input: mastraSpanTypes.map((type) => `mastra.${type}.input`),
+    output: mastraSpanTypes.map((type) => `mastra.${type}.output`),
+  },
+  "Spring AI": {
+    kind: ["spring.ai.kind"],
+    tool: ["spring.ai.tool.definition.name"],
+    toolCallId: ["spring.ai.tool.call.id"],
+    documents: ["db.vector.query.response.documents"],
+    input: ["spring.ai.tool.call.arguments", "db.vector.query.content"],
+    output: ["spring.ai.tool.call.result"],
+  },
+  Genkit: {
+    kind: ["genkit:metadata:subtype", "genkit:type"],
+    tool: ["genkit:name"],
+    input: ["genkit:input"],
+    output: ["genkit:output"],
+  },
+  "any-agent": {
+    inputCost: ["gen_ai.usage.input_cost"],
+    outputCost: ["gen_ai.usage.output_cost"],
+    input: ["gen_ai.tool.args"],
+    output: ["gen_ai.output"],
+  },
+};
+
+const namesByFact = new Map<string, Names>();
+for (const dialect of Object.values(dialects))
+  for (const [fact, names] of Object.entries<Names>({ ...dialect }))
+    namesByFact.set(fact, [...(namesByFact.get(fact) ?? []), ...names]);
+
+export function namesOf(fact: Fact): Names {
+  return namesByFact.get(fact) ?? [];
+}

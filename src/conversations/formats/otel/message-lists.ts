@@ -1,0 +1,146 @@
+/**
+ * Reads the messages of a list, of a model's request and of its response.
+ *
+ * @module
+ */
+
+import { asList, asObject, isJsonObject, objectAt } from "../../../core/json-values.ts";
+import type { Caveat } from "../../caveat.ts";
+import { dataPart, type Message, type Part } from "../../message.ts";
+import { resultParts } from "../parts.ts";
+import { isCutJson, salvaged } from "./cut-json.ts";
+import { cutValue, unknownRequest } from "./span-caveats.ts";
+import { callOf, isMessage, messageOf, partsOf } from "./span-messages.ts";
+import { isPrintedObject } from "./stock-texts.ts";
+
+export interface MessageList {
+  readonly messages: readonly Message[];
+  readonly otherChoices?: readonly Message[];
+  /** Set if the messages may not be all, or are guessed. */
+  readonly caveat?: Caveat | undefined;
+}
+
+export const noMessages: MessageList = { messages: [] };
+
+/** OpenLIT and LlamaIndex print a history as one text, with the role before each message. */
+const printedRole = /(?:^|\n)(system|developer|user|assistant|tool): /;
+
+/** `role` is for messages that name none. */
+export function listOf(value: unknown, role: string): MessageList {
+  if (isCutJson(value)) return cutListOf(value, role);
+  const messages = itemsIn(value).map((item) => messageOf(item, role));
+  const hasCutText = messages.some(({ parts }) => parts.some(isCutBlockList));
+  if (!hasCutText) return { messages: withNamedResults(messages) };
+  return { messages: messages.map(withRawBlocks), caveat: cutValue };
+}
+
+export function requestOf(value: unknown): MessageList {
+  const body = asObject(value);
+  const { messages, contents, input, prompt, prompts, system, instructions, systemInstruction } = body;
+  const listed = messages ?? contents ?? input ?? prompt ?? prompts ?? value;
+  if (isEmpty(listed)) return noMessages;
+  if (typeof listed === "string" && listed.search(printedRole) === 0) return printedHistoryOf(listed);
+  const isReadable = (item: unknown): boolean =>
+    typeof item === "string" ? !isPrintedObject(item) : isMessage(item) || "parts" in asObject(item);
+  if (!itemsIn(listed).some(isReadable))
+    return { messages: [rawMessage("user", "input", value)], caveat: unknownRequest };
+  const configured = objectAt(body, "config")["system_instruction"];
+  return withInstructions(listOf(listed, "user"), system ?? instructions ?? systemInstruction ?? configured);
+}
+
+/** `text` is the attribute that `value` is parsed from. JSON that is no response is the text of the answer. */
+export function responseOf(value: unknown, text: unknown): MessageList {
+  if (isEmpty(value) || value === "None") return noMessages;
+  const choices = choicesIn(value);
+  if (choices.length > 0) return asChoices(listOf(choices, "assistant"));
+  const { messages, output, text: answer } = asObject(value);
+  const listed = messages ?? output ?? value;
+  const items = itemsIn(listed);
+  if (items.length > 0 && items.map(asObject).every((item) => "tool.name" in item || "toolName" in item))
+    return { messages: [{ role: "assistant", parts: items.map(asObject).map(callOf) }] };
+  if (typeof listed === "string" || typeof answer === "string" || items.some(isMessage))
+    return listOf(listed, "assistant");
+  return { messages: [messageOf({ content: text }, "assistant")] };
+}
+
+export function choicesIn(response: unknown): readonly unknown[] {
+  const { choices, candidates, generations } = asObject(response);
+  return asList(choices ?? candidates ?? generations)
+    .flat()
+    .filter(isJsonObject);
+}
+
+export function asChoices(list: MessageList): MessageList {
+  return { ...list, messages: list.messages.slice(0, 1), otherChoices: list.messages.slice(1) };
+}
+
+export function withInstructions(list: MessageList, instructions: unknown): MessageList {
+  if (instructions === undefined || list.messages[0]?.role === "system") return list;
+  const parts = partsOf(asObject(instructions)["parts"] ?? instructions);
+  return parts.length === 0 ? list : { ...list, messages: [{ role: "system", parts }, ...list.messages] };
+}
+
+/** LangChain has a list for each prompt of a batch, and takes a pair of role and text as a message. */
+export function itemsIn(value: unknown): unknown[] {
+  return (Array.isArray(value) ? asList(value) : [value ?? []]).flatMap((item) => {
+    if (!Array.isArray(item)) return isToolDefinition(item) ? [] : item;
+    const [role, content] = asList(item);
+    return typeof role === "string" && item.length === 2 ? { role, content } : asList(item);
+  });
+}
+
+function cutListOf(text: string, role: string): MessageList {
+  const { items, rest } = salvaged(text);
+  const messages = itemsIn(items).map((item) => messageOf(item, role));
+  if (rest === "") return { messages };
+  return { messages: [...messages, rawMessage(role, "cut off", rest)], caveat: cutValue };
+}
+
+/** Only an answer keeps its role: the raw part of an input may be anyone's words. */
+function rawMessage(role: string, label: string, value: unknown): Message {
+  return { role: role === "assistant" ? role : "notice", parts: [dataPart(label, value)] };
+}
+
+function isCutBlockList(part: Part): boolean {
+  return part.kind === "text" && /^\[\{"(?:type|text|tool\w+)":/.test(part.text) && isCutJson(part.text);
+}
+
+function withRawBlocks(message: Message): Message {
+  const cut = message.parts.find(isCutBlockList);
+  return cut?.kind === "text" ? rawMessage(message.role, "cut off", cut.text) : message;
+}
+
+function printedHistoryOf(text: string): MessageList {
+  const pieces = text.split(printedRole);
+  const messages: Message[] = [];
+  for (let at = 1; at < pieces.length; at += 2)
+    messages.push(messageOf({ role: pieces[at], content: pieces[at + 1] }, "user"));
+  return { messages };
+}
+
+/** Langfuse for JavaScript gives a tool's result the name of the tool as its role. */
+function withNamedResults(messages: readonly Message[]): Message[] {
+  const tools = new Map<string, string>();
+  return messages.map((message) => {
+    for (const part of message.parts) if (part.kind === "call") tools.set(part.name.toLowerCase(), part.name);
+    const [first] = message.parts;
+    const name = tools.get(message.role);
+    if (name === undefined || first?.kind !== "text" || /^(?:user|assistant|system)$/.test(message.role))
+      return message;
+    return { role: "tool", parts: resultParts("", name, first.text, false) };
+  });
+}
+
+/** Langfuse appends the tools that a model may call to its messages. */
+function isToolDefinition(item: unknown): boolean {
+  const fields = asObject(item);
+  if (fields["role"] !== "tool" || Object.keys(fields).length !== 2) return false;
+  const content = objectAt(fields, "content");
+  return "function" in content || "name" in content || "type" in content;
+}
+
+function isEmpty(value: unknown): boolean {
+  return (
+    value === undefined || value === null || (typeof value === "object" && Object.keys(value).length === 0)
+  );
+}

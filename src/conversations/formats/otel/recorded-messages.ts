@@ -1,0 +1,123 @@
+/**
+ * Finds the messages of a span among its attributes and events, and takes the fullest form if the sender has cut one.
+ *
+ * @module
+ */
+
+import { asList, asObject, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { dataPart, type Part } from "../../message.ts";
+import { prose } from "../parts.ts";
+import { decoded, decodedAttribute, factList, factName, factValue } from "./attributes.ts";
+import {
+  asChoices,
+  choicesIn,
+  listOf,
+  type MessageList,
+  noMessages,
+  requestOf,
+  responseOf,
+} from "./message-lists.ts";
+import { argumentsIn, resultIn } from "./run-contents.ts";
+import { droppedAttributes, unknownDialect } from "./span-caveats.ts";
+import { type Direction, messageEventsOf, type SpanEvent } from "./span-events.ts";
+import { callOf, partsOf } from "./span-messages.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
+import { guessOf } from "./unknown-dialect.ts";
+
+/** Returns what the instrumentation has recorded as messages. */
+export function listedMessagesOf(
+  attributes: JsonObject,
+  events: readonly SpanEvent[],
+  direction: Direction,
+): MessageList {
+  const own = listIn(attributes, direction);
+  if (own.messages.length > 0 || events.length === 0) return own;
+  const inDetails = joined(events.map((event) => detailsOf(event, direction)));
+  return inDetails.messages.length > 0 ? inDetails : eventMessagesOf(events, direction);
+}
+
+/** Falls back on the provider's request or response, and then on attributes of unknown names. */
+export function modelMessagesOf(
+  span: TelemetryRecord,
+  events: readonly SpanEvent[],
+  direction: Direction,
+): MessageList {
+  const { record, attributes } = span;
+  const listed = listedMessagesOf(attributes, events, direction);
+  const hasDropped = Number(record["droppedAttributesCount"]) > 0;
+  if (listed.messages.length > 0 && !hasDropped) return listed;
+  const name = factName(attributes, direction);
+  const body = bodyAt(attributes, name, direction);
+  if (hasDropped) {
+    const isWhole = body.caveat === undefined && body.messages.length > 0;
+    if (isWhole && (direction === "input" || typeof decodedAttribute(attributes, name) === "object"))
+      return body;
+    const best = listed.messages.length > 0 ? listed : body;
+    return { messages: best.messages.filter(({ parts }) => parts.length > 0), caveat: droppedAttributes };
+  }
+  if (name !== undefined) return body;
+  const guessed = bodyAt(attributes, guessOf(attributes)[direction], direction);
+  return guessed.messages.length > 0 ? { ...guessed, caveat: unknownDialect } : noMessages;
+}
+
+function listIn(attributes: JsonObject, direction: Direction): MessageList {
+  const items = factList(attributes, `${direction}Messages`, direction);
+  if (direction === "input") return items === undefined ? noMessages : listOf(items, "user");
+  if (items === undefined) return aiSdkAnswerOf(attributes);
+  const list = listOf(items, "assistant");
+  return areChoices(asList(items), list, attributes) ? asChoices(list) : list;
+}
+
+/** Several messages may also be the pieces of one answer: its reasoning, its text and its calls. */
+function areChoices(items: readonly unknown[], { messages }: MessageList, attributes: JsonObject): boolean {
+  if (items.length < 2 || messages.some(({ role }) => role !== "assistant")) return false;
+  if (Number(attributes["gen_ai.request.choice.count"]) > 1) return true;
+  if (choicesIn(factValue(attributes, "output")).length > 1) return true;
+  return (
+    items.every((item) => Boolean(asObject(item)["finish_reason"])) &&
+    messages.every(({ parts }) => parts.some(({ kind }) => kind === "text"))
+  );
+}
+
+function bodyAt(attributes: JsonObject, name: string | undefined, direction: Direction): MessageList {
+  if (name === undefined) return noMessages;
+  const value = decodedAttribute(attributes, name);
+  if (direction === "input") return requestOf(argumentsIn(value));
+  return responseOf(resultIn(value, attributes), attributes[name]);
+}
+
+/** An event may have the attributes of a span, also as its body. */
+function detailsOf({ name, attributes, body }: SpanEvent, direction: Direction): MessageList {
+  if (name.startsWith("gen_ai.content."))
+    return bodyAt(attributes, factName(attributes, direction), direction);
+  return listIn(isJsonObject(body) ? { ...body, ...attributes } : attributes, direction);
+}
+
+function eventMessagesOf(events: readonly SpanEvent[], direction: Direction): MessageList {
+  const lists = messageEventsOf(events, direction).map(({ role, body }): MessageList => {
+    const { content, index } = asObject(body);
+    if (content === "<elided>") return noMessages;
+    const list = listOf(body, role);
+    return direction === "output" && Number(index) > 0 ? { messages: [], otherChoices: list.messages } : list;
+  });
+  return joined(lists);
+}
+
+function aiSdkAnswerOf(attributes: JsonObject): MessageList {
+  const object = attributes["ai.response.object"];
+  const parts: Part[] = [
+    ...prose("reasoning", attributes["ai.response.reasoning"]),
+    ...asList(decoded(attributes["ai.response.toolCalls"])).filter(isJsonObject).map(callOf),
+    ...partsOf(attributes["ai.response.text"]),
+    ...(object === undefined ? [] : [dataPart("object", decoded(object))]),
+  ];
+  return parts.length === 0 ? noMessages : { messages: [{ role: "assistant", parts }] };
+}
+
+function joined(lists: readonly MessageList[]): MessageList {
+  return {
+    messages: lists.flatMap(({ messages }) => messages),
+    otherChoices: lists.flatMap(({ otherChoices = [] }) => otherChoices),
+    caveat: lists.find(({ caveat }) => caveat !== undefined)?.caveat,
+  };
+}

@@ -1,0 +1,43 @@
+/**
+ * The reasons why the reading of a span may lack something.
+ *
+ * @module
+ */
+
+import type { Caveat } from "../../caveat.ts";
+
+export const droppedAttributes: Caveat = {
+  kind: "cut",
+  text: "OpenTelemetry's SDK has dropped attributes past its limit, 128 by default, so messages or tokens may be missing: raise OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT in the application",
+  affectsSums: true,
+};
+
+export const droppedEvents: Caveat = {
+  kind: "cut",
+  text: "OpenTelemetry's SDK has dropped events past its limit, 128 by default, so messages may be missing: raise OTEL_SPAN_EVENT_COUNT_LIMIT in the application",
+  affectsSums: false,
+};
+
+export const cutValue: Caveat = {
+  kind: "cut",
+  text: "The sender has cut long values: raise or unset OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT and OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT in the application",
+  affectsSums: false,
+};
+
+export const redactedValue: Caveat = {
+  kind: "missing",
+  text: "The sender has redacted contents: to record them, turn off its masking, such as OPENINFERENCE_HIDE_INPUTS and OPENINFERENCE_HIDE_OUTPUTS",
+  affectsSums: false,
+};
+
+export const unknownRequest: Caveat = {
+  kind: "unknown",
+  text: "A model's input is in an unknown form, and is shown raw: record it as a list of messages with role and content",
+  affectsSums: false,
+};
+
+export const unknownDialect: Caveat = {
+  kind: "unknown",
+  text: "A model's call has attributes of no known instrumentation, so their meaning is guessed: use the names of OpenTelemetry's GenAI conventions, such as gen_ai.input.messages",
+  affectsSums: true,
+};

@@ -1,0 +1,66 @@
+/**
+ * The kind of work that a span describes.
+ *
+ * @module
+ */
+
+import { firstText, type JsonObject } from "../../../core/json-values.ts";
+import { lastResult } from "../../../core/last-result.ts";
+import { factName, factText } from "./attributes.ts";
+import { namesOf } from "./dialects.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
+
+const kindNames = [...namesOf("kind"), ...namesOf("operation")];
+const kindPatterns = Object.entries({
+  llm: /^(?:llm|model|generation|chat|(?:text_)?completion|generate_content|call_llm|ai\.\w+\.do(?:generate|stream))$/,
+  embedding: /^(?:embeddings?|embedder|ai\.\w+\.doembed)$/,
+  tool: /^(?:tool|tool_call|execute_tool|ai\.toolcall)$/,
+  agent: /^(?:agent|invoke_agent|create_agent|chat_client|ai\.(?:generate|stream)(?:text|object))$/,
+  chain:
+    /^(?:chain|prompt|parser|(?:work)?flow|task|invoke_workflow|agent_step|model_generation|ai\.embed(?:many)?|ai\.rerank)$/,
+  retriever: /^(?:retriever|retrieval)$/,
+  reranker: /^(?:reranker|rerank|ai\.\w+\.dorerank)$/,
+  guardrail: /^guardrail$/,
+  evaluator: /^evaluator$/,
+});
+/** LlamaIndex gives the kind of a model's call to every method of a model, also to those that only build a request. */
+const preparation = /\._prepare_\w+$/;
+
+/** Returns a name of `kindPatterns`, or `other`. */
+export const spanKindOf: (span: TelemetryRecord) => string = lastResult((span: TelemetryRecord): string => {
+  const kind = namedKindOf(span.attributes) ?? impliedKindOf(span.attributes);
+  return kind === "llm" && preparation.test(firstText(span.record["name"]) ?? "") ? "chain" : kind;
+});
+
+/** Tells whether a known instrumentation has classified the span, be it as plain work. */
+export function namesKind(attributes: JsonObject): boolean {
+  return kindNames.some((name) => name in attributes);
+}
+
+export function modelOf(attributes: JsonObject): string | undefined {
+  if (attributes["genkit:metadata:subtype"] === "model") return firstText(attributes["genkit:name"]);
+  return factText(attributes, "model") ?? factText(attributes, "requestedModel");
+}
+
+function namedKindOf(attributes: JsonObject): string | undefined {
+  for (const name of kindNames) {
+    const value = attributes[name];
+    if (typeof value !== "string") continue;
+    const word = value.toLowerCase();
+    const known = kindPatterns.find(([, pattern]) => pattern.test(word));
+    if (known !== undefined) return known[0];
+  }
+  return undefined;
+}
+
+/** The conventions allow any name for an operation, and early instrumentations give none. */
+function impliedKindOf(attributes: JsonObject): string {
+  if ("db.vector.query.content" in attributes) return "retriever";
+  if (factName(attributes, "kind") !== undefined) return "other";
+  if (factName(attributes, "history") !== undefined) return "agent";
+  if (modelOf(attributes) === undefined)
+    return "gen_ai.tool.name" in attributes && !("gen_ai.operation.name" in attributes) ? "tool" : "other";
+  const facts = ["inputTokens", "outputTokens", "inputMessages", "outputMessages"] as const;
+  const hasCalled = facts.some((fact) => factName(attributes, fact) !== undefined);
+  return hasCalled || !namesKind(attributes) ? "llm" : "other";
+}

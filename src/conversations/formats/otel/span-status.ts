@@ -1,0 +1,64 @@
+/**
+ * The outcome of a span: a failure, a wait for a person, or neither.
+ *
+ * @module
+ */
+
+import { objectAt, scalarText } from "../../../core/json-values.ts";
+import { eventsOf, type SpanEvent } from "./span-events.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
+
+export interface Failure {
+  readonly message: string;
+  readonly stack: string;
+}
+
+const errorStatusCode = 2;
+/** For senders that leave the span's status unset. */
+const errorMarks = Object.entries({
+  "langfuse.observation.level": "ERROR",
+  "gen_ai.tool.status": "error",
+  "genkit:state": "error",
+});
+const exceptionEvents: ReadonlySet<string> = new Set(["exception", "gen_ai.client.operation.exception"]);
+/** Frameworks throw these to wait for a person, or to hand over to a parent graph. */
+const waitException =
+  /^[\w.]{0,80}\b(?:(?:Graph|Node)Interrupt|ApprovalRequired|CallDeferred|ToolInterruptError)\b/;
+const handOverException = /^[\w.]{0,80}\bParentCommand\b/;
+
+export function hasFailed(span: TelemetryRecord): boolean {
+  const isMarked =
+    objectAt(span.record, "status")["code"] === errorStatusCode ||
+    errorMarks.some(([name, value]) => span.attributes[name] === value);
+  return isMarked && !isWaiting(span) && !endsWith(span, handOverException);
+}
+
+export function isWaiting(span: TelemetryRecord): boolean {
+  return "pydantic_ai.tool.deferral.name" in span.attributes || endsWith(span, waitException);
+}
+
+export function failuresOf(span: TelemetryRecord, events: readonly SpanEvent[]): Failure[] {
+  const thrown = events.filter(isException).map(({ attributes }) => {
+    const text = (name: string): string => scalarText(attributes[`exception.${name}`]) ?? "";
+    return { message: [text("type"), text("message")].filter(Boolean).join(": "), stack: text("stacktrace") };
+  });
+  const message = statusMessageOf(span);
+  const isTold = message === "" || thrown.some((failure) => failure.message.includes(message));
+  return isTold ? thrown : [{ message, stack: "" }, ...thrown];
+}
+
+export function isException({ name }: SpanEvent): boolean {
+  return exceptionEvents.has(name);
+}
+
+function endsWith(span: TelemetryRecord, exception: RegExp): boolean {
+  const thrown = eventsOf(span).findLast(isException)?.attributes ?? {};
+  const texts = [thrown["exception.type"], thrown["exception.message"], statusMessageOf(span)];
+  return texts.some((text) => typeof text === "string" && exception.test(text));
+}
+
+function statusMessageOf({ record, attributes }: TelemetryRecord): string {
+  const isError = attributes["langfuse.observation.level"] === "ERROR";
+  const told = isError ? attributes["langfuse.observation.status_message"] : undefined;
+  return scalarText(objectAt(record, "status")["message"] ?? told) ?? "";
+}

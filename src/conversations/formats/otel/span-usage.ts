@@ -1,0 +1,87 @@
+/**
+ * The tokens and the cost that a span reports.
+ *
+ * @module
+ */
+
+import { asObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import type { Tokens } from "../../message.ts";
+import { tokensOf } from "../usage.ts";
+import { factText, factValue } from "./attributes.ts";
+import { type Fact, namesOf } from "./dialects.ts";
+import { langfuseSum } from "./langfuse-usage.ts";
+import { spanKindOf } from "./span-kind.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
+
+/** As in {@link Tokens}, but a span may lack any of them. */
+export type Usage = Readonly<Record<keyof Tokens | "total", number | undefined>>;
+
+/** The usage on such a span is the sum of its children's. */
+export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
+
+/** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
+export function usageOf(span: TelemetryRecord): Usage {
+  const usage = reportedUsageOf(span);
+  const { input, output, total, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
+  if (input === undefined && output === undefined) return usage;
+  const sum = (input ?? 0) + (output ?? 0);
+  const leftOut = (part: number, whole = 0): number => (part > whole || total === sum + part ? part : 0);
+  const cacheApart = leftOut(cached + cacheWritten, input);
+  const reasoningApart = leftOut(reasoning, output);
+  return {
+    ...usage,
+    input: input === undefined ? undefined : input + cacheApart,
+    output: output === undefined ? undefined : output + reasoningApart,
+    total: Math.max(total ?? 0, sum + cacheApart + reasoningApart),
+  };
+}
+
+export function tokensOfSpan(span: TelemetryRecord): Tokens | undefined {
+  const { input, output, cached, cacheWritten, reasoning } = usageOf(span);
+  if (input === undefined && output === undefined) return undefined;
+  return { input: input ?? 0, output: output ?? 0, cached, cacheWritten, reasoning };
+}
+
+export function costOfSpan({ attributes }: TelemetryRecord): number | undefined {
+  const input = amountOf(attributes, "inputCost") ?? langfuseSum(attributes, "cost", "input");
+  const output = amountOf(attributes, "outputCost") ?? langfuseSum(attributes, "cost", "output");
+  const total = amountOf(attributes, "cost") ?? langfuseSum(attributes, "cost", "total");
+  return total ?? (input === undefined ? output : input + (output ?? 0));
+}
+
+function reportedUsageOf(span: TelemetryRecord): Usage {
+  const { attributes } = span;
+  const told = tokensOf(factValue(attributes, "usage")) ?? responseTokensOf(span);
+  const count = (part: keyof Usage): number | undefined =>
+    countOf(attributes, `${part}Tokens`) ?? langfuseSum(attributes, "usage", part);
+  return {
+    input: count("input") ?? told?.input,
+    output: count("output") ?? told?.output,
+    total: count("total"),
+    cached: count("cached") ?? told?.cached,
+    cacheWritten: count("cacheWritten") ?? told?.cacheWritten,
+    reasoning: count("reasoning") ?? told?.reasoning,
+  };
+}
+
+function responseTokensOf(span: TelemetryRecord): Tokens | undefined {
+  if (spanKindOf(span) !== "llm") return undefined;
+  const response = asObject(factValue(span.attributes, "output"));
+  const { usage, usage_metadata, usageMetadata } = response;
+  return tokensOf(
+    usage ?? usage_metadata ?? usageMetadata ?? objectAt(response, "llm_output")["token_usage"],
+  );
+}
+
+function countOf(attributes: JsonObject, fact: Fact): number | undefined {
+  for (const name of namesOf(fact)) {
+    const value = attributes[name];
+    if (value !== undefined && /^\d{1,15}$/.test(scalarText(value) ?? "")) return Number(value);
+  }
+  return undefined;
+}
+
+function amountOf(attributes: JsonObject, fact: Fact): number | undefined {
+  const amount = Number(factText(attributes, fact));
+  return amount >= 0 && amount < 1e15 ? amount : undefined;
+}

@@ -1,0 +1,60 @@
+/**
+ * Texts that libraries write themselves. A span has only what the model was sent, so no mark but the wording tells them apart.
+ *
+ * @module
+ */
+
+import { asObject } from "../../../core/json-values.ts";
+
+/** Of OpenInference and Strands. */
+const redactions: readonly unknown[] = ["__REDACTED__", "[REDACTED]"];
+
+const summaryStarts = [
+  // LangChain, Deep Agents, LangMem and Strands
+  "Here is a summary of the conversation to date:",
+  "You are in the middle of a conversation that has been summarized.",
+  "Summary of the conversation so far:",
+  "## Conversation Summary",
+];
+
+const refusalStarts = [
+  // LangChain, OpenAI Agents, Pydantic AI, Microsoft Agent Framework, ADK and the AI SDK
+  "User rejected the tool call",
+  "Tool execution was not approved.",
+  "The tool call was denied.",
+  "Error: Tool call invocation was rejected by user.",
+  "This tool call is rejected.",
+  "Tool execution denied.",
+  "Tool call execution denied.",
+];
+
+/** Of ADK. */
+const waitStarts = ["This tool call requires confirmation"];
+
+/** As Python, Java and JavaScript print an object: `Name(field=`, `<Name object`, `{'key':`, `field='…' field=` and the like. */
+const printedObject =
+  /^\[?(?:[A-Z][\w.]*[([](?:\w+=|\)|<)|<[\w.]+ object\b|<(?:async_)?generator|\{'|\w+=(?:'|None|\[|\w+\())|^(?:None|null|\[object \w+])$/;
+
+export function isRedaction(value: unknown): boolean {
+  return redactions.includes(value);
+}
+
+export function isSummary(text: string): boolean {
+  return startsWithOne(text, summaryStarts);
+}
+
+export function isRefusal(result: unknown): boolean {
+  return startsWithOne(asObject(result)["error"] ?? result, refusalStarts);
+}
+
+export function asksForApproval(result: unknown): boolean {
+  return startsWithOne(asObject(result)["error"] ?? result, waitStarts);
+}
+
+export function isPrintedObject(text: string): boolean {
+  return printedObject.test(text);
+}
+
+function startsWithOne(text: unknown, starts: readonly string[]): boolean {
+  return typeof text === "string" && starts.some((start) => text.startsWith(start));
+}

@@ -1,0 +1,62 @@
+/**
+ * Guesses a model's call from attributes that no known dialect has, by the last words of their names and the shapes of their values.
+ *
+ * @module
+ */
+
+import { asList, asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
+import { lastResult } from "../../../core/last-result.ts";
+import { decoded, factName } from "./attributes.ts";
+import { namesKind, spanKindOf } from "./span-kind.ts";
+import type { TelemetryRecord } from "./telemetry-record.ts";
+
+/** The name of the attribute that seems to hold each. */
+type Guess = Partial<Record<keyof typeof endings, string>>;
+
+const endings = {
+  inputTokens: /(?:prompt|input)[._]?tokens$|tokens[._](?:prompt|in(?:put)?)$/i,
+  outputTokens: /(?:completion|output)[._]?tokens$|tokens[._](?:completion|out(?:put)?)$/i,
+  model: /model(?:[._]?(?:name|id))?$/i,
+  output: /(?:completion|answer|reply|response|outputs?)(?:[._]?(?:text|body|content|messages?))?$/i,
+  input: /(?<!system[._]?)(?:prompt|question|messages|request|inputs?)(?:[._]?(?:text|body|content))?$/i,
+};
+const guessedFacts = Object.keys(endings) as (keyof Guess)[];
+/** A `model` may also be that of a device or a database. */
+const languageModelWord = /llm|prompt|completion|question|(?:^|[._])(?:gen_?|open)?ai[._]/i;
+const roleMember = /"role":\s*"(?:user|assistant|system|model)"/;
+
+export const guessOf: (attributes: JsonObject) => Guess = lastResult((attributes: JsonObject): Guess => {
+  const byName: Guess = {};
+  const byShape: Guess = {};
+  for (const [name, value] of Object.entries(attributes)) {
+    const fact = guessedFacts.find((each) => endings[each].test(name));
+    const role = firstRoleIn(value);
+    if (role !== undefined) byShape[fact === "output" || role === "assistant" ? "output" : "input"] ??= name;
+    else if (fact !== undefined && suits(fact, value)) byName[fact] ??= name;
+  }
+  return { ...byName, ...byShape };
+});
+
+export function isUnknownModelCall(span: TelemetryRecord): boolean {
+  const { attributes } = span;
+  if (spanKindOf(span) !== "other" || namesKind(attributes)) return false;
+  const { input, output, model, inputTokens, outputTokens } = guessOf(attributes);
+  const hasTokens = (inputTokens ?? outputTokens) !== undefined;
+  if (hasTokens && (model ?? input) !== undefined) return true;
+  if (input === undefined || factName(attributes, "input") !== undefined) return false;
+  if (firstRoleIn(attributes[input]) !== undefined) return true;
+  return (model ?? output) !== undefined && languageModelWord.test(`${input}.${output}.${model}`);
+}
+
+function suits(fact: keyof Guess, value: unknown): boolean {
+  const isCount = /^\d{1,15}$/.test(scalarText(value) ?? "");
+  return fact.endsWith("Tokens") ? isCount : typeof value === "string" && value !== "" && !isCount;
+}
+
+/** Returns undefined unless the value is a message, a list of them, or a request. */
+function firstRoleIn(stored: unknown): unknown {
+  if (typeof stored === "string" ? !roleMember.test(stored) : typeof stored !== "object") return undefined;
+  const value = decoded(stored);
+  const { role, content, parts, text } = asObject(asList(asObject(value)["messages"] ?? value)[0] ?? value);
+  return (content ?? parts ?? text) === undefined ? undefined : role;
+}
