@@ -13,6 +13,7 @@ declare const renamed: {
     readonly timeNs: "time";
     readonly startedAtNs: "started";
     readonly updatedAtNs: "updated";
+    readonly lastSeenNs: "lastSeen";
 };
 type ReadableName<Name> = Name extends keyof typeof renamed ? (typeof renamed)[Name] : Name;
 type ReadableField<Name, Value> = Name extends `${string}Ns` ? Date | undefined : Name extends `${string}Tokens` ? number : Readable<Value>;
@@ -47,6 +48,10 @@ export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
+export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
+export type SenderList = Readable<wire.ListSendersResponse>;
+export type Sender = Readable<wire.Sender>;
+export type SenderLack = Readable<wire.SenderLack>;
 export type ExtractRequest = MessageInitShape<typeof wire.SealExtractRequestSchema>;
 export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | "verifierKeys">;
 export interface ConversationCalls {
@@ -54,6 +59,8 @@ export interface ConversationCalls {
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+    /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
+    senders(options?: SendersOptions): Promise<SenderList>;
     /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
     sealExtract(request: ExtractRequest, options?: Pick<ConversationsOptions, "signal">): Promise<SealedExtract>;
 }

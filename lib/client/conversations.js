@@ -8,6 +8,7 @@ const renamed = {
     timeNs: "time",
     startedAtNs: "started",
     updatedAtNs: "updated",
+    lastSeenNs: "lastSeen",
 };
 export function conversationCalls(service, call) {
     return {
@@ -41,6 +42,10 @@ export function conversationCalls(service, call) {
                 responses.push(response);
             return readableTranscript(responses);
         }).catch(explain),
+        async senders({ prefix = "", since, signal } = {}) {
+            const request = { prefix, sinceNs: boundOf("since", since) };
+            return readable(await call(signal, (how) => service.listSenders(request, how)).catch(explainNoSenders));
+        },
         sealExtract: (request, { signal } = {}) => call(signal, async () => {
             let sealed = { reading: "", seal: "", verifierKeys: [] };
             for await (const { reading, seal, verifierKeys } of service.sealExtract(request, defined({ signal })))
@@ -78,3 +83,4 @@ function readableField(name, value) {
 }
 const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");
 const explainNoExtracts = explainUnimplemented("the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file");
+const explainNoSenders = explainUnimplemented("the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address");

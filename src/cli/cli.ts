@@ -119,6 +119,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     memory: async () => (await import("./commands/memory.ts")).memoryCommand,
     import: async () => (await import("./commands/import.ts")).importCommand,
     append: async () => (await import("./commands/append.ts")).appendCommand,
+    senders: async () => (await import("./commands/senders.ts")).sendersCommand,
   },
   "Entries and contexts:": {
     get: async () => (await import("./commands/get.ts")).getCommand,

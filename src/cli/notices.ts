@@ -26,7 +26,7 @@ export const unlinkedText =
   "entries that were read from a ledger are appended without their causes, which name the originals; snapshot and load keep causes";
 
 export const notRecordedText =
-  '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program (see docs/opentelemetry.md)';
+  '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program; "converge-ledger senders" names the setting for yours';
 
 /** Returns what says once that a command waits for a rate limit. */
 export function tellRateLimit(listener: Listener): (failure: Failure) => void {

@@ -132,6 +132,11 @@ export function countText(count: number | bigint, one = "entry", many = "entries
   return `${count} ${BigInt(count) === 1n ? one : many}`;
 }
 
+/** Returns a time to the second; empty for none. */
+export function secondText(time: Date | undefined): string {
+  return time?.toISOString().replace(/\.\d+/, "") ?? "";
+}
+
 /** Returns a line of columns, separated by tabs. */
 export function row(cells: readonly (string | number | bigint)[]): string {
   return `${cells.join("\t")}\n`;

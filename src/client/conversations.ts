@@ -19,6 +19,7 @@ const renamed = {
   timeNs: "time",
   startedAtNs: "started",
   updatedAtNs: "updated",
+  lastSeenNs: "lastSeen",
 } as const;
 
 type ReadableName<Name> = Name extends keyof typeof renamed ? (typeof renamed)[Name] : Name;
@@ -70,6 +71,11 @@ export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversati
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 
+export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
+export type SenderList = Readable<wire.ListSendersResponse>;
+export type Sender = Readable<wire.Sender>;
+export type SenderLack = Readable<wire.SenderLack>;
+
 export type ExtractRequest = MessageInitShape<typeof wire.SealExtractRequestSchema>;
 export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | "verifierKeys">;
 
@@ -78,6 +84,8 @@ export interface ConversationCalls {
   conversations(options?: ConversationsOptions): Promise<ConversationPage>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+  /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
+  senders(options?: SendersOptions): Promise<SenderList>;
   /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
   sealExtract(
     request: ExtractRequest,
@@ -118,6 +126,10 @@ export function conversationCalls(
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
       }).catch(explain),
+    async senders({ prefix = "", since, signal } = {}) {
+      const request = { prefix, sinceNs: boundOf("since", since) };
+      return readable(await call(signal, (how) => service.listSenders(request, how)).catch(explainNoSenders));
+    },
     sealExtract: (request, { signal } = {}) =>
       call(signal, async () => {
         let sealed: SealedExtract = { reading: "", seal: "", verifierKeys: [] };
@@ -159,4 +171,7 @@ const explain = explainUnimplemented(
 );
 const explainNoExtracts = explainUnimplemented(
   "the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file",
+);
+const explainNoSenders = explainUnimplemented(
+  "the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
 );

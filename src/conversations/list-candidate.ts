@@ -26,7 +26,7 @@ interface Verdict {
   readonly isOpen?: boolean;
 }
 
-const listLimits: ReadLimits = { entries: limits.summaryEntriesMax, bytes: limits.summaryBytesMax };
+export const listLimits: ReadLimits = { entries: limits.summaryEntriesMax, bytes: limits.summaryBytesMax };
 
 /** Reads the beginnings side by side, and what they leave open one at a time. Throws only what ends the whole call. */
 export async function examineAll(
@@ -81,12 +81,12 @@ async function examine(
 }
 
 /** Some tracers record the creation of an agent, with its instructions, as a trace of its own. */
-function isSaid({ role, parts }: Message): boolean {
+export function isSaid({ role, parts }: Message): boolean {
   return role !== "system" || parts[0]?.kind !== "text";
 }
 
 /** Gives no further entries once it has reached a limit. */
-function cutPort(reader: ScanReader, max: ReadLimits): ConversationPort & { isCut(): boolean } {
+export function cutPort(reader: ScanReader, max: ReadLimits): ConversationPort & { isCut(): boolean } {
   const lastGiven = new Map<string, bigint>();
   let [entries, bytes] = [0, 0];
   const isCut = (): boolean => entries > max.entries || bytes > max.bytes;

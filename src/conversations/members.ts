@@ -198,7 +198,7 @@ async function candidatesIn(port: ConversationPort, layout: Layout, ownerId: str
 }
 
 /** Returns the first entries that are not erased, up to one that tells the framework. */
-async function sampleOf(port: ConversationPort, contextId: string, isProbe = false): Promise<Entry[]> {
+export async function sampleOf(port: ConversationPort, contextId: string, isProbe = false): Promise<Entry[]> {
   const sample: Entry[] = [];
   let bytes = 0;
   for await (const entry of port.entries(contextId, 0n, isProbe)) {

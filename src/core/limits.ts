@@ -137,6 +137,13 @@ export const limits = {
   /** What that list reads of one conversation, unless a filter needs more. */
   summaryEntriesMax: 5000,
   summaryBytesMax: 4 * MiB,
+  /** Senders in their list, and the contexts whose ids it looks at. */
+  sendersMax: 200,
+  sendersListedMax: 160_000,
+  /** The newest contexts of one prefix, or traces of one service, that the list of senders reads. */
+  senderSampleMax: 200,
+  /** The time that the list of senders has for listing contexts, and again for reading them. */
+  sendersPhaseMs: 4000,
   listContextsDefault: 100,
   /** Contexts, erased ones included, that one page of a list by last change looks at. */
   listRecentSearchedMax: 50_000,

@@ -161,6 +161,11 @@ export function createConversationService(scans: ScanPool): ServiceImpl<typeof C
       yield* streamConversation(callOf(scans, context), contextId);
     },
 
+    async listSenders(request, context) {
+      const { listSenders } = await import("../conversations/senders/list-senders.ts");
+      return await listSenders(callOf(scans, context), request);
+    },
+
     async *sealExtract(request, context) {
       const { streamExtract } = await import("../conversations/evidence/extract/serve.ts");
       yield* streamExtract(callOf(scans, context), request);

@@ -57,3 +57,23 @@ export async function expectConversations(client: LedgerClient): Promise<void> {
   expect(ofUser.conversations).toEqual(conversations.slice(0, 1));
   for (const summary of conversations) expect(await client.conversation(summary.id)).toMatchObject(summary);
 }
+
+/** Lists the senders of what `fillLedger` has stored, before and after erasing some of it. */
+export async function expectSenders(client: LedgerClient): Promise<void> {
+  const thread = { source: "langgraph", prefix: "threads/", conversations: 1 };
+  const answer = await client.senders();
+  answer.senders.sort((one, other) => one.prefix.localeCompare(other.prefix));
+  expect(answer).toMatchObject({
+    senders: [
+      { source: "", prefix: "", others: 1, lacks: [{ kind: "format", example: "notes" }] },
+      { source: "otel", prefix: "otel/", service: "books", conversations: 1, lacks: [] },
+      { source: "openai-agents", prefix: "sessions/", lacks: [{ kind: "user" }, { kind: "tokens" }] },
+      thread,
+    ],
+    sampled: false,
+    gaps: [],
+  });
+  for (const prefix of ["otel/traces/", "otel/books/", "sessions/", "notes"])
+    for await (const { contextId } of client.list({ prefix })) await client.erase(contextId, "all");
+  expect(await client.senders()).toMatchObject({ senders: [thread], gaps: [] });
+}

@@ -33,6 +33,7 @@ from ._client.notice import Notice
 from ._client.prove_chain import ChainEvidence
 from ._client.search import FoundEntry, SearchHit, SearchResult
 from ._client.selection import Selection
+from ._client.senders import Instrumentation, Sender, SenderLack, SenderList
 from ._client.split_value import PartList, part_list_of
 from ._client.vector import vector_metadata
 from ._errors import LedgerError
@@ -58,6 +59,7 @@ __all__ = [
     "Erasure",
     "FollowedEntry",
     "FoundEntry",
+    "Instrumentation",
     "LatestPage",
     "Ledger",
     "LedgerError",
@@ -71,6 +73,9 @@ __all__ = [
     "SearchHit",
     "SearchResult",
     "Selection",
+    "Sender",
+    "SenderLack",
+    "SenderList",
     "Token",
     "ToolResult",
     "Transcript",

@@ -1,12 +1,14 @@
 import type { ConversationSummary } from "../../client/conversations.ts";
 import { limits } from "../../core/limits.ts";
+import { reservedPrefix } from "../../core/own-contexts.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { notify, notRecordedText } from "../notices.ts";
 import { countUpTo } from "../options.ts";
 import { BarLine } from "../progress.ts";
 import { pointInTime } from "../selection-options.ts";
-import { escapeText, row, table, textOrDash } from "../text.ts";
+import type { Session } from "../session.ts";
+import { escapeText, row, secondText, table, textOrDash } from "../text.ts";
 
 const heading = [
   "CONVERSATION",
@@ -16,7 +18,7 @@ const heading = [
   "TURNS",
   "TOKENS",
   "FAILURES",
-  "FIRST QUESTION",
+  "TITLE OR FIRST QUESTION",
 ];
 
 const grammar = {
@@ -49,7 +51,8 @@ Examples:
   converge-ledger conversations otel/ --user user-7 --all --json
 
 Text columns, separated by tabs unless in a terminal: conversation, last change, source, user, turns, tokens, failures,
-first question. "converge-ledger show CTX" prints a conversation.`,
+first question. A terminal shows the title instead, if there is one.
+"converge-ledger show CTX" prints a conversation. "converge-ledger senders" tells why one is missing or incomplete.`,
 } as const satisfies Grammar;
 
 /** `conversations [PREFIX]`: lists conversations. */
@@ -73,27 +76,54 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     const { conversations, gaps } = page;
     await progress.clear();
     if (json) await io.stdout.write(conversations.map((each) => `${JSON.stringify(each)}\n`).join(""));
-    else if (!io.stdout.isTerminal) await io.stdout.write(conversations.map(cellsOf).map(row).join(""));
-    else if (conversations.length > 0) await io.stdout.write(table([heading, ...conversations.map(cellsOf)]));
+    else if (!io.stdout.isTerminal) await io.stdout.write(conversations.map(lineOf).join(""));
+    else if (conversations.length > 0) await io.stdout.write(tableOf(conversations));
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
     isEmpty &&= conversations.length === 0;
     lacksText ||= conversations.some(({ firstQuestion }) => firstQuestion === "(not recorded)");
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
   const isFiltered = [given, user, source, since, until, failed, flags.pageToken].some(Boolean);
-  const none = isFiltered ? "no conversation matches" : "there is no conversation yet";
-  if (isEmpty) await notify(session, "empty", `${none}; "converge-ledger ls" lists all contexts`);
+  if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
   if (lacksText) await notify(session, "not-recorded", notRecordedText);
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
 });
 
-function cellsOf(summary: ConversationSummary): string[] {
-  const { id, updated, source, user, turns, inputTokens, outputTokens, failures, firstQuestion, problem } =
-    summary;
-  const question = problem === "" ? firstQuestion : `(incomplete: ${problem}) ${firstQuestion}`;
-  const time = updated?.toISOString().replace(/\.\d+/, "") ?? "";
-  return [id, time, source, user, turns, inputTokens + outputTokens || "", failures, question]
+async function emptyText(session: Session, isFiltered: boolean): Promise<string> {
+  const [ls, senders] = ['"converge-ledger ls" lists all contexts', '"converge-ledger senders"'];
+  if (isFiltered) return `no conversation matches; ${ls}, and ${senders} what each source lacks`;
+  return (await hasData(session))
+    ? `data has arrived, but none of it is a conversation; ${senders} tells why`
+    : `there is no conversation yet; ${ls}, and ${senders} what to check`;
+}
+
+async function hasData({ client, signal }: Session): Promise<boolean> {
+  for await (const { contextId } of client.list({ signal }))
+    if (!contextId.startsWith(reservedPrefix)) return true;
+  return false;
+}
+
+function lineOf(summary: ConversationSummary): string {
+  const { firstQuestion, title, problem } = summary;
+  const mark = problem === "" ? "" : `(incomplete: ${problem}) `;
+  return row(cellsOf(summary, mark + (firstQuestion || title)));
+}
+
+/** Each problem stands once below the table, and its rows have its number. */
+function tableOf(summaries: readonly ConversationSummary[]): string {
+  const problems = [...new Set(summaries.map(({ problem }) => problem).filter(Boolean))];
+  const markOf = (problem: string): string => (problem === "" ? "" : `[${problems.indexOf(problem) + 1}] `);
+  const rows = summaries.map((each) =>
+    cellsOf(each, markOf(each.problem) + (each.title || each.firstQuestion)),
+  );
+  const notes = problems.map((problem) => `${markOf(problem)}incomplete: ${escapeText(problem)}\n`);
+  return table([heading, ...rows]) + (notes.length === 0 ? "" : `\n${notes.join("")}`);
+}
+
+function cellsOf(summary: ConversationSummary, subject: string): string[] {
+  const { id, updated, source, user, turns, inputTokens, outputTokens, failures } = summary;
+  return [id, secondText(updated), source, user, turns, inputTokens + outputTokens || "", failures, subject]
     .map(String)
     .map(textOrDash);
 }

@@ -6,6 +6,7 @@
 
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { FormatReader } from "./format-reader.ts";
+import type { SenderGuide } from "./sender-guide.ts";
 import type { WordsOf } from "./words.ts";
 
 export type Sample = Pick<Entry, "key" | "metadata" | "payload">;
@@ -17,6 +18,7 @@ export interface FrameworkFormat {
   readonly isShared?: (entry: Sample) => boolean;
   readonly Reader: new () => FormatReader;
   readonly wordsOf: WordsOf;
+  readonly senderGuide: SenderGuide;
   /** Returns the user that the id of a context names, for one whose entries do not. */
   readonly userOf?: (contextId: string) => string | undefined;
   /** True if the reasoning, the text and each call of one answer are messages of their own, without an id of the answer. */

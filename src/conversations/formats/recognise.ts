@@ -21,12 +21,17 @@ const parsedBytesMax = 8 * 2 ** 20;
 export function formatOf(entries: readonly Sample[]): Format | undefined {
   const format = entries.map(frameworkOf).find((each) => each !== undefined);
   if (format !== undefined) return format;
-  if (entries.some((entry) => names.some((name) => frameworks[name].isShared?.(entry)))) return undefined;
+  if (sharingFrameworkOf(entries) !== undefined) return undefined;
   let bytes = 0;
   const isPlain = entries.some(
     ({ payload }) => (bytes += payload.length) <= parsedBytesMax && messagesIn(payload).length > 0,
   );
   return isPlain ? "plain" : undefined;
+}
+
+/** Returns the framework whose shared state or memory the entries are. */
+export function sharingFrameworkOf(entries: readonly Sample[]): Framework | undefined {
+  return names.find((name) => entries.some((entry) => frameworks[name].isShared?.(entry)));
 }
 
 export function frameworkOf(entry: Sample): Framework | undefined {

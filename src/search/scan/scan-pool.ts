@@ -23,6 +23,8 @@ export interface ScanSlot extends Disposable {
   readonly holder: Holder | undefined;
   /** The processor time of the thread during its time slices so far. */
   readonly workMs: number;
+  /** The time since it was opened. */
+  readonly ageMs: number;
   /** True if its time slice is used up, or it has been ended: await `pause` then. */
   readonly mustPause: boolean;
   /** True if its client has been sent nothing for a second. */
@@ -94,7 +96,8 @@ export class ScanPool {
     take(this.#places, place, 1);
     for (const share of [place, memory]) share.onCut(() => end(displaced()));
     const held = { contexts: 0, value: 0, steps: 0 };
-    let sentMs = clock.monotonicMs();
+    const openedMs = clock.monotonicMs();
+    let sentMs = openedMs;
     let sliceEndMs = sentMs + sliceMs;
     let workMs = 0;
     let workStartMs = threadTime.nowMs();
@@ -111,6 +114,9 @@ export class ScanPool {
       },
       get workMs() {
         return workMs;
+      },
+      get ageMs() {
+        return clock.monotonicMs() - openedMs;
       },
       get mustPause() {
         return ended.signal.aborted || clock.monotonicMs() >= sliceEndMs;

@@ -6,7 +6,7 @@ import { outcome } from "../../access/guarded-server.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
-import { expectConversations, fillLedger } from "../listed-ledger.ts";
+import { expectConversations, expectSenders, fillLedger } from "../listed-ledger.ts";
 
 test("every node of a cluster has all conversations, within the rights of a token", async () => {
   const flags = ["--gossip", "127.0.0.1:0", "--replicas", "1"];
@@ -32,6 +32,11 @@ test("every node of a cluster has all conversations, within the rights of a toke
   const { messages } = await reader.conversation("otel/books/chat");
   expect(messages.flatMap(({ parts }) => parts.map(({ kind }) => kind))).toEqual(["gap", "gap"]);
   expect(await outcome(reader.conversation("sessions/garden"))).toBe("SCOPE_MISSING");
+  expect((await reader.senders()).senders).toMatchObject([
+    { service: "books", instrumentations: [], lacks: [{ kind: "access" }] },
+    { prefix: "threads/" },
+  ]);
+  await expectSenders(other);
 });
 
 test.skipIf(lacksPostgres)("a server on PostgreSQL has all conversations (needs postgres)", async () => {
@@ -40,4 +45,5 @@ test.skipIf(lacksPostgres)("a server on PostgreSQL has all conversations (needs 
   const client = createLedgerClient({ url: server.url });
   await fillLedger(client, server.url);
   await expectConversations(client);
+  await expectSenders(client);
 });

@@ -35,6 +35,7 @@ from .reads import Range, Reader
 from .scan import GapTeller, scan
 from .search import SearchResult, read_result
 from .selection import PointInTime, Selection, selection_message
+from .senders import SenderList, list_senders
 from .split_value import part_list_of
 from .vector import Embedding, vector_bytes
 from .watch import ContextPosition, watch
@@ -351,6 +352,10 @@ class AsyncLedger:
     async def conversation(self, context: str) -> Transcript:
         """Returns the conversation that a context belongs to, each message once. Raises NOT_FOUND if there is none."""
         return await read_conversation(self._transport, context)
+
+    async def senders(self, prefix: str = "", *, since: PointInTime | None = None) -> SenderList:
+        """Returns the sources of data, with what their conversations lack. Raises UNIMPLEMENTED up to 0.4.0."""
+        return await list_senders(self._transport, prefix, since)
 
     async def why(
         self,

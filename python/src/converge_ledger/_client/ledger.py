@@ -107,6 +107,7 @@ class Ledger:
     latest = _call(AsyncLedger.latest)
     conversations = _iterator(AsyncLedger.conversations)
     conversation = _call(AsyncLedger.conversation)
+    senders = _call(AsyncLedger.senders)
     why = _call(AsyncLedger.why)
     watch = _iterator(AsyncLedger.watch)
     watch_all = _iterator(AsyncLedger.watch_all)

@@ -14,6 +14,7 @@ import { tokensOf, userIn } from "../message-of.ts";
 import { partsOf, prose } from "../parts.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { adkEntry, memoryKey } from "./words.ts";
+import { adkGuide } from "./sender-guide.ts";
 
 class AdkReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
@@ -91,6 +92,7 @@ export const adk: FrameworkFormat = {
     /^change:[\da-f]{32,64}$/.test(key) || (memoryKey.test(key) && "text" in metadata),
   Reader: AdkReader,
   wordsOf: adkEntry,
+  senderGuide: adkGuide,
   userOf: (contextId) => idOf(/\/sessions\/([^/]+)\/[^/]+$/.exec(contextId)?.[1] ?? "") || undefined,
 };
 

@@ -13,6 +13,7 @@ import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, outcomeParts, partsOf } from "../parts.ts";
 import { parseJson } from "../values.ts";
 import { aiSdkEntry } from "./words.ts";
+import { aiSdkGuide } from "./sender-guide.ts";
 
 interface Step {
   /** By the kind and id of the part. */
@@ -163,6 +164,7 @@ export const aiSdk: FrameworkFormat = {
   recognises: ({ key, metadata }) => key === "chunks" && "producer" in metadata && "batch" in metadata,
   Reader: AiSdkReader,
   wordsOf: aiSdkEntry,
+  senderGuide: aiSdkGuide,
 };
 
 function change(step: Step, { sequence, alsoIn = [] }: StoredValue): Step {

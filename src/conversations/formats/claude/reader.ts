@@ -13,6 +13,7 @@ import { marked } from "../history-order.ts";
 import { costOf, messageOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { claudeEntry, summaryKey } from "./words.ts";
+import { codingAgentGuide } from "../sender-guide.ts";
 
 interface Line {
   readonly parent: Line | undefined;
@@ -102,6 +103,7 @@ export const claude: FrameworkFormat = {
   recognises: ({ key }) => /^line:(?:user|assistant|attachment|queue-operation)$/.test(key),
   Reader: ClaudeReader,
   wordsOf: claudeEntry,
+  senderGuide: codingAgentGuide,
   layout: {
     ownerOf(contextId) {
       const end = contextId.lastIndexOf("/");

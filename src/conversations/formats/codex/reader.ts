@@ -12,6 +12,7 @@ import type { FrameworkFormat } from "../format.ts";
 import { messageOf, tokensOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { codexEntry, codexKey, isInstruction } from "./words.ts";
+import { codingAgentGuide } from "../sender-guide.ts";
 
 const failedExit = /^(?:Chunk ID: .*\n.*\nProcess exited with code|Exit code:) [1-9]/;
 
@@ -83,5 +84,6 @@ export const codex: FrameworkFormat = {
   recognises: ({ key }) => codexKey.test(key),
   Reader: CodexReader,
   wordsOf: codexEntry,
+  senderGuide: codingAgentGuide,
   splitsAnswers: true,
 };

@@ -15,6 +15,7 @@ import { callOf, partsOf, prose } from "../parts.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 import { geminiEntry, geminiKey, withoutContext } from "./words.ts";
+import { codingAgentGuide } from "../sender-guide.ts";
 
 class GeminiReader implements FormatReader {
   /** By id. */
@@ -66,6 +67,7 @@ export const gemini: FrameworkFormat = {
   recognises: ({ key }) => geminiKey.test(key),
   Reader: GeminiReader,
   wordsOf: geminiEntry,
+  senderGuide: codingAgentGuide,
 };
 
 /** Gemini CLI stores a message again whenever it grows. Only a part that is gone was rewritten. */

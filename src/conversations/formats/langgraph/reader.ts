@@ -20,6 +20,7 @@ import { userIn } from "../message-of.ts";
 import { timeNsOf } from "../values.ts";
 import { versionKinds } from "./store-words.ts";
 import { langGraphEntry } from "./words.ts";
+import { langGraphGuide } from "./sender-guide.ts";
 
 interface Piece {
   readonly source: Source;
@@ -289,6 +290,7 @@ export const langGraph: FrameworkFormat = {
   isShared: ({ metadata }) => versionKinds.has(metadata["kind"] ?? "") && "version" in metadata,
   Reader: LangGraphReader,
   wordsOf: langGraphEntry,
+  senderGuide: langGraphGuide,
   disclosure,
 };
 

@@ -13,6 +13,7 @@ import { contentKeyOf, interleaved, marked } from "../history-order.ts";
 import { messageOf } from "../message-of.ts";
 import { parseJson } from "../values.ts";
 import { openAiAgentsEntry } from "./words.ts";
+import { openAiAgentsGuide } from "./sender-guide.ts";
 
 interface Item {
   readonly sequence: number;
@@ -119,6 +120,7 @@ export const openAiAgents: FrameworkFormat = {
   recognises: isItem,
   Reader: OpenAiAgentsReader,
   wordsOf: openAiAgentsEntry,
+  senderGuide: openAiAgentsGuide,
   splitsAnswers: true,
 };
 

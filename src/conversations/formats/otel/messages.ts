@@ -15,7 +15,7 @@ import { type Place, Transcript } from "./transcript.ts";
 
 type Action = readonly [timeNs: bigint, act: () => void];
 
-const notRecorded = "(not recorded)";
+export const notRecorded = "(not recorded)";
 
 /** `id` is the conversation's context, or that of a trace which names no conversation. Parents come first. */
 export function spansOfConversation(id: string, traces: readonly Trace[]): Span[] {

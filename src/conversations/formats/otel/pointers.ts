@@ -11,15 +11,25 @@ import { asObject, firstText } from "../../../core/json-values.ts";
 import { parseJson } from "../values.ts";
 
 /** Returns the context of a trace if the entry is a pointer as the server writes it to `PREFIX + SERVICE/CONVERSATION`. */
-export function pointedTrace(
+export function pointedTrace(contextId: string, entry: Pick<Entry, "key" | "payload">): string | undefined {
+  return traceIn(contextId, entry, /^(?!traces\/)[^/]+\/[^/]+$/);
+}
+
+/** Like {@link pointedTrace}, for the context `PREFIX + SERVICE`. */
+export function traceOfService(contextId: string, entry: Pick<Entry, "key" | "payload">): string | undefined {
+  return traceIn(contextId, entry, /^[^/]+$/);
+}
+
+function traceIn(
   contextId: string,
   { key, payload }: Pick<Entry, "key" | "payload">,
+  afterPrefix: RegExp,
 ): string | undefined {
   const { context, traceId } = asObject(key === "trace" ? parseJson(payload) : undefined);
   const trace = firstText(context) ?? "";
   const prefix = tracePrefixOf(trace);
   if (prefix === undefined || traceId !== trace.slice(-32) || !contextId.startsWith(prefix)) return undefined;
-  return /^(?!traces\/)[^/]+\/[^/]+$/.test(contextId.slice(prefix.length)) ? trace : undefined;
+  return afterPrefix.test(contextId.slice(prefix.length)) ? trace : undefined;
 }
 
 /** Is equal for the contexts that the services of one trace have for one conversation. */

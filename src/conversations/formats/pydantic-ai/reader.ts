@@ -15,6 +15,7 @@ import { costOf, tokensOf, userIn } from "../message-of.ts";
 import { callOf, fileOf, prose, resultParts } from "../parts.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { mediaKind, pydanticAiEntry } from "./words.ts";
+import { pydanticAiGuide } from "./sender-guide.ts";
 
 interface Link {
   readonly parent: Link | undefined;
@@ -109,6 +110,7 @@ export const pydanticAi: FrameworkFormat = {
     /^message:[\da-f-]{36,64}$/.test(key) && decoder.decode(payload.subarray(0, 9)) === '{"parent"',
   Reader: PydanticAiReader,
   wordsOf: pydanticAiEntry,
+  senderGuide: pydanticAiGuide,
   layout: {
     ownerOf(contextId, { key, payload }) {
       const [prefix, folder, name] = segmentsOf(contextId);

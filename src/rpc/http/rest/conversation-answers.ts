@@ -1,6 +1,7 @@
 import { readable, readableTranscript } from "../../../client/conversations.ts";
 import { listConversations } from "../../../conversations/list.ts";
 import { streamConversation } from "../../../conversations/scan-reader.ts";
+import { listSenders } from "../../../conversations/senders/list-senders.ts";
 import { parsePageToken } from "../../../core/recent-position.ts";
 import { encodeUtf8, safeJson } from "../../../core/utf8.ts";
 import type { ReadConversationResponse } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
@@ -37,6 +38,12 @@ export async function answerList({ query, ledger, scanCall }: Asked): Promise<Re
     gaps,
     next: nextPageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
   });
+}
+
+export async function answerSenders({ query, ledger, scanCall }: Asked): Promise<Response> {
+  const sinceNs = timeOf(query, "since") ?? 0n;
+  const prefix = await listedPrefix(ledger, query.text("prefix") ?? "");
+  return jsonAnswer(readable(await listSenders(scanCall(), { prefix, sinceNs })));
 }
 
 /** The conversation is read before the answer begins, so a failure has its status. */

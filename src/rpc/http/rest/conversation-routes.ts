@@ -1,5 +1,5 @@
 /**
- * `GET /v1/conversations`, and one conversation.
+ * `GET /v1/conversations`, one conversation, and `GET /v1/senders`.
  *
  * @module
  */
@@ -50,5 +50,19 @@ export const conversationRoutes: readonly Route[] = [
     parameters: [],
     answers: answersJson("Transcript", "The whole conversation."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerTranscript(asked),
+  },
+  {
+    method: "GET",
+    template: "/v1/senders",
+    operation: "ListSenders",
+    name: "listSenders",
+    summary: "List the sources of data, with what their conversations lack",
+    description: "Of a large ledger it reads a sample: the newest contexts below each prefix.",
+    parameters: [
+      { name: "prefix", description: "only contexts whose ids begin with this" },
+      { name: "since", description: "only those changed since 10m ago, or a time like 2026-12-24T18:30" },
+    ],
+    answers: answersJson("Senders", "The senders, the last seen first."),
+    answer: async (asked) => await (await import("./conversation-answers.ts")).answerSenders(asked),
   },
 ];

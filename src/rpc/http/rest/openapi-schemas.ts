@@ -146,6 +146,7 @@ export const schemas = {
   }),
   Latest: object({ entries: list(extension("Entry", { contextId: text })), gaps: list(text), "next?": next }),
   Conversations: object({ conversations, gaps, "next?": next }),
+  Senders: object(readableFields(wire.ListSendersResponseSchema)),
   Transcript: {
     type: "object",
     required: ["id", "source", "members", "messages"],

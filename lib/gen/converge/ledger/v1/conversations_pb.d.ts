@@ -566,6 +566,184 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  */
 export declare const ToolResultSchema: GenMessage<ToolResult>;
 /**
+ * @generated from message converge.ledger.v1.ListSendersRequest
+ */
+export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"> & {
+    /**
+     * Only contexts whose ids begin with these bytes, and the traces that they point to.
+     *
+     * @generated from field: string prefix = 1;
+     */
+    prefix: string;
+    /**
+     * Only contexts that have changed at this time or later; 0 means no bound.
+     *
+     * @generated from field: uint64 since_ns = 2;
+     */
+    sinceNs: bigint;
+};
+/**
+ * Describes the message converge.ledger.v1.ListSendersRequest.
+ * Use `create(ListSendersRequestSchema)` to create a new message.
+ */
+export declare const ListSendersRequestSchema: GenMessage<ListSendersRequest>;
+/**
+ * @generated from message converge.ledger.v1.ListSendersResponse
+ */
+export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersResponse"> & {
+    /**
+     * The last seen first.
+     *
+     * @generated from field: repeated converge.ledger.v1.Sender senders = 1;
+     */
+    senders: Sender[];
+    /**
+     * True if some contexts were not read.
+     *
+     * @generated from field: bool sampled = 2;
+     */
+    sampled: boolean;
+    /**
+     * The number of contexts from which the sample was drawn. Of many traces, only some are counted.
+     *
+     * @generated from field: uint32 contexts = 3;
+     */
+    contexts: number;
+    /**
+     * Why senders or facts may be lacking: a node did not answer, a context could not be read, or a limit was reached.
+     *
+     * @generated from field: repeated string gaps = 4;
+     */
+    gaps: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ListSendersResponse.
+ * Use `create(ListSendersResponseSchema)` to create a new message.
+ */
+export declare const ListSendersResponseSchema: GenMessage<ListSendersResponse>;
+/**
+ * A traced service, or a format below a prefix.
+ *
+ * @generated from message converge.ledger.v1.Sender
+ */
+export type Sender = Message<"converge.ledger.v1.Sender"> & {
+    /**
+     * As in ConversationSummary; empty for contexts of no known format.
+     *
+     * @generated from field: string source = 1;
+     */
+    source: string;
+    /**
+     * The beginning of the ids of its contexts.
+     *
+     * @generated from field: string prefix = 2;
+     */
+    prefix: string;
+    /**
+     * The service.name of traces and logs; empty for other sources.
+     *
+     * @generated from field: string service = 3;
+     */
+    service: string;
+    /**
+     * @generated from field: repeated converge.ledger.v1.Instrumentation instrumentations = 4;
+     */
+    instrumentations: Instrumentation[];
+    /**
+     * The time at which the newest of its entries that were read was stored.
+     *
+     * @generated from field: uint64 last_seen_ns = 5;
+     */
+    lastSeenNs: bigint;
+    /**
+     * @generated from field: uint32 conversations = 6;
+     */
+    conversations: number;
+    /**
+     * Its contexts and traces that belong to no conversation.
+     *
+     * @generated from field: uint32 others = 7;
+     */
+    others: number;
+    /**
+     * True if it may have more than was read and counted.
+     *
+     * @generated from field: bool sampled = 8;
+     */
+    sampled: boolean;
+    /**
+     * What its conversations lack. If it has none: why the others are no conversations.
+     *
+     * @generated from field: repeated converge.ledger.v1.SenderLack lacks = 9;
+     */
+    lacks: SenderLack[];
+};
+/**
+ * Describes the message converge.ledger.v1.Sender.
+ * Use `create(SenderSchema)` to create a new message.
+ */
+export declare const SenderSchema: GenMessage<Sender>;
+/**
+ * An instrumentation scope of OpenTelemetry.
+ *
+ * @generated from message converge.ledger.v1.Instrumentation
+ */
+export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
+    /**
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * @generated from field: string version = 2;
+     */
+    version: string;
+};
+/**
+ * Describes the message converge.ledger.v1.Instrumentation.
+ * Use `create(InstrumentationSchema)` to create a new message.
+ */
+export declare const InstrumentationSchema: GenMessage<Instrumentation>;
+/**
+ * @generated from message converge.ledger.v1.SenderLack
+ */
+export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
+    /**
+     * text, user, conversation-id, tokens, format, messages, access, cut, encrypted or missing.
+     *
+     * @generated from field: string kind = 1;
+     */
+    kind: string;
+    /**
+     * The number of conversations, or else of other contexts, that have this lack.
+     *
+     * @generated from field: uint32 count = 2;
+     */
+    count: number;
+    /**
+     * @generated from field: string cause = 3;
+     */
+    cause: string;
+    /**
+     * @generated from field: string remedy = 4;
+     */
+    remedy: string;
+    /**
+     * The id of the newest of them, and the time of its last change.
+     *
+     * @generated from field: string example = 5;
+     */
+    example: string;
+    /**
+     * @generated from field: uint64 last_seen_ns = 6;
+     */
+    lastSeenNs: bigint;
+};
+/**
+ * Describes the message converge.ledger.v1.SenderLack.
+ * Use `create(SenderLackSchema)` to create a new message.
+ */
+export declare const SenderLackSchema: GenMessage<SenderLack>;
+/**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
  *
  * @generated from service converge.ledger.v1.ConversationService
@@ -601,5 +779,16 @@ export declare const ConversationService: GenService<{
         methodKind: "server_streaming";
         input: typeof SealExtractRequestSchema;
         output: typeof SealExtractResponseSchema;
+    };
+    /**
+     * Lists the sources of data, with what their conversations lack. Its work is bounded, so it reads a sample of a large ledger.
+     * Servers up to version 0.4.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.ListSenders
+     */
+    listSenders: {
+        methodKind: "unary";
+        input: typeof ListSendersRequestSchema;
+        output: typeof ListSendersResponseSchema;
     };
 }>;

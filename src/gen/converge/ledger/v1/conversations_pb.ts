@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKYAwoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBEIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSKlAwoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZ0IOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMy3wIKE0NvbnZlcnNhdGlvblNlcnZpY2USdQoRTGlzdENvbnZlcnNhdGlvbnMSLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi0uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEmAKC1NlYWxFeHRyYWN0EiYuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlc3BvbnNlMAFiBnByb3RvMw");
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKYAwoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBEIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSKlAwoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZ0IOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMiNgoSTGlzdFNlbmRlcnNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBCJzChNMaXN0U2VuZGVyc1Jlc3BvbnNlEisKB3NlbmRlcnMYASADKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyEg8KB3NhbXBsZWQYAiABKAgSEAoIY29udGV4dHMYAyABKA0SDAoEZ2FwcxgEIAMoCSL1AQoGU2VuZGVyEg4KBnNvdXJjZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSDwoHc2VydmljZRgDIAEoCRI9ChBpbnN0cnVtZW50YXRpb25zGAQgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkluc3RydW1lbnRhdGlvbhIUCgxsYXN0X3NlZW5fbnMYBSABKAQSFQoNY29udmVyc2F0aW9ucxgGIAEoDRIOCgZvdGhlcnMYByABKA0SDwoHc2FtcGxlZBgIIAEoCBItCgVsYWNrcxgJIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXJMYWNrIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBDLEAwoTQ29udmVyc2F0aW9uU2VydmljZRJ1ChFMaXN0Q29udmVyc2F0aW9ucxIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QaLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEm8KEFJlYWRDb252ZXJzYXRpb24SKy5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlcXVlc3QaLC5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlMAESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwARJjCgtMaXN0U2VuZGVycxImLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1JlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXNwb25zZSIDkAIBYgZwcm90bzM");
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -681,6 +681,217 @@ export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 12);
 
 /**
+ * @generated from message converge.ledger.v1.ListSendersRequest
+ */
+export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"> & {
+  /**
+   * Only contexts whose ids begin with these bytes, and the traces that they point to.
+   *
+   * @generated from field: string prefix = 1;
+   */
+  prefix: string;
+
+  /**
+   * Only contexts that have changed at this time or later; 0 means no bound.
+   *
+   * @generated from field: uint64 since_ns = 2;
+   */
+  sinceNs: bigint;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListSendersRequest.
+ * Use `create(ListSendersRequestSchema)` to create a new message.
+ */
+export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 13);
+
+/**
+ * @generated from message converge.ledger.v1.ListSendersResponse
+ */
+export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersResponse"> & {
+  /**
+   * The last seen first.
+   *
+   * @generated from field: repeated converge.ledger.v1.Sender senders = 1;
+   */
+  senders: Sender[];
+
+  /**
+   * True if some contexts were not read.
+   *
+   * @generated from field: bool sampled = 2;
+   */
+  sampled: boolean;
+
+  /**
+   * The number of contexts from which the sample was drawn. Of many traces, only some are counted.
+   *
+   * @generated from field: uint32 contexts = 3;
+   */
+  contexts: number;
+
+  /**
+   * Why senders or facts may be lacking: a node did not answer, a context could not be read, or a limit was reached.
+   *
+   * @generated from field: repeated string gaps = 4;
+   */
+  gaps: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListSendersResponse.
+ * Use `create(ListSendersResponseSchema)` to create a new message.
+ */
+export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 14);
+
+/**
+ * A traced service, or a format below a prefix.
+ *
+ * @generated from message converge.ledger.v1.Sender
+ */
+export type Sender = Message<"converge.ledger.v1.Sender"> & {
+  /**
+   * As in ConversationSummary; empty for contexts of no known format.
+   *
+   * @generated from field: string source = 1;
+   */
+  source: string;
+
+  /**
+   * The beginning of the ids of its contexts.
+   *
+   * @generated from field: string prefix = 2;
+   */
+  prefix: string;
+
+  /**
+   * The service.name of traces and logs; empty for other sources.
+   *
+   * @generated from field: string service = 3;
+   */
+  service: string;
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.Instrumentation instrumentations = 4;
+   */
+  instrumentations: Instrumentation[];
+
+  /**
+   * The time at which the newest of its entries that were read was stored.
+   *
+   * @generated from field: uint64 last_seen_ns = 5;
+   */
+  lastSeenNs: bigint;
+
+  /**
+   * @generated from field: uint32 conversations = 6;
+   */
+  conversations: number;
+
+  /**
+   * Its contexts and traces that belong to no conversation.
+   *
+   * @generated from field: uint32 others = 7;
+   */
+  others: number;
+
+  /**
+   * True if it may have more than was read and counted.
+   *
+   * @generated from field: bool sampled = 8;
+   */
+  sampled: boolean;
+
+  /**
+   * What its conversations lack. If it has none: why the others are no conversations.
+   *
+   * @generated from field: repeated converge.ledger.v1.SenderLack lacks = 9;
+   */
+  lacks: SenderLack[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.Sender.
+ * Use `create(SenderSchema)` to create a new message.
+ */
+export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 15);
+
+/**
+ * An instrumentation scope of OpenTelemetry.
+ *
+ * @generated from message converge.ledger.v1.Instrumentation
+ */
+export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string version = 2;
+   */
+  version: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Instrumentation.
+ * Use `create(InstrumentationSchema)` to create a new message.
+ */
+export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 16);
+
+/**
+ * @generated from message converge.ledger.v1.SenderLack
+ */
+export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
+  /**
+   * text, user, conversation-id, tokens, format, messages, access, cut, encrypted or missing.
+   *
+   * @generated from field: string kind = 1;
+   */
+  kind: string;
+
+  /**
+   * The number of conversations, or else of other contexts, that have this lack.
+   *
+   * @generated from field: uint32 count = 2;
+   */
+  count: number;
+
+  /**
+   * @generated from field: string cause = 3;
+   */
+  cause: string;
+
+  /**
+   * @generated from field: string remedy = 4;
+   */
+  remedy: string;
+
+  /**
+   * The id of the newest of them, and the time of its last change.
+   *
+   * @generated from field: string example = 5;
+   */
+  example: string;
+
+  /**
+   * @generated from field: uint64 last_seen_ns = 6;
+   */
+  lastSeenNs: bigint;
+};
+
+/**
+ * Describes the message converge.ledger.v1.SenderLack.
+ * Use `create(SenderLackSchema)` to create a new message.
+ */
+export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 17);
+
+/**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
  *
  * @generated from service converge.ledger.v1.ConversationService
@@ -716,6 +927,17 @@ export const ConversationService: GenService<{
     methodKind: "server_streaming";
     input: typeof SealExtractRequestSchema;
     output: typeof SealExtractResponseSchema;
+  },
+  /**
+   * Lists the sources of data, with what their conversations lack. Its work is bounded, so it reads a sample of a large ledger.
+   * Servers up to version 0.4.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ConversationService.ListSenders
+   */
+  listSenders: {
+    methodKind: "unary";
+    input: typeof ListSendersRequestSchema;
+    output: typeof ListSendersResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_converge_ledger_v1_conversations, 0);

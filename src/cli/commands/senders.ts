@@ -1,0 +1,93 @@
+import type { Sender, SenderLack } from "../../client/conversations.ts";
+import { safeJson } from "../../core/utf8.ts";
+import { type Grammar, serverCommand } from "../command.ts";
+import { notify } from "../notices.ts";
+import { pointInTime } from "../selection-options.ts";
+import { countText, escapeText, secondText } from "../text.ts";
+
+const grammar = {
+  description: "list who has sent what, and what their conversations lack",
+  arguments: [
+    ["[PREFIX]", "only contexts whose ids begin with this; 'PREFIX*' means the same", { default: "" }],
+  ],
+  options: {
+    "--since <TIME>": {
+      help: "only what has changed since 10m, today or a time like 2026-12-24T18:30",
+      parse: pointInTime,
+    },
+  },
+  examples: `
+Examples:
+  converge-ledger senders
+  converge-ledger senders otel/ --since 10m --json
+
+A sender is a traced service, or a format below a prefix. Of a large one, the newest contexts are read.`,
+} as const satisfies Grammar;
+
+const nothingText = `nothing has arrived that you may read
+  Traces: set OTEL_EXPORTER_OTLP_ENDPOINT to this server's HTTP address and OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf,
+    and shut the tracer provider down before the program ends. Look for a refusal in the exporter's log.
+  Adapters: give them this server's address, and a token if it needs one.
+  Coding agents: by default the hook writes to the local memory; see "converge-ledger memory senders".
+  docs/senders.md has more.`;
+
+const headings: Readonly<Record<string, string>> = {
+  text: "no text",
+  user: "no user",
+  "conversation-id": "no conversation id",
+  tokens: "no tokens",
+  format: "no known format",
+  messages: "no messages",
+  access: "no access",
+  missing: "incomplete",
+};
+
+/** `senders [PREFIX]`: lists the sources of data, with what their conversations lack. */
+export const sendersCommand = serverCommand(grammar, async (session, given, { since }) => {
+  const { client, io, json, signal } = session;
+  const { listedPrefix } = await import("../../client/context-pattern.ts");
+  const prefix = await listedPrefix(session, given);
+  const { senders, sampled, contexts, gaps } = await client.senders({ prefix, since, signal });
+  if (json) await io.stdout.write(senders.map((sender) => `${safeJson(sender)}\n`).join(""));
+  else await io.stdout.write(senders.map(senderText).join("\n"));
+  for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+  if (sampled) {
+    const message = `this is a sample of ${contexts} or more contexts, the newest below each prefix; a PREFIX or --since looks closer`;
+    await notify(session, "sampled", message, { contexts });
+  }
+  if (senders.length > 0 || sampled || gaps.length > 0) return;
+  const isFiltered = prefix !== "" || since !== undefined;
+  await notify(
+    session,
+    "empty",
+    isFiltered ? 'no sender matches; "converge-ledger senders" lists all' : nothingText,
+  );
+});
+
+function senderText(sender: Sender): string {
+  const { source, prefix, service, instrumentations, conversations, others, sampled, lacks, lastSeen } =
+    sender;
+  const name = [prefix || "(no prefix)", service === "" ? source || "other data" : `service ${service}`];
+  const counts = [countText(conversations, "conversation", "conversations")];
+  if (others > 0)
+    counts.push(
+      source === "otel"
+        ? countText(others, "other trace or log", "other traces or logs")
+        : countText(others, "other context", "other contexts"),
+    );
+  const lines = [
+    `${name.join("  ")}  last seen ${secondText(lastSeen)}`,
+    ...instrumentations.map((each) => `  instrumentation ${each.name} ${each.version}`.trimEnd()),
+    `  ${counts.join(", ")}${sampled ? " in a sample of the newest" : ""}`,
+    ...lacks.flatMap((lack) => lackLines(lack, conversations || others)),
+  ];
+  return lines.map((line) => `${escapeText(line)}\n`).join("");
+}
+
+function lackLines({ kind, count, cause, remedy, example, lastSeen }: SenderLack, total: number): string[] {
+  return [
+    `  ${headings[kind] ?? kind} (${count} of ${total}): ${cause}`,
+    ...(remedy === "" ? [] : [`    remedy: ${remedy}`]),
+    `    newest: ${example}  ${secondText(lastSeen)}`,
+  ];
+}

@@ -1,0 +1,151 @@
+/**
+ * The settings with which each instrumentation records text, users, conversations and tokens.
+ *
+ * @module
+ */
+
+import type { Lack, Remedies } from "../sender-guide.ts";
+import type { Span } from "./trace.ts";
+
+export const noModelCalls: Lack = {
+  kind: "messages",
+  cause: "spans arrive, but none is a call of a model, an agent or a tool",
+  remedy:
+    "add an instrumentation for your framework or model SDK, and start it before the first call (see docs/opentelemetry.md)",
+};
+
+export const onlyLogs: Lack = {
+  kind: "messages",
+  cause: "log records arrive without spans",
+  remedy:
+    "export traces too, from an instrumentation for your framework or model SDK (see docs/opentelemetry.md)",
+};
+
+const capture = "OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT";
+
+const general: Remedies = {
+  text: `record gen_ai.input.messages and gen_ai.output.messages; many instrumentations do with ${capture}=true or SPAN_ONLY`,
+  user: "set the attribute user.id on a span around the turn",
+  "conversation-id": "set the attribute gen_ai.conversation.id on a span around the turn",
+  tokens:
+    "trace the model's calls with gen_ai.usage.input_tokens and gen_ai.usage.output_tokens; a stream of OpenAI's chat API has them only with stream_options={\"include_usage\":true}",
+};
+
+const aiSdkContext = (name: string): string =>
+  `pass runtimeContext: { ${name} } and list it in telemetry.includeRuntimeContext`;
+
+/** By the name of the instrumentation's scope. The first match counts. */
+const byScope: readonly (readonly [RegExp, Remedies])[] = [
+  [
+    /^openinference\./,
+    {
+      text: "unset OPENINFERENCE_HIDE_INPUTS, OPENINFERENCE_HIDE_OUTPUTS and the other OPENINFERENCE_HIDE_ variables, and their options in TraceConfig",
+      user: "run the turn within using_attributes(user_id=...)",
+      "conversation-id": "run the turn within using_attributes(session_id=...)",
+    },
+  ],
+  [
+    /^@arizeai\/openinference/,
+    {
+      text: "unset OPENINFERENCE_HIDE_INPUTS, OPENINFERENCE_HIDE_OUTPUTS and the other OPENINFERENCE_HIDE_ variables, and their options in traceConfig",
+    },
+  ],
+  [/^opentelemetry\.util\.genai/, { text: `set ${capture}=SPAN_ONLY` }],
+  [
+    /^opentelemetry\.instrumentation\.(?:openai_v2|google_genai|botocore)|^@opentelemetry\/instrumentation-/,
+    {
+      text: `set ${capture}=true and export logs too; with OTEL_SEMCONV_STABILITY_OPT_IN=gen_ai_latest_experimental the value is SPAN_ONLY`,
+    },
+  ],
+  [
+    /^@?traceloop|^opentelemetry\.instrumentation\.openai\.v[01]/,
+    {
+      text: "set TRACELOOP_TRACE_CONTENT=true",
+      user: "set OpenLLMetry's association property user_id",
+      "conversation-id": "set OpenLLMetry's association property session_id",
+    },
+  ],
+  // OpenLLMetry and OpenTelemetry both have packages of these names.
+  [
+    /^opentelemetry\.instrumentation\./,
+    {
+      text: `with OpenLLMetry set TRACELOOP_TRACE_CONTENT=true, and with OpenTelemetry's own package ${capture}=true or SPAN_ONLY`,
+    },
+  ],
+  [
+    /^gcp\.vertex\.agent$/,
+    {
+      text: `set ${capture}=true and export logs too`,
+      user: `set ${capture}=true and export logs too, since ADK names the user only there`,
+    },
+  ],
+  [
+    /^pydantic-ai$/,
+    {
+      text: "leave include_content=True in InstrumentationSettings",
+      "conversation-id": "pass conversation_id= to agent.run",
+    },
+  ],
+  [
+    /^ai$/,
+    {
+      text: "leave recordInputs and recordOutputs on in the call's telemetry",
+      user: `${aiSdkContext("userId")}; before AI SDK 7, put it into experimental_telemetry.metadata`,
+      "conversation-id": `${aiSdkContext("sessionId")}; before AI SDK 7, put it into experimental_telemetry.metadata`,
+    },
+  ],
+  [
+    /^gen_ai$/,
+    {
+      text: "leave recordInputs and recordOutputs on in the call's telemetry",
+      user: `${aiSdkContext("userId")}, with new OpenTelemetry({ runtimeContext: true })`,
+      "conversation-id": `${aiSdkContext("sessionId")}, with new OpenTelemetry({ runtimeContext: true })`,
+    },
+  ],
+  [
+    /^langsmith$/,
+    {
+      text: "unset LANGSMITH_HIDE_INPUTS and LANGSMITH_HIDE_OUTPUTS",
+      user: "put user_id into the metadata of the run",
+      "conversation-id": "put thread_id into the metadata of the run",
+    },
+  ],
+  [
+    /^langfuse-sdk$/,
+    {
+      text: "give each generation its input and output, and leave capture_input and capture_output of @observe on",
+      user: "run the turn within propagate_attributes(user_id=...), or propagateAttributes({ userId })",
+      "conversation-id":
+        "run the turn within propagate_attributes(session_id=...), or propagateAttributes({ sessionId })",
+      tokens:
+        "record each model call as a generation with usage_details, as Langfuse's wrappers and callbacks do",
+    },
+  ],
+  [
+    /^litellm$/,
+    {
+      text: `set LITELLM_OTEL_V2=true and ${capture}=span_only`,
+      "conversation-id": "set LITELLM_OTEL_V2=true, and pass litellm_session_id= to acompletion",
+    },
+  ],
+  [
+    /^strands\./,
+    {
+      text: "remove gen_ai_unredacted_attributes from OTEL_SEMCONV_STABILITY_OPT_IN",
+      user: 'give the Agent trace_attributes={"user.id": ...}',
+      "conversation-id": 'give the Agent trace_attributes={"session.id": ...}',
+    },
+  ],
+  [/^agent_framework$/, { text: "set ENABLE_SENSITIVE_DATA=true" }],
+];
+
+/** Returns the remedies for the instrumentation that has traced the model's calls, or else the other steps. */
+export function traceRemediesOf(spans: readonly Span[]): Remedies {
+  const modelCalls = spans.filter(({ kind }) => kind === "llm");
+  const telling = modelCalls.length > 0 ? modelCalls : spans;
+  for (const name of new Set(telling.map(({ instrumentation }) => instrumentation.name ?? ""))) {
+    const [, remedies] = byScope.find(([scope]) => scope.test(name)) ?? [];
+    if (remedies !== undefined) return { ...general, ...remedies };
+  }
+  return general;
+}

@@ -1,0 +1,150 @@
+/**
+ * Reads contexts for the list of senders, each conversation and each trace once.
+ *
+ * @module
+ */
+
+import { LedgerError, quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { decodeStored } from "../../ledger/data-loss.ts";
+import { getDefaults } from "../../ledger/ledger-api.ts";
+import type { ConversationPort } from "../conversation.ts";
+import { traceOfService } from "../formats/otel/pointers.ts";
+import { sharingFrameworkOf } from "../formats/recognise.ts";
+import { entryMessageOf } from "../ledger-port.ts";
+import { cutPort, isSaid, listLimits } from "../list-candidate.ts";
+import { conversationIdOf, sampleOf, unlessDenied } from "../members.ts";
+import { readTrace } from "../read-context.ts";
+import { readConversation } from "../read-conversation.ts";
+import { summaryOf } from "../summary.ts";
+import type { Survey } from "./census.ts";
+import type { ListedContext } from "./folder.ts";
+import type { Tally } from "./tally.ts";
+
+/** Yields after each read, so that another sender can have its turn. */
+export type Reads = AsyncGenerator<void, void>;
+
+const serviceBytesMax = 256 * 1024;
+
+export class Sampler {
+  readonly #survey: Survey;
+  readonly #tally: Tally;
+  /** By the id of each conversation that was read: whether the list of conversations has it. */
+  readonly #isListed = new Map<string, boolean>();
+  readonly #visited = new Set<string>();
+
+  constructor(survey: Survey, tally: Tally) {
+    this.#survey = survey;
+    this.#tally = tally;
+  }
+
+  /** Reads a context, and then the traces that it lists if it is a service. Throws only what ends the whole call. */
+  async *readsOf(context: ListedContext): Reads {
+    if (this.#visited.has(context.id)) return;
+    const service = await this.#visit(context);
+    if (service === undefined || service.traces.length === 0) yield;
+    for (const trace of service?.traces ?? []) {
+      if (this.#visited.has(trace.id)) continue;
+      await this.#visit(trace, context.id);
+      yield;
+    }
+    if (service !== undefined && !service.hasOlder) this.#tally.isServiceRead.set(context.id, true);
+  }
+
+  /** A failure becomes a gap. `listedBy` is the service that points to the context. */
+  async #visit(context: ListedContext, listedBy?: string): Promise<ServiceTraces | undefined> {
+    const { reader, gaps } = this.#survey;
+    this.#visited.add(context.id);
+    try {
+      return await this.#read(context, listedBy);
+    } catch (error) {
+      if (reader.slot.mustPause) await reader.slot.pause();
+      if (error instanceof LedgerError && error.code === "UNAUTHENTICATED") throw error;
+      const problem = error instanceof LedgerError ? error.message : "its entries cannot be decoded";
+      gaps.add(`${quote(context.id)} was not read: ${problem}`);
+      return undefined;
+    } finally {
+      reader.release();
+    }
+  }
+
+  async #read(context: ListedContext, listedBy: string | undefined): Promise<ServiceTraces | undefined> {
+    const { id } = context;
+    const sample = await unlessDenied(sampleOf(this.#port(), id));
+    if (sample === undefined && listedBy !== undefined)
+      this.#tally.addWithheldTrace({ id: listedBy, changedNs: context.changedNs });
+    if (sample === undefined) return undefined;
+    const conversationId = await conversationIdOf(this.#port(), id);
+    if (conversationId === undefined) return await this.#readOther(context, sample);
+    const isListed = await this.#readConversation({ id: conversationId, changedNs: context.changedNs });
+    if (tracePrefixOf(id) !== undefined) this.#tally.addTrace(await readTrace(this.#port(), id), isListed);
+    return undefined;
+  }
+
+  async #readConversation(main: ListedContext): Promise<boolean> {
+    const known = this.#isListed.get(main.id);
+    if (known !== undefined) return known;
+    const port = this.#port();
+    const conversation = await readConversation(port, main.id, this.#survey.reader.options);
+    if (conversation === undefined) return false;
+    const isListed =
+      conversation.messages.some(isSaid) || port.isCut() || summaryOf(conversation, 0n).problem !== "";
+    this.#isListed.set(main.id, isListed);
+    if (port.isCut()) this.#survey.gaps.add("of large conversations, only the beginning was read");
+    this.#tally.addConversation(conversation, { changedNs: main.changedNs, isListed, isCut: port.isCut() });
+    return isListed;
+  }
+
+  /** The context of a service is told by its newest entries, since the first ones may have expired. */
+  async #readOther(context: ListedContext, sample: readonly Entry[]): Promise<ServiceTraces | undefined> {
+    const { id } = context;
+    const [pointers, lines] = [await this.#newest(id, "trace"), await this.#newest(id, "log")];
+    const traces = pointers.entries.flatMap((entry): ListedContext[] => {
+      const trace = traceOfService(id, entry);
+      return trace === undefined ? [] : [{ id: trace, changedNs: entry.appendedAtNs }];
+    });
+    const { logs } = await readTrace(portOf(lines.entries.toReversed()), id);
+    const hasLogs = this.#tally.addLogs(id, logs);
+    if (traces.length > 0 || hasLogs) {
+      this.#tally.isServiceRead.set(id, false);
+      return { traces, hasOlder: pointers.hasOlder || lines.hasOlder };
+    }
+    if (sample.some((entry) => traceOfService(id, entry) === undefined))
+      this.#tally.addOther(context, sharingFrameworkOf(sample));
+    return undefined;
+  }
+
+  /** Returns the newest entries of the period that have a key, the newest first. */
+  async #newest(contextId: string, key: string): Promise<{ entries: Entry[]; hasOlder: boolean }> {
+    const { ledger, reader, sinceNs } = this.#survey;
+    const limit = limits.senderSampleMax;
+    const range = { contextId, key, newestFirst: true, limit, maxBytes: serviceBytesMax };
+    const page = await ledger.get({ ...getDefaults, ...range, holder: reader.slot.holder });
+    const entries = page.entries
+      .map((stored) => entryMessageOf(decodeStored(stored)))
+      .filter(({ appendedAtNs }) => appendedAtNs >= sinceNs);
+    const isFull = page.more || page.entries.length === limit;
+    return { entries, hasOlder: isFull && entries.length === page.entries.length };
+  }
+
+  #port(): ReturnType<typeof cutPort> {
+    return cutPort(this.#survey.reader, listLimits);
+  }
+}
+
+/** The newest traces of a service. */
+interface ServiceTraces {
+  readonly traces: readonly ListedContext[];
+  readonly hasOlder: boolean;
+}
+
+function portOf(entries: readonly Entry[]): ConversationPort {
+  return {
+    async *contexts() {},
+    async *entries() {
+      yield* entries;
+    },
+  };
+}
