@@ -55,7 +55,6 @@ const mastraSpanTypes = [
   "model_inference",
   "tool_call",
   "mcp_tool_call",
-  "generic",
 ];
 
 const dialects: Readonly<Record<string, Dialect>> = {
@@ -114,8 +113,16 @@ const dialects: Readonly<Record<string, Dialect>> = {
   },
   "Pydantic AI and Logfire": {
     agent: ["agent_name"],
-    cachedTokens: ["gen_ai.usage.details.cache_read_tokens"],
-    cacheWrittenTokens: ["gen_ai.usage.details.cache_write_tokens"],
+    inputTokens: ["gen_ai.aggregated_usage.input_tokens"],
+    outputTokens: ["gen_ai.aggregated_usage.output_tokens"],
+    cachedTokens: [
+      "gen_ai.usage.details.cache_read_tokens",
+      "gen_ai.aggregated_usage.cache_read.input_tokens",
+    ],
+    cacheWrittenTokens: [
+      "gen_ai.usage.details.cache_write_tokens",
+      "gen_ai.aggregated_usage.cache_creation.input_tokens",
+    ],
     reasoningTokens: ["gen_ai.usage.details.reasoning_tokens", "gen_ai.usage.details.thoughts_tokens"],
     cost: ["operation.cost"],
     history: ["pydantic_ai.all_messages", "all_messages_events"],

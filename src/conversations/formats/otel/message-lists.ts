@@ -9,9 +9,9 @@ import type { Caveat } from "../../caveat.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { resultParts } from "../parts.ts";
 import { isCutJson, salvaged } from "./cut-json.ts";
-import { cutValue, unknownRequest } from "./span-caveats.ts";
+import { cutValue, shortenedValue, unknownRequest } from "./span-caveats.ts";
 import { callOf, isMessage, messageOf, partsOf } from "./span-messages.ts";
-import { isPrintedObject } from "./stock-texts.ts";
+import { hasCutMark, isPrintedObject } from "./stock-texts.ts";
 
 export interface MessageList {
   readonly messages: readonly Message[];
@@ -28,7 +28,13 @@ const printedRole = /(?:^|\n)(system|developer|user|assistant|tool): /;
 /** `role` is for messages that name none. */
 export function listOf(value: unknown, role: string): MessageList {
   if (isCutJson(value)) return cutListOf(value, role);
-  const messages = itemsIn(value).map((item) => messageOf(item, role));
+  const items = itemsIn(value);
+  const messages = items.map((item) => messageOf(item, role));
+  const last = messages.at(-1)?.parts.at(-1);
+  if (last?.kind === "text" && hasCutMark(last.text)) {
+    const isOnlyMark = items.length > 1 && typeof items.at(-1) === "string";
+    return { messages: isOnlyMark ? messages.slice(0, -1) : messages, caveat: shortenedValue };
+  }
   const hasCutText = messages.some(({ parts }) => parts.some(isCutBlockList));
   if (!hasCutText) return { messages: withNamedResults(messages) };
   return { messages: messages.map(withRawBlocks), caveat: cutValue };
@@ -113,8 +119,11 @@ function withRawBlocks(message: Message): Message {
 function printedHistoryOf(text: string): MessageList {
   const pieces = text.split(printedRole);
   const messages: Message[] = [];
-  for (let at = 1; at < pieces.length; at += 2)
-    messages.push(messageOf({ role: pieces[at], content: pieces[at + 1] }, "user"));
+  for (let at = 1; at < pieces.length; at += 2) {
+    const [role, content] = [pieces[at], pieces[at + 1]];
+    // An answer that only calls tools is printed so.
+    if (role !== "assistant" || content !== "None") messages.push(messageOf({ role, content }, "user"));
+  }
   return { messages };
 }
 

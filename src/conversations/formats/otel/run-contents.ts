@@ -18,7 +18,7 @@ import { isPrintedObject, isRedaction } from "./stock-texts.ts";
 const spokenMembers: Readonly<Record<Direction, readonly string[]>> = {
   input:
     `question user_message userMessage user_msg user_input userInput user_query new_message message messages input
-    inputs query query_str prompt task text`.split(/\s+/),
+    inputs query query_str query_bundle prompt task text`.split(/\s+/),
   output:
     `answer final_answer final_output reply response output result content text raw message messages`.split(
       " ",
@@ -61,6 +61,8 @@ export function spokenIn(value: unknown, direction: Direction, depth = 0): reado
   if (typeof value === "string") return isPlainText(value) ? listOf(value, role).messages : [];
   if (isMessage(itemsIn(value)[0])) return listOf(value, role).messages;
   if (!isJsonObject(value) || depth === spokenDepthMax) return [];
+  // A step of Mastra or the AI SDK has an answer without a role.
+  if (direction === "output" && asList(value["toolCalls"]).length > 0) return listOf(value, role).messages;
   const named = { ...objectAt(value, "kwargs"), ...value };
   for (const name of spokenMembers[direction]) {
     const messages = name in named ? spokenIn(named[name], direction, depth + 1) : [];

@@ -24,6 +24,12 @@ export const cutValue: Caveat = {
   affectsSums: false,
 };
 
+export const shortenedValue: Caveat = {
+  kind: "cut",
+  text: "The instrumentation has shortened long texts or lists: raise its limits, which in Mastra are the serializationOptions",
+  affectsSums: false,
+};
+
 export const redactedValue: Caveat = {
   kind: "missing",
   text: "The sender has redacted contents: to record them, turn off its masking, such as OPENINFERENCE_HIDE_INPUTS and OPENINFERENCE_HIDE_OUTPUTS",

@@ -43,6 +43,8 @@ export function modelOf(attributes: JsonObject): string | undefined {
 }
 
 function namedKindOf(attributes: JsonObject): string | undefined {
+  // OpenLLMetry calls a retriever a task.
+  if (attributes["gen_ai.operation.name"] === "vector_db_retrieve") return "retriever";
   for (const name of kindNames) {
     const value = attributes[name];
     if (typeof value !== "string") continue;

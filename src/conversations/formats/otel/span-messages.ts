@@ -18,8 +18,15 @@ import * as stored from "../message-of.ts";
 import * as provider from "../parts.ts";
 import { parseJson } from "../values.ts";
 import { decoded } from "./attributes.ts";
-import { isRedaction, isRefusal, isSummary } from "./stock-texts.ts";
+import { isRedaction, isRefusal, isRelayed, isSummary, withoutPlaceholders } from "./stock-texts.ts";
 
+/** smolagents repeats calls and results to its model as text, in roles of their own. */
+const roles: ReadonlyMap<string, string> = new Map([
+  ...stored.roles,
+  ["chatbot", "assistant"],
+  ["tool-call", "prompt"],
+  ["tool-response", "prompt"],
+]);
 /** The only member of a block of Bedrock. */
 const bedrockMember =
   /^(?:text|toolUse|toolResult|reasoningContent|guardContent|citationsContent|cachePoint|image|document|video)$/;
@@ -31,7 +38,7 @@ export function messageOf(value: unknown, defaultRole: string): Message {
   const { role, parts } = isJsonObject(value)
     ? (frameworkMessageOf(value) ?? conventionalMessageOf(value, defaultRole))
     : { role: defaultRole, parts: partsOf(value) };
-  const shown = parts.filter((part) => part.kind !== "text" || !isRedaction(part.text)).map(withRefusal);
+  const shown = parts.flatMap((part) => withoutStockTexts(part, role));
   return { role: speakerOf(role, shown), parts: shown };
 }
 
@@ -93,9 +100,10 @@ function frameworkMessageOf(outer: JsonObject): Message | undefined {
 function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message {
   const fields = fieldsOf(outer);
   const named = firstText(fields["role"])?.toLowerCase() ?? defaultRole;
-  const role = stored.roles.get(named) ?? named;
+  const role = roles.get(named) ?? named;
   const { parts, contents, content, blocks, text, message, refusal } = fields;
-  const body = parts ?? contents ?? content ?? blocks ?? text ?? message ?? refusal;
+  const body =
+    parts ?? contents ?? asObject(content)["parts"] ?? content ?? blocks ?? text ?? message ?? refusal;
   const said = partsOf(blocksIn(body));
   const callId = firstText(fields["tool_call_id"], fields["toolCallId"], role === "tool" && fields["id"]);
   const isResult = (callId !== undefined || role === "tool") && parts === undefined;
@@ -179,6 +187,14 @@ function withDecodedArguments(part: Part): Part {
   return part.kind === "call" ? { ...part, arguments: jsonOf(decoded(parseJson(part.arguments))) } : part;
 }
 
+function withoutStockTexts(part: Part, role: string): Part | Part[] {
+  if (part.kind !== "text") return withRefusal(part);
+  if (isRedaction(part.text)) return [];
+  if (role !== "assistant" && role !== "tool") return part;
+  const texts = withoutPlaceholders(part.text).filter(Boolean);
+  return texts.flatMap((text) => (role === "tool" ? resultOf({}, text) : provider.prose("text", text)));
+}
+
 function withRefusal(part: Part): Part {
   if (part.kind !== "result" || part.value.length > refusalBytesMax) return part;
   return isRefusal(parseJson(part.value)) ? provider.asRejected(part) : part;
@@ -188,6 +204,7 @@ function withRefusal(part: Part): Part {
 function speakerOf(role: string, parts: readonly Part[]): string {
   const [first] = parts;
   if (role !== "assistant" && first?.kind === "text" && isSummary(first.text)) return "summary";
+  if (role === "user" && first?.kind === "text" && isRelayed(first.text)) return "notice";
   const hasOnlyResults = first?.kind === "result" && !parts.some(({ kind }) => kind === "text");
   return role === "user" && hasOnlyResults ? "tool" : role;
 }

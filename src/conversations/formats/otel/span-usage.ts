@@ -19,6 +19,9 @@ export type Usage = Readonly<Record<keyof Tokens | "total", number | undefined>>
 /** The usage on such a span is the sum of its children's. */
 export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
 
+/** OpenLLMetry passes on Bedrock's count of the input, and its total does not show that. */
+const scopeWithCacheApart = "opentelemetry.instrumentation.bedrock";
+
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export function usageOf(span: TelemetryRecord): Usage {
   const usage = reportedUsageOf(span);
@@ -26,7 +29,9 @@ export function usageOf(span: TelemetryRecord): Usage {
   if (input === undefined && output === undefined) return usage;
   const sum = (input ?? 0) + (output ?? 0);
   const leftOut = (part: number, whole = 0): number => (part > whole || total === sum + part ? part : 0);
-  const cacheApart = leftOut(cached + cacheWritten, input);
+  const cache = cached + cacheWritten;
+  const cacheApart =
+    objectAt(span.record, "scope")["name"] === scopeWithCacheApart ? cache : leftOut(cache, input);
   const reasoningApart = leftOut(reasoning, output);
   return {
     ...usage,

@@ -35,6 +35,26 @@ const waitStarts = ["This tool call requires confirmation"];
 const printedObject =
   /^\[?(?:[A-Z][\w.]*[([](?:\w+=|\)|<)|<[\w.]+ object\b|<(?:async_)?generator|\{'|\w+=(?:'|None|\[|\w+\())|^(?:None|null|\[object \w+])$/;
 
+/** ADK passes on the messages of other agents in the role of the user. */
+const relayStart = /^For context:(?:$| \[| below is a transcript)/;
+/** Mastra writes these in place of the calls and results of a history. */
+const toolPlaceholder = /\[tool(?:-result)?: [\w.-]{1,200}]/;
+/** Mastra ends a shortened text or list with these. */
+const cutMark = /…\[truncated]$|^\[…\d+ more items]$/;
+
+export function isRelayed(text: string): boolean {
+  return relayStart.test(text);
+}
+
+/** Returns the pieces of a text around the placeholders of tools. */
+export function withoutPlaceholders(text: string): string[] {
+  return text.split(toolPlaceholder);
+}
+
+export function hasCutMark(text: string): boolean {
+  return text.endsWith("]") && cutMark.test(text);
+}
+
 export function isRedaction(value: unknown): boolean {
   return redactions.includes(value);
 }
