@@ -78,6 +78,8 @@ export class TracedTranscript {
         caveats,
         lacksBeginning,
         erased,
+        gaps: [],
+        updatedAtNs: 0n,
         unreadable: [],
         foreign: [],
         isStale: false,

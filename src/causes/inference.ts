@@ -29,7 +29,7 @@ export class Inference {
       ...call,
       // The walk tells messages apart by their nodes, so all stay.
       bytesMax: Infinity,
-      onRead(bytes) {
+      onKept(bytes) {
         if (graph.hasReadEnough)
           throw refused("CONVERSATION_TOO_LARGE", "the walk has read as much as it may");
         graph.countRead(bytes);

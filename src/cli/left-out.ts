@@ -1,4 +1,5 @@
 import { identify, membersOfKnown } from "../conversations/members.ts";
+import { outlinePort } from "../conversations/read-context.ts";
 import { copiesOf, type Part } from "./erase/parts.ts";
 import { readerOf } from "./erase/reads.ts";
 import { notify } from "./notices.ts";
@@ -12,10 +13,11 @@ export async function tellLeftOut(
   command: "erase" | "prove",
 ): Promise<void> {
   const reader = readerOf(session, () => {});
+  const port = outlinePort(reader.port);
   const read = async (): Promise<Part[]> => {
-    const identity = await identify(reader.port, contextId);
+    const identity = await identify(port, contextId);
     if (identity === undefined) return [];
-    const members = await membersOfKnown(reader.port, identity, { marksWithheld: true });
+    const members = await membersOfKnown(port, identity, { marksWithheld: true });
     return command === "prove"
       ? members
       : [...members, ...(await copiesOf(reader, identity.id, identity.source, members))];

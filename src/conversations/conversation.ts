@@ -44,7 +44,8 @@ export interface Member {
   readonly sharedWith: readonly string[];
 }
 
-export type ReadMember = Member & Pick<Contents, "size" | "erased" | "unreadable" | "foreign">;
+export type ReadMember = Member &
+  Pick<Contents, "size" | "updatedAtNs" | "erased" | "gaps" | "unreadable" | "foreign">;
 
 export interface PlacedMessage extends StoredMessage {
   readonly contextId: string;

@@ -9,12 +9,13 @@ import type { Conversation } from "./conversation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
 import { conversationIdOf } from "./members.ts";
+import type { ContextReads } from "./read-context.ts";
 import { readConversation } from "./read-conversation.ts";
 
 type Sized<Value> = readonly [Value, bytes: number];
 
 interface Keeping<Value> {
-  /** Returns the value with the memory that it takes. `bytes` is the size of the conversation's entries. */
+  /** Returns the value with the memory that it takes. `bytes` is what the readers have kept. */
   readonly derive: (conversation: Conversation, bytes: number) => Sized<Value> | Promise<Sized<Value>>;
   /** Above it, all values are dropped before the next is read. */
   readonly bytesMax: number;
@@ -40,6 +41,8 @@ export class KeptConversations<Value> {
   readonly #owners = new Map<string, string | undefined>();
   readonly #kept = new Map<string, Kept<Value>>();
   #bytes = 0;
+  /** The reads that have found the last owner. Its conversation is usually read next. */
+  #begun: { readonly owner: string | undefined; readonly reads: ContextReads } | undefined;
 
   constructor(call: ReadingCall & Keeping<Value>) {
     this.#call = call;
@@ -49,9 +52,13 @@ export class KeptConversations<Value> {
   /** Returns the id of the conversation that a context belongs to. */
   async ownerOf(contextId: string): Promise<string | undefined> {
     if (this.#owners.has(contextId)) return this.#owners.get(contextId);
-    this.#port.release();
+    this.#release();
     if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
-    const owner = await this.#orGap(contextId, conversationIdOf(this.#port, contextId));
+    const reads = this.#port.reads(contextId);
+    const owner = await this.#orGap(contextId, conversationIdOf(reads, contextId));
+    this.#begun = { owner, reads };
+    // The call may end here, or wait for its client.
+    if (this.#port.hasTurn) this.#release();
     this.#owners.set(contextId, owner);
     return owner;
   }
@@ -77,19 +84,21 @@ export class KeptConversations<Value> {
       this.#hold(-this.#bytes);
     }
     const kept = (await this.#orGap(id, this.#read(id))) ?? nothing;
-    this.#port.release();
+    this.#release();
     this.#hold(kept.bytes);
     this.#kept.set(id, kept);
     return kept;
   }
 
   async #read(id: string): Promise<Kept<Value> | undefined> {
-    const conversation = await readConversation(this.#port, id, this.#port.options);
+    if (this.#begun?.owner !== id) this.#release();
+    const reads = this.#begun?.reads ?? this.#port.reads(id);
+    const conversation = await readConversation(reads, id, this.#port.options);
     if (conversation === undefined) return undefined;
     const { members } = conversation;
     if (members.every(({ role, sharedWith }) => role !== "service" && sharedWith.length === 0))
       for (const { contextId } of members) this.#owners.set(contextId, id);
-    const [value, bytes] = await this.#call.derive(conversation, this.#port.heldBytes);
+    const [value, bytes] = await this.#call.derive(conversation, reads.keptBytes);
     const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
     return { value, bytes: bytes + members.length * memberBytes, sharers };
   }
@@ -98,10 +107,16 @@ export class KeptConversations<Value> {
     try {
       return await read;
     } catch (error) {
+      this.#release();
       if (!(error instanceof LedgerError)) throw error;
       this.#call.onFailure(contextId, error);
       return undefined;
     }
+  }
+
+  #release(): void {
+    this.#begun = undefined;
+    this.#port.release();
   }
 
   #hold(bytes: number): void {

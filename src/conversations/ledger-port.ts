@@ -1,5 +1,5 @@
 /**
- * The entries that one call of a server reads for conversations. Each is read once, and held until `release`.
+ * The entries that a call of a server reads for one conversation at a time, and the memory for that until `release`.
  *
  * @module
  */
@@ -8,57 +8,89 @@ import { create } from "@bufbuild/protobuf";
 import type { Entry as LedgerEntry } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
-import type { Holder } from "../core/shared-pool.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import { decodeStored } from "../ledger/data-loss.ts";
-import { getDefaults, type LedgerApi } from "../ledger/ledger-api.ts";
+import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
 import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
 import { readLimits } from "./formats/conversation-reader.ts";
+import { type ContextReadOptions, ContextReads } from "./read-context.ts";
+import { type HoldingCall, ReadMemory } from "./read-memory.ts";
 
-export interface ReadingCall extends PortOptions {
+export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswered"> {
   /** Restricted to the rights of the caller. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
-  readonly holder?: Holder | undefined;
   /** Awaited before the work on each entry. */
   readonly pause: () => Promise<void> | undefined;
-  /** Counts bytes in memory, like `GetInput.hold`. */
-  readonly hold: (bytes: number) => void;
+  /** Is told the size of each entry. */
   readonly onRead?: (bytes: number) => void;
+  /** Is told how much of each entry the readers keep. */
+  readonly onKept?: (bytes: number) => void;
 }
 
-interface OpenContext {
-  readonly entries: Entry[];
-  resumeToken: Uint8Array;
-  /** The read that is running. It stays once it has found the end, or has failed. */
-  page?: Promise<void> | undefined;
+interface Page {
+  readonly entries: readonly Entry[];
+  readonly bytes: number;
+  readonly isLast: boolean;
+  readonly resumeToken: Uint8Array;
 }
+
+type PageRange = Pick<GetRequest, "contextId" | "limit"> & Partial<GetRequest>;
 
 const pageBytes = 256 * 1024;
 
-export class LedgerPort implements ConversationPort {
+export class LedgerPort implements ConversationPort, Disposable {
   /** For `readConversation`. A server with little memory takes less than `readLimits`. */
   readonly options = {
     entries: readLimits.entries,
-    bytes: Math.min(readLimits.bytes, shares.scansBytes / 2),
+    bytes: Math.min(readLimits.bytes, shares.conversationBytes),
     marksWithheld: true,
     pause: () => this.#call.pause(),
+    hold: (bytes: number) => this.#hold(bytes),
   };
-  heldBytes = 0;
   readonly #call: ReadingCall;
-  readonly #contexts = new Map<string, OpenContext>();
+  readonly #memory: ReadMemory;
+  /** The beginning of a context tells its format and its owner, and is then read again. */
+  readonly #firstPages = new Map<string, Page>();
+  #firstPagesBytes = 0;
 
   constructor(call: ReadingCall) {
     this.#call = call;
+    this.#memory = new ReadMemory(call);
+  }
+
+  /** True if other large reads wait until `release`. */
+  get hasTurn(): boolean {
+    return this.#memory.hasTurn;
+  }
+
+  /** Begins the reads for a conversation, within the limits of the server. */
+  reads(id: string, options: ContextReadOptions = {}): ContextReads {
+    return new ContextReads(this, id, { ...this.options, ...options });
+  }
+
+  /** Returns a port of the same call, for a conversation that is read beside this one's. */
+  another(): LedgerPort {
+    return new LedgerPort(this.#call);
   }
 
   async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
-    const context = this.#contexts.getOrInsert(contextId, { entries: [], resumeToken: new Uint8Array(0) });
-    for (let at = 0; ; at++) {
-      await this.#call.pause();
-      if (at === context.entries.length) await (context.page ??= this.#readPage(contextId, context));
-      const entry = context.entries[at];
-      if (entry === undefined) return;
-      if (entry.sequence > after) yield entry;
+    await this.#call.pause();
+    let page =
+      after === 0n
+        ? await this.#firstPage(contextId)
+        : await this.#page({ contextId, afterSequence: after, limit: 1 });
+    for (;;) {
+      try {
+        this.#memory.add(page.bytes);
+        for (const entry of page.entries) {
+          yield entry;
+          await this.#call.pause();
+        }
+      } finally {
+        this.#memory.add(-page.bytes);
+      }
+      if (page.isLast) return;
+      page = await this.#page({ contextId, resumeToken: page.resumeToken, limit: limits.readPageEntries });
     }
   }
 
@@ -73,25 +105,59 @@ export class LedgerPort implements ConversationPort {
   }
 
   release(): void {
-    this.#contexts.clear();
-    this.#call.hold(-this.heldBytes);
-    this.heldBytes = 0;
+    this.#dropFirstPages();
+    this.#memory.release();
   }
 
-  async #readPage(contextId: string, context: OpenContext): Promise<void> {
-    const { ledger, holder, signal, hold, onRead } = this.#call;
-    const limit = context.entries.length === 0 ? sampleEntries : limits.readPageEntries;
-    const range = { ...getDefaults, contextId, maxBytes: pageBytes, limit };
-    const page = await ledger.get({ ...range, holder, resumeToken: context.resumeToken }, signal);
-    const bytes = page.entries.reduce((sum, { wire }) => sum + wire.length, 0);
-    this.heldBytes += bytes;
-    hold(bytes);
-    for (const stored of page.entries) {
-      onRead?.(stored.wire.length);
-      context.entries.push(entryMessageOf(decodeStored(stored), stored.contentHash));
+  [Symbol.dispose](): void {
+    this.release();
+  }
+
+  #hold(bytes: number): Promise<void> | undefined {
+    if (bytes > 0) this.#call.onKept?.(bytes);
+    if (this.#memory.needsTurn(bytes)) return this.#memory.takeTurn();
+    this.#memory.add(bytes);
+    return undefined;
+  }
+
+  async #firstPage(contextId: string): Promise<Page> {
+    const known = this.#firstPages.get(contextId);
+    if (known !== undefined) return known;
+    const page = await this.#page({ contextId, limit: sampleEntries });
+    if (this.#firstPagesBytes + page.bytes > shares.smallReadBytes / 4) this.#dropFirstPages();
+    this.#firstPages.set(contextId, page);
+    this.#firstPagesBytes += page.bytes;
+    this.#memory.add(page.bytes);
+    return page;
+  }
+
+  #dropFirstPages(): void {
+    this.#firstPages.clear();
+    this.#memory.add(-this.#firstPagesBytes);
+    this.#firstPagesBytes = 0;
+  }
+
+  /** A large page is not held while the read waits for its turn. */
+  async #page(range: PageRange): Promise<Page> {
+    for (;;) {
+      const page = await this.#pageIfRoom(range);
+      if (page !== undefined) return page;
+      this.#dropFirstPages();
+      await this.#memory.takeTurn();
     }
-    context.resumeToken = page.resumeToken;
-    if (page.more || page.entries.length === limit) context.page = undefined;
+  }
+
+  async #pageIfRoom(range: PageRange): Promise<Page | undefined> {
+    const { ledger, holder, signal, onRead } = this.#call;
+    const page = await ledger.get({ ...getDefaults, ...range, maxBytes: pageBytes, holder }, signal);
+    const bytes = page.entries.reduce((sum, { wire }) => sum + wire.length, 0);
+    if (this.#memory.needsTurn(bytes)) return undefined;
+    const entries = page.entries.map((stored) => {
+      onRead?.(stored.wire.length);
+      return entryMessageOf(decodeStored(stored), stored.contentHash);
+    });
+    const isLast = !page.more && entries.length < range.limit;
+    return { entries, bytes, isLast, resumeToken: page.resumeToken };
   }
 }
 

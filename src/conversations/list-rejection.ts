@@ -8,24 +8,32 @@ import { partsKeyPrefix } from "../client/split-value.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { ListConversationsRequest } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ConversationPort } from "./conversation.ts";
+import { pointedTrace } from "./formats/otel/pointers.ts";
 import { identify, membersOfKnown } from "./members.ts";
+import { outlinePort, type ReadTrace } from "./read-context.ts";
 
 export type Filters = Pick<ListConversationsRequest, "user" | "source" | "failed">;
 
 const decoder = new TextDecoder();
 
-/** False means that the conversation must be read. */
+/** False means that the conversation must be read. `port` should read outlines. */
 export async function cannotMatch(port: ConversationPort, id: string, filters: Filters): Promise<boolean> {
   const { user, source } = filters;
   const isTrace = tracePrefixOf(id) !== undefined;
   if (isTrace && user !== "" && !(await mayName(port, id, user))) return true;
   if (!isTrace && user === "" && source === "") return false;
-  const identity = await identify(isTrace ? firstRecords(port) : port, id);
+  if (isTrace && ((await identify(outlinePort(firstRecords(port)), id))?.id ?? id) !== id) return true;
+  const identity = await identify(port, id);
   if (identity === undefined) return !isTrace;
   if (identity.id !== id || (source !== "" && identity.source !== source)) return true;
   if (isTrace || user === "") return false;
-  for (const { contextId } of await membersOfKnown(port, identity, {}))
-    if (await mayName(port, contextId, user)) return false;
+  const naming = new Set<string>();
+  const onTrace = ({ contextId, spans, logs, unreadable }: ReadTrace): void => {
+    if (unreadable.length > 0 || [...spans, ...logs].some((record) => record.user === user))
+      naming.add(contextId);
+  };
+  for (const { contextId, role } of await membersOfKnown(port, identity, {}, onTrace))
+    if (role === "trace" ? naming.has(contextId) : await mayName(port, contextId, user)) return false;
   return true;
 }
 
@@ -35,6 +43,7 @@ async function mayName(port: ConversationPort, contextId: string, user: string):
   const isIn = (text: string): boolean => parts.every((part) => text.includes(part));
   if (isIn(contextId)) return true;
   for await (const { key, metadata, payload } of port.entries(contextId, 0n)) {
+    if (pointedTrace(contextId, { key, payload }) !== undefined) continue;
     const text = decoder.decode(payload);
     const isJson = /^(?:[[{"]|(?:null|true|false|[\d.-]*)$)/.test(text) && !text.includes("\uFFFD");
     if (!isJson || key.startsWith(partsKeyPrefix) || isIn(text) || Object.values(metadata).some(isIn))

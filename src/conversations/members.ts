@@ -27,6 +27,8 @@ import { readTrace, type ReadTrace } from "./read-context.ts";
 export interface MemberOptions {
   /** True to return a member that the caller may not read with `isWithheld`. Otherwise the port's refusal is thrown. */
   readonly marksWithheld?: boolean;
+  /** Reads a member that may point to others in place of the port, for a caller that needs its entries too. */
+  readonly readOwner?: (contextId: string, onEntry: (entry: Entry) => void) => Promise<unknown>;
 }
 
 export interface Identity {
@@ -80,7 +82,7 @@ export async function membersOf(
 export async function membersOfKnown(
   port: ConversationPort,
   { id, source }: Identity,
-  { marksWithheld = false }: MemberOptions,
+  { marksWithheld = false, readOwner }: MemberOptions,
   onTrace?: (trace: ReadTrace) => void,
 ): Promise<Member[]> {
   const members: Member[] = [{ contextId: id, role: "main", sharedWith: [] }];
@@ -107,7 +109,10 @@ export async function membersOfKnown(
   // Members that are added on the way are visited too.
   for (const [at, owner] of members.entries()) {
     if (owner.isWithheld === true || !["main", "history", "service"].includes(owner.role)) continue;
-    const candidates = await unlessDenied(candidatesIn(port, layout, owner.contextId), marksWithheld);
+    const candidates = await unlessDenied(
+      candidatesIn(port, layout, owner.contextId, readOwner),
+      marksWithheld,
+    );
     if (candidates === undefined) members[at] = { ...owner, isWithheld: true };
     for (const found of candidates ?? []) {
       if (seen.has(found.contextId)) continue;
@@ -182,7 +187,12 @@ async function ownerIdOf(layout: Layout, contextId: string, first: Entry): Promi
   return owner && owner.prefix + (await nameOf(owner.id ?? ""));
 }
 
-async function candidatesIn(port: ConversationPort, layout: Layout, ownerId: string): Promise<Found[]> {
+async function candidatesIn(
+  port: ConversationPort,
+  layout: Layout,
+  ownerId: string,
+  readOwner: MemberOptions["readOwner"],
+): Promise<Found[]> {
   const found = new Map<string, Found>();
   for (const candidate of layout.candidatesOf(ownerId)) {
     if (candidate.isPrefix !== true) found.set(candidate.contextId, { ...candidate, isProbe: true });
@@ -190,10 +200,12 @@ async function candidatesIn(port: ConversationPort, layout: Layout, ownerId: str
       for await (const contextId of port.contexts(candidate.contextId))
         found.set(contextId, { ...candidate, contextId });
   }
-  for await (const entry of port.entries(ownerId, 0n)) {
+  const onEntry = (entry: Entry): void => {
     const candidate = layout.pointerIn(ownerId, entry);
     if (candidate !== undefined) found.set(candidate.contextId, candidate);
-  }
+  };
+  if (readOwner !== undefined) await readOwner(ownerId, onEntry);
+  else for await (const entry of port.entries(ownerId, 0n)) onEntry(entry);
   return [...found.values()];
 }
 

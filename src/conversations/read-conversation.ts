@@ -4,14 +4,11 @@
  * @module
  */
 
-import { type LedgerError, quote } from "../core/errors.ts";
-import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { distinctCaveats } from "./caveat.ts";
 import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
-import { sizeOf } from "./entry-size.ts";
-import { type Conversation as Contents, type ReadLimits, readLimits } from "./formats/conversation-reader.ts";
+import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
@@ -20,13 +17,9 @@ import { usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { identify, type MemberOptions, membersOfKnown } from "./members.ts";
-import { readContext, readTrace, type ReadTrace } from "./read-context.ts";
+import { type ContextReadOptions, ContextReads, type ReadTrace } from "./read-context.ts";
 
-/** The limits are for all members together. */
-export interface ReadOptions extends Partial<ReadLimits>, MemberOptions, HistoryOptions {
-  /** Awaited before the work on each entry, so that a server can do other work in between. */
-  readonly pause?: () => Promise<void> | undefined;
-}
+export type ReadOptions = ContextReadOptions & Pick<MemberOptions, "marksWithheld"> & HistoryOptions;
 
 interface MemberContents extends Contents {
   readonly member: ReadMember;
@@ -36,24 +29,31 @@ type Told = Pick<Conversation, "spans" | "users" | "messages" | "lacksBeginning"
 
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
-  stored: ConversationPort,
+  port: ConversationPort,
   id: string,
   options: ReadOptions = {},
 ): Promise<Conversation | undefined> {
-  const port = boundedPort(stored, id, { ...readLimits, ...options });
-  const identity = await identify(port, id);
+  const reads = ContextReads.of(port, id, options);
+  const identity = await identify(reads, id);
   if (identity?.id !== id) return undefined;
   const { source } = identity;
   const traces = new Map<string, ReadTrace>();
   const keep = (trace: ReadTrace): unknown => traces.set(trace.contextId, trace);
-  if (source === "otel" && tracePrefixOf(id) !== undefined) keep(await readTrace(port, id));
+  if (source === "otel" && tracePrefixOf(id) !== undefined) keep(await reads.trace(id));
+  // Each context is read once, so that members and messages come from the same entries.
+  const others = new Map<string, Contents>();
+  const readOnce = async (contextId: string, onEntry?: (entry: Entry) => void): Promise<Contents> => {
+    const known = traces.get(contextId) ?? others.get(contextId);
+    if (known !== undefined) return known;
+    const contents = (await reads.context(contextId, readerOf(source, options), onEntry)).conversation();
+    others.set(contextId, contents);
+    return contents;
+  };
   const read: MemberContents[] = [];
-  for (const member of await membersOfKnown(port, identity, options, keep)) {
-    const known = member.isWithheld ? readerOf(source).conversation() : traces.get(member.contextId);
-    const contents =
-      known ?? (await readContext(port, member.contextId, readerOf(source, options))).conversation();
-    const { size, erased, unreadable, foreign } = contents;
-    read.push({ ...contents, member: { ...member, size, erased, unreadable, foreign } });
+  for (const member of await membersOfKnown(reads, identity, { ...options, readOwner: readOnce }, keep)) {
+    const contents = member.isWithheld ? readerOf(source).conversation() : await readOnce(member.contextId);
+    const { size, updatedAtNs, erased, gaps, unreadable, foreign } = contents;
+    read.push({ ...contents, member: { ...member, size, updatedAtNs, erased, gaps, unreadable, foreign } });
   }
   const told =
     source === "otel" ? await toldByTraces(id, [...traces.values()], options) : toldByStore(id, source, read);
@@ -84,41 +84,6 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
     caveats: distinctCaveats(traces.flatMap(({ caveats }) => caveats)),
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
   };
-}
-
-/** Keeps each context that was read to its end, so that members and messages come from the same entries. */
-function boundedPort(
-  port: ConversationPort,
-  id: string,
-  { pause, ...limits }: ReadOptions & ReadLimits,
-): ConversationPort {
-  const complete = new Map<string, readonly Entry[]>();
-  const used = { entries: 0, bytes: 0 };
-  const counted = new Map<string, bigint>();
-  return {
-    contexts: (prefix) => port.contexts(prefix),
-    async *entries(contextId, after, isProbe) {
-      const known = complete.get(contextId);
-      const entries: Entry[] = [];
-      for await (const entry of known ?? port.entries(contextId, after, isProbe)) {
-        await pause?.();
-        if (entry.sequence > (counted.get(contextId) ?? 0n)) {
-          counted.set(contextId, entry.sequence);
-          if ((used.entries += 1) > limits.entries) throw tooLarge(id, limits.entries, "entries");
-          if ((used.bytes += sizeOf(entry)) > limits.bytes) throw tooLarge(id, limits.bytes, "bytes");
-        }
-        entries.push(entry);
-        yield entry;
-      }
-      complete.set(contextId, entries);
-    },
-  };
-}
-
-function tooLarge(id: string, limit: number, unit: string): LedgerError {
-  return refused("CONVERSATION_TOO_LARGE", `the conversation ${quote(id)} has more than ${limit} ${unit}`, {
-    limit,
-  });
 }
 
 /** Orders by time, but keeps the order of each member, and a subagent's messages together. A history repeats the main context. */

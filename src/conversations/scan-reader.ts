@@ -18,7 +18,7 @@ export interface ConversationCall extends ScanCall {
   readonly ledger: LedgerApi;
 }
 
-export class ScanReader extends LedgerPort implements Disposable {
+export class ScanReader extends LedgerPort {
   readonly slot: ScanSlot;
   /** The nodes that have not answered a list. */
   readonly unanswered = new Set<string>();
@@ -28,11 +28,11 @@ export class ScanReader extends LedgerPort implements Disposable {
     const slot = pool.open(holder, signal);
     const onUnanswered = (nodes: readonly string[]): void =>
       nodes.forEach((node) => this.unanswered.add(node));
-    super({ ...slot.reading, ledger, signal, onUnanswered });
+    super({ ...slot.reading, ledger, onUnanswered });
     this.slot = slot;
   }
 
-  [Symbol.dispose](): void {
+  override [Symbol.dispose](): void {
     this.slot[Symbol.dispose]();
     this.release();
   }
@@ -45,9 +45,7 @@ export async function* streamConversation(
 ): AsyncGenerator<ReadConversationResponse, void> {
   checkContextId(contextId);
   using reader = new ScanReader(call);
-  const id = await conversationIdOf(reader, contextId);
-  const responses = id === undefined ? undefined : await readResponses(reader, id, reader.options);
-  if (responses === undefined) throw noConversation(contextId);
+  const responses = await responsesFrom(reader, contextId);
   reader.slot.onEndWhileWaiting(() => {
     responses.return();
     reader[Symbol.dispose]();
@@ -58,6 +56,20 @@ export async function* streamConversation(
     yield response;
     await reader.slot.pause();
   }
+}
+
+async function responsesFrom(
+  reader: ScanReader,
+  contextId: string,
+): Promise<Generator<ReadConversationResponse, void>> {
+  const reads = reader.reads(contextId);
+  const id = await conversationIdOf(reads, contextId);
+  const responses = id === undefined ? undefined : await readResponses(reads, id, reader.options);
+  if (responses === undefined) throw noConversation(contextId);
+  // A slow client must not keep the turn from other large reads.
+  reader.release();
+  reader.slot.hold("value", reads.keptBytes);
+  return responses;
 }
 
 export function unansweredGaps({ unanswered }: ScanReader): string[] {

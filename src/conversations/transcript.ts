@@ -30,7 +30,7 @@ export interface TranscriptItem {
 const responseLength = 128 * 1024;
 const messageOverhead = 256;
 
-/** Returns undefined unless `id` is the main context of a conversation. Reads entries twice, so `port` should keep them. */
+/** Returns undefined unless `id` is the main context of a conversation. */
 export async function readResponses(
   port: ConversationPort,
   id: string,
@@ -38,18 +38,11 @@ export async function readResponses(
 ): Promise<Generator<ReadConversationResponse, void> | undefined> {
   const conversation = await readConversation(port, id, options);
   if (conversation === undefined) return undefined;
-  let updatedAtNs = 0n;
-  for await (const { appendedAtNs } of port.entries(id, 0n)) updatedAtNs = appendedAtNs;
-  return responsesOf(conversation, updatedAtNs, await transcriptItems(port, conversation));
+  return responsesOf(conversation, conversation.members[0]?.updatedAtNs ?? 0n, transcriptItems(conversation));
 }
 
-/** Reads the members with erased entries again. */
-export async function transcriptItems(
-  port: ConversationPort,
-  conversation: Conversation,
-): Promise<Iterable<TranscriptItem>> {
-  const gaps: ConversationMessage[] = [];
-  for (const member of conversation.members) for await (const gap of gapsOf(port, member)) gaps.push(gap);
+export function transcriptItems(conversation: Conversation): Iterable<TranscriptItem> {
+  const gaps = conversation.members.flatMap((member) => [...gapsOf(member)]);
   // A span is stored long after it began, so the order of the traces places their gaps.
   const order = new Map(conversation.members.map(({ contextId }, at) => [contextId, at]));
   const rankOf = ({ contextId, timeNs }: ConversationMessage): bigint =>
@@ -81,11 +74,7 @@ function* responsesOf(
 }
 
 /** Yields one gap for consecutive erased entries, or for a context that the caller may not read. */
-async function* gapsOf(
-  port: ConversationPort,
-  member: ReadMember,
-): AsyncGenerator<ConversationMessage, void> {
-  const { contextId, isWithheld, erased } = member;
+function* gapsOf({ contextId, isWithheld, gaps }: ReadMember): Generator<ConversationMessage, void> {
   const gap = (text: string, sequence = 0n, timeNs = 0n): ConversationMessage =>
     create(ConversationMessageSchema, {
       contextId,
@@ -95,14 +84,7 @@ async function* gapsOf(
       parts: [{ kind: "gap", text }],
     });
   if (isWithheld === true) yield gap("you may not read this context");
-  const ranges: { from: bigint; to: bigint; timeNs: bigint }[] = [];
-  for await (const entry of erased === 0 ? [] : port.entries(contextId, 0n)) {
-    if (entry.erased === undefined) continue;
-    const last = ranges.at(-1);
-    if (last?.to === entry.sequence - 1n) last.to = entry.sequence;
-    else ranges.push({ from: entry.sequence, to: entry.sequence, timeNs: entry.appendedAtNs });
-  }
-  for (const { from, to, timeNs } of ranges)
+  for (const { from, to, timeNs } of gaps)
     yield gap(from === to ? `entry ${from} is erased` : `entries ${from} to ${to} are erased`, from, timeNs);
 }
 

@@ -134,14 +134,17 @@ export const limits = {
   conversationsMax: 1000,
   /** Contexts after which a page of that list ends. */
   conversationsExaminedMax: 2000,
-  /** What that list reads of one conversation, unless a filter needs more. */
-  summaryEntriesMax: 5000,
-  summaryBytesMax: 4 * MiB,
+  /** What that list keeps of one conversation, unless it has a filter. */
+  summaryBytesMax: 16 * MiB,
+  /** Calls that wait for their turn to read a large conversation. */
+  largeReadsWaitingMax: 24,
   /** Senders in their list, and the contexts whose ids it looks at. */
   sendersMax: 200,
   sendersListedMax: 160_000,
   /** The newest contexts of one prefix, or traces of one service, that the list of senders reads. */
   senderSampleMax: 200,
+  /** What that list keeps of one conversation. */
+  senderKeptBytesMax: 2 * MiB,
   /** The time that the list of senders has for listing contexts, and again for reading them. */
   sendersPhaseMs: 4000,
   listContextsDefault: 100,

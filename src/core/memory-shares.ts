@@ -50,6 +50,9 @@ export function sharesOf(limitBytes: number) {
     // Reads
     answersBytes: share(limits.answersBytesMax, 16),
     scansBytes: share(limits.scansBytesMax, 8),
+    /** What the readers keep of one conversation. Above `smallReadBytes`, one such read runs at a time. */
+    conversationBytes: share(128 * MiB, 8),
+    smallReadBytes: share(8 * MiB, 8),
     scanTableBytes: share(limits.scanTableBytesMax, 16),
     scanBufferBytes: share(limits.scanBufferBytesMax, 8),
     /** Eight bytes for each step of a count that a fork may repeat. */

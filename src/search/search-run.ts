@@ -127,8 +127,9 @@ export class SearchRun {
 
   #stepMatcher({ selection, hold }: SearchRequest): StepMatcher {
     const onGap = (text: string): unknown => this.#reader.gaps.add(text);
-    const onRead = (bytes: number): void => this.#reader.countRead(bytes);
-    return new StepMatcher({ ...this.#parts, pause: () => this.#pause(), hold, onGap, onRead }, selection);
+    const onKept = (bytes: number): void => this.#reader.countRead(bytes);
+    const call = { ...this.#parts, signal: this.#signal, pause: () => this.#pause(), hold, onGap, onKept };
+    return new StepMatcher(call, selection);
   }
 
   /** Words are fused with the caller's vector, or else with the operator's embedding of the text. */

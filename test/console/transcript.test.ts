@@ -24,7 +24,7 @@ function follow(stored: Entry[]): { transcript: Transcript; read: (isInDoubt?: b
   };
   const transcript = new Transcript({
     get,
-    openReader: () => new ConversationReader(PlainReader),
+    openReader: () => new ConversationReader(() => new PlainReader()),
     bound: { entries: 3, bytes: 5e5 },
   });
   const read = async (isInDoubt?: boolean): Promise<string> => {

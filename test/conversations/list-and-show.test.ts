@@ -11,6 +11,8 @@ import {
 } from "../../src/client/index.ts";
 import { listConversations } from "../../src/conversations/list.ts";
 import { limits } from "../../src/core/limits.ts";
+import { shares } from "../../src/core/memory-shares.ts";
+import { withValues } from "../support/with-values.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
@@ -137,8 +139,11 @@ describe("the list", () => {
     }
   });
 
+  const summaryBytesMax = 300_000;
+
   test("marks a large conversation, which is still read whole", async () => {
-    const content = "word ".repeat(limits.summaryBytesMax / 20);
+    using _ = withValues(limits, { summaryBytesMax });
+    const content = "word ".repeat(summaryBytesMax / 15);
     for (let turn = 0; turn < 5; turn++)
       await client.append("own/large", "message", { role: "user", content: turn + content });
     const [large] = (await client.conversations({ limit: 1 })).conversations;
@@ -154,7 +159,8 @@ describe("the list", () => {
   });
 
   test("finds a failure and a second user that come after the part that a list reads", async () => {
-    const content = "word ".repeat(limits.summaryBytesMax / 10);
+    using _ = withValues(limits, { summaryBytesMax });
+    const content = "word ".repeat(summaryBytesMax / 10);
     const failure = { type: "tool_result", tool_use_id: "call", content: "too wet", is_error: true };
     for (const message of [{ content, user: "early" }, { content }, { content: [failure], user: "late" }])
       await client.append("own/large", "message", { role: "user", ...message });
@@ -166,8 +172,9 @@ describe("the list", () => {
   });
 
   test("holds only one large conversation at a time for a filter", async () => {
+    using _ = withValues(shares, { smallReadBytes: 2 ** 19 });
     await using memory = await startListeners();
-    const padding = "x".repeat(limits.summaryBytesMax / 5);
+    const padding = "x".repeat(2 ** 20 / 8);
     for (const name of ["1", "2"]) {
       const attributes = { "session.id": name, padding };
       for (const digit of "12345678")
@@ -180,7 +187,7 @@ describe("the list", () => {
           },
         ]);
     }
-    const pool = new ScanPool(createSystemClock(), 1, 3 * limits.summaryBytesMax);
+    const pool = new ScanPool(createSystemClock(), 1, 1.5 * 2 ** 20);
     const call = { pool, ledger: memory.ledger, holder: undefined, signal: new AbortController().signal };
     const request = create(ListConversationsRequestSchema, { prefix: "otel/books/", user: "nobody" });
     expect(await listConversations(call, request)).toMatchObject({

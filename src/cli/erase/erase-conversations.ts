@@ -5,8 +5,9 @@
  */
 
 import { covers, onAll, onContext, parseScopes, type Scopes } from "../../access/scopes.ts";
+import { usersOf } from "../../conversations/conversation-users.ts";
 import { identify, noConversation } from "../../conversations/members.ts";
-import { readConversation } from "../../conversations/read-conversation.ts";
+import { outlinePort } from "../../conversations/read-context.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { EraseOptions } from "../commands/erase.ts";
@@ -81,7 +82,7 @@ export async function eraseConversations(session: Session, options: EraseOptions
 }
 
 async function planOfGiven(reader: Reader, id: string): Promise<Plan> {
-  const { id: main = id, source } = (await identify(reader.port, id)) ?? {};
+  const { id: main = id, source } = (await identify(outlinePort(reader.port), id)) ?? {};
   const given = JSON.stringify(id);
   if (main !== id)
     throw new UsageError(
@@ -98,9 +99,13 @@ async function plansOfUser(reader: Reader, user: string): Promise<Plan[]> {
   const plans = new Map<string, Plan>();
   for (const id of await conversationsOf(reader, user)) {
     const plan = await planOf(reader, { id });
-    // What is too large or too damaged to be read can be erased.
-    const read = await readConversation(reader.port, id).catch(() => reader.signal.throwIfAborted());
-    plans.set(plan.id, { ...plan, otherUsers: read?.users.filter((other) => other !== user) ?? [] });
+    // What is too damaged to be read can be erased.
+    const users =
+      plan.source &&
+      (await usersOf(outlinePort(reader.port), { id, source: plan.source }).catch(() =>
+        reader.signal.throwIfAborted(),
+      ));
+    plans.set(plan.id, { ...plan, otherUsers: users?.filter((other) => other !== user) ?? [] });
   }
   return [...plans.values()];
 }

@@ -8,6 +8,7 @@ import { sha256Of } from "../../adapters/text.ts";
 import type { SelectionOptions } from "../../client/selection.ts";
 import { rangesOfValue } from "../../client/value-calls.ts";
 import type { ConversationSource, Member } from "../../conversations/conversation.ts";
+import { sequencesOf } from "../../conversations/formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../../conversations/formats/otel/trace.ts";
 import { unlessDenied } from "../../conversations/members.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
@@ -46,7 +47,7 @@ export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, 
   const all = [...records, ...logs.filter(({ named }) => named === segment)]
     .filter(({ named = segment }) => named === segment)
     .toSorted((a, b) => rank(a) - rank(b));
-  const sequences = new Set(all.flatMap(({ alsoIn = [], sequence }) => [...alsoIn, sequence]));
+  const sequences = new Set(all.flatMap(sequencesOf));
   return {
     ranges: joined(Array.from(sequences, (sequence) => ({ from: sequence, to: sequence }))),
     commonSpans: spans.filter((span) => (span.conversation ?? segment) === segment && !own.has(span)).length,

@@ -10,7 +10,7 @@ import { spansOfConversation } from "../../conversations/formats/otel/messages.t
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import { type Trace, usersOfSpans } from "../../conversations/formats/otel/trace.ts";
 import { identify, membersOfKnown } from "../../conversations/members.ts";
-import { readTrace } from "../../conversations/read-context.ts";
+import { outlinePort, readTrace } from "../../conversations/read-context.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
@@ -33,14 +33,15 @@ export interface Plan extends Start {
 export async function planOf(reader: Reader, start: Start): Promise<Plan> {
   const { id } = start;
   // The list also has a trace as a conversation if the pointers to it are gone.
-  const named = tracePrefixOf(id) === undefined ? [] : (await readTrace(reader.port, id)).conversations;
+  const named =
+    tracePrefixOf(id) === undefined ? [] : (await readTrace(outlinePort(reader.port), id)).conversations;
   if (new Set(named.map(conversationSegmentOf)).size > 1) {
     reader.onGap(`${id} has records of ${named.join(", ")}; give one of these to --conversation`);
     return { id, parts: [] };
   }
   if (named[0] !== undefined) return await planOf(reader, { id: named[0], source: "otel", trace: id });
 
-  const source = start.source ?? (await identify(reader.port, id))?.source;
+  const source = start.source ?? (await identify(outlinePort(reader.port), id))?.source;
   const members = await membersOf(reader, { ...start, source });
   const userTraces = members.filter(({ userAt }) => userAt !== undefined);
   const userTrace = userTraces.find(({ userAt }) => userAt?.includes(id)) ?? userTraces[0];
@@ -84,7 +85,7 @@ async function membersOf(reader: Reader, { id, source, trace }: Start): Promise<
   const members = new Map<string, Part>();
   for (const layout of layoutsOf(source))
     for (const member of await membersOfKnown(
-      portFor(layout),
+      outlinePort(portFor(layout)),
       { id, source: layout },
       { marksWithheld: true },
       onTrace,

@@ -50,7 +50,7 @@ export async function readDisclosed(
     for (const named of (await readTrace(port, id)).conversations) missing.add(named);
   const messages: ReadingMessage[] = [];
   const earlier: ReadingMessage[] = [];
-  for (const item of await transcriptItems(port, conversation)) {
+  for (const item of transcriptItems(conversation)) {
     await options.pause?.();
     const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);
     for (const wording of wordings) {

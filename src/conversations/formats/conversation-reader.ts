@@ -10,11 +10,19 @@ import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { type Caveat, distinctCaveats } from "../caveat.ts";
+import { sizeOf } from "../entry-size.ts";
 import type { StoredMessage } from "../message.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
 import { withTrueSpeaker } from "./speakers.ts";
 import { parseJson } from "./values.ts";
+
+/** Consecutive erased entries, with the time of the first. */
+export interface Gap {
+  readonly from: bigint;
+  readonly to: bigint;
+  readonly timeNs: bigint;
+}
 
 export interface Conversation {
   /** A message that has not changed is the same object in each result. */
@@ -25,8 +33,11 @@ export interface Conversation {
   readonly caveats: readonly Caveat[];
   /** The last sequence that was added. */
   readonly size: bigint;
+  /** The time of that entry. */
+  readonly updatedAtNs: bigint;
   /** The number of erased entries. */
   readonly erased: number;
+  readonly gaps: readonly Gap[];
   /** The sequences of the framework's entries that cannot be decoded, such as encrypted ones. */
   readonly unreadable: readonly bigint[];
   /** The sequences of the entries that are neither messages nor the framework's bookkeeping. */
@@ -43,43 +54,66 @@ export interface ReadLimits {
   readonly bytes: number;
 }
 
-/** What is read of one conversation. The memory is proportional to this. */
+/** What the readers may keep of one conversation, so without repeated history. The memory is proportional to this. */
 export const readLimits: ReadLimits = { entries: 100_000, bytes: 128 * 2 ** 20 };
+
+/** The memory for the sequence of a skipped entry, or for a gap. */
+const markBytes = 32;
 
 export class ConversationReader<Format extends FormatReader = FormatReader> {
   readonly format: Format;
-  readonly #Reader: new () => Format;
+  readonly #newFormat: () => Format;
   readonly #options: HistoryOptions;
   /** The parts of split values whose last entry has not come, by their key. */
   readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
   /** Ascending, of the entries that were added with their contents. */
-  readonly #sequences: bigint[] = [];
+  readonly #sequences: number[] = [];
   /** Entries that were added and are erased now. A server may still send their contents while the erasure runs. */
   #erasedLater = new Set<bigint>();
   #isStale = false;
   #latest = 0n;
+  #updatedAtNs = 0n;
   #erased = 0;
+  readonly #gaps: Gap[] = [];
+  /** Of marks, of parts, and of the values of a format that does not tell what it keeps. */
+  #ownBytes = 0;
+  #keptEntries = 0;
   #conversation: Conversation | undefined;
 
-  constructor(Reader: new () => Format, options: HistoryOptions = {}) {
-    this.#Reader = Reader;
+  constructor(newFormat: () => Format, options: HistoryOptions = {}) {
+    this.#newFormat = newFormat;
     this.#options = options;
-    this.format = new Reader();
+    this.format = newFormat();
+  }
+
+  get keptBytes(): number {
+    return this.#ownBytes + (this.format.keptBytes ?? 0);
+  }
+
+  /** The number of entries of which anything is kept. */
+  get keptEntries(): number {
+    return this.#keptEntries;
   }
 
   /** Ignores an entry that is not newer than the last one. */
   add(entry: Entry): void {
     if (entry.sequence <= this.#latest) return;
+    const { keptBytes } = this;
     this.#latest = entry.sequence;
+    this.#updatedAtNs = entry.appendedAtNs;
     this.#conversation = undefined;
     if (entry.key === erasureKey && entry.metadata[erasesMetadataName] !== undefined) this.#erase(entry);
-    else if (entry.erased !== undefined || this.#erasedLater.has(entry.sequence)) this.#erased += 1;
+    else if (entry.erased !== undefined || this.#erasedLater.has(entry.sequence)) this.#addErased(entry);
     else {
-      this.#sequences.push(entry.sequence);
+      this.#sequences.push(Number(entry.sequence));
       const outcome = this.#read(entry);
-      if (outcome !== "read") this.#skipped[outcome].push(entry.sequence);
+      if (outcome !== "read") {
+        this.#skipped[outcome].push(entry.sequence);
+        this.#ownBytes += markBytes;
+      }
     }
+    if (this.keptBytes > keptBytes) this.#keptEntries += 1;
   }
 
   conversation(): Conversation {
@@ -93,7 +127,9 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       title,
       caveats: distinctCaveats(caveats),
       size: this.#latest,
+      updatedAtNs: this.#updatedAtNs,
       erased: this.#erased,
+      gaps: [...this.#gaps],
       unreadable: [...this.#skipped.unreadable],
       foreign: [...this.#skipped.foreign],
       lacksBeginning,
@@ -104,9 +140,16 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   /** Returns an empty reader that knows the erasures which this one has seen. */
   restarted(): ConversationReader<Format> {
-    const reader = new ConversationReader(this.#Reader, this.#options);
+    const reader = new ConversationReader(this.#newFormat, this.#options);
     reader.#erasedLater = new Set(this.#erasedLater);
     return reader;
+  }
+
+  #addErased({ sequence, appendedAtNs }: Entry): void {
+    this.#erased += 1;
+    const begun = this.#gaps.at(-1)?.to === sequence - 1n ? this.#gaps.pop() : undefined;
+    if (begun === undefined) this.#ownBytes += markBytes;
+    this.#gaps.push({ from: sequence, timeNs: appendedAtNs, ...begun, to: sequence });
   }
 
   #read({ key, metadata, payload, sequence, appendedAtNs: timeNs }: Entry): Outcome {
@@ -115,12 +158,14 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       // A payload is a view of the whole answer that it came in.
       parts.push({ sequence, payload: payload.slice() });
       this.#parts.set(key, parts);
+      this.#ownBytes += payload.length;
       return "read";
     }
     const whole = metadata[typeName] === partListType ? this.#joined(payload) : { payload };
-    return whole === undefined
-      ? "unreadable"
-      : this.format.add({ key, metadata, ...whole, sequence, timeNs });
+    if (whole === undefined) return "unreadable";
+    const value = { key, metadata, ...whole, sequence, timeNs };
+    if (this.format.keptBytes === undefined) this.#ownBytes += sizeOf(value);
+    return this.format.add(value);
   }
 
   /** Returns undefined if a part is missing. */
@@ -130,6 +175,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     const parts = this.#parts.get(key) ?? [];
     const payload = joinBytes(parts.map((part) => part.payload));
     this.#parts.delete(key);
+    this.#ownBytes -= payload.length;
     return payload.length === list["bytes"]
       ? { payload, alsoIn: parts.map(({ sequence }) => sequence) }
       : undefined;
@@ -139,9 +185,9 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     const { from, to } = asObject(parseJson(record.payload));
     if (typeof from !== "number" || typeof to !== "number") return;
     const sequences = this.#sequences;
-    const low = firstIndexWhere(sequences.length, (at) => (sequences[at] ?? 0n) >= from);
-    const high = firstIndexWhere(sequences.length, (at) => (sequences[at] ?? 0n) > to);
-    for (const sequence of sequences.splice(low, high - low)) this.#erasedLater.add(sequence);
+    const low = firstIndexWhere(sequences.length, (at) => (sequences[at] ?? 0) >= from);
+    const high = firstIndexWhere(sequences.length, (at) => (sequences[at] ?? 0) > to);
+    for (const sequence of sequences.splice(low, high - low)) this.#erasedLater.add(BigInt(sequence));
     if (high > low) this.#isStale = true;
   }
 }

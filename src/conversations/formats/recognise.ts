@@ -39,6 +39,7 @@ export function frameworkOf(entry: Sample): Framework | undefined {
 }
 
 export function readerOf(format: Format | "otel", options?: HistoryOptions): ConversationReader {
-  if (format === "otel") return new ConversationReader(TraceReader);
-  return new ConversationReader(format === "plain" ? PlainReader : frameworks[format].Reader, options);
+  if (format === "otel") return new ConversationReader(() => new TraceReader());
+  const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
+  return new ConversationReader(() => new Reader(), options);
 }

@@ -14,9 +14,9 @@ import type { ConversationPort } from "../conversation.ts";
 import { traceOfService } from "../formats/otel/pointers.ts";
 import { sharingFrameworkOf } from "../formats/recognise.ts";
 import { entryMessageOf } from "../ledger-port.ts";
-import { cutPort, isSaid, listLimits } from "../list-candidate.ts";
+import { isSaid } from "../list-candidate.ts";
 import { conversationIdOf, sampleOf, unlessDenied } from "../members.ts";
-import { readTrace } from "../read-context.ts";
+import { type ContextReads, readTrace } from "../read-context.ts";
 import { readConversation } from "../read-conversation.ts";
 import { summaryOf } from "../summary.ts";
 import type { Survey } from "./census.ts";
@@ -72,28 +72,28 @@ export class Sampler {
 
   async #read(context: ListedContext, listedBy: string | undefined): Promise<ServiceTraces | undefined> {
     const { id } = context;
-    const sample = await unlessDenied(sampleOf(this.#port(), id));
+    const sample = await unlessDenied(sampleOf(this.#port(id), id));
     if (sample === undefined && listedBy !== undefined)
       this.#tally.addWithheldTrace({ id: listedBy, changedNs: context.changedNs });
     if (sample === undefined) return undefined;
-    const conversationId = await conversationIdOf(this.#port(), id);
+    const conversationId = await conversationIdOf(this.#port(id), id);
     if (conversationId === undefined) return await this.#readOther(context, sample);
     const isListed = await this.#readConversation({ id: conversationId, changedNs: context.changedNs });
-    if (tracePrefixOf(id) !== undefined) this.#tally.addTrace(await readTrace(this.#port(), id), isListed);
+    if (tracePrefixOf(id) !== undefined) this.#tally.addTrace(await readTrace(this.#port(id), id), isListed);
     return undefined;
   }
 
   async #readConversation(main: ListedContext): Promise<boolean> {
     const known = this.#isListed.get(main.id);
     if (known !== undefined) return known;
-    const port = this.#port();
+    const port = this.#port(main.id);
     const conversation = await readConversation(port, main.id, this.#survey.reader.options);
     if (conversation === undefined) return false;
     const isListed =
-      conversation.messages.some(isSaid) || port.isCut() || summaryOf(conversation, 0n).problem !== "";
+      conversation.messages.some(isSaid) || port.isCut || summaryOf(conversation, 0n).problem !== "";
     this.#isListed.set(main.id, isListed);
-    if (port.isCut()) this.#survey.gaps.add("of large conversations, only the beginning was read");
-    this.#tally.addConversation(conversation, { changedNs: main.changedNs, isListed, isCut: port.isCut() });
+    if (port.isCut) this.#survey.gaps.add("of large conversations, only the beginning was read");
+    this.#tally.addConversation(conversation, { changedNs: main.changedNs, isListed, isCut: port.isCut });
     return isListed;
   }
 
@@ -129,8 +129,8 @@ export class Sampler {
     return { entries, hasOlder: isFull && entries.length === page.entries.length };
   }
 
-  #port(): ReturnType<typeof cutPort> {
-    return cutPort(this.#survey.reader, listLimits);
+  #port(id: string): ContextReads {
+    return this.#survey.reader.reads(id, { bytes: limits.senderKeptBytesMax, cutsAtLimit: true });
   }
 }
 

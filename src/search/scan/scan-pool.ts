@@ -32,7 +32,7 @@ export interface ScanSlot extends Disposable {
   /** The memory that no scan holds. */
   readonly freeBytes: number;
   /** The slot as the readers of conversations and large entries use it. Its `hold` adds to the memory of steps. */
-  readonly reading: Pick<ReadingCall, "holder" | "pause" | "hold">;
+  readonly reading: Pick<ReadingCall, "holder" | "signal" | "pause" | "hold">;
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
@@ -105,6 +105,7 @@ export class ScanPool {
       holder,
       reading: {
         holder,
+        signal: ended.signal,
         pause: () => (slot.mustPause ? slot.pause() : undefined),
         hold: (change) => {
           held.steps += change;

@@ -10,6 +10,7 @@ import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
+import { shares } from "../../core/memory-shares.ts";
 import { refused } from "../../core/reasons.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { Matcher } from "../documents/matcher.ts";
@@ -61,7 +62,7 @@ export class StepMatcher {
     this.#wordMatcher = new Matcher({ ...selection, filters: [], sinceNs: undefined, untilNs: undefined });
     this.conversations = new KeptConversations({
       ...call,
-      bytesMax: keptBytesMax,
+      bytesMax: Math.min(keptBytesMax, shares.scansBytes / 4),
       derive: async (conversation) => {
         const steps = await conversationSteps(conversation, this.conversations, call.pause);
         return [steps, steps.rows.length * rowBytes];

@@ -110,7 +110,7 @@ async function readSigned(
 ): Promise<{ all: Disclosed; grown: Set<string> }> {
   const all = new Map<string, Entry[]>();
   const grown = new Set<string>();
-  let count = 0;
+  let [count, bytes] = [0, 0];
   for (const [contextId, size] of sizes) {
     checkContextId(contextId);
     checkFileLimit("entries", (count += size));
@@ -121,7 +121,8 @@ async function readSigned(
         break;
       }
       entries.push(entry);
-      if (reader.heldBytes > reader.options.bytes) throw tooLarge(reader.options.bytes);
+      await reader.options.hold(entry.payload.length);
+      if ((bytes += entry.payload.length) > reader.options.bytes) throw tooLarge(reader.options.bytes);
     }
     if (size === 0 || entries.length < size)
       throw refused(

@@ -8,6 +8,7 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { firstText } from "../../../core/json-values.ts";
 import { treeOf } from "./calls.ts";
 import { withLogs } from "./log-contents.ts";
+import type { SpanContents } from "./span-contents.ts";
 import type { SpanFacts } from "./span.ts";
 import type { ParsedRecord } from "./trace-reader.ts";
 
@@ -24,6 +25,8 @@ export interface Span extends SpanFacts, PlacedRecord {
   /** The last part of the id of its conversation's context: its own, or inherited. */
   conversation: string | undefined;
   readonly logs: readonly PlacedRecord[];
+  /** With those of its log records. Built at each use: the lists of all spans together would be too large to keep. */
+  readonly contents: SpanContents;
 }
 
 export interface Trace {
@@ -43,11 +46,7 @@ export function traceOf(contextId: string, records: readonly PlacedRecord[]): Tr
     const own = bySpan.get(facts.id) ?? [];
     bySpan.delete(facts.id);
     const conversation = record.named ?? own.find(({ named }) => named !== undefined)?.named;
-    const contents = withLogs(
-      record.contents,
-      own.map((log) => log.contents),
-    );
-    return [{ ...record, ...facts, contents, parent: undefined, conversation, logs: own }];
+    return [withContents({ ...record, ...facts, parent: undefined, conversation, logs: own })];
   });
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
   preferOuterNames(spans);
@@ -60,6 +59,17 @@ export function traceOf(contextId: string, records: readonly PlacedRecord[]): Tr
     prefix === undefined || named === undefined ? [] : `${prefix}${service}/${named}`,
   );
   return { contextId, spans, logs, conversations: [...new Set(listed)] };
+}
+
+function withContents(span: Omit<Span, "contents">): Span {
+  return Object.defineProperty(span, "contents", { get: contentsWithLogs }) as Span;
+}
+
+function contentsWithLogs(this: Span): SpanContents {
+  return withLogs(
+    this.readContents(),
+    this.logs.map((log) => log.readContents()),
+  );
 }
 
 export function usersOfSpans(spans: readonly Span[]): string[] {

@@ -1,0 +1,57 @@
+/**
+ * Finds the users of a conversation that is too large to be read, so that it stands in the way of no erasure.
+ *
+ * @module
+ */
+
+import { partsKeyPrefix } from "../client/split-value.ts";
+import { erasesMetadataName } from "../core/erasure.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import type { ConversationPort } from "./conversation.ts";
+import type { Conversation as Contents } from "./formats/conversation-reader.ts";
+import { frameworkFormatOf } from "./formats/formats.ts";
+import { spansOfConversation } from "./formats/otel/messages.ts";
+import { type Trace, usersOfSpans } from "./formats/otel/trace.ts";
+import { type Format, readerOf } from "./formats/recognise.ts";
+import { type Identity, membersOfKnown } from "./members.ts";
+import { readTrace } from "./read-context.ts";
+
+/** A reader can begin at any entry, so a new one takes over after this much. */
+const stretchBytes = 512 * 1024;
+
+/** `port` should read outlines. */
+export async function usersOf(port: ConversationPort, identity: Identity): Promise<string[]> {
+  const { id, source } = identity;
+  const users = new Set<string>();
+  const onTrace = (trace: Trace): void => {
+    for (const user of usersOfSpans(spansOfConversation(id, [trace]))) users.add(user);
+  };
+  if (source === "otel" && tracePrefixOf(id) !== undefined) onTrace(await readTrace(port, id));
+  const members = await membersOfKnown(port, identity, {}, onTrace);
+  if (source === "otel") return [...users];
+  let owner: string | undefined;
+  for (const { contextId } of members)
+    for await (const stretch of stretchesOf(port, contextId, source)) {
+      for (const user of stretch.users) users.add(user);
+      if (contextId === id) owner ??= stretch.owner;
+    }
+  owner ??= frameworkFormatOf(source)?.userOf?.(id);
+  return users.size > 0 || owner === undefined ? [...users] : [owner];
+}
+
+async function* stretchesOf(
+  port: ConversationPort,
+  contextId: string,
+  format: Format,
+): AsyncGenerator<Contents, void> {
+  let reader = readerOf(format);
+  for await (const entry of port.entries(contextId, 0n)) {
+    // The record of a running erasure would make the reader forget the users of the other entries too.
+    if (erasesMetadataName in entry.metadata) continue;
+    reader.add(entry);
+    if (reader.keptBytes < stretchBytes || entry.key.startsWith(partsKeyPrefix)) continue;
+    yield reader.conversation();
+    reader = readerOf(format);
+  }
+  yield reader.conversation();
+}

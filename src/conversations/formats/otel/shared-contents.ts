@@ -1,0 +1,74 @@
+/**
+ * Keeps the contents of the spans and log records of one conversation, without the history that each of them repeats.
+ *
+ * @module
+ */
+
+import { copyOfData, hashOfData, isSameData, sizeOfData } from "./plain-data.ts";
+import { type Chunks, messagesIn, SharedMessages } from "./shared-messages.ts";
+import type { SpanContents } from "./span-contents.ts";
+
+/** May build the lists of messages anew with each call, so the results for all spans must not be kept. */
+export type ReadContents = () => SpanContents;
+
+/** The first records stay as they are parsed. That is faster for a short conversation, which needs the contents of few. */
+const unpackedBytesMax = 384 * 1024;
+
+export class SharedContents {
+  readonly messages = new SharedMessages();
+  readonly #rests = new Map<number, SpanContents>();
+  #unpackedRoom: number;
+  #ownBytes = 0;
+
+  constructor(unpackedRoom = unpackedBytesMax) {
+    this.#unpackedRoom = unpackedRoom;
+  }
+
+  get keptBytes(): number {
+    return this.#ownBytes + this.messages.keptBytes;
+  }
+
+  /** Tells if a record of this size may stay unpacked, and counts it then. */
+  takesUnpacked(bytes: number): boolean {
+    this.#unpackedRoom -= bytes;
+    if (this.#unpackedRoom < 0) return false;
+    this.#ownBytes += bytes;
+    return true;
+  }
+
+  packed(contents: SpanContents): ReadContents {
+    const { input, output, history } = contents;
+    const rest = {
+      ...contents,
+      input: { ...input, messages: [] },
+      output: { ...output, messages: [] },
+      history: [],
+    };
+    return unpacking(this.#sharedRest(rest), {
+      input: this.messages.chunksOf(input.messages),
+      output: this.messages.chunksOf(output.messages),
+      history: this.messages.chunksOf(history),
+    });
+  }
+
+  /** Most spans have nothing but messages, and two layers of one tool call have the same values. */
+  #sharedRest(rest: SpanContents): SpanContents {
+    const hash = hashOfData(rest);
+    const known = this.#rests.get(hash);
+    if (known !== undefined && isSameData(known, rest)) return known;
+    const copy = copyOfData(rest);
+    this.#rests.set(hash, copy);
+    this.#ownBytes += sizeOfData(rest);
+    return copy;
+  }
+}
+
+/** A function of its own, so that the closure has nothing of the parsed record. */
+function unpacking(rest: SpanContents, lists: Record<"input" | "output" | "history", Chunks>): ReadContents {
+  return () => ({
+    ...rest,
+    input: { ...rest.input, messages: messagesIn(lists.input) },
+    output: { ...rest.output, messages: messagesIn(lists.output) },
+    history: messagesIn(lists.history),
+  });
+}
