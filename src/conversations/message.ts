@@ -39,6 +39,8 @@ export interface Message {
   readonly agent?: string | undefined;
   /** True for a call that the application makes beside the chat, such as a rewriter, a judge or a guardrail. `agent` names it. */
   readonly isSideCall?: boolean | undefined;
+  /** True for an answer that stands for no recorded call of a model: the application's own, or one that only a history has. */
+  readonly hasNoCall?: boolean | undefined;
   /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */
   readonly dropped?: "removed" | "branch" | undefined;
   /**

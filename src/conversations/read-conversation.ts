@@ -12,7 +12,7 @@ import type { Conversation as Contents } from "./formats/conversation-reader.ts"
 import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
-import { collectMessages, spansOfConversation } from "./formats/otel/messages.ts";
+import { spansOfConversation, tellSpans } from "./formats/otel/messages.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
@@ -74,14 +74,16 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
 
 async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }: ReadOptions): Promise<Told> {
   const spans = spansOfConversation(id, traces);
-  const messages: PlacedMessage[] = [];
-  for (const _ of collectMessages(spans, messages)) await pause?.();
+  const telling = tellSpans(spans);
+  let step = telling.next();
+  for (; step.done !== true; step = telling.next()) await pause?.();
+  const told = step.value;
   const [first] = traces;
   return {
     users: usersOfSpans(spans),
     spans: traces.flatMap((trace) => trace.spans),
-    messages: messages.map(withTrueSpeaker),
-    caveats: distinctCaveats(traces.flatMap(({ caveats }) => caveats)),
+    messages: told.messages.map(withTrueSpeaker),
+    caveats: distinctCaveats([...traces, told].flatMap(({ caveats }) => caveats)),
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
   };
 }

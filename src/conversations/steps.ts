@@ -79,7 +79,9 @@ function ownStepOf(message: PlacedMessage): Step | undefined {
   if (
     tokens !== undefined ||
     cost !== undefined ||
-    (role === "assistant" && (hasContent || model !== undefined))
+    (role === "assistant" &&
+      message.hasNoCall !== true &&
+      (hasContent || (model ?? durationMs) !== undefined))
   )
     return { kind: "model", status, message, id, model, tokens, cost, durationMs, error };
   if (error !== undefined) return { kind: "run", status, message, error };

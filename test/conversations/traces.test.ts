@@ -345,7 +345,7 @@ describe("messages", () => {
   const second = [user("a"), assistant("1"), user("b")];
   test.each([
     ["an answer that is made again", [[user("a")], second, second], "a 1 b 2 3"],
-    ["a question that had documents", [[user("a+documents")], second], "a+documents 1 b 2"],
+    ["a question that had documents", [[user("a+documents")], second], "a a+documents 1 b 2"],
     [
       "the same question after an example",
       [
@@ -372,7 +372,7 @@ describe("messages", () => {
       { id: 1, attributes: tool("research") },
       { id: 2, parent: 1, attributes: chat([user("look")], assistant("found")) },
     ]);
-    expect(messages.map(({ agent }) => agent)).toEqual([undefined, undefined, "research", "research"]);
+    expect(messages.map(({ agent }) => agent)).toEqual([undefined, "research", "research", undefined]);
   });
 
   test("of an agent whose model is not traced", async () => {

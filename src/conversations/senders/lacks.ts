@@ -7,7 +7,7 @@
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Caveat } from "../caveat.ts";
 import type { Conversation } from "../conversation.ts";
-import { notRecorded } from "../formats/otel/messages.ts";
+import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Fact, Lack, Remedies } from "../formats/sender-guide.ts";
 import type { Message } from "../message.ts";
 

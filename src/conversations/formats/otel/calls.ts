@@ -9,7 +9,7 @@ import type { SpanFacts } from "./span.ts";
 /** The spans of one call. The first is the one that counts. */
 export type Call<Span> = [Span, ...Span[]];
 
-export const callKinds: ReadonlySet<string> = new Set(["llm", "embedding", "tool"]);
+const callKinds: ReadonlySet<string> = new Set(["llm", "embedding", "tool", "retriever", "reranker"]);
 /** Bounds the comparisons for one span. */
 const candidatesMax = 32;
 
@@ -100,6 +100,18 @@ function agree(one: SpanFacts, other: SpanFacts): boolean {
   );
 }
 
+/** Some instrumentations make each call a child of the one before. The span of a stream may also end before its inner layer begins. */
+function isSuccessor(inner: SpanFacts, outer: SpanFacts): boolean {
+  if (inner.startNs < outer.endNs) return false;
+  if (inner.callId !== undefined && outer.callId !== undefined) return inner.callId !== outer.callId;
+  return (
+    inner.scope === outer.scope &&
+    inner.tokens !== undefined &&
+    outer.tokens !== undefined &&
+    inner.tokens.input !== outer.tokens.input
+  );
+}
+
 /** A span joins the last call within it if it repeats that call, or the sum of all. Retries within it stay calls of their own. */
 function nestedCalls<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>[] {
   const enclosing = new Map<Span | undefined, Span | undefined>();
@@ -116,7 +128,11 @@ function nestedCalls<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>
       inner.reduce((total, [{ tokens }]) => total + (tokens?.[side] ?? 0), 0);
     const isSum = span.tokens?.input === sum("input") && span.tokens.output === sum("output");
     const mayRepeat = ({ kind, isError }: Span): boolean => kind === "tool" || !isError || span.isError;
-    const repeated = inner.findLast(([first]) => mayRepeat(first) && (isSum || agree(first, span)));
+    const repeated = inner.findLast(
+      ([first]) =>
+        mayRepeat(first) &&
+        ((isSum && inner.length > 1) || (agree(first, span) && !isSuccessor(first, span))),
+    );
     const call = repeated ?? [span];
     if (repeated === undefined) calls.push(call);
     else repeated.push(span);

@@ -1,25 +1,35 @@
 /**
- * Finds the tool call that a span or a result belongs to. Not every instrumentation records the ids of calls.
+ * Finds the tool call that a span or a result belongs to. Not every instrumentation records the ids of calls, and
+ * parallel spans of one tool differ only in their arguments. Both sides then get one id, by which `pairs.ts` pairs them.
  *
  * @module
  */
 
-import type { Json } from "../../../core/json-view.ts";
-import type { ToolCall } from "../../message.ts";
+import type { Json } from "../../../../core/json-view.ts";
+import type { ToolCall } from "../../../message.ts";
 
 export interface Request {
   /** A part of a message. It takes the id that its span has, because the framework stores that one. */
   readonly call: ToolCall & { id: string };
   readonly keys: readonly string[];
-  /** The index of the message with its result. */
+  /** The indexes of the messages with the call and with its result. */
+  readonly askedAt: number;
   resultAt?: number;
 }
 
+/** The model calls `transfer_to_billing`, and the span is named `handoff to Billing` or `Desk → Billing.handoff`. */
+const handoffName = /^transfer_to_|^handoff\b|\.handoff$/;
 const decoder = new TextDecoder();
 
 /** From the most exact to the least. */
 export function callKeysOf(id: string, name = "", given?: Json): string[] {
-  return [...(id === "" ? [] : [`id ${id}`]), `arguments ${name} ${decoder.decode(given)}`, `name ${name}`];
+  // A span may have the name as the program spells it, and not as the model was told.
+  const plain = name.toLowerCase().replaceAll(/[\s_-]/g, "");
+  return [
+    ...(id === "" ? [] : [`id ${id}`]),
+    `arguments ${plain} ${decoder.decode(given)}`,
+    handoffName.test(name) ? "handoff" : `name ${plain}`,
+  ];
 }
 
 export class OpenCalls {
@@ -28,7 +38,11 @@ export class OpenCalls {
   /** The calls of one message replace earlier ones with the same key. */
   put(requests: readonly Request[]): void {
     for (const key of requests.flatMap(({ keys }) => keys)) this.#byKey.set(key, new Set());
-    for (const request of requests) for (const key of request.keys) this.#byKey.get(key)?.add(request);
+    for (const request of requests) this.restore(request);
+  }
+
+  restore(request: Request): void {
+    for (const key of request.keys) this.#byKey.get(key)?.add(request);
   }
 
   /** The id of a call that is taken already matches no other call. */

@@ -1,0 +1,73 @@
+/**
+ * Finds the failures of whole turns. An exception marks each span that it passes, and counts once.
+ *
+ * @module
+ */
+
+import type { Span } from "../trace.ts";
+import { errorOf, type Operation, type SpanTree } from "./operations.ts";
+import type { Run } from "./runs.ts";
+
+/** What has happened below a span. */
+interface Outcome {
+  /** The operation or crash that ended last. */
+  readonly last: Ending;
+  readonly lastFailure: Ending | undefined;
+}
+
+type Ending = Pick<Operation, "span" | "error">;
+
+/** Returns the failed roots and runs whose error is not that of a call or a run within them. */
+export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>): Span[] {
+  const operations = new Map(tree.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
+  const frameworkRoots = frameworkRootsOf(tree);
+  const outcomes = new Map<Span | undefined, Outcome>();
+  const crashes: Span[] = [];
+  for (const span of tree.spans.toReversed()) {
+    let outcome = outcomes.get(span);
+    let own: Ending | undefined = operations.get(span);
+    // A web request that has nothing to do with a chat is no turn, and neither is a span whose parent is still to come.
+    const isRequest =
+      tree.isRoot(span) &&
+      (outcome !== undefined || (span.parentId === "" ? span.conversation : span.named) !== undefined);
+    const isTurn = isRequest || runs.get(span)?.span === span || frameworkRoots.has(span);
+    if (own === undefined && span.isError && isTurn && !isExplained(span, outcome)) {
+      crashes.push(span);
+      own = { span, error: errorOf([span]) };
+    }
+    if (own !== undefined)
+      outcome = joined(outcome, { last: own, lastFailure: own.error === undefined ? undefined : own });
+    if (outcome !== undefined) outcomes.set(span.parent, joined(outcomes.get(span.parent), outcome));
+  }
+  return crashes;
+}
+
+/** Returns the outermost agents and chains. The failure of one within a tool is the tool's. */
+function frameworkRootsOf({ spans }: SpanTree): Set<Span> {
+  const roots = new Set<Span>();
+  const covered = new Set<Span | undefined>();
+  for (const span of spans) {
+    const isFramework = span.kind === "agent" || span.kind === "chain";
+    if (isFramework && !covered.has(span.parent)) roots.add(span);
+    if (isFramework || span.kind === "tool" || covered.has(span.parent)) covered.add(span);
+  }
+  return roots;
+}
+
+/** A failure after which the turn went on explains a crash only if it has the same words. */
+function isExplained(span: Span, outcome: Outcome | undefined): boolean {
+  const inner = outcome?.lastFailure?.error;
+  if (inner === undefined) return false;
+  const outer = errorOf([span]);
+  return outcome?.last.error !== undefined || outer.includes(inner) || inner.includes(outer);
+}
+
+function joined(one: Outcome | undefined, other: Outcome): Outcome {
+  const later = (first: Ending | undefined, second: Ending): Ending =>
+    first !== undefined && first.span.endNs > second.span.endNs ? first : second;
+  return {
+    last: later(one?.last, other.last),
+    lastFailure:
+      other.lastFailure === undefined ? one?.lastFailure : later(one?.lastFailure, other.lastFailure),
+  };
+}

@@ -1,0 +1,210 @@
+/**
+ * Finds what is new in the input of a model, and who said it. Each call repeats the history, or a part of it.
+ *
+ * @module
+ */
+
+import { type Message, noticeOf } from "../../../message.ts";
+import { type ModelCall, neighboursMax } from "./model-calls.ts";
+import type { Place } from "./operations.ts";
+import type { Transcript } from "./transcript.ts";
+import { callKeyOf, contains, hasPart, isRequest, keysOf, quotes, wordsOf } from "./wording.ts";
+
+/** A model's input, or a piece of it. */
+interface Input {
+  readonly history: readonly Message[];
+  readonly transcript: Transcript;
+  readonly place: Place;
+}
+
+const rewritten = noticeOf("The history has this in place of an earlier message.").parts;
+
+export class Inputs {
+  hasUntracedSummary = false;
+  readonly #chat: Transcript;
+  readonly #examples: ReadonlySet<string>;
+  /** The latest answers of side calls. One of them may be a summary. */
+  #sideAnswers: Message[] = [];
+  /** The latest questions and answers of the chat. */
+  #said: Message[] = [];
+  #saidCount = 0;
+  #firstQuestion: Message | undefined;
+
+  /** `examples` has the keys of the made-up turns in the chat's prompt. */
+  constructor(chat: Transcript, examples: ReadonlySet<string>) {
+    this.#chat = chat;
+    this.#examples = examples;
+  }
+
+  /** Is told of each question and each answer. */
+  note(message: Message, transcript: Transcript): void {
+    if (transcript.speaker.isSideCall)
+      this.#sideAnswers = [...this.#sideAnswers.slice(-neighboursMax), message];
+    if (transcript !== this.#chat) return;
+    this.#said = [...this.#said.slice(-neighboursMax), message];
+    this.#saidCount += 1;
+    if (message.role === "user") this.#firstQuestion ??= message;
+  }
+
+  /**
+   * Adds what was said before a turn and is in no trace. Unless the call is the first thing in the turn, its instructions and
+   * summaries wait for {@link addRest}: they may be made from what comes before it. `helpers` are the side calls until then.
+   */
+  addPast(call: ModelCall, place: Place, isImmediate: boolean, helpers: readonly ModelCall[]): void {
+    const all = call.readInput();
+    const history = call.request === undefined ? all : all.slice(0, all.findLastIndex(isRequest));
+    const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
+    const input = { history, transcript: this.#chat, place };
+    let isInUntracedTurn = false;
+    for (const [at, message] of this.#newMessages(input)) {
+      // Between the last answer and the question, a program puts its context.
+      const isContext = !isSpoken(message) || (at > lastAnswer && call.request !== undefined);
+      if ((isContext && !isImmediate) || helpers.some(({ answer }) => quotes(message, answer))) continue;
+      if (isContext || this.#isSummary(message, history) || this.#isExample(message))
+        this.#addContext(message, input);
+      else if (!isInUntracedTurn && this.#isVariant(message)) this.#chat.remember(message);
+      else {
+        const goesOn = at < lastAnswer && !this.#isKnown(history[at + 1], this.#chat);
+        const isUntraced: boolean =
+          isInUntracedTurn ||
+          this.#said.length === 0 ||
+          hasPart(message, "call") ||
+          (message.role === "user" && goesOn);
+        if (isUntraced) this.#addUntraced(message, place);
+        else this.#addReplacement(message, input);
+        isInUntracedTurn = isUntraced && goesOn;
+      }
+    }
+  }
+
+  /** Adds the results of tools, and what the program has put into the input. The caller adds `request`. */
+  addRest(call: ModelCall, transcript: Transcript, place: Place, request: Message | undefined): void {
+    const history = call.readInput();
+    const input = { history, transcript, place };
+    for (const [, message] of this.#newMessages(input)) {
+      if (request !== undefined && message.role === "user" && wordsOf(message) === wordsOf(request)) continue;
+      if (transcript === this.#chat && hasPart(message, "call")) this.#addUntraced(message, place);
+      else if (message.role === "assistant" && this.#isVariant(message)) transcript.remember(message);
+      else this.#addContext(message, input);
+    }
+  }
+
+  #addUntraced(message: Message, place: Place): void {
+    this.#chat.add(message, message.role === "assistant" ? { ...place, hasNoCall: true } : place);
+  }
+
+  #addContext(message: Message, input: Input): void {
+    const { history, transcript, place } = input;
+    if (transcript === this.#chat && this.#isSummary(message, history))
+      transcript.add(message, place, "summary");
+    else if (isSpoken(message)) this.#addPrompt(message, input);
+    else transcript.add(message, place);
+  }
+
+  /** Adds a message that stands among traced ones, although no trace has it. In place of the history's beginning, that is a summary. */
+  #addReplacement(message: Message, input: Input): void {
+    const { history, place } = input;
+    if (history.find(isSpoken) === message && history.filter(isSpoken).length < this.#saidCount) {
+      this.hasUntracedSummary = true;
+      this.#chat.add(message, place, "summary");
+    } else {
+      this.#chat.remember(message);
+      this.#addPrompt({ ...message, parts: [...rewritten, ...message.parts] }, input);
+    }
+  }
+
+  #isExample(message: Message): boolean {
+    return keysOf(message).some((key) => this.#examples.has(key));
+  }
+
+  /** Yields the messages that no span has brought yet, with their indexes. On the way it gives each result to its call. */
+  *#newMessages(input: Input): Generator<[number, Message]> {
+    const { history, transcript } = input;
+    const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
+    for (let at = 0; at < history.length; at += 1) {
+      const message = history[at];
+      if (message === undefined) continue;
+      const isKnown = this.#isKnown(message, transcript);
+      // A tool may give the same result again.
+      if (isKnown && at <= lastAnswer) continue;
+      const rest = hasPart(message, "result") ? this.#takeResults(message, isKnown, input) : message;
+      if (!isKnown && rest.parts.some(({ kind }) => kind !== "reasoning")) yield [at, rest];
+    }
+  }
+
+  /** Returns the rest of the message. */
+  #takeResults(message: Message, isKnown: boolean, { history, transcript, place }: Input): Message {
+    if (message.role === "assistant") return message;
+    for (const part of message.parts) {
+      if (part.kind !== "result" || transcript.addResultOfInput(part, place)) continue;
+      // A result stands alone only if the history was trimmed between it and its call.
+      const isAlone =
+        !isKnown &&
+        transcript === this.#chat &&
+        part.callId !== "" &&
+        !transcript.knows([callKeyOf(part.callId)]) &&
+        history.find((each) => each === message || hasPart(each, "call")) === message;
+      if (isAlone) transcript.add({ role: "tool", parts: [part] }, place);
+    }
+    transcript.remember(message);
+    return withoutResults(message);
+  }
+
+  /** The tool calls in a prompt were not made in this conversation. */
+  #addPrompt(message: Message, { transcript, place }: Input): void {
+    const parts = message.parts.map((part) =>
+      part.kind === "call" ? ({ kind: "data", label: part.name, value: part.arguments } as const) : part,
+    );
+    transcript.remember(message);
+    transcript.add({ ...message, parts }, place, "prompt");
+  }
+
+  /** Subagents and side calls may get the history of the chat. */
+  #isKnown(message: Message | undefined, transcript: Transcript): boolean {
+    if (message === undefined) return false;
+    const keys = keysOf(message);
+    return transcript.knows(keys) || this.#chat.knows(keys);
+  }
+
+  /** A history may keep only a piece of a message, or put a label before it. */
+  #isVariant(message: Message): boolean {
+    return (
+      !hasPart(message, "call") &&
+      this.#said.some(
+        (said) => said.role === message.role && (quotes(said, message) || quotes(message, said)),
+      )
+    );
+  }
+
+  /** A summary is the answer of a side call, in a history that has lost its beginning. */
+  #isSummary(message: Message, history: readonly Message[]): boolean {
+    return (
+      this.#saidCount > 1 &&
+      this.#sideAnswers.some((answer) => quotes(message, answer)) &&
+      !history.some((each) => each !== message && each.role === "user" && contains(each, this.#firstQuestion))
+    );
+  }
+}
+
+function isSpoken({ role }: Message): boolean {
+  return role === "user" || role === "assistant";
+}
+
+export function withoutResults(message: Message): Message {
+  return hasPart(message, "result")
+    ? { ...message, parts: message.parts.filter(({ kind }) => kind !== "result") }
+    : message;
+}
+
+/** Returns the keys of examples: turns in a prompt after which the next turn's prompt does not go on. Takes the first call of each turn. */
+export function examplesOf([first, second]: readonly ModelCall[]): Set<string> {
+  const pastOf = (call: ModelCall | undefined): string[] => {
+    const history = call?.readInput() ?? [];
+    const past = history.slice(0, history.findLastIndex(({ role }) => role === "assistant") + 1);
+    return past.filter(({ role }) => role !== "system").flatMap(keysOf);
+  };
+  const [one, other] = [pastOf(first), pastOf(second)];
+  const isFixed =
+    first?.error === undefined && one.length === other.length && one.every((key, at) => key === other[at]);
+  return new Set(isFixed ? one : []);
+}

@@ -1,0 +1,155 @@
+/**
+ * The request and the answer of each call of a model. What its own spans lack may be on a span around it, or in a later history.
+ *
+ * @module
+ */
+
+import type { Message, Tokens } from "../../../message.ts";
+import type { Call } from "../calls.ts";
+import type { Span } from "../trace.ts";
+import { byStart, type Operation, type SpanTree, type Surroundings, tokensOf } from "./operations.ts";
+import { keysOf, openRequestOf } from "./wording.ts";
+
+export interface ModelCall extends Operation, Surroundings {
+  /** The histories of all calls together may be too large to keep. */
+  readonly readInput: () => readonly Message[];
+  readonly instructions: Message | undefined;
+  /** Missing if the input ends with the result of a tool, or is not recorded. */
+  request: Message | undefined;
+  /** The sender has cut the input, so its last message may not be the newest. */
+  readonly isCut: boolean;
+  readonly lastInput: Message | undefined;
+  /** True if the span is that of a run in which no model is traced. */
+  readonly isWholeRun: boolean;
+  answer: Message | undefined;
+  /** The spans that have the answer and its usage. */
+  answerIn: Call<Span>;
+  tokens: Tokens | undefined;
+}
+
+/** The model calls below a span, without those within its tools. */
+export interface CallsBelow {
+  readonly count: number;
+  /** The first few. */
+  readonly sample: readonly ModelCall[];
+  readonly last: ModelCall;
+}
+
+/** Bounds the comparisons for one call or span. */
+export const neighboursMax = 8;
+
+export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
+  const { span, layers } = operation;
+  const isWholeRun = span.kind !== "llm";
+  const surroundings = tree.aroundOperation(operation);
+  const source = fullestLayer(layers, "input");
+  const readInput = (): readonly Message[] => {
+    const { messages } = source.contents.input;
+    // Pydantic AI records no input of a failed call, but the run that it ends has the history.
+    if (messages.length > 0 || operation.error === undefined) return messages;
+    return surroundings.agent?.isError === true ? surroundings.agent.contents.history : messages;
+  };
+  const input = readInput();
+  const parts = isWholeRun
+    ? (answerOf(span)?.parts ?? [])
+    : fullestLayer(layers, "output").contents.output.messages.flatMap((message) => message.parts);
+  return {
+    ...operation,
+    ...surroundings,
+    readInput,
+    instructions: input[0]?.role === "system" ? input[0] : undefined,
+    request: requestOf(input),
+    isCut: source.contents.input.isCut === true,
+    lastInput: input.at(-1),
+    isWholeRun,
+    answer: parts.length === 0 ? undefined : { role: "assistant", parts },
+    answerIn: layers,
+    tokens: isWholeRun ? span.ownUsage : tokensOf(operation),
+  };
+}
+
+/** An application may begin the answer for the model. */
+function requestOf(input: readonly Message[]): Message | undefined {
+  const last = input.at(-1);
+  const isPrefill = last?.role === "assistant" && last.parts.every(({ kind }) => kind === "text");
+  return openRequestOf(isPrefill ? input.slice(0, -1) : input);
+}
+
+/** A layer that records no contents may still have the roles and the names of tools. */
+function fullestLayer(layers: Call<Span>, side: "input" | "output"): Span {
+  if (layers.length === 1) return layers[0];
+  const weighed = layers.map((layer) => ({
+    layer,
+    weight: layer.contents[side].messages.reduce((sum, { parts }) => sum + 1 + parts.length, 0),
+  }));
+  return weighed.reduce((best, next) => (next.weight > best.weight ? next : best)).layer;
+}
+
+/** The output of a span around calls may be the whole history. */
+export function answerOf({ contents }: Span): Message | undefined {
+  const last = contents.output.messages.at(-1);
+  return last?.role === "assistant" && last.parts.length > 0 ? last : undefined;
+}
+
+export function callsBelowSpans({ spans }: SpanTree, calls: readonly ModelCall[]): Map<Span, CallsBelow> {
+  const below = new Map<Span, CallsBelow>();
+  const add = (span: Span, more: CallsBelow): void => {
+    const known = below.get(span);
+    below.set(span, known === undefined ? more : joined(known, more));
+  };
+  for (const call of calls) {
+    const oneOfEachTrace = new Map(call.layers.map((layer) => [layer.traceId, layer]));
+    for (const layer of oneOfEachTrace.values()) add(layer, { count: 1, sample: [call], last: call });
+  }
+  for (const span of spans.toReversed()) {
+    const own = below.get(span);
+    if (own !== undefined && span.parent !== undefined && span.kind !== "tool") add(span.parent, own);
+  }
+  return below;
+}
+
+function joined(one: CallsBelow, other: CallsBelow): CallsBelow {
+  return {
+    count: one.count + other.count,
+    sample: [...one.sample, ...other.sample].toSorted(byStart).slice(0, neighboursMax),
+    last: byStart(one.last, other.last) < 0 ? other.last : one.last,
+  };
+}
+
+/** Gives the last call below a span that span's answer and usage, if no span within it has them. */
+export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Span, CallsBelow>): void {
+  const withUsage = new Set<Span | undefined>();
+  for (const span of spans.toReversed()) {
+    if ((span.kind === "llm" && span.tokens) || span.ownUsage || withUsage.has(span))
+      withUsage.add(span.parent);
+    const call = below.get(span)?.last;
+    if (call === undefined || call.error !== undefined || span.kind === "tool") continue;
+    const answer = call.answer === undefined ? answerOf(span) : undefined;
+    const tokens = call.tokens === undefined && !withUsage.has(span) ? span.ownUsage : undefined;
+    if (answer === undefined && tokens === undefined) continue;
+    call.answer ??= answer;
+    call.tokens ??= tokens;
+    call.answerIn = [...call.answerIn, span];
+  }
+}
+
+/** Takes an answer that was not recorded from the next history that goes on after the call's input. */
+export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]): void {
+  if (call.answer !== undefined || call.error !== undefined || call.lastInput === undefined || call.isCut)
+    return;
+  const [key] = keysOf(call.lastInput);
+  if (key === undefined) return;
+  for (const next of later) {
+    const history = next.readInput();
+    const end = history.findLastIndex(({ role }) => role === "assistant");
+    const asked = history.findLastIndex(({ role }, at) => at < end && role !== "assistant");
+    const before = history[asked];
+    if (before === undefined || keysOf(before)[0] !== key) continue;
+    const parts = history.slice(asked + 1, end + 1).flatMap((message) => message.parts);
+    if (parts.length === 0) return;
+    call.answer = { role: "assistant", parts };
+    call.answerIn =
+      next.span.contextId === call.span.contextId ? [...call.answerIn, ...next.layers] : next.layers;
+    return;
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * Writes the messages for the events of a conversation.
+ *
+ * @module
+ */
+
+import type { PlacedMessage } from "../../../conversation.ts";
+import { type Message, noticeOf } from "../../../message.ts";
+import type { Turn } from "./chat.ts";
+import { examplesOf, Inputs, withoutResults } from "./inputs.ts";
+import { neighboursMax } from "./model-calls.ts";
+import type { Request } from "./open-calls.ts";
+import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
+import { embeddingOf, failureOf, modelFactsOf, retrievalOf, type ToolRun, toolRunOf } from "./outcomes.ts";
+import type { Outline, Purpose } from "./outline.ts";
+import type { Event, TurnStart } from "./timeline.ts";
+import { type Speaker, Transcript } from "./transcript.ts";
+import { hasPart, notRecorded, wordsOf } from "./wording.ts";
+
+interface RunningTool extends ToolRun {
+  readonly transcript: Transcript;
+  readonly request: Request;
+}
+
+const onBranch = { dropped: "branch" } as const;
+
+export class Narrator {
+  readonly messages: PlacedMessage[] = [];
+  readonly #chat = new Transcript(this.messages, {});
+  readonly #others = new Map<string, Transcript>();
+  readonly #inputs: Inputs;
+  readonly #hasTracedModel: boolean;
+  /** By the tool within which they ran, the transcripts whose models have asked for tools, the latest first. */
+  readonly #callers = new Map<Operation | undefined, Transcript[]>();
+  readonly #running = new Map<Operation, RunningTool>();
+
+  constructor({ turns, purposes }: Outline) {
+    this.#inputs = new Inputs(this.#chat, examplesOf(turns.map(({ opening }) => opening.first)));
+    this.#hasTracedModel = purposes.some(({ call }) => !call.isWholeRun);
+  }
+
+  get hasUntracedSummary(): boolean {
+    return this.#inputs.hasUntracedSummary;
+  }
+
+  tell(event: Event): void {
+    switch (event.kind) {
+      case "turn start":
+        return this.#startTurn(event);
+      case "turn end":
+        return this.#endTurn(event.turn);
+      case "model":
+        this.#addInput(event.purpose);
+        return this.#addAnswer(event.purpose);
+      case "tool start":
+        return this.#startTool(event.operation, event.tool);
+      case "tool end":
+        return this.#endTool(event.operation);
+      case "embedding":
+        return this.#within(event.tool).add(embeddingOf(event.operation), modelFactsOf(event.operation));
+      case "retrieval":
+        return this.#within(event.tool).add(retrievalOf(event.operation), outcomePlaceOf(event.operation));
+      case "crash":
+        return this.#chat.add(noticeOf(errorOf([event.span]), true), {
+          ...placeOf([event.span]),
+          timeNs: event.span.endNs,
+        });
+    }
+  }
+
+  #startTurn({ turn, startNs: timeNs, isImmediate, helpers }: TurnStart): void {
+    const { question, opening, exchanges, abandoned } = turn;
+    if (exchanges.length > 0)
+      this.#inputs.addPast(opening.first, { ...placeOf(opening.first.layers), timeNs }, isImmediate, helpers);
+    if (question === undefined) return;
+    this.#chat.add(shownRequest(question.message), {
+      ...placeOf(question.layers),
+      timeNs,
+      ...(abandoned === "turn" && onBranch),
+    });
+    this.#inputs.note(question.message, this.#chat);
+  }
+
+  /** Adds the answer that the user got, if the application has changed the model's. */
+  #endTurn({ run: { answer, span }, exchanges, abandoned }: Turn): void {
+    if (answer === undefined || span?.isError === true) return;
+    const calls = exchanges
+      .flatMap((exchange) => exchange.calls)
+      .filter(({ startNs }) => startNs <= answer.span.endNs);
+    const given = calls.map((call) => wordsOf(call.answer)).filter(Boolean);
+    if ([given.at(-1), given.join("")].includes(wordsOf(answer.message))) return;
+    const message = {
+      role: "assistant",
+      parts: answer.message.parts.filter(({ kind }) => kind === "text" || kind === "file"),
+    };
+    this.#chat.add(message, {
+      ...placeOf([answer.span]),
+      timeNs: answer.span.endNs,
+      hasNoCall: true,
+      ...(abandoned && onBranch),
+    });
+    this.#inputs.note(message, this.#chat);
+  }
+
+  #addInput({ call, exchange, speaker, turn }: Purpose): void {
+    const transcript = this.#transcriptOf(speaker);
+    const place = placeOf(call.layers);
+    const request = call === exchange.first ? call.request : undefined;
+    this.#inputs.addRest(call, transcript, place, request);
+    if (request === undefined) return;
+    if (turn === undefined) {
+      const isTask =
+        speaker.isSideCall !== true && (exchange.previous === undefined || call.tool === undefined);
+      transcript.add(shownRequest(request), place, isTask ? "task" : "prompt");
+    } else if (
+      turn.question !== undefined &&
+      ![wordsOf(turn.question.message), ""].includes(wordsOf(request))
+    )
+      transcript.add(shownRequest(request), { ...place, ...(turn.abandoned && onBranch) }, "prompt");
+  }
+
+  #addAnswer({ call, speaker, turn }: Purpose): void {
+    const { answer, tokens, isWholeRun } = call;
+    if (isWholeRun && answer === undefined && tokens === undefined) return;
+    const transcript = this.#transcriptOf(speaker);
+    const place = { ...placeOf(call.answerIn), timeNs: endOf(call.span).timeNs };
+    const parts = [...(answer?.parts ?? []), ...failureOf(call)];
+    const hasNoCall = isWholeRun && tokens === undefined && this.#hasTracedModel;
+    transcript.add(
+      { role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts },
+      {
+        ...modelFactsOf(call),
+        ...place,
+        tokens,
+        ...(hasNoCall && { hasNoCall }),
+        ...(turn?.abandoned && onBranch),
+      },
+    );
+    for (const choice of call.span.contents.otherChoices)
+      this.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
+    if (answer !== undefined) this.#inputs.note(answer, transcript);
+    if (!hasPart(answer, "call")) return;
+    const callers = new Set([transcript, ...(this.#callers.get(call.tool) ?? [])]);
+    this.#callers.set(call.tool, [...callers].slice(0, neighboursMax));
+  }
+
+  /** Adds the call, unless a model has asked for it. */
+  #startTool(operation: Operation, outer: Operation | undefined): void {
+    const run = toolRunOf(operation);
+    const isTakenBy = (transcript: Transcript): boolean => {
+      const request = transcript.takeRequest(run.call, run.hasValue, operation.startNs);
+      if (request !== undefined) this.#running.set(operation, { ...run, transcript, request });
+      return request !== undefined;
+    };
+    const own = this.#within(outer);
+    if ([...(this.#callers.get(outer) ?? []), own].some(isTakenBy)) return;
+    own.add({ role: "tool", parts: [run.call] }, placeOf(operation.layers));
+    isTakenBy(own);
+  }
+
+  #endTool(operation: Operation): void {
+    const running = this.#running.get(operation);
+    if (running === undefined) return;
+    const { transcript, request, result } = running;
+    this.#running.delete(operation);
+    if (result === undefined) transcript.reopen(request);
+    else transcript.addResultOfSpan(request, result, outcomePlaceOf(operation));
+  }
+
+  #within(tool: Operation | undefined): Transcript {
+    return this.#transcriptOf({ agent: tool?.span.tool });
+  }
+
+  #transcriptOf(speaker: Speaker): Transcript {
+    if (speaker.agent === undefined) return this.#chat;
+    const key = `${speaker.isSideCall} ${speaker.agent}`;
+    const transcript = this.#others.get(key) ?? new Transcript(this.messages, speaker);
+    this.#others.set(key, transcript);
+    return transcript;
+  }
+}
+
+function outcomePlaceOf({ layers, span }: Operation): Place {
+  return { ...placeOf(layers), ...endOf(span) };
+}
+
+function shownRequest(request: Message): Message {
+  return request.parts.length === 0
+    ? { role: "user", parts: [{ kind: "text", text: notRecorded }] }
+    : withoutResults(request);
+}

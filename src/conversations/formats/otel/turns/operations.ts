@@ -1,0 +1,126 @@
+/**
+ * The calls of a conversation, each with the facts of all its layers and its place in the tree of spans.
+ *
+ * @module
+ */
+
+import type { PlacedMessage } from "../../../conversation.ts";
+import type { Tokens } from "../../../message.ts";
+import { type Call, callsOf } from "../calls.ts";
+import type { Span } from "../trace.ts";
+
+export type Place = Omit<PlacedMessage, "role" | "parts">;
+
+/** One call of a model, a tool or a retriever. */
+export interface Operation {
+  readonly layers: Call<Span>;
+  /** The layer that counts. */
+  readonly span: Span;
+  readonly startNs: bigint;
+  readonly error: string | undefined;
+}
+
+/** The spans above a span that decide for whom it works. Of each kind it is the nearest. */
+export interface Surroundings {
+  readonly tool?: Operation | undefined;
+  /** A guardrail, an evaluator, a retriever or a reranker. Its model calls are never the chat. */
+  readonly helper?: Span | undefined;
+  readonly agent?: Span | undefined;
+}
+
+const helperKinds: ReadonlySet<string> = new Set(["guardrail", "evaluator", "retriever", "reranker"]);
+
+export class SpanTree {
+  /** Parents come first. */
+  readonly spans: readonly Span[];
+  /** In the order of their starts. */
+  readonly operations: readonly Operation[];
+  /** By span, the surroundings of its children. */
+  readonly #within = new Map<Span | undefined, Surroundings>();
+
+  constructor(spans: readonly Span[]) {
+    this.spans = spans;
+    this.operations = callsOf(spans).map(operationOf).toSorted(byStart);
+    const bySpan = new Map(this.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
+    for (const span of spans) {
+      const around = this.around(span);
+      if (span.kind === "tool") this.#within.set(span, { tool: bySpan.get(span) });
+      else if (helperKinds.has(span.kind)) this.#within.set(span, { ...around, helper: span });
+      else this.#within.set(span, span.kind === "agent" ? { ...around, agent: span } : around);
+    }
+  }
+
+  around({ parent }: Span): Surroundings {
+    return this.#within.get(parent) ?? {};
+  }
+
+  /** One layer may be within another, or in a trace of its own. */
+  aroundOperation(operation: Operation): Surroundings {
+    const all = operation.layers.map((layer) => this.around(layer)).filter(({ tool }) => tool !== operation);
+    return all.find(({ tool, helper }) => tool ?? helper) ?? all.find(({ agent }) => agent) ?? {};
+  }
+
+  /** True if the span has no parent in this conversation. */
+  isRoot({ parent }: Span): boolean {
+    return !this.#within.has(parent);
+  }
+}
+
+export function operationOf(layers: Call<Span>): Operation {
+  const [span] = layers;
+  const error = layers.some(({ isError }) => isError) ? errorOf(layers) : undefined;
+  return { layers, span, startNs: span.startNs, error };
+}
+
+export function byStart(one: { readonly startNs: bigint }, other: { readonly startNs: bigint }): number {
+  return Number(one.startNs - other.startNs);
+}
+
+export function errorOf(layers: readonly Span[]): string {
+  const told = layers
+    .flatMap(({ contents }) => contents.failures)
+    .map(({ message }) => message.split("Traceback (most recent call last)", 1)[0]);
+  return told.find(Boolean) ?? firstOf(layers, ({ contents }) => contents.errorType) ?? "The call failed.";
+}
+
+export function firstOf<Item, Fact>(
+  items: readonly Item[],
+  factOf: (item: Item) => Fact | undefined,
+): Fact | undefined {
+  for (const item of items) {
+    const fact = factOf(item);
+    if (fact !== undefined) return fact;
+  }
+  return undefined;
+}
+
+/** Each detail comes from the first layer that has it. */
+export function tokensOf({ span: { tokens }, layers }: Operation): Tokens | undefined {
+  const detail = (name: keyof Tokens): number | undefined =>
+    firstOf(layers, (layer) => layer.tokens?.[name] || undefined) ?? tokens?.[name];
+  return (
+    tokens && {
+      ...tokens,
+      cached: detail("cached"),
+      cacheWritten: detail("cacheWritten"),
+      reasoning: detail("reasoning"),
+    }
+  );
+}
+
+/** Returns the entries of the layers, and the start of the first. */
+export function placeOf(layers: Call<Span>): Place {
+  const [{ contextId, sequence, startNs }] = layers;
+  const records = layers
+    .flatMap((span) => [span, ...span.logs])
+    .filter((record) => record.contextId === contextId);
+  const alsoIn = records.flatMap((record) => [record.sequence, ...(record.alsoIn ?? [])]).slice(1);
+  return { contextId, sequence, alsoIn: alsoIn.length > 0 ? alsoIn : undefined, timeNs: startNs };
+}
+
+/** Returns the time and the duration of an operation's outcome. */
+export function endOf({ startNs, endNs }: Span): Pick<Place, "timeNs" | "durationMs"> {
+  return endNs > startNs
+    ? { timeNs: endNs, durationMs: Number((endNs - startNs) / 1000n) / 1000 }
+    : { timeNs: startNs };
+}

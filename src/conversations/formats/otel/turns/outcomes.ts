@@ -1,0 +1,95 @@
+/**
+ * The messages and parts for what an operation has given back.
+ *
+ * @module
+ */
+
+import {
+  dataPart,
+  jsonOf,
+  type Message,
+  noticeOf,
+  type Part,
+  type ToolCall,
+  type ToolResult,
+} from "../../../message.ts";
+import { idOf } from "../calls.ts";
+import { endOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
+import { notRecorded } from "./wording.ts";
+
+export interface ToolRun {
+  readonly call: ToolCall;
+  /** Missing while the tool waits for a person. */
+  readonly result: ToolResult | undefined;
+  /** If false, a later input may have the value of the result. */
+  readonly hasValue: boolean;
+}
+
+export function failureOf({ error }: Operation): readonly Part[] {
+  return error === undefined ? [] : noticeOf(error, true).parts;
+}
+
+/** Returns the place and the facts of a model's answer or an embedding. */
+export function modelFactsOf(operation: Operation): Place {
+  const { layers, span } = operation;
+  return {
+    ...placeOf(layers),
+    ...endOf(span),
+    tokens: tokensOf(operation),
+    cost: firstOf(layers, ({ cost }) => cost),
+    model: firstOf(layers, ({ model }) => model),
+    responseId: idOf(layers),
+  };
+}
+
+export function embeddingOf({ error }: Operation): Message {
+  return noticeOf(error ?? "Embedding", error !== undefined);
+}
+
+export function toolRunOf(operation: Operation): ToolRun {
+  const { span, layers } = operation;
+  const [id, name] = [idOf(layers) ?? "", span.tool ?? ""];
+  const call: ToolCall = {
+    kind: "call",
+    id,
+    name,
+    arguments: jsonOf(valueOf(operation, "input") ?? notRecorded),
+  };
+  const state = firstOf(layers, ({ contents }) => contents.toolState);
+  if (state === "waiting") return { call, result: undefined, hasValue: false };
+  const error = state === undefined ? operation.error : undefined;
+  // ADK gives only a code, and has the error in the result.
+  const value =
+    error === undefined || error === span.contents.errorType ? valueOf(operation, "output") : error;
+  const result: ToolResult = {
+    kind: "result",
+    callId: id,
+    name,
+    value: jsonOf(value ?? error ?? notRecorded),
+    isError: error !== undefined,
+    ...(state === "rejected" && { isRejected: true }),
+  };
+  return { call, result, hasValue: value !== undefined };
+}
+
+/** The outermost layer has the query and the documents as the application saw them. */
+export function retrievalOf(operation: Operation): Message {
+  const outermostFirst = operation.layers.toReversed();
+  const query = queryOf(operation);
+  const documents =
+    outermostFirst.find(({ contents }) => contents.documents.length > 0)?.contents.documents ?? [];
+  const parts = [
+    ...(query === undefined ? [] : [dataPart("query", query)]),
+    ...documents.map((document) => dataPart("document", document)),
+    ...failureOf(operation),
+  ];
+  return { role: "retrieval", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts };
+}
+
+export function queryOf({ layers }: Operation): unknown {
+  return firstOf(layers.toReversed(), ({ contents }) => contents.input.value);
+}
+
+function valueOf({ layers }: Operation, side: "input" | "output"): unknown {
+  return firstOf(layers, ({ contents }) => contents[side].value);
+}

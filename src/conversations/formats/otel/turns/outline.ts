@@ -1,0 +1,150 @@
+/**
+ * Decides what each call of a conversation is for, before any message is written.
+ *
+ * @module
+ */
+
+import type { Span } from "../trace.ts";
+import { type Turn, turnsOf } from "./chat.ts";
+import { crashesOf } from "./crashes.ts";
+import { type Exchange, Exchanges, isNamed, usesTools } from "./exchanges.ts";
+import { type MainLine, mainLinesOf } from "./main-line.ts";
+import {
+  type CallsBelow,
+  callsBelowSpans,
+  completeFromAncestors,
+  completeFromHistory,
+  type ModelCall,
+  modelCallOf,
+  neighboursMax,
+} from "./model-calls.ts";
+import { byStart, firstOf, type Operation, operationOf, SpanTree } from "./operations.ts";
+import { queryOf } from "./outcomes.ts";
+import { runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
+import { sideRunsOf } from "./side-runs.ts";
+import type { Speaker } from "./transcript.ts";
+
+export interface Purpose {
+  readonly call: ModelCall;
+  readonly exchange: Exchange;
+  readonly speaker: Speaker;
+  /** Only of the chat's own calls. */
+  readonly turn: Turn | undefined;
+}
+
+export interface Outline {
+  readonly tree: SpanTree;
+  readonly turns: readonly Turn[];
+  /** Of each model call, in the order of their starts. */
+  readonly purposes: readonly Purpose[];
+  /** The runs of subagents that a model has called as tools, and that have no span of a tool. */
+  readonly delegations: readonly Operation[];
+  readonly crashes: readonly Span[];
+  /** True if the spans do not show which calls are the chat. */
+  readonly isGuess: boolean;
+}
+
+/** Yields after each piece of work that grows with the history. */
+export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
+  const tree = new SpanTree(spans);
+  const traced: ModelCall[] = [];
+  for (const operation of tree.operations) {
+    if (operation.span.kind === "llm") traced.push(modelCallOf(operation, tree));
+    yield;
+  }
+  const below = callsBelowSpans(tree, traced);
+  completeFromAncestors(tree, below);
+  const runs = runsBySpan(tree, below);
+  const exchanges = yield* exchangesOf([...traced, ...wholeRunCalls(tree, runs, traced)].toSorted(byStart));
+
+  const candidates = exchanges.filter(
+    ({ first, delegatedBy }) => (first.tool ?? first.helper ?? delegatedBy) === undefined,
+  );
+  const lines = mainLinesOf(runsOf(candidates, runs));
+  const side = sideRunsOf(lines);
+  const crashes = crashesOf(tree, runs);
+  const crashedTraces = new Set(crashes.map(({ traceId }) => traceId));
+  const hasCrashed = ({ run, closing: { last } }: MainLine): boolean =>
+    last.error !== undefined || run.span?.isError === true || crashedTraces.has(last.span.traceId);
+  const turns = turnsOf(
+    lines.filter((line) => !side.lines.has(line)),
+    queriesOf(tree.operations),
+    hasCrashed,
+  );
+
+  const turnOf = new Map(turns.flatMap((turn) => turn.exchanges.map((exchange) => [exchange, turn])));
+  const purposes = exchanges.flatMap((exchange) => {
+    const turn = turnOf.get(exchange);
+    const speaker = turn === undefined ? speakerOf(exchange, below) : {};
+    return exchange.calls.map((call) => ({ call, exchange, speaker, turn }));
+  });
+  return {
+    tree,
+    turns,
+    purposes: purposes.toSorted((a, b) => byStart(a.call, b.call)),
+    delegations: delegationsOf(exchanges, tree),
+    crashes,
+    isGuess: side.isGuess,
+  };
+}
+
+/** Each run of a tool or a helper has a history of its own. */
+function* exchangesOf(calls: readonly ModelCall[]): Generator<void, Exchange[]> {
+  const all: Exchange[][] = [];
+  for (const own of Map.groupBy(calls, ({ tool, helper }) => helper ?? tool).values()) {
+    const exchanges = new Exchanges();
+    for (const [at, call] of own.entries()) {
+      completeFromHistory(call, own.slice(at + 1, at + 1 + neighboursMax));
+      yield exchanges.add(call);
+    }
+    all.push(exchanges.all);
+  }
+  return all.flat();
+}
+
+function delegationsOf(exchanges: readonly Exchange[], { operations }: SpanTree): Operation[] {
+  const tracedTools = new Set(operations.map(({ span }) => span.tool));
+  const tools = new Map(exchanges.map(({ first, delegatedBy }) => [first.agent, delegatedBy]));
+  return [...tools].flatMap(([agent, tool]) => {
+    if (agent === undefined || tool === undefined || tracedTools.has(tool) || !isNamed(agent, tool))
+      return [];
+    // Its result comes after the subagent's messages.
+    return { ...operationOf([{ ...agent, kind: "tool", tool }]), startNs: agent.endNs };
+  });
+}
+
+/** Returns the first query of each trace. */
+function queriesOf(operations: readonly Operation[]): Map<string, string> {
+  const queries = new Map<string, string>();
+  for (const operation of operations.toReversed()) {
+    const query = operation.span.kind === "retriever" ? queryOf(operation) : undefined;
+    if (typeof query === "string") queries.set(operation.span.traceId, query);
+  }
+  return queries;
+}
+
+/** Outside the chat, a subagent is what a tool runs, or what runs tools itself. Anything else is a side call. */
+function speakerOf(exchange: Exchange, below: ReadonlyMap<Span, CallsBelow>): Speaker {
+  const { helper, tool } = exchange.first;
+  if (helper !== undefined) return { agent: helper.name || helper.kind, isSideCall: true };
+  const caller = tool?.span.tool ?? exchange.delegatedBy;
+  if (caller !== undefined) return { agent: caller };
+  const agent = nameOf(exchange, below) || "model";
+  return usesTools(exchange) ? { agent } : { agent, isSideCall: true };
+}
+
+/** Returns the name of the agent, or else of the outermost span, that has no other calls. */
+function nameOf({ first, calls }: Exchange, below: ReadonlyMap<Span, CallsBelow>): string {
+  const own: Span[] = [];
+  let span = (first.layers.findLast(({ parent }) => parent !== undefined) ?? first.span).parent;
+  for (
+    ;
+    span !== undefined && (below.get(span)?.count ?? 0) <= calls.length && own.length < neighboursMax;
+    span = span.parent
+  )
+    own.push(span);
+  return (
+    firstOf(own, ({ kind, agentName }) => (kind === "agent" ? agentName : undefined)) ??
+    (own.at(-1) ?? first.span).name
+  );
+}

@@ -1,0 +1,136 @@
+/**
+ * Finds the runs of a conversation. A run answers one request: it is the outermost span that has a question or is an agent's, or
+ * else an exchange without such a span.
+ *
+ * @module
+ */
+
+import type { Message } from "../../../message.ts";
+import type { Span } from "../trace.ts";
+import type { Exchange } from "./exchanges.ts";
+import { answerOf, type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
+import { firstOf, type SpanTree } from "./operations.ts";
+import { contains, hasSameWords, openRequestOf, textOf, wordsOf } from "./wording.ts";
+
+/** A message with the span that has it. */
+export interface Stated {
+  readonly message: Message;
+  readonly span: Span;
+}
+
+export interface Run {
+  readonly span?: Span;
+  question?: Stated | undefined;
+  answer?: Stated | undefined;
+  /** Those that begin within it, outside its tools and helpers. */
+  readonly exchanges: Exchange[];
+}
+
+const runKinds: ReadonlySet<string> = new Set(["agent", "chain", "other"]);
+
+/** Returns the run of each span that is within one. */
+export function runsBySpan(tree: SpanTree, below: ReadonlyMap<Span, CallsBelow>): Map<Span, Run> {
+  const runs = new Map<Span, Run>();
+  for (const span of tree.spans) {
+    const outer = span.parent && runs.get(span.parent);
+    if (outer !== undefined) runs.set(span, outer);
+    const { tool, helper } = tree.around(span);
+    if (!runKinds.has(span.kind) || tool !== undefined || helper !== undefined) continue;
+    const calls = below.get(span);
+    // Of nested spans around the same calls, often only one has the messages.
+    if (outer?.span !== undefined && (calls === undefined || calls.count !== below.get(outer.span)?.count))
+      continue;
+    const question =
+      outer?.question ?? questionOf(span, calls?.sample ?? []) ?? guardedQuestionOf(calls?.sample ?? []);
+    if (outer === undefined && question === undefined && span.kind !== "agent") continue;
+    const run = outer ?? { span, exchanges: [] };
+    const answer = answerOf(span);
+    run.question = question;
+    if (answer !== undefined && wordsOf(answer) !== "") run.answer ??= { message: answer, span };
+    runs.set(span, run);
+  }
+  return runs;
+}
+
+/** The argument of a function may also be an id or a path, and some tracers record only the first message of a history. */
+function questionOf(span: Span, calls: readonly ModelCall[]): Stated | undefined {
+  const message = openRequestOf(span.contents.input.messages);
+  if (message === undefined || message.parts.length === 0) return undefined;
+  const recorded = calls.filter(({ lastInput }) => lastInput !== undefined && lastInput.parts.length > 0);
+  if (recorded.length === 0 || recorded.some(({ request }) => contains(request, message)))
+    return { message, span };
+  const isOld = recorded.some((call) => {
+    const history = call.readInput();
+    const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
+    return lastAnswer > 0 && history.some((each, at) => at < lastAnswer && hasSameWords(each, message));
+  });
+  const isIdentifier = /^[\w./:@#-]*\w$/.test(textOf(message));
+  return isOld || isIdentifier ? undefined : { message, span };
+}
+
+/** If a run ends before its model has recorded any input, only the guardrail has seen the question. */
+function guardedQuestionOf(calls: readonly ModelCall[]): Stated | undefined {
+  const [first] = calls;
+  const isAlone = calls.every(({ helper, lastInput }) => helper !== undefined || lastInput === undefined);
+  if (!isAlone || first?.helper?.kind !== "guardrail" || first.request === undefined) return undefined;
+  return { message: first.request, span: first.span };
+}
+
+/** Returns a call for each span that stands for a model which is not traced: a run with messages, or an agent with usage. */
+export function wholeRunCalls(
+  tree: SpanTree,
+  runs: ReadonlyMap<Span, Run>,
+  traced: readonly ModelCall[],
+): ModelCall[] {
+  const layers = traced.flatMap((call) => call.layers);
+  const tracesWithModel = new Set(layers.map(({ traceId }) => traceId));
+  const namesOfTurns = new Set(layers.map((layer) => runs.get(layer)?.span?.name));
+  const isTurn = (span: Span): boolean => {
+    const run = runs.get(span);
+    if (run?.span !== span) return false;
+    // Beside traced models, other functions from text to text are parsers, templates and the like.
+    if (namesOfTurns.has(span.name))
+      return run.question !== undefined && (tree.isRoot(span) || !tracesWithModel.has(span.traceId));
+    if (tracesWithModel.has(span.traceId)) return tree.isRoot(span) && run.question !== undefined;
+    if (span.kind === "agent") return (run.question ?? run.answer) !== undefined;
+    return span.isError || (run.answer !== undefined && traced.length === 0);
+  };
+  const chatting = traced.filter(({ tool, helper }) => tool === undefined && helper === undefined);
+  const withUsage = new Set<Span | undefined>();
+  const withAnswer = new Set<Span | undefined>();
+  const calls: ModelCall[] = [];
+  for (const span of tree.spans.toReversed()) {
+    const hasUsage = span.ownUsage !== undefined && !withUsage.has(span) && !startsDuring(traced, span);
+    const isCall = hasUsage || (isTurn(span) && !withAnswer.has(span) && !startsDuring(chatting, span));
+    if (hasUsage || span.kind === "llm" || span.tokens || withUsage.has(span)) withUsage.add(span.parent);
+    const isAnswered = isCall || span.kind === "llm" || withAnswer.has(span);
+    if (isAnswered && (span.kind === "llm" || runKinds.has(span.kind))) withAnswer.add(span.parent);
+    if (!isCall) continue;
+    // Its answer comes after the tools that it has run.
+    const call = modelCallOf({ layers: [span], span, startNs: span.endNs, error: undefined }, tree);
+    calls.push({ ...call, tokens: hasUsage ? call.tokens : undefined });
+  }
+  return calls;
+}
+
+/** A tracer that loses the context puts a call beside its run. `calls` are in the order of their starts. */
+function startsDuring(calls: readonly ModelCall[], { startNs, endNs }: Span): boolean {
+  let [low, high] = [0, calls.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((calls[middle]?.startNs ?? startNs) < startNs) low = middle + 1;
+    else high = middle;
+  }
+  return (calls[low]?.startNs ?? endNs) < endNs;
+}
+
+/** Puts each exchange into its run. Returns the runs that have one, in order. */
+export function runsOf(exchanges: readonly Exchange[], bySpan: ReadonlyMap<Span, Run>): Run[] {
+  const runs = new Set<Run>();
+  for (const exchange of exchanges) {
+    const run = firstOf(exchange.first.layers, (layer) => bySpan.get(layer)) ?? { exchanges: [] };
+    run.exchanges.push(exchange);
+    runs.add(run);
+  }
+  return [...runs];
+}

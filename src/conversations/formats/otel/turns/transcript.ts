@@ -1,0 +1,109 @@
+/**
+ * The messages of one speaker's history: the chat, a subagent or a side call. It joins the tool calls that models ask for with the
+ * spans that run them and the results in later inputs.
+ *
+ * @module
+ */
+
+import type { PlacedMessage } from "../../../conversation.ts";
+import type { Message, Part, ToolCall, ToolResult } from "../../../message.ts";
+import { callKeysOf, OpenCalls, type Request } from "./open-calls.ts";
+import type { Place } from "./operations.ts";
+import { keysOf } from "./wording.ts";
+
+export type Speaker = Pick<Message, "agent" | "isSideCall">;
+
+/** Several transcripts add to the same list. */
+export class Transcript {
+  readonly speaker: Speaker;
+  readonly #messages: PlacedMessage[];
+  /** The keys of the messages that it has met. */
+  readonly #known = new Set<string>();
+  readonly #withoutSpan = new OpenCalls();
+  readonly #withoutValue = new OpenCalls();
+
+  constructor(messages: PlacedMessage[], speaker: Speaker) {
+    this.#messages = messages;
+    this.speaker = speaker;
+  }
+
+  knows(keys: readonly string[]): boolean {
+    return keys.some((key) => this.#known.has(key));
+  }
+
+  remember(message: Message): void {
+    for (const key of keysOf(message)) this.#known.add(key);
+  }
+
+  /** Adds a message that is new. A tool call without an id gets one, so that its result can name it. */
+  add(message: Message, place: Place, role = message.role): void {
+    const askedAt = this.#messages.length;
+    const requests: Request[] = [];
+    // A tool that the provider runs has its result in the same answer.
+    const answered = new Set(message.parts.flatMap((part) => (part.kind === "result" ? part.callId : [])));
+    const parts = message.parts.map((part, nth): Part => {
+      if (part.kind !== "call" || answered.has(part.id)) return part;
+      const call = { ...part, id: part.id || `call-${askedAt}-${nth}` };
+      // OpenLLMetry writes results that have neither the name nor the id of their call.
+      requests.push({ call, askedAt, keys: [...callKeysOf(part.id, part.name, part.arguments), "name "] });
+      return call;
+    });
+    this.remember(message);
+    this.#messages.push({ ...place, ...this.speaker, role, parts });
+    this.#withoutSpan.put(requests);
+    this.#withoutValue.put(requests);
+  }
+
+  /** Returns the model's request that the span of a tool fulfils. */
+  takeRequest(call: ToolCall, hasValue: boolean, startNs: bigint): Request | undefined {
+    const keys = callKeysOf(call.id, call.name, call.arguments);
+    // An interrupted tool has a span without a result, and runs again when it is resumed.
+    const request =
+      this.#withoutSpan.take(keys) ?? (hasValue ? this.#withoutValue.take(keys.slice(0, -1)) : undefined);
+    if (request === undefined) return undefined;
+    if (hasValue) this.#withoutValue.remove(request);
+    if (call.id !== "") request.call.id = call.id;
+    // The span of a model may last until the tools that it has asked for have ended.
+    const asked = this.#messages[request.askedAt];
+    if (asked?.timeNs !== undefined && asked.timeNs > startNs)
+      this.#messages[request.askedAt] = { ...asked, timeNs: startNs };
+    return request;
+  }
+
+  /** Leaves a request to a later span, because this one has only asked for an approval. */
+  reopen(request: Request): void {
+    this.#withoutSpan.restore(request);
+  }
+
+  addResultOfSpan(request: Request, result: ToolResult, place: Place): void {
+    const { id: callId, name } = request.call;
+    const { dropped } = this.#messages[request.askedAt] ?? {};
+    request.resultAt ??= this.#messages.length;
+    this.#messages[request.resultAt] = {
+      ...place,
+      ...this.speaker,
+      dropped,
+      role: "tool",
+      parts: [{ ...result, callId, name }],
+    };
+  }
+
+  /** Returns false if no call waits for the result. If the tool has a span without a value, that keeps its place and its status. */
+  addResultOfInput(result: ToolResult, place: Place): boolean {
+    const request = this.#withoutValue.take(callKeysOf(result.callId, result.name));
+    if (request === undefined) return false;
+    const ofSpan = this.#messages[request.resultAt ?? -1];
+    const [told] = ofSpan?.parts ?? [];
+    if (ofSpan === undefined || told?.kind !== "result") {
+      this.addResultOfSpan(request, result, place);
+      return true;
+    }
+    const alsoIn =
+      ofSpan.contextId === place.contextId
+        ? [...(ofSpan.alsoIn ?? []), place.sequence, ...(place.alsoIn ?? [])]
+        : ofSpan.alsoIn;
+    const status = told.isError || told.isRejected ? told : result;
+    this.addResultOfSpan(request, { ...status, value: result.value }, { ...ofSpan, alsoIn });
+    return true;
+  }
+}

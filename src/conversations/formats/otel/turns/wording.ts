@@ -1,0 +1,83 @@
+/**
+ * Compares the words of messages. Histories repeat each message many times, so what is derived from one is kept.
+ *
+ * @module
+ */
+
+import type { Message, Part } from "../../../message.ts";
+import { contentKeyOf } from "../../history-order.ts";
+
+export const notRecorded = "(not recorded)";
+
+/** Shorter words occur in other texts by chance. */
+const quoteLengthMin = 8;
+const asideRoles: ReadonlySet<string> = new Set(["system", "developer", "summary", "notice"]);
+const keptWords = new WeakMap<Message, string>();
+const keptKeys = new WeakMap<Message, readonly string[]>();
+
+export function textOf({ parts }: Message): string {
+  return parts.flatMap((part) => (part.kind === "text" ? part.text : [])).join("\n");
+}
+
+/** Returns the text without white space, which frameworks trim and join in their own ways. */
+export function wordsOf(message: Message | undefined): string {
+  if (message === undefined) return "";
+  const known = keptWords.get(message);
+  if (known !== undefined) return known;
+  const words = textOf(message).replaceAll(/\s+/g, "");
+  keptWords.set(message, words);
+  return words;
+}
+
+export function hasSameWords(one: Message | undefined, other: Message | undefined): boolean {
+  return wordsOf(one) !== "" && wordsOf(one) === wordsOf(other);
+}
+
+export function contains(whole: Message | undefined, piece: Message | undefined): boolean {
+  return wordsOf(piece) !== "" && wordsOf(whole).includes(wordsOf(piece));
+}
+
+/** Like {@link contains}, for messages that nothing else connects. */
+export function quotes(whole: Message | undefined, piece: Message | undefined): boolean {
+  return wordsOf(piece).length >= quoteLengthMin && contains(whole, piece);
+}
+
+export function hasPart(message: Message | undefined, kind: Part["kind"]): boolean {
+  return message?.parts.some((part) => part.kind === kind) === true;
+}
+
+/** Providers also take the results of tools in the user's role. A message whose contents were not recorded has no parts. */
+export function isRequest({ role, parts }: Message): boolean {
+  return role === "user" && (parts.length === 0 || parts.some(({ kind }) => kind !== "result"));
+}
+
+/** Returns the last request of a history, unless the model has responded to it. */
+export function openRequestOf(history: readonly Message[]): Message | undefined {
+  const last = history.findLast(({ role }) => !asideRoles.has(role));
+  return last !== undefined && isRequest(last) ? last : undefined;
+}
+
+/** Two messages are the same if they share a key. A history may split an answer, and drop its reasoning or the ids of its calls. */
+export function keysOf(message: Message): readonly string[] {
+  const known = keptKeys.get(message);
+  if (known !== undefined) return known;
+  const keys = newKeysOf(message);
+  keptKeys.set(message, keys);
+  return keys;
+}
+
+function newKeysOf(message: Message): string[] {
+  const { role, parts } = message;
+  const calls = parts.filter((part) => part.kind === "call");
+  const keys = [
+    ...calls.flatMap(({ id }) => (id === "" ? [] : callKeyOf(id))),
+    ...calls.map((call) => contentKeyOf({ role: "", parts: [{ ...call, id: "" }] })),
+    ...(wordsOf(message) === "" ? [] : [`${role} ${wordsOf(message)}`]),
+  ];
+  return keys.length > 0 || parts.length === 0 ? keys : [contentKeyOf(message)];
+}
+
+/** Is among the keys of the message that has the tool call. */
+export function callKeyOf(id: string): string {
+  return `call ${id}`;
+}
