@@ -11,7 +11,8 @@ import type { ConversationPort } from "./conversation.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
 import { spansOfConversation } from "./formats/otel/messages.ts";
-import { type Trace, usersOfSpans } from "./formats/otel/trace.ts";
+import { SpanUsers } from "./formats/otel/ownership.ts";
+import type { Trace } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { type Identity, membersOfKnown } from "./members.ts";
 import { readTrace } from "./read-context.ts";
@@ -22,13 +23,12 @@ const stretchBytes = 512 * 1024;
 /** `port` should read outlines. */
 export async function usersOf(port: ConversationPort, identity: Identity): Promise<string[]> {
   const { id, source } = identity;
-  const users = new Set<string>();
-  const onTrace = (trace: Trace): void => {
-    for (const user of usersOfSpans(spansOfConversation(id, [trace]))) users.add(user);
-  };
+  const traced = new SpanUsers();
+  const onTrace = (trace: Trace): unknown => traced.add(spansOfConversation(id, [trace]));
   if (source === "otel" && tracePrefixOf(id) !== undefined) onTrace(await readTrace(port, id));
   const members = await membersOfKnown(port, identity, {}, onTrace);
-  if (source === "otel") return [...users];
+  if (source === "otel") return traced.all;
+  const users = new Set<string>();
   let owner: string | undefined;
   for (const { contextId } of members)
     for await (const stretch of stretchesOf(port, contextId, source)) {

@@ -11,6 +11,7 @@ import type { ConversationSummary } from "../gen/converge/ledger/v1/conversation
 import type { ContextInfo } from "../ledger/ledger-api.ts";
 import { usersOf } from "./conversation-users.ts";
 import type { LedgerPort } from "./ledger-port.ts";
+import { embeddingText } from "./formats/otel/turns/wording.ts";
 import { cannotMatch, type Filters } from "./list-rejection.ts";
 import type { Message } from "./message.ts";
 import type { ContextReads } from "./read-context.ts";
@@ -80,7 +81,10 @@ function undecided(id: string, problem: string): Verdict {
     : { gap: `${quote(id)} may be a conversation that belongs in the list: ${problem}` };
 }
 
-/** Some tracers record the creation of an agent, with its instructions, as a trace of its own. */
-export function isSaid({ role, parts }: Message): boolean {
-  return role !== "system" || parts[0]?.kind !== "text";
+/** Some tracers record the creation of an agent, with its instructions, as a trace of its own. Indexing has only embeddings. */
+export function isSaid({ role, parts: [first] }: Message): boolean {
+  return (
+    role !== "system" ||
+    !(first?.kind === "text" || (first?.kind === "notice" && first.text === embeddingText))
+  );
 }

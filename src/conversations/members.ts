@@ -20,8 +20,10 @@ import {
 import { sizeOf } from "./entry-size.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
+import { isCallWithoutTrace } from "./formats/otel/logged-calls.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
 import { formatOf, frameworkOf } from "./formats/recognise.ts";
+import { listsOnly, outerContextOf } from "./inner-ids.ts";
 import { readTrace, type ReadTrace } from "./read-context.ts";
 
 export interface MemberOptions {
@@ -46,7 +48,7 @@ const tracePointers: Layout = {
   ownerOf: () => undefined,
   candidatesOf: () => [],
   pointerIn(contextId, entry) {
-    const trace = pointedTrace(contextId, entry);
+    const trace = isCallWithoutTrace(entry) ? contextId : pointedTrace(contextId, entry);
     return trace === undefined ? undefined : { contextId: trace, role: "trace" };
   },
 };
@@ -89,6 +91,7 @@ export async function membersOfKnown(
   const layout = source === "otel" ? tracePointers : layouts.find((each) => each.source === source)?.layout;
   if (layout === undefined) return members;
   const seen = new Set([id]);
+  const tracesOfInnerIds = new Map<string, Set<string>>();
   const confirm = async (ownerId: string, { contextId, role, isProbe }: Found): Promise<Member[]> => {
     if (role !== "trace") {
       const [first] = await sampleOf(port, contextId, isProbe);
@@ -103,6 +106,9 @@ export async function membersOfKnown(
       isSameConversation(named, id) ? "own" : "other",
     );
     onTrace?.(trace);
+    for (const [inner, outer] of trace.innerIds)
+      if (isSameConversation(outer, id))
+        tracesOfInnerIds.set(inner, (tracesOfInnerIds.get(inner) ?? new Set<string>()).add(contextId));
     const services = own.map((service): Member => ({ contextId: service, role: "service", sharedWith: [] }));
     return [{ contextId, role, sharedWith: other }, ...services];
   };
@@ -115,6 +121,9 @@ export async function membersOfKnown(
     );
     if (candidates === undefined) members[at] = { ...owner, isWithheld: true };
     for (const found of candidates ?? []) {
+      // Calls without a trace are stored beside the pointers.
+      if (found.role === "trace" && found.contextId === owner.contextId)
+        onTrace?.(await readTrace(port, owner.contextId));
       if (seen.has(found.contextId)) continue;
       const withheld = { contextId: found.contextId, role: found.role, sharedWith: [], isWithheld: true };
       const confirmed = await unlessDenied(confirm(owner.contextId, found), marksWithheld);
@@ -124,6 +133,9 @@ export async function membersOfKnown(
       }
     }
   }
+  for (const [contextId, traces] of tracesOfInnerIds)
+    if (await unlessDenied(listsOnly(port, contextId, traces)))
+      members.push({ contextId, role: "subagent", sharedWith: [] });
   return members;
 }
 
@@ -150,7 +162,9 @@ async function identityOf(
   }
   const source = formatOf(sample);
   if (source !== undefined) return { id: contextId, source };
-  const isTraced = sample.some((entry) => pointedTrace(contextId, entry) !== undefined);
+  const isTraced = sample.some(
+    (entry) => pointedTrace(contextId, entry) !== undefined || isCallWithoutTrace(entry),
+  );
   return isTraced ? { id: (await tracedMainOf(port, contextId)) ?? contextId, source: "otel" } : undefined;
 }
 
@@ -173,7 +187,10 @@ async function tracedMainOf(
   if (traceId === undefined) return undefined;
   const trace = await unlessDenied(readTrace(port, traceId));
   const named = trace?.conversations.includes(contextId) ? trace.conversations : [];
-  const outermost = named.find((each) => isSameConversation(each, contextId)) ?? contextId;
+  const outer = trace?.innerIds.has(contextId)
+    ? await unlessDenied(outerContextOf(port, contextId))
+    : undefined;
+  const outermost = outer ?? named.find((each) => isSameConversation(each, contextId)) ?? contextId;
   if (outermost === contextId) return contextId;
   return (await tracedMainOf(port, outermost, [...path, contextId])) ?? contextId;
 }

@@ -81,12 +81,18 @@ function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCa
       layers.length === 0 &&
       overlaps &&
       first.tokens?.input === span.tokens?.input &&
-      (span.tool ?? span.tokens) !== undefined
+      ((span.tool ?? span.tokens) !== undefined || isSameAttempt(first, span))
     );
   // Some providers give a tool call of a later answer the same id.
   if (id !== otherId || (span.kind === "tool" && !overlaps && modelCallNs > first.startNs)) return false;
   // One instrumentation sees an id again when a cache answers.
   return layers.every(({ traceId }) => traceId !== span.traceId && overlaps);
+}
+
+/** A failed call and a retrieval have no usage to compare. */
+function isSameAttempt(first: SpanFacts, second: SpanFacts): boolean {
+  const isAlike = first.kind === "retriever" || (first.isError && second.isError);
+  return isAlike && second.startNs < first.endNs;
 }
 
 /** Layers differ in whether they count cached and reasoning tokens, and in the names of tools. */

@@ -10,6 +10,7 @@ import type { Message, Source } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { parseJson } from "../values.ts";
 import { contentsOfLog } from "./log-contents.ts";
+import { loggedCallOf } from "./logged-calls.ts";
 import { copyOfData, sizeOfData } from "./plain-data.ts";
 import { type ReadContents, SharedContents } from "./shared-contents.ts";
 import { contentsOf, type SpanContents } from "./span-contents.ts";
@@ -21,6 +22,8 @@ import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 export interface ParsedRecord extends Source {
   /** Missing for a log record. */
   readonly facts?: SpanFacts | undefined;
+  /** Of a log record that tells a whole call of a model. */
+  readonly loggedCall?: SpanFacts | undefined;
   /** The id of the span, or of the span that a log record belongs to. */
   readonly spanId: string;
   /** Of the span, or of a log record's event. */
@@ -91,7 +94,8 @@ export class TraceReader implements FormatReader {
   }
 
   #pack(head: Head, contents: SpanContents): void {
-    const only = head.facts === undefined && head.alsoIn === undefined ? onlyMessageOf(contents) : undefined;
+    const only =
+      (head.facts ?? head.loggedCall ?? head.alsoIn) === undefined ? onlyMessageOf(contents) : undefined;
     const repeated = only && this.#shared.messages.find(only);
     if (repeated === undefined) return this.#keep(head, this.#shared.packed(contents));
     if (this.#repeats !== undefined && !continues(this.#repeats, head)) this.#endRepeats();
@@ -132,6 +136,7 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
     alsoIn,
     timeNs,
     facts: isSpan ? factsOf(stored, timeNs) : undefined,
+    loggedCall: isSpan ? undefined : loggedCallOf(stored, { sequence, timeNs }),
     spanId: firstText(record["spanId"]) ?? "",
     name: isSpan ? (scalarText(record["name"]) ?? "") : eventOf(record).name,
     user: userOf(stored),

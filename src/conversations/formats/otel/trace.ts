@@ -5,23 +5,27 @@
  */
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { firstText } from "../../../core/json-values.ts";
+
 import { treeOf } from "./calls.ts";
 import { withLogs } from "./log-contents.ts";
+import { assignConversations, SpanUsers } from "./ownership.ts";
 import type { SpanContents } from "./span-contents.ts";
 import type { SpanFacts } from "./span.ts";
 import type { ParsedRecord } from "./trace-reader.ts";
 
 export interface PlacedRecord extends ParsedRecord {
   readonly contextId: string;
-  /** The conversation that the record itself names, and its service, as parts of a context id. */
-  readonly named: string | undefined;
+  /** The conversation that the record itself names, and its service, as parts of a context id. An inner id is replaced by the outer. */
+  named: string | undefined;
   readonly service: string;
 }
 
 export interface Span extends SpanFacts, PlacedRecord {
   /** Missing if the parent is not stored. Parents never form a cycle. */
   parent: Span | undefined;
+  user: string | undefined;
+  /** The user of the nearest ancestor that names one. */
+  outerUser?: string | undefined;
   /** The last part of the id of its conversation's context: its own, or inherited. */
   conversation: string | undefined;
   readonly logs: readonly PlacedRecord[];
@@ -36,9 +40,12 @@ export interface Trace {
   readonly logs: readonly PlacedRecord[];
   /** The contexts to which the server has written a pointer for a record's conversation. That of the outermost span is the first. */
   readonly conversations: readonly string[];
+  /** The contexts of the ids of inner agents, which are not among `conversations`, each with that of the outer conversation. */
+  readonly innerIds: ReadonlyMap<string, string>;
 }
 
-export function traceOf(contextId: string, records: readonly PlacedRecord[]): Trace {
+export function traceOf(contextId: string, stored: readonly PlacedRecord[]): Trace {
+  const records = withLoggedCalls(stored);
   const logs = records.filter(({ facts }) => facts === undefined);
   const bySpan = Map.groupBy(logs, ({ spanId }) => spanId);
   const parsed = records.flatMap(({ facts, ...record }): Span[] => {
@@ -49,16 +56,27 @@ export function traceOf(contextId: string, records: readonly PlacedRecord[]): Tr
     return [withContents({ ...record, ...facts, parent: undefined, conversation, logs: own })];
   });
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
-  preferOuterNames(spans);
-  inheritConversations(
-    spans,
-    records.map(({ named }) => named),
-  );
   const prefix = tracePrefixOf(contextId);
-  const listed = [...spans, ...logs].flatMap(({ service, named }) =>
-    prefix === undefined || named === undefined ? [] : `${prefix}${service}/${named}`,
+  const listed = new Map<string, string>();
+  for (const { service, named } of prefix === undefined ? [] : [...spans, ...logs])
+    if (named !== undefined) listed.set(`${prefix}${service}/${named}`, named);
+  const outerIds = assignConversations(spans, logs);
+  const outermost = new Map([...listed].toReversed().map(([context, name]) => [name, context]));
+  const innerIds = new Map<string, string>();
+  for (const [context, name] of listed) {
+    const outer = outermost.get(outerIds.get(name) ?? "");
+    if (outer !== undefined) innerIds.set(context, outer);
+  }
+  const conversations = [...listed.keys()].filter((context) => !innerIds.has(context));
+  return { contextId, spans, logs, conversations, innerIds };
+}
+
+/** In a trace without any span of a model, the log records of whole calls take their place. */
+function withLoggedCalls(records: readonly PlacedRecord[]): readonly PlacedRecord[] {
+  if (records.some(({ facts }) => facts?.kind === "llm")) return records;
+  return records.map((record) =>
+    record.loggedCall === undefined ? record : { ...record, facts: record.loggedCall },
   );
-  return { contextId, spans, logs, conversations: [...new Set(listed)] };
 }
 
 function withContents(span: Omit<Span, "contents">): Span {
@@ -73,27 +91,5 @@ function contentsWithLogs(this: Span): SpanContents {
 }
 
 export function usersOfSpans(spans: readonly Span[]): string[] {
-  return [...new Set(spans.flatMap((span) => [span, ...span.logs]).flatMap(({ user }) => user ?? []))];
-}
-
-/** The conversation that an application names around a graph comes before the graph's thread. */
-function preferOuterNames(spans: readonly Span[]): void {
-  const named = new Set<Span | undefined>();
-  for (const span of spans) {
-    if (span.isNamedByTracer && named.has(span.parent)) span.conversation = undefined;
-    if (named.has(span.parent) || (span.conversation !== undefined && !span.isNamedByTracer)) named.add(span);
-  }
-}
-
-/** A span takes the conversation of its parent, or else the only one among its descendants, or else the only one of its trace. */
-function inheritConversations(spans: readonly Span[], named: readonly (string | undefined)[]): void {
-  const several = "";
-  const joined = (one?: string, other?: string): string | undefined =>
-    one === undefined || other === undefined || one === other ? (one ?? other) : several;
-  const below = new Map<Span | undefined, string | undefined>();
-  for (const span of spans.toReversed())
-    below.set(span.parent, joined(below.get(span.parent), joined(span.conversation, below.get(span))));
-  const ofTrace = named.reduce(joined, undefined);
-  for (const span of spans)
-    span.conversation ??= firstText(span.parent?.conversation, below.get(span), ofTrace);
+  return new SpanUsers().add(spans).all;
 }

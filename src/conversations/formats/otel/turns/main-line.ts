@@ -32,8 +32,8 @@ export function mainLinesOf(runs: readonly Run[]): MainLine[] {
     const main = known.size > 0 ? known : withTheirSteps(run, likelyExchanges(run, habits));
     const exchanges = run.exchanges.filter((exchange) => main.has(exchange));
     // A guardrail may end a run before the model is asked.
-    const [opening = run.exchanges[0], closing = opening] = [exchanges[0], exchanges.at(-1)];
-    return opening === undefined || closing === undefined ? [] : { run, exchanges, opening, closing };
+    const opening = exchanges[0] ?? run.exchanges[0];
+    return opening === undefined ? [] : { run, exchanges, opening, closing: exchanges.at(-1) ?? opening };
   });
 }
 

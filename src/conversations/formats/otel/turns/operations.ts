@@ -18,6 +18,8 @@ export interface Operation {
   readonly span: Span;
   readonly startNs: bigint;
   readonly error: string | undefined;
+  /** Set if the span is that of an agent which a model has called as a tool. */
+  readonly calledAs?: string;
 }
 
 /** The spans above a span that decide for whom it works. Of each kind it is the nearest. */

@@ -14,8 +14,9 @@ import {
   type ToolResult,
 } from "../../../message.ts";
 import { idOf } from "../calls.ts";
+import { answerOf } from "./model-calls.ts";
 import { endOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
-import { notRecorded } from "./wording.ts";
+import { embeddingText, notRecorded, textOf } from "./wording.ts";
 
 export interface ToolRun {
   readonly call: ToolCall;
@@ -43,12 +44,12 @@ export function modelFactsOf(operation: Operation): Place {
 }
 
 export function embeddingOf({ error }: Operation): Message {
-  return noticeOf(error ?? "Embedding", error !== undefined);
+  return noticeOf(error ?? embeddingText, error !== undefined);
 }
 
 export function toolRunOf(operation: Operation): ToolRun {
   const { span, layers } = operation;
-  const [id, name] = [idOf(layers) ?? "", span.tool ?? ""];
+  const [id, name] = [idOf(layers) ?? "", operation.calledAs ?? span.tool ?? ""];
   const call: ToolCall = {
     kind: "call",
     id,
@@ -59,8 +60,7 @@ export function toolRunOf(operation: Operation): ToolRun {
   if (state === "waiting") return { call, result: undefined, hasValue: false };
   const error = state === undefined ? operation.error : undefined;
   // ADK gives only a code, and has the error in the result.
-  const value =
-    error === undefined || error === span.contents.errorType ? valueOf(operation, "output") : error;
+  const value = error === undefined || error === span.contents.errorType ? outputOf(operation) : error;
   const result: ToolResult = {
     kind: "result",
     callId: id,
@@ -88,6 +88,11 @@ export function retrievalOf(operation: Operation): Message {
 
 export function queryOf({ layers }: Operation): unknown {
   return firstOf(layers.toReversed(), ({ contents }) => contents.input.value);
+}
+
+function outputOf(operation: Operation): unknown {
+  const answer = operation.calledAs === undefined ? undefined : answerOf(operation.span);
+  return answer === undefined ? valueOf(operation, "output") : textOf(answer);
 }
 
 function valueOf({ layers }: Operation, side: "input" | "output"): unknown {

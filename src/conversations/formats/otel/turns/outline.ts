@@ -109,7 +109,7 @@ function delegationsOf(exchanges: readonly Exchange[], { operations }: SpanTree)
     if (agent === undefined || tool === undefined || tracedTools.has(tool) || !isNamed(agent, tool))
       return [];
     // Its result comes after the subagent's messages.
-    return { ...operationOf([{ ...agent, kind: "tool", tool }]), startNs: agent.endNs };
+    return { ...operationOf([agent]), calledAs: tool, startNs: agent.endNs };
   });
 }
 

@@ -64,7 +64,7 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     const { span, startNs } = operation;
     if (span.kind === "llm") return [];
     const common = { operation, span, startNs, tool: tree.aroundOperation(operation).tool };
-    if (span.kind === "tool") return [{ ...common, kind: "tool start" }];
+    if (span.kind === "tool" || operation.calledAs !== undefined) return [{ ...common, kind: "tool start" }];
     return [
       span.kind === "embedding"
         ? { ...common, kind: "embedding" }
