@@ -14,9 +14,9 @@
 import { createLedgerClient } from "../src/client/index.ts";
 import { type ModelLog, tracedConversation } from "../test/conversations/trace-recording.ts";
 import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
-import { temporaryDirectory } from "../test/store/temporary-directory.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { runChat, tracerSetups } from "../test/tracers/programs.ts";
+import { runTraced } from "./trace-recorders/run-traced.ts";
 import { standInModel } from "./trace-recorders/stand-in-model.ts";
 
 const setups = [
@@ -67,26 +67,14 @@ for (const setup of wanted.length > 0 ? wanted : setups) {
 async function instrumented(setup: string, url: string): Promise<ModelLog> {
   if (python === undefined || nodeModules === undefined) throw new Error("give PYTHON and NODE_MODULES");
   const log: ModelLog = [];
-  using model = Bun.serve({
-    hostname: "127.0.0.1",
-    port: 0,
-    fetch: standInModel(log, setup.includes("+retry")),
-  });
-  using home = temporaryDirectory();
-  const env = {
-    HOME: home.path,
-    NODE_PATH: nodeModules,
-    OTEL_EXPORTER_OTLP_ENDPOINT: url,
-    OPENAI_BASE_URL: `${model.url.origin}/v1`,
-    OPENAI_API_KEY: "dummy",
-    GOOGLE_GEMINI_BASE_URL: model.url.origin,
-    GOOGLE_API_KEY: "dummy",
-  };
   const folder = `${import.meta.dir}/trace-recorders`;
   const program = setup.startsWith("ai-sdk")
     ? [process.execPath, "--no-install", `${folder}/ai-sdk.mjs`]
     : [python, `${folder}/chat.py`];
-  const run = Bun.spawn([...program, ...setup.split("+")], { cwd: home.path, env, timeout: 180_000 });
-  if ((await run.exited) !== 0) throw new Error(`${setup} has failed`);
+  await runTraced([...program, ...setup.split("+")], {
+    ledgerUrl: url,
+    standIn: standInModel(log, setup.includes("+retry")),
+    env: { NODE_PATH: nodeModules },
+  });
   return log;
 }

@@ -53,7 +53,10 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/{python-lock,python-trial,wheels}.ts": ["python/{environment,project,wheels}"],
   "scripts/{record-conversations.ts,record_recalls.py,recorders}": ["conversations/recorded-chats"],
   "scripts/{record-release,record-release.ts}": ["released"],
-  "scripts/{record-traces.ts,trace-recorders}": ["conversations/recorded-traces", "tracers"],
+  "scripts/{record-libraries.ts,record-traces.ts,trace-recorders}": [
+    "conversations/recorded-traces",
+    "tracers",
+  ],
   "scripts/{release,release.ts}": ["release"],
   "scripts/{restarts,restarts.ts}": ["client/restarts"],
   "scripts/simulate.ts": ["sim/ledger"],

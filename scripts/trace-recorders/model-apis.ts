@@ -1,0 +1,176 @@
+/**
+ * A model's reply in the APIs of OpenAI, Anthropic and Gemini.
+ *
+ * @module
+ */
+
+import type { TrueModelCall } from "../../test/recordings/truth.ts";
+
+export interface Reply {
+  readonly id: string;
+  readonly model: string;
+  readonly text: string | undefined;
+  readonly calls: readonly { readonly id: string; readonly name: string; readonly args: object }[];
+  readonly usage: TrueModelCall;
+}
+
+export type ModelApi = "completions" | "responses" | "embeddings" | "anthropic" | "gemini";
+
+const createdAt = 1_798_000_000;
+
+export function apiOf(request: Request): ModelApi {
+  const { pathname } = new URL(request.url);
+  if (pathname.endsWith("/embeddings")) return "embeddings";
+  if (pathname.endsWith("/responses")) return "responses";
+  if (pathname.endsWith("/messages")) return "anthropic";
+  return pathname.includes(":generateContent") ? "gemini" : "completions";
+}
+
+/** Only `completions` can be streamed. */
+export function replyResponse(
+  api: Exclude<ModelApi, "embeddings">,
+  reply: Reply,
+  isStream = false,
+): Response {
+  if (!isStream) return Response.json({ completions, responses, anthropic, gemini }[api](reply));
+  if (api !== "completions") throw new Error(`the stand-in for ${api} has no streams`);
+  const events = [...completionChunks(reply).map((chunk) => JSON.stringify(chunk)), "[DONE]"];
+  return new Response(events.map((data) => `data: ${data}\n\n`).join(""), {
+    headers: { "content-type": "text/event-stream" },
+  });
+}
+
+export function embeddingResponse(model: string, tokens: number): Response {
+  return Response.json({
+    object: "list",
+    model,
+    data: [{ object: "embedding", index: 0, embedding: [0.6, 0.8] }],
+    usage: { prompt_tokens: tokens, total_tokens: tokens },
+  });
+}
+
+function completions(reply: Reply): object {
+  return {
+    id: reply.id,
+    object: "chat.completion",
+    created: createdAt,
+    model: reply.model,
+    choices: [{ index: 0, message: completionMessage(reply), finish_reason: finishReason(reply) }],
+    usage: completionUsage(reply.usage),
+  };
+}
+
+function completionChunks(reply: Reply): object[] {
+  const { tool_calls: calls = [], ...start } = completionMessage(reply);
+  const deltas = [start, ...calls.map((call, index) => ({ tool_calls: [{ index, ...call }] }))];
+  const head = { id: reply.id, object: "chat.completion.chunk", created: createdAt, model: reply.model };
+  return [
+    ...deltas.map((delta) => ({ ...head, choices: [{ index: 0, delta, finish_reason: null }] })),
+    { ...head, choices: [{ index: 0, delta: {}, finish_reason: finishReason(reply) }] },
+    { ...head, choices: [], usage: completionUsage(reply.usage) },
+  ];
+}
+
+function completionMessage({ text, calls }: Reply): {
+  role: string;
+  content: string | null;
+  tool_calls?: object[];
+} {
+  const toolCalls = calls.map(({ id, name, args }) => ({
+    id,
+    type: "function",
+    function: { name, arguments: JSON.stringify(args) },
+  }));
+  return { role: "assistant", content: text ?? null, ...(calls.length > 0 && { tool_calls: toolCalls }) };
+}
+
+function finishReason({ calls }: Reply): string {
+  return calls.length > 0 ? "tool_calls" : "stop";
+}
+
+function completionUsage({ input, output, cached = 0, reasoning }: TrueModelCall): object {
+  return {
+    prompt_tokens: input,
+    completion_tokens: output,
+    total_tokens: input + output,
+    prompt_tokens_details: { cached_tokens: cached },
+    ...(reasoning !== undefined && { completion_tokens_details: { reasoning_tokens: reasoning } }),
+  };
+}
+
+function responses({ id, model, text, calls, usage }: Reply): object {
+  const { input, output, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
+  const items: object[] = calls.map((call) => ({
+    type: "function_call",
+    call_id: call.id,
+    name: call.name,
+    arguments: JSON.stringify(call.args),
+  }));
+  if (text !== undefined)
+    items.unshift({
+      type: "message",
+      role: "assistant",
+      content: [{ type: "output_text", text, annotations: [] }],
+    });
+  return {
+    id,
+    object: "response",
+    created_at: createdAt,
+    model,
+    status: "completed",
+    tools: [],
+    tool_choice: "auto",
+    parallel_tool_calls: true,
+    output: items.map((item, index) => ({ id: `${id}-${index}`, status: "completed", ...item })),
+    usage: {
+      input_tokens: input,
+      output_tokens: output,
+      total_tokens: input + output,
+      input_tokens_details: { cached_tokens: cached, cache_write_tokens: cacheWritten },
+      output_tokens_details: { reasoning_tokens: reasoning },
+    },
+  };
+}
+
+/** Anthropic's input excludes the tokens of the cache. */
+function anthropic({ id, model, text, calls, usage }: Reply): object {
+  const { input, output, cached = 0, cacheWritten = 0 } = usage;
+  return {
+    id,
+    type: "message",
+    role: "assistant",
+    model,
+    content: [
+      ...(text === undefined ? [] : [{ type: "text", text }]),
+      ...calls.map((call) => ({ type: "tool_use", id: call.id, name: call.name, input: call.args })),
+    ],
+    stop_reason: calls.length > 0 ? "tool_use" : "end_turn",
+    stop_sequence: null,
+    usage: {
+      input_tokens: input - cached - cacheWritten,
+      output_tokens: output,
+      cache_read_input_tokens: cached,
+      cache_creation_input_tokens: cacheWritten,
+    },
+  };
+}
+
+/** Gemini's output excludes the tokens of reasoning. */
+function gemini({ id, model, text, calls, usage }: Reply): object {
+  const parts = [
+    ...(text === undefined ? [] : [{ text }]),
+    ...calls.map(({ name, args }) => ({ functionCall: { name, args } })),
+  ];
+  return {
+    responseId: id,
+    modelVersion: model,
+    candidates: [{ content: { role: "model", parts }, finishReason: "STOP" }],
+    usageMetadata: {
+      promptTokenCount: usage.input,
+      candidatesTokenCount: usage.output - (usage.reasoning ?? 0),
+      thoughtsTokenCount: usage.reasoning,
+      cachedContentTokenCount: usage.cached,
+      totalTokenCount: usage.input + usage.output,
+    },
+  };
+}

@@ -1,0 +1,148 @@
+/**
+ * The libraries and tracers that run the scenario `refunds`.
+ *
+ * @module
+ */
+
+import type { Truth } from "../../../test/recordings/truth.ts";
+
+export interface Setup extends Pick<Truth, "library" | "shapes" | "untold"> {
+  /** The packages whose versions the manual names. */
+  readonly packages: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Set if the traces lack the calls that summarise the history. */
+  readonly untoldSummary?: string;
+}
+
+const untracedSummary = "The call that summarises the history has no span.";
+const noReasoning = "The spans of model calls have no reasoning tokens.";
+
+const allShapes = ["subagent", "side call", "parallel tools", "failure", "shortened history", "retrieval"];
+const usualShapes = shapesWithout("retrieval");
+
+function shapesWithout(...missing: string[]): string[] {
+  return allShapes.filter((shape) => !missing.includes(shape));
+}
+
+/** A name is that of an application and its options, joined by `+`. */
+export const setups: Readonly<Record<string, Setup>> = {
+  strands: {
+    library: "Strands Agents",
+    untoldSummary: untracedSummary,
+    untold: { reasoning: noReasoning },
+    packages: ["strands-agents"],
+    shapes: usualShapes,
+  },
+  "strands+latest": {
+    library: "Strands Agents, latest conventions",
+    untoldSummary: untracedSummary,
+    untold: { reasoning: noReasoning },
+    packages: ["strands-agents"],
+    shapes: usualShapes,
+    env: { OTEL_SEMCONV_STABILITY_OPT_IN: "gen_ai_latest_experimental" },
+  },
+  mastra: {
+    library: "Mastra",
+    packages: ["@mastra/core", "@mastra/otel-exporter"],
+    shapes: usualShapes,
+    env: { MASTRA_TELEMETRY_DISABLED: "1" },
+  },
+  "llamaindex+openinference": {
+    library: "LlamaIndex with OpenInference",
+    packages: ["llama-index-core", "openinference-instrumentation-llama-index"],
+    shapes: allShapes,
+  },
+  "agent-framework": {
+    library: "Microsoft Agent Framework",
+    packages: ["agent-framework-core"],
+    shapes: usualShapes,
+  },
+  "crewai+openinference": {
+    library: "CrewAI with OpenInference",
+    packages: ["crewai", "openinference-instrumentation-crewai", "openinference-instrumentation-openai"],
+    shapes: shapesWithout("retrieval", "shortened history"),
+    env: {
+      CREWAI_DISABLE_TELEMETRY: "true",
+      CREWAI_TRACING_ENABLED: "false",
+      CREWAI_DISABLE_VERSION_CHECK: "true",
+    },
+  },
+  "smolagents+openinference": {
+    library: "smolagents with OpenInference",
+    packages: ["smolagents", "openinference-instrumentation-smolagents"],
+    shapes: usualShapes,
+    env: { HF_HUB_OFFLINE: "1" },
+  },
+  "langchain+openinference": {
+    library: "LangChain with OpenInference",
+    packages: ["langchain", "openinference-instrumentation-langchain"],
+    shapes: allShapes,
+  },
+  "langchain+openllmetry": {
+    library: "LangChain with OpenLLMetry",
+    untold: { reasoning: noReasoning },
+    packages: ["langchain", "opentelemetry-instrumentation-langchain"],
+    shapes: allShapes,
+  },
+  "langchain+langfuse": {
+    library: "LangChain with Langfuse",
+    packages: ["langchain", "langfuse"],
+    shapes: allShapes,
+    env: {
+      LANGFUSE_PUBLIC_KEY: "ledger",
+      LANGFUSE_SECRET_KEY: "none",
+      LANGFUSE_MEDIA_UPLOAD_ENABLED: "false",
+    },
+  },
+  "langchain+langsmith": {
+    library: "LangChain with LangSmith",
+    packages: ["langchain", "langsmith"],
+    shapes: allShapes,
+    env: { LANGSMITH_TRACING: "true", LANGSMITH_TRACING_MODE: "otel" },
+  },
+  "openai-agents+openinference": {
+    library: "OpenAI Agents with OpenInference",
+    packages: ["openai-agents", "openinference-instrumentation-openai-agents"],
+    shapes: [...usualShapes, "handoff"],
+  },
+  "pydantic-ai": {
+    library: "Pydantic AI",
+    packages: ["pydantic-ai-slim"],
+    shapes: usualShapes,
+  },
+  adk: {
+    library: "ADK",
+    untoldSummary: "The span of a compaction has no model and no tokens.",
+    packages: ["google-adk"],
+    shapes: usualShapes,
+    env: { OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true" },
+  },
+  "ai-sdk": {
+    library: "AI SDK",
+    packages: ["ai", "@ai-sdk/otel"],
+    shapes: usualShapes,
+  },
+  "openai+openinference": {
+    library: "OpenAI's SDK with OpenInference",
+    packages: ["openai", "openinference-instrumentation-openai"],
+    shapes: shapesWithout("subagent"),
+  },
+  "anthropic+openllmetry": {
+    library: "Anthropic's SDK with OpenLLMetry",
+    packages: ["anthropic", "traceloop-sdk"],
+    shapes: shapesWithout("subagent", "retrieval"),
+    env: { TRACELOOP_TELEMETRY: "false", TRACELOOP_METRICS_ENABLED: "false" },
+  },
+  "haystack+openinference": {
+    library: "Haystack with OpenInference",
+    packages: ["haystack-ai", "openinference-instrumentation-haystack"],
+    shapes: allShapes,
+    env: { HAYSTACK_TELEMETRY_ENABLED: "false" },
+  },
+  "dspy+openinference": {
+    library: "DSPy with OpenInference",
+    packages: ["dspy", "openinference-instrumentation-dspy"],
+    env: { LITELLM_LOCAL_MODEL_COST_MAP: "true" },
+    shapes: usualShapes,
+  },
+};

@@ -1,0 +1,131 @@
+/**
+ * The stand-in model of the scenario `refunds`. It logs its own calls, and the events that the application posts to `/log`.
+ *
+ * @module
+ */
+
+import type { TrueModelCall } from "../../../test/recordings/truth.ts";
+import { apiOf, embeddingResponse, type ModelApi, replyResponse } from "../model-apis.ts";
+import { type OfferedTools, TurnScript } from "./script.ts";
+
+export interface RunLog {
+  readonly turns: { question: string; answer?: string }[];
+  readonly modelCalls: TrueModelCall[];
+  readonly toolCalls: { name: string; status: string }[];
+  failedRuns: number;
+}
+
+interface ApplicationEvent {
+  readonly kind: "question" | "answer" | "crash" | "failed tool";
+  readonly text: string;
+}
+
+interface ModelRequest {
+  readonly model?: string;
+  readonly stream?: boolean;
+  readonly tools?: readonly Tool[];
+}
+
+interface Schema {
+  readonly properties?: object;
+}
+
+/** The members of all APIs. */
+interface Tool {
+  readonly name?: string;
+  readonly function?: Tool;
+  readonly functionDeclarations?: readonly Tool[];
+  readonly parameters?: Schema;
+  readonly parameters_json_schema?: Schema;
+  readonly input_schema?: Schema;
+}
+
+export class StandIn {
+  readonly log: RunLog = { turns: [], modelCalls: [], toolCalls: [], failedRuns: 0 };
+  #script = new TurnScript(0);
+  #hasFailedInTurn = false;
+  readonly #untoldSummary: string | undefined;
+
+  /** `untoldSummary` becomes the `untold` of each call that writes a summary. */
+  constructor(untoldSummary?: string) {
+    this.#untoldSummary = untoldSummary;
+  }
+
+  async respond(request: Request): Promise<Response> {
+    const body: unknown = await request.json();
+    // Some tracers have times in milliseconds.
+    await Bun.sleep(5);
+    if (!request.url.endsWith("/log")) return this.#answer(apiOf(request), body as ModelRequest);
+    this.#note(body as ApplicationEvent);
+    return new Response();
+  }
+
+  #note({ kind, text }: ApplicationEvent): void {
+    const { turns, toolCalls } = this.log;
+    switch (kind) {
+      case "question":
+        this.#script = new TurnScript(turns.length);
+        this.#hasFailedInTurn = false;
+        turns.push({ question: text });
+        break;
+      case "answer":
+        Object.assign(turns.at(-1) ?? {}, { answer: text });
+        break;
+      case "crash":
+        if (!this.#hasFailedInTurn) this.log.failedRuns++;
+        break;
+      case "failed tool":
+        Object.assign(toolCalls.findLast(({ name }) => name === text) ?? {}, { status: "error" });
+    }
+  }
+
+  #answer(api: ModelApi, request: ModelRequest): Response {
+    const { modelCalls, toolCalls } = this.log;
+    // Only Gemini's requests have no model in their bodies.
+    const { model = "gemini-2.5-flash", stream } = request;
+    const number = modelCalls.length + 1;
+    if (api === "embeddings") {
+      modelCalls.push({ input: number, output: 0 });
+      return embeddingResponse(model, number);
+    }
+    const {
+      text,
+      calls = [],
+      error,
+      isSummary,
+    } = this.#script.next(JSON.stringify(request), offeredTools(request));
+    if (error !== undefined) {
+      this.#hasFailedInTurn = true;
+      modelCalls.push({ input: 0, output: 0, failed: true });
+      return Response.json({ error: { type: "invalid_request_error", message: error } }, { status: 400 });
+    }
+    const usage = usageOf(number, api);
+    const untold = isSummary ? this.#untoldSummary : undefined;
+    modelCalls.push(untold === undefined ? usage : { ...usage, untold });
+    toolCalls.push(...calls.map(({ name }) => ({ name, status: "ok" })));
+    const withIds = calls.map((call, index) => ({ id: `call_${number}_${index}`, ...call }));
+    return replyResponse(api, { id: `reply-${number}`, model, text, calls: withIds, usage }, stream);
+  }
+}
+
+/** No two calls have the same usage. */
+function usageOf(number: number, api: ModelApi): TrueModelCall {
+  return {
+    input: 1000 + 100 * number + number ** 2,
+    output: 40 + 3 * number,
+    cached: 32 * number,
+    ...((api === "anthropic" || api === "responses") && { cacheWritten: 200 + number }),
+    ...(api !== "anthropic" && { reasoning: 10 + number }),
+  };
+}
+
+function offeredTools({ tools = [] }: ModelRequest): OfferedTools {
+  return new Map(
+    tools
+      .flatMap((tool) => tool.functionDeclarations ?? tool.function ?? tool)
+      .map((tool) => {
+        const schema = tool.parameters ?? tool.input_schema ?? tool.parameters_json_schema;
+        return [tool.name ?? "", Object.keys(schema?.properties ?? {})];
+      }),
+  );
+}

@@ -1,0 +1,43 @@
+/**
+ * Runs a program whose models are a stand-in, and whose traces go to a ledger.
+ *
+ * @module
+ */
+
+import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
+
+export interface TracedRun {
+  readonly ledgerUrl: string;
+  readonly standIn: (request: Request) => Promise<Response>;
+  readonly env?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The program inherits no variable and has an empty home, so it finds no key of a real service. */
+export async function runTraced(
+  command: readonly string[],
+  { ledgerUrl, standIn, env }: TracedRun,
+): Promise<void> {
+  using model = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: standIn });
+  using home = temporaryDirectory();
+  const { origin } = model.url;
+  const settings = {
+    HOME: home.path,
+    RUN_LOG_URL: `${origin}/log`,
+    OTEL_SERVICE_NAME: "shop",
+    OTEL_EXPORTER_OTLP_ENDPOINT: ledgerUrl,
+    OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",
+    OTEL_METRICS_EXPORTER: "none",
+    LANGFUSE_BASE_URL: ledgerUrl,
+    LANGSMITH_ENDPOINT: ledgerUrl,
+    OPENAI_BASE_URL: `${origin}/v1`,
+    OPENAI_API_BASE: `${origin}/v1`,
+    OPENAI_API_KEY: "dummy",
+    ANTHROPIC_BASE_URL: origin,
+    ANTHROPIC_API_KEY: "dummy",
+    GOOGLE_GEMINI_BASE_URL: origin,
+    GOOGLE_API_KEY: "dummy",
+    ...env,
+  };
+  const run = Bun.spawn([...command], { cwd: home.path, env: settings, stdout: "ignore", timeout: 400_000 });
+  if ((await run.exited) !== 0) throw new Error(`${command.join(" ")} has failed`);
+}
