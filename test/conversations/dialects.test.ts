@@ -7,7 +7,7 @@ import { fieldsOfSpan } from "../../src/conversations/formats/otel/span-fields.t
 import { factsOf } from "../../src/conversations/formats/otel/span.ts";
 import type { TelemetryRecord } from "../../src/conversations/formats/otel/telemetry-record.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
-import { linesOf } from "./written-traces.ts";
+import { conversationIn, linesOf, storedSpans } from "./written-traces.ts";
 
 /** Lists and objects become strings of JSON. */
 function written(values: JsonObject): JsonObject {
@@ -268,4 +268,18 @@ test("a guardrail has the kind `other` in searches", () => {
     "guardrail",
     "other",
   ]);
+});
+
+test.each([
+  ["desk", 0],
+  ["kitchen", 1],
+])("a conversation of the projects desk and %s has %d caveats", async (other, count) => {
+  const attributes = { ...inference, "session.id": "chat", "input.value": "Open?", "output.value": "Yes." };
+  const spans = ["desk", other].map((project, at) => ({
+    id: at + 1,
+    trace: at + 1,
+    attributes,
+    resource: { "openinference.project.name": project },
+  }));
+  expect((await conversationIn(await storedSpans(spans), "otel/shop/chat")).caveats).toHaveLength(count);
 });

@@ -22,6 +22,7 @@ export interface WrittenSpan {
   readonly end?: number;
   readonly parent?: number;
   readonly service?: string;
+  readonly resource?: Record<string, unknown>;
   readonly scope?: string;
   readonly error?: string;
   readonly events?: readonly object[];
@@ -36,7 +37,18 @@ export async function storedSpans(
   prefix = "otel/",
 ): Promise<Map<string, Entry[]>> {
   const resourceSpans = spans.map(
-    ({ trace = 1, id, end = id, parent, service = "shop", scope = "app", error, events, attributes }) => {
+    ({
+      trace = 1,
+      id,
+      end = id,
+      parent,
+      service = "shop",
+      scope = "app",
+      error,
+      events,
+      attributes,
+      resource,
+    }) => {
       const span = {
         traceId: hex(trace, 32),
         spanId: hex(id, 16),
@@ -49,7 +61,7 @@ export async function storedSpans(
         attributes,
       };
       return {
-        resource: { attributes: { "service.name": service } },
+        resource: { attributes: { "service.name": service, ...resource } },
         scopeSpans: [{ scope: { name: scope }, spans: [span] }],
       };
     },

@@ -8,6 +8,7 @@
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Conversation } from "../../conversation.ts";
 import { conversationSegmentOf } from "./pointers.ts";
+import { caveatsOfProjects } from "./projects.ts";
 import type { Span, Trace } from "./trace.ts";
 import { Narrator } from "./turns/narrator.ts";
 import { type Outline, outlineOf } from "./turns/outline.ts";
@@ -40,7 +41,7 @@ export function* tellSpans(
   const outline = yield* outlineOf(spans);
   const narrator = new Narrator(outline);
   for (const event of timelineOf(outline)) yield narrator.tell(event);
-  const caveats = caveatsOfSpans(outline);
+  const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
   if (outline.isGuess) caveats.push(guessedChat);
   if (narrator.hasUntracedSummary) caveats.push(untracedSummary);
   return { messages: narrator.messages, caveats };

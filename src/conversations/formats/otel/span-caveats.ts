@@ -20,30 +20,30 @@ export const droppedEvents: Caveat = {
 
 export const cutValue: Caveat = {
   kind: "cut",
-  text: "The sender has cut long values: raise or unset OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT and OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT in the application",
+  text: "the sender has cut long values: raise or unset OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT and OTEL_SPAN_ATTRIBUTE_VALUE_LENGTH_LIMIT in the application",
   affectsSums: false,
 };
 
 export const shortenedValue: Caveat = {
   kind: "cut",
-  text: "The instrumentation has shortened long texts or lists: raise its limits, which in Mastra are the serializationOptions",
+  text: "the instrumentation has shortened long texts or lists: raise its limits, which in Mastra are the serializationOptions",
   affectsSums: false,
 };
 
 export const redactedValue: Caveat = {
   kind: "missing",
-  text: "The sender has redacted contents: to record them, turn off its masking, such as OPENINFERENCE_HIDE_INPUTS and OPENINFERENCE_HIDE_OUTPUTS",
+  text: "the sender has redacted contents: to record them, turn off its masking, such as OPENINFERENCE_HIDE_INPUTS and OPENINFERENCE_HIDE_OUTPUTS",
   affectsSums: false,
 };
 
 export const unknownRequest: Caveat = {
   kind: "unknown",
-  text: "A model's input is in an unknown form, and is shown raw: record it as a list of messages with role and content",
+  text: "a model's input is in an unknown form, and is shown raw: record it as a list of messages with role and content",
   affectsSums: false,
 };
 
 export const unknownDialect: Caveat = {
   kind: "unknown",
-  text: "A model's call has attributes of no known instrumentation, so their meaning is guessed: use the names of OpenTelemetry's GenAI conventions, such as gen_ai.input.messages",
+  text: "a model's call has attributes of no known instrumentation, so their meaning is guessed: use the names of OpenTelemetry's GenAI conventions, such as gen_ai.input.messages",
   affectsSums: true,
 };

@@ -72,10 +72,18 @@ function reportedUsageOf(span: TelemetryRecord): Usage {
 function responseTokensOf(span: TelemetryRecord): Tokens | undefined {
   if (spanKindOf(span) !== "llm") return undefined;
   const response = asObject(factValue(span.attributes, "output"));
-  const { usage, usage_metadata, usageMetadata } = response;
+  const { usage, usage_metadata, usageMetadata, raw } = response;
+  if (typeof raw === "string") return tokensOf(printedUsageIn(raw));
   return tokensOf(
     usage ?? usage_metadata ?? usageMetadata ?? objectAt(response, "llm_output")["token_usage"],
   );
+}
+
+/** smolagents has the provider's response only as Python prints it, with the usage after the answer. */
+function printedUsageIn(response: string): JsonObject {
+  const start = response.lastIndexOf(" usage=");
+  const counts = start < 0 ? [] : response.slice(start).matchAll(/\b(\w{1,40})=(\d{1,15})\b/g);
+  return Object.fromEntries(Array.from(counts, ([, name = "", count]) => [name, Number(count)]));
 }
 
 function countOf(attributes: JsonObject, fact: Fact): number | undefined {

@@ -39,6 +39,8 @@ export interface SpanFacts {
   readonly cost: number | undefined;
   /** The agent that the span itself names. */
   readonly agentName: string | undefined;
+  /** The name by which OpenInference tells applications apart, in place of the service. */
+  readonly project: string | undefined;
   /** The response id of a model call, or the id of a tool call. */
   readonly callId: string | undefined;
 }
@@ -70,6 +72,7 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     ownUsage: kind === "agent" || kind === "chain" ? tokens : undefined,
     cost: costOfSpan(span),
     agentName: factText(attributes, "agent"),
+    project: firstText(span.resourceAttributes["openinference.project.name"]),
     callId: callIdOf(kind, attributes),
   };
   return isUnknownModelCall(span) ? asGuessedCall(facts, attributes) : facts;

@@ -37,8 +37,8 @@ const printedObject =
 
 /** ADK passes on the messages of other agents in the role of the user. */
 const relayStart = /^For context:(?:$| \[| below is a transcript)/;
-/** Mastra writes these in place of the calls and results of a history. */
-const toolPlaceholder = /\[tool(?:-result)?: [\w.-]{1,200}]/;
+/** Mastra writes these in place of the reasoning, the calls and the results of a history. */
+const placeholder = /\[tool(?:-result)?: [\w.-]{1,200}]|^\[reasoning]/;
 /** Mastra ends a shortened text or list with these. */
 const cutMark = /…\[truncated]$|^\[…\d+ more items]$/;
 
@@ -46,9 +46,9 @@ export function isRelayed(text: string): boolean {
   return relayStart.test(text);
 }
 
-/** Returns the pieces of a text around the placeholders of tools. */
+/** Returns the pieces of a text around its placeholders. */
 export function withoutPlaceholders(text: string): string[] {
-  return text.split(toolPlaceholder);
+  return text.split(placeholder);
 }
 
 export function hasCutMark(text: string): boolean {

@@ -33,7 +33,7 @@ export interface ParsedRecord extends Source {
   readonly conversationName: string | undefined;
   readonly serviceName: unknown;
   readonly instrumentation: { readonly name: string | undefined; readonly version: string | undefined };
-  /** Only LangSmith or Langfuse names the conversation. Servers up to 0.3.0 wrote no pointer for such a name. */
+  /** Only a tracer's or framework's own attribute names the conversation. Earlier releases wrote no pointer for such a name. */
   readonly isNamedByTracer: boolean;
   /** Without those of a span's log records. */
   readonly readContents: ReadContents;

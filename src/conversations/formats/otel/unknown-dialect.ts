@@ -49,8 +49,8 @@ export function isUnknownModelCall(span: TelemetryRecord): boolean {
 }
 
 function suits(fact: keyof Guess, value: unknown): boolean {
-  const isCount = /^\d{1,15}$/.test(scalarText(value) ?? "");
-  return fact.endsWith("Tokens") ? isCount : typeof value === "string" && value !== "" && !isCount;
+  if (fact.endsWith("Tokens")) return /^\d{1,15}$/.test(scalarText(value) ?? "");
+  return typeof value === "string" && !/^(?:[\d.]*|true|false)$/i.test(value);
 }
 
 /** Returns undefined unless the value is a message, a list of them, or a request. */
