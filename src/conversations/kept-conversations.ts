@@ -5,6 +5,7 @@
  */
 
 import { LedgerError } from "../core/errors.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Conversation } from "./conversation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
@@ -54,9 +55,11 @@ export class KeptConversations<Value> {
     if (this.#owners.has(contextId)) return this.#owners.get(contextId);
     this.#release();
     if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
-    const reads = this.#port.reads(contextId);
+    // Most traces belong to a conversation that is read from its own context.
+    const isOutline = tracePrefixOf(contextId) !== undefined;
+    const reads = this.#port.reads(contextId, { isOutline });
     const owner = await this.#orGap(contextId, conversationIdOf(reads, contextId));
-    this.#begun = { owner, reads };
+    if (!isOutline) this.#begun = { owner, reads };
     // The call may end here, or wait for its client.
     if (this.#port.hasTurn) this.#release();
     this.#owners.set(contextId, owner);

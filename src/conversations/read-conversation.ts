@@ -17,6 +17,7 @@ import { usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { identify, type MemberOptions, membersOfKnown } from "./members.ts";
+import type { Message } from "./message.ts";
 import { type ContextReadOptions, ContextReads, type ReadTrace } from "./read-context.ts";
 
 export type ReadOptions = ContextReadOptions & Pick<MemberOptions, "marksWithheld"> & HistoryOptions;
@@ -93,7 +94,11 @@ function merged(read: readonly MemberContents[]): PlacedMessage[] {
   const keyOf = (message: PlacedMessage): string =>
     `${message.role === "system" ? "" : message.timeNs} ${contentKeyOf(message)}`;
   const timed: { readonly at: bigint; readonly message: PlacedMessage }[] = [];
-  for (const { member, messages } of read) {
+  const origins = new Set(read[0]?.messages.map(({ originId }) => originId));
+  // A forked subagent begins with copies of its parent's messages.
+  const isOwn = ({ originId }: Message): boolean => originId === undefined || !origins.has(originId);
+  for (const { member, messages: all } of read) {
+    const messages = member.role === "subagent" ? all.filter(isOwn) : all;
     const known = member.role === "history" ? new Set(timed.map(({ message }) => keyOf(message))) : undefined;
     let at = messages[0]?.timeNs ?? 0n;
     for (const stored of messages) {

@@ -125,7 +125,7 @@ test.each([
   ["blanks at the end of a line", () => withLines("entry - - \n")],
   ["at most 100000 entries", () => withLines("entry - -\n".repeat(fileLimits.entries + 1))],
   ["at most 10000 contexts", () => withLines("context -\n".repeat(fileLimits.contexts))],
-  ["at most 134217728 bytes", () => "<".repeat(fileLimits.bytes + 1)],
+  ["at most 524288000 bytes", () => "<".repeat(fileLimits.bytes + 1)],
 ])("a refusal says: %s", (message, made) => {
   expect(() => parseConversationFile(made())).toThrow(message);
 });

@@ -7,6 +7,7 @@
 import type { Citation, Quote } from "./citation.ts";
 import { type Derivation, Derivations } from "./derivations.ts";
 import type { Disclosed } from "./open.ts";
+import { loadedValueAt } from "./payloads.ts";
 import type { DisclosedOptions, ReadDisclosed } from "./read-disclosed.ts";
 import {
   isQuotation,
@@ -28,13 +29,13 @@ type Values = AsyncIterable<readonly [Place, unknown]>;
 export async function citedReading(
   { reading, sourcesOf }: Pick<ReadDisclosed, "reading" | "sourcesOf">,
   disclosed: Disclosed,
-  { pause }: Pick<DisclosedOptions, "pause"> = {},
+  { pause, payloads }: Pick<DisclosedOptions, "pause" | "payloads"> = {},
 ): Promise<Reading<Citation>> {
   const contexts = new Map(Array.from(disclosed, ([id, entries]) => [id, new ContextValues(entries)]));
   async function* valuesAt(places: readonly Place[]): Values {
     for (const place of places) {
       await pause?.();
-      yield [place, contexts.get(place.contextId)?.valueAt(place.sequence)];
+      yield [place, await loadedValueAt(contexts.get(place.contextId), place, payloads)];
     }
   }
   const all: Wanted[] = [...textsOf(reading.messages)];

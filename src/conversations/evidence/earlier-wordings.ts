@@ -5,6 +5,7 @@
  */
 
 import type { Disclosed } from "./open.ts";
+import { loadedValueAt } from "./payloads.ts";
 import type { DisclosedOptions, ReadDisclosed } from "./read-disclosed.ts";
 import { isQuotation, type Place, placeText, textsOf } from "./reading.ts";
 import { ContextValues, finderOf } from "./values.ts";
@@ -13,7 +14,7 @@ import { ContextValues, finderOf } from "./values.ts";
 export async function entriesWithWordings(
   whole: Pick<ReadDisclosed, "reading" | "earlier">,
   disclosed: Disclosed,
-  { pause }: Pick<DisclosedOptions, "pause"> = {},
+  { pause, payloads }: Pick<DisclosedOptions, "pause" | "payloads"> = {},
 ): Promise<Place[]> {
   if (whole.earlier.length === 0) return [];
   const shown = new Set(Array.from(textsOf(whole.reading.messages), ({ text }) => text));
@@ -29,7 +30,7 @@ export async function entriesWithWordings(
       await pause?.();
       const place = { contextId, sequence: Number(entry.sequence) };
       let isFound = origins.has(placeText(place));
-      if (!isFound) find(values.valueAt(place.sequence), () => (isFound = true));
+      if (!isFound) find(await loadedValueAt(values, place, payloads), () => (isFound = true));
       if (isFound) places.push(place);
     }
   }

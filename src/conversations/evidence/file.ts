@@ -12,10 +12,12 @@ import { hex } from "../../core/hex.ts";
 import { refused } from "../../core/reasons.ts";
 import { asWritten, changeIn } from "../../core/text-file.ts";
 import { encodeUtf8, textIfUtf8, utf8Length } from "../../core/utf8.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { bytesField, LineFields } from "../../proofs/tlog/line-fields.ts";
+import { sizeOf } from "../entry-size.ts";
 
-/** For making and for checking. `bytes` is of the whole file. */
-export const fileLimits = { bytes: 128 * 2 ** 20, entries: 100_000, contexts: 10_000 } as const;
+/** For making and for checking. `bytes` is of the whole file, which must fit into one string of a browser. */
+export const fileLimits = { bytes: 500 * 2 ** 20, entries: 100_000, contexts: 10_000 } as const;
 
 export type EntryLine =
   | { readonly record: Uint8Array; readonly payload: Uint8Array }
@@ -64,13 +66,36 @@ export function hasEvidenceBlock(text: string): boolean {
 }
 
 /** Throws CONVERSATION_TOO_LARGE if the count is beyond the limit of a file. */
-export function checkFileLimit(unit: keyof typeof fileLimits, count: number): void {
+export function checkFileLimit(
+  unit: keyof typeof fileLimits,
+  count: number,
+  remedy = "use export for each of its contexts",
+): void {
   const limit = fileLimits[unit];
   if (count <= limit) return;
   throw refused("CONVERSATION_TOO_LARGE", `evidence of a conversation has at most ${limit} ${unit}`, {
     limit,
-    remedy: "use export for each of its contexts",
+    remedy,
   });
+}
+
+export const extractRemedy = "make an extract with --extract, which leaves out repeated history";
+
+/** Refuses a file while its entries are still being fetched. */
+export class FileRoom {
+  readonly #remedy: string | undefined;
+  #entries = 0;
+  #bytes = 0;
+
+  constructor(remedy?: string) {
+    this.#remedy = remedy;
+  }
+
+  take(entry: Entry): Entry {
+    checkFileLimit("entries", (this.#entries += 1), this.#remedy);
+    checkFileLimit("bytes", (this.#bytes += (sizeOf(entry) * 4) / 3), this.#remedy);
+    return entry;
+  }
 }
 
 export function formatConversationFile({ page, version, reading, contexts, seal }: ConversationFile): string {
@@ -85,9 +110,10 @@ export function formatConversationFile({ page, version, reading, contexts, seal 
   ];
   const readingBlock =
     reading === undefined ? "" : `${readingStart}${bytesField(encodeUtf8(reading))}\n${blockEnd}\n`;
-  const text = `${page}${readingBlock}${blockStart}${lines.join("\n")}\n${blockEnd}\n`;
-  checkFileLimit("bytes", utf8Length(text));
-  return text;
+  const head = `${page}${readingBlock}${blockStart}`;
+  const bytes = [...lines, blockEnd].reduce((sum, line) => sum + line.length + 1, utf8Length(head));
+  checkFileLimit("bytes", bytes, seal === undefined ? extractRemedy : undefined);
+  return `${head}${lines.join("\n")}\n${blockEnd}\n`;
 }
 
 function lineText(line: EntryLine): string {

@@ -4,30 +4,26 @@
  * @module
  */
 
-import { treeOf } from "../../client/chain.ts";
-import { inBatches } from "../../client/chain-reader.ts";
-import type { MadeEvidence } from "../../client/make-evidence.ts";
-import type { LedgerClient } from "../../client/ledger-client.ts";
-import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.ts";
+import type { ProveOptions } from "../../client/when-cosigned.ts";
 import { counted } from "../../core/counted.ts";
-import { recordOf, sortMetadata } from "../../core/entry.ts";
-import type { Hasher } from "../../core/hasher.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { clientPort } from "../client-port.ts";
 import type { ConversationPort } from "../conversation.ts";
-import { sizeOf } from "../entry-size.ts";
 import { conversationIdOf, membersOf, noConversation } from "../members.ts";
+import { outlinePort } from "../read-context.ts";
+import { readConversation } from "../read-conversation.ts";
 import { type BeyondPage, beyondPageOf } from "./beyond-page.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
 import { citedReading, uncitedTextsOf } from "./cite.ts";
-import { requestExtract } from "./extract/request.ts";
-import { checkFileLimit, type EntryLine, formatConversationFile } from "./file.ts";
-import { disclosedOf, erasuresOf, openContexts, type SignedContext } from "./open.ts";
+import { type ExtractOptions, requestExtract } from "./extract/request.ts";
+import { type ConversationFile, extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
+import { disclosedOf, openContexts, type SignedContext } from "./open.ts";
 import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
-import { readDisclosed } from "./read-disclosed.ts";
+import { type ReadDisclosed, readDisclosed, readingFrom } from "./read-disclosed.ts";
 import { formatReading } from "./reading-lines.ts";
 import type { Place, Reading } from "./reading.ts";
-import { verifyConversation } from "./verify.ts";
+import { linesOf, type Signing, signMembers } from "./sign-members.ts";
+import { openExtract } from "./verify.ts";
 
 export interface ConversationOptions extends ProveOptions {
   /** Leaves out the entries that the page does not need. */
@@ -50,46 +46,101 @@ export interface MadeConversation extends ProvenConversation {
   readonly warnings: readonly string[];
 }
 
-type Client = Pick<LedgerClient, "get" | "list" | "integrity" | "sealExtract">;
+/** All of a file but its page. */
+interface Contents extends ProvenConversation {
+  readonly file: Omit<ConversationFile, "page">;
+  readonly whole: ReadDisclosed;
+  readonly cited: Reading<Citation>;
+  readonly keys: readonly string[];
+}
 
 /** Takes any context of the conversation. A part that the caller may not read is `missing`. */
 export async function proveConversation(
-  client: Client,
+  client: Signing["client"],
   contextId: string,
   options: ConversationOptions,
 ): Promise<MadeConversation> {
-  const {
-    hasher,
-    signal = new AbortController().signal,
-    withhold = [],
-    withEarlierWordings = false,
-  } = options;
-  const signed = await signMembers(client, contextId, { ...options, signal });
-  const all = openContexts([...signed.values()], hasher);
-  const whole = await readDisclosed(disclosedOf(all), { withEarlierWordings });
-  if (whole === undefined) throw noConversation(contextId);
-  const extract = options.extract
-    ? await requestExtract(client, signed, { hasher, signal, withhold, withEarlierWordings })
-    : undefined;
-  const lines = extract?.contexts ?? [...signed.values()];
-  const contexts = extract === undefined ? all : openContexts(lines, hasher);
+  const { signal = new AbortController().signal, withhold = [], withEarlierWordings = false } = options;
+  const onUnanswered = (nodes: readonly string[]): never => {
+    throw new Error(`${nodes.join(", ")} did not answer, and may have parts of the conversation; try again`);
+  };
+  const live = clientPort(client, { signal, onUnanswered });
+  const port = options.extract ? live : keepingPort(live);
+  const id = await conversationIdOf(outlinePort(port), contextId);
+  if (id === undefined) throw noConversation(contextId);
+  const making = { ...options, client, signal, withhold, withEarlierWordings };
+  const contentsOf = options.extract ? extractOf : completeOf;
+  const { file, whole, reading, cited, contexts, keys } = await contentsOf(port, id, making);
+  const text = formatConversationFile({ ...file, page: pageOf({ reading, contexts }) });
+  const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed: disclosedOf(contexts) });
+  return { text, reading, contexts, keys, missing: reading.missing, beyondPage, warnings: warningsOf(cited) };
+}
+
+async function completeOf(stored: ConversationPort, id: string, options: ExtractOptions): Promise<Contents> {
+  const { hasher, withEarlierWordings } = options;
+  const { signed, port } = await signMembers(stored, options, async (from) => {
+    const members = await membersOf(outlinePort(from), id, { marksWithheld: true });
+    // Traces were read to their ends already.
+    for (const { contextId, role, isWithheld } of members)
+      if (isWithheld !== true && role !== "trace") await Array.fromAsync(from.entries(contextId, 0n));
+    return { members };
+  });
+  const lines: SignedContext[] = [];
+  for (const [contextId, { text, proven }] of signed) {
+    const entries = linesOf(contextId, await Array.fromAsync(port.entries(contextId, 0n)), hasher);
+    lines.push({ evidence: text, proven, entries });
+  }
+  const contexts = openContexts(lines, hasher);
   const disclosed = disclosedOf(contexts);
-  const cited: Reading<Citation> = extract?.cited ?? (await citedReading(whole, disclosed));
+  const whole = await readDisclosed(disclosed, { withEarlierWordings });
+  if (whole === undefined) throw noConversation(id);
+  const cited = await citedReading(whole, disclosed);
   const reading = resolveCitations(cited, disclosed);
   if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
-  const text = formatConversationFile({
-    page: pageOf({ reading, contexts }),
-    version: pageVersion,
-    reading: extract?.reading ?? formatReading({ version: pageVersion, reading: cited }),
-    contexts: lines,
-    seal: extract?.seal,
+  const version = pageVersion;
+  const file = { version, reading: formatReading({ version, reading: cited }), contexts: lines };
+  return { file, whole, reading, cited, contexts, keys: keysOf([...signed.values()]) };
+}
+
+async function extractOf(stored: ConversationPort, id: string, options: ExtractOptions): Promise<Contents> {
+  const { found, ...members } = await signMembers(stored, options, async (from) => {
+    const conversation = await readConversation(from, id, { marksWithheld: true });
+    if (conversation === undefined) throw noConversation(id);
+    return conversation;
   });
-  const keysOf = ({ contextId: id }: Pick<Place, "contextId">): readonly string[] =>
-    signed.get(id)?.keys ?? [];
-  const keys = [...new Set([...contexts.flatMap(keysOf), ...(extract?.keys ?? [])])];
-  if (extract !== undefined) await checkExtract(text, keys, hasher);
-  const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed });
-  return { text, reading, contexts, keys, missing: reading.missing, beyondPage, warnings: warningsOf(cited) };
+  const extract = await requestExtract(members, options);
+  const file = { ...extract, version: pageVersion };
+  const keys = keysOf([...extract.contexts, extract]);
+  // The server has made the reading, so it is verified like any answer.
+  const opened = await openExtract(file, { keys, hasher: options.hasher });
+  if (opened.differences.length > 0)
+    throw new Error(
+      "this version reads the conversation differently than the server; use the version of the server",
+    );
+  const contextIds = new Set(members.signed.keys());
+  const whole = await readingFrom(found, { contextIds, missing: new Set() }, options);
+  return { ...opened, file, whole, keys };
+}
+
+function keysOf(signed: readonly { readonly keys: readonly string[] }[]): string[] {
+  return [...new Set(signed.flatMap(({ keys }) => keys))];
+}
+
+/** Downloads each entry once, and refuses as soon as they are too many for a complete file. */
+function keepingPort(live: ConversationPort): ConversationPort {
+  const kept = new Map<string, Entry[]>();
+  const room = new FileRoom(extractRemedy);
+  return {
+    ...live,
+    async *entries(contextId, after) {
+      const entries = kept.get(contextId) ?? [];
+      kept.set(contextId, entries);
+      yield* entries.slice(Number(after));
+      const known = entries.length;
+      for await (const entry of live.entries(contextId, BigInt(known))) entries.push(room.take(entry));
+      yield* entries.slice(Math.max(known, Number(after)));
+    },
+  };
 }
 
 function warningsOf(cited: Reading<Citation>): string[] {
@@ -108,74 +159,4 @@ function warningsOf(cited: Reading<Citation>): string[] {
       extract.trees.every(({ withheld }) => withheld.length === 0) &&
       "the page needs every entry, so this extract withholds nothing; a complete file has the same contents and proves more",
   ].filter((warning) => warning !== false);
-}
-
-/** The server has made the reading, so it is verified like any answer. */
-async function checkExtract(text: string, keys: readonly string[], hasher: Hasher): Promise<void> {
-  const [difference] = (await verifyConversation(text, { keys, hasher })).differences;
-  if (difference !== undefined)
-    throw new Error(
-      "this version reads the conversation differently than the server; use the version of the server",
-    );
-}
-
-/** Returns the signed entries of each member, in the order of the members. */
-async function signMembers(
-  client: Client,
-  contextId: string,
-  options: ProveOptions & { readonly signal: AbortSignal },
-): Promise<Map<string, SignedContext & MadeEvidence>> {
-  const { hasher, signal } = options;
-  const onUnanswered = (nodes: readonly string[]): never => {
-    throw new Error(`${nodes.join(", ")} did not answer, and may have parts of the conversation; try again`);
-  };
-  const live = clientPort(client, { signal, onUnanswered });
-  const held = new Map<string, Entry[]>();
-  const used = { entries: 0, bytes: 0 };
-  const readOn = async (id: string, size: number): Promise<Entry[]> => {
-    const entries = held.get(id) ?? [];
-    for await (const entry of entries.length < size ? live.entries(id, BigInt(entries.length)) : []) {
-      checkFileLimit("entries", (used.entries += 1));
-      checkFileLimit("bytes", (used.bytes += (sizeOf(entry) * 4) / 3));
-      if (entries.push(entry) === size) break;
-    }
-    held.set(id, entries);
-    return entries;
-  };
-  const port: ConversationPort = {
-    ...live,
-    async *entries(id, after) {
-      yield* (held.get(id) ?? (await readOn(id, Infinity))).slice(Number(after));
-    },
-  };
-  const id = await conversationIdOf(port, contextId);
-  if (id === undefined) throw noConversation(contextId);
-  const signed = new Map<string, SignedContext & MadeEvidence>();
-  const sign = async (member: string): Promise<void> => {
-    const last = { contextId: member, sequence: held.get(member)?.at(-1)?.sequence ?? 0n };
-    const made = await twoStepEvidence({ client, signal }, last, options);
-    const entries = linesOf(member, await readOn(member, treeOf(made.proven).size), hasher);
-    signed.set(member, { ...made, evidence: made.text, entries });
-  };
-  // A context may grow until it is signed, and then name further members.
-  for (;;) {
-    const members = await membersOf(port, id, { marksWithheld: true });
-    const ids = members.map((member) => member.contextId).filter((each) => held.get(each)?.length);
-    checkFileLimit("contexts", ids.length);
-    const unsigned = [...new Set(ids).difference(signed)];
-    if (unsigned.length === 0)
-      return new Map(ids.map((each) => [each, signed.get(each) as SignedContext & MadeEvidence]));
-    await inBatches(unsigned, sign);
-  }
-}
-
-/** Leaves out the contents of erased entries too that the server has not removed yet. */
-function linesOf(contextId: string, entries: readonly Entry[], hasher: Hasher): EntryLine[] {
-  const erasures = erasuresOf(entries);
-  return entries.map((entry, index) => {
-    if ((entry.erased ?? erasures[index]) !== undefined) return { erased: entry.contentHash };
-    const metadata = sortMetadata(Object.entries(entry.metadata));
-    const record = recordOf(contextId, { ...entry, sequence: index + 1, metadata }, hasher);
-    return { record, payload: entry.payload };
-  });
 }

@@ -4,15 +4,16 @@
  * @module
  */
 
-import { firstIndexWhere } from "../../core/bisect.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../conversation.ts";
-import { readTrace } from "../read-context.ts";
+import { ContextReads } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
 import { earlierWordingsOf, transcriptItems, wireMessage } from "../transcript.ts";
 import { turnOf } from "../turns.ts";
 import type { Disclosed } from "./open.ts";
+import { type Payloads, payloadsInMemory } from "./payloads.ts";
 import {
   type Place,
   placeText,
@@ -22,9 +23,12 @@ import {
   readingOf,
 } from "./reading.ts";
 
-export interface DisclosedOptions extends Pick<ReadOptions, "isExtract" | "pause"> {
+export interface DisclosedOptions extends Pick<ReadOptions, "isExtract" | "pause" | "bytes" | "hold"> {
+  readonly payloads?: Payloads | undefined;
   readonly withEarlierWordings?: boolean | undefined;
 }
+
+type EntriesOf = (contextId: string) => AsyncIterable<Entry> | Iterable<Entry>;
 
 export interface ReadDisclosed {
   readonly conversation: Conversation;
@@ -36,22 +40,45 @@ export interface ReadDisclosed {
 }
 
 /** Returns undefined unless the first context is the main one of a conversation. */
-export async function readDisclosed(
+export function readDisclosed(
   disclosed: Disclosed,
-  { withEarlierWordings = false, ...options }: DisclosedOptions = {},
+  options: DisclosedOptions = {},
 ): Promise<ReadDisclosed | undefined> {
-  const [id = ""] = disclosed.keys();
+  const { payloads = payloadsInMemory } = options;
+  return readContexts(
+    new Set(disclosed.keys()),
+    (id) => payloads.loaded(id, disclosed.get(id) ?? []),
+    options,
+  );
+}
+
+/** Like {@link readDisclosed}, for contexts whose entries are streamed. */
+export async function readContexts(
+  contextIds: ReadonlySet<string>,
+  entriesOf: EntriesOf,
+  options: DisclosedOptions,
+): Promise<ReadDisclosed | undefined> {
+  const [id = ""] = contextIds;
   const missing = new Set<string>();
-  const port = portOver(disclosed, missing);
-  const conversation = await readConversation(port, id, options);
+  const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, options);
+  const conversation = await readConversation(reads, id, options);
   if (conversation === undefined) return undefined;
   // For a reader who lacks its conversation, a trace is one of its own.
   if (tracePrefixOf(id) !== undefined)
-    for (const named of (await readTrace(port, id)).conversations) missing.add(named);
+    for (const named of (await reads.trace(id)).conversations) missing.add(named);
+  return await readingFrom(conversation, { contextIds, missing }, options);
+}
+
+/** `contextIds` are those of the file, and `missing` those that its entries name besides. */
+export async function readingFrom(
+  conversation: Conversation,
+  { contextIds, missing }: Record<"contextIds" | "missing", ReadonlySet<string>>,
+  { withEarlierWordings = false, pause }: DisclosedOptions,
+): Promise<ReadDisclosed> {
   const messages: ReadingMessage[] = [];
   const earlier: ReadingMessage[] = [];
   for (const item of transcriptItems(conversation)) {
-    await options.pause?.();
+    await pause?.();
     const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);
     for (const wording of wordings) {
       earlier.push(wording);
@@ -59,7 +86,7 @@ export async function readDisclosed(
     }
     messages.push(readingMessageOf(item.message, wordings.length > 0 ? ["rewritten"] : []));
   }
-  const members = conversation.members.filter(({ contextId }) => disclosed.has(contextId));
+  const members = conversation.members.filter(({ contextId }) => contextIds.has(contextId));
   const reading = readingOf(
     { ...conversation, members },
     { messages, missing: [...missing], withEarlierWordings },
@@ -84,16 +111,20 @@ function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {
   return (place) => [...(sources.get(placeText(place)) ?? [place.sequence])].toSorted((a, b) => a - b);
 }
 
-function portOver(contexts: Disclosed, missing: Set<string>): ConversationPort {
-  const [main = ""] = contexts.keys();
-  const ids = [...contexts.keys()].toSorted(compareCodePoints);
+function portOver(
+  contexts: ReadonlySet<string>,
+  entriesOf: EntriesOf,
+  missing: Set<string>,
+): ConversationPort {
+  const [main = ""] = contexts;
+  const ids = [...contexts].toSorted(compareCodePoints);
   return {
     async *entries(contextId, after, isProbe = false) {
       // The id of a subagent names its session.
       const isNamed = !isProbe || main.startsWith(`${contextId}/`);
       if (isNamed && !contexts.has(contextId)) missing.add(contextId);
-      const entries = contexts.get(contextId) ?? [];
-      yield* entries.slice(firstIndexWhere(entries.length, (at) => (entries[at]?.sequence ?? 0n) > after));
+      for await (const entry of contexts.has(contextId) ? entriesOf(contextId) : [])
+        if (entry.sequence > after) yield entry;
     },
     async *contexts(prefix) {
       yield* ids.filter((id) => id.startsWith(prefix));

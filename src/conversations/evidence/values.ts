@@ -44,10 +44,8 @@ export class ContextValues {
    * stands for bytes within msgpack.
    */
   valueAt(sequence: number, opaque: unknown = null): unknown {
-    const entries = this.#entries;
-    const entry = entries[firstIndexWhere(entries.length, (at) => (entries[at]?.sequence ?? 0n) >= sequence)];
-    if (entry === undefined || Number(entry.sequence) !== sequence || entry.erased !== undefined)
-      return undefined;
+    const entry = this.#entryAt(sequence);
+    if (entry === undefined || entry.erased !== undefined) return undefined;
     const payload = isList(entry)
       ? joinBytes(this.#partsOf(entry).map((part) => part.payload))
       : entry.payload;
@@ -58,12 +56,25 @@ export class ContextValues {
     return json === undefined ? text : json;
   }
 
+  /** Returns the entries that the value at a sequence is read from. */
+  entriesAt(sequence: number): Entry[] {
+    const entry = this.#entryAt(sequence);
+    if (entry === undefined) return [];
+    return isList(entry) ? [...this.#partsOf(entry), entry] : [entry];
+  }
+
   /** Returns the parts of split values. An orphan lacks the entry that joins it, as after an aborted write. */
   parts(): Map<Entry, "joined" | "orphan"> {
     const joined = new Set(this.#entries.filter(isList).flatMap((list) => this.#partsOf(list)));
     return new Map(
       this.#entries.filter(isPart).map((part) => [part, joined.has(part) ? "joined" : "orphan"]),
     );
+  }
+
+  #entryAt(sequence: number): Entry | undefined {
+    const entries = this.#entries;
+    const entry = entries[firstIndexWhere(entries.length, (at) => (entries[at]?.sequence ?? 0n) >= sequence)];
+    return Number(entry?.sequence) === sequence ? entry : undefined;
   }
 
   #partsOf(list: Entry): Entry[] {

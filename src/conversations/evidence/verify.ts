@@ -41,6 +41,14 @@ export interface Acceptance {
   readonly complete?: boolean | undefined;
 }
 
+interface OpenedExtract extends Pick<
+  VerifiedConversation,
+  "reading" | "contexts" | "differences" | "sealers"
+> {
+  readonly cited: Reading<Citation>;
+}
+
+type WithoutPage = Omit<ConversationFile, "page">;
 type VerifyOptions = Omit<VerifyEvidenceOptions, "payload">;
 
 /** Rejects like `verifyEvidence`, or with CONVERSATION_TOO_LARGE. Pass the result to {@link refusalOf} and {@link isDisputed}. */
@@ -49,11 +57,16 @@ export async function verifyConversation(
   options: VerifyOptions,
 ): Promise<VerifiedConversation> {
   const file = parseConversationFile(text);
-  const texts = file.contexts.map((context) => context.evidence);
-  const evidence = await verifyContexts(texts, options);
-  const signed = file.contexts.map((context, at) => ({ ...context, proven: evidence[at] as ProvenEvidence }));
+  if (file.seal !== undefined) {
+    const { reading, contexts, differences, sealers } = await openExtract(
+      { ...file, seal: file.seal },
+      options,
+    );
+    const page = file.page === pageOf({ reading, contexts }) ? "same" : "differs";
+    return { reading, contexts, page, version: file.version, missing: reading.missing, differences, sealers };
+  }
+  const signed = await signedContextsOf(file, options);
   const contexts = openContexts(signed, options.hasher);
-  if (file.seal !== undefined) return await verifyExtract({ ...file, seal: file.seal }, contexts, options);
   const cited = citedReadingOf(file, contexts);
   const withEarlierWordings = cited?.withEarlierWordings;
   const today = (await readDisclosed(disclosedOf(contexts), { withEarlierWordings }))?.reading;
@@ -113,11 +126,20 @@ export function isDisputed({ differences, version }: VerifiedConversation): bool
   return differences.length > 0 && version > 1;
 }
 
-async function verifyExtract(
-  file: ConversationFile & { readonly seal: string },
-  contexts: readonly ProvenContext[],
+async function signedContextsOf({ contexts }: WithoutPage, options: VerifyOptions): Promise<SignedContext[]> {
+  const proven = await verifyContexts(
+    contexts.map(({ evidence }) => evidence),
+    options,
+  );
+  return contexts.map((context, at) => ({ ...context, proven: proven[at] as ProvenEvidence }));
+}
+
+/** Verifies all of an extract but its page. */
+export async function openExtract(
+  file: WithoutPage & { readonly seal: string },
   options: VerifyOptions,
-): Promise<VerifiedConversation> {
+): Promise<OpenedExtract> {
+  const contexts = openContexts(await signedContextsOf(file, options), options.hasher);
   const sealers = await checkSeal(file.seal, file.reading ?? "", contexts, options);
   if (file.version > pageVersion)
     throw refused("EVIDENCE_MISMATCH", "the extract says that a later version has made it", {
@@ -128,20 +150,19 @@ async function verifyExtract(
   checkSealedTrees(cited, contexts);
   const disclosed = disclosedOf(contexts);
   const reading = cited && resolveCitations(cited, disclosed);
-  if (reading === undefined)
+  if (cited === undefined || reading === undefined)
     throw refused("EVIDENCE_MISMATCH", "the extract cites a value that its entries lack", {
       field: "citation",
     });
-  const { withEarlierWordings, missing } = reading;
+  const { withEarlierWordings } = reading;
   const today = (await readDisclosed(disclosed, { withEarlierWordings, isExtract: true }))?.reading;
   const differences = today === undefined ? [noConversationToday] : extractDifferencesOf(reading, today);
-  const page = file.page === pageOf({ reading, contexts }) ? "same" : "differs";
-  return { reading, contexts, page, version: file.version, missing, differences, sealers };
+  return { reading, cited, contexts, differences, sealers };
 }
 
 /** Returns undefined unless the file has a reading of its own version, and of exactly its contexts. */
 function citedReadingOf(
-  file: ConversationFile,
+  file: WithoutPage,
   contexts: readonly ProvenContext[],
 ): Reading<Citation> | undefined {
   const isDrawn = file.version > 1 && file.version <= pageVersion;

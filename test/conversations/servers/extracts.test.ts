@@ -328,7 +328,7 @@ describe("the server", () => {
   test.each([
     [0, "no entry that the context"],
     [9, "no entry that the context"],
-    [2 ** 40, "at most 100000 entries"],
+    [2 ** 40, "has no entry"],
   ])("refuses a last entry %d", async (sequence, message) => {
     const lastEntries = [last("claim", sequence)];
     await expect(client.sealExtract({ contextId: "claim", lastEntries })).rejects.toThrow(message);

@@ -1,31 +1,29 @@
 /**
- * Turns the signed contexts of a complete file into those of an extract, as the server selects it.
+ * Has the server select and seal an extract, and fetches its entries.
  *
  * @module
  */
 
-import type { LedgerClient } from "../../../client/ledger-client.ts";
+import { create } from "@bufbuild/protobuf";
+import { treeOf } from "../../../client/chain.ts";
 import { inBatches } from "../../../client/chain-reader.ts";
-import type { Hasher } from "../../../core/hasher.ts";
-import { formatEvidence, leafHash, parseEvidence } from "../../../proofs/tlog/evidence.ts";
+import type { MadeEvidence } from "../../../client/make-evidence.ts";
+import { type Entry, EntrySchema } from "../../../gen/converge/context/v1/context_pb.ts";
+import { formatEvidence, parseEvidence } from "../../../proofs/tlog/evidence.ts";
 import { formatTwoSteps, hasTwoSteps, parseTwoSteps } from "../../../proofs/tlog/two-steps.ts";
-import type { Citation } from "../citation.ts";
-import type { EntryLine } from "../file.ts";
-import type { SignedContext } from "../open.ts";
+import { type ContextLines, FileRoom } from "../file.ts";
 import { pageVersion } from "../page.ts";
 import { parseReading } from "../reading-lines.ts";
-import type { Place, Reading } from "../reading.ts";
+import type { Place } from "../reading.ts";
+import { linesOf, type SignedMembers, type Signing } from "../sign-members.ts";
 
-export interface ExtractOptions {
-  readonly hasher: Hasher;
-  readonly signal: AbortSignal;
+export interface ExtractOptions extends Signing {
   readonly withhold: readonly Place[];
   readonly withEarlierWordings: boolean;
 }
 
 export interface RequestedExtract {
-  readonly contexts: readonly SignedContext[];
-  readonly cited: Reading<Citation>;
+  readonly contexts: readonly (ContextLines & Pick<MadeEvidence, "keys">)[];
   /** The text that is sealed. */
   readonly reading: string;
   readonly seal: string;
@@ -33,20 +31,16 @@ export interface RequestedExtract {
   readonly keys: readonly string[];
 }
 
-type Client = Pick<LedgerClient, "integrity" | "sealExtract">;
-
-/** `signed` is by context, the main one first. */
 export async function requestExtract(
-  client: Client,
-  signed: ReadonlyMap<string, SignedContext>,
-  { hasher, signal, withhold, withEarlierWordings }: ExtractOptions,
+  { signed, port }: SignedMembers,
+  { client, hasher, signal, withhold, withEarlierWordings }: ExtractOptions,
 ): Promise<RequestedExtract> {
   const [id = ""] = signed.keys();
   const request = {
     contextId: id,
-    lastEntries: Array.from(signed, ([contextId, { entries }]) => ({
+    lastEntries: Array.from(signed, ([contextId, { proven }]) => ({
       contextId,
-      sequence: BigInt(entries.length),
+      sequence: BigInt(treeOf(proven).size),
     })),
     withhold: withhold.map(({ contextId, sequence }) => ({ contextId, sequence: BigInt(sequence) })),
     withEarlierWordings,
@@ -56,26 +50,32 @@ export async function requestExtract(
   if (parsed === undefined || parsed.version > pageVersion)
     throw new Error("this version cannot draw the server's extract; use the version of the server");
   const { members, extract } = parsed.reading;
+  const room = new FileRoom();
   const contexts = await inBatches([...members.entries()], async ([at, { contextId }]) => {
     const context = signed.get(contextId);
     if (context === undefined)
       throw new Error("the server has sealed another conversation; nothing was written");
-    const entries = [...context.entries];
+    const withheld = new Set<bigint>();
     for (const [from, to] of extract?.trees[at]?.withheld ?? [])
-      for (let index = from - 1; index < Math.min(to, entries.length); index += 1)
-        entries[index] = withheldLine(entries[index] as EntryLine, hasher);
+      for (let each = from; each <= Math.min(to, treeOf(context.proven).size); each += 1)
+        withheld.add(BigInt(each));
+    const fetched = await Array.fromAsync(port.entries(contextId, 0n), (entry) =>
+      room.take(withheld.has(entry.sequence) ? withoutContents(entry) : entry),
+    );
+    const entries = linesOf(contextId, fetched, hasher, withheld);
     const evidence = await evidenceOfDisclosed(
       client,
-      { contextId, evidence: context.evidence, entries },
+      { contextId, evidence: context.text, entries },
       signal,
     );
-    return { ...context, evidence, entries };
+    return { evidence, entries, keys: context.keys };
   });
-  return { contexts, cited: parsed.reading, reading, seal, keys };
+  return { contexts, reading, seal, keys };
 }
 
-function withheldLine(line: EntryLine, hasher: Hasher): EntryLine {
-  return "record" in line ? { withheld: leafHash(line.record, hasher) } : line;
+/** The hash is copied, because it is a view of the whole answer that it came in. */
+function withoutContents({ sequence, contentHash }: Entry): Entry {
+  return create(EntrySchema, { sequence, contentHash: new Uint8Array(contentHash) });
 }
 
 /**
@@ -83,12 +83,8 @@ function withheldLine(line: EntryLine, hasher: Hasher): EntryLine {
  * its place, below the same signatures.
  */
 async function evidenceOfDisclosed(
-  { integrity }: Client,
-  {
-    contextId,
-    evidence,
-    entries,
-  }: Pick<SignedContext, "evidence" | "entries"> & { readonly contextId: string },
+  { integrity }: Signing["client"],
+  { contextId, evidence, entries }: ContextLines & { readonly contextId: string },
   signal: AbortSignal,
 ): Promise<string> {
   const index = entries.findLastIndex((line) => "record" in line);

@@ -9,14 +9,17 @@ import { erasesMetadataName } from "../../../core/erasure.ts";
 import type { LedgerError } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
-import { sizeOf } from "../../entry-size.ts";
 import { frameworkFormatOf } from "../../formats/formats.ts";
 import { pointedTrace } from "../../formats/otel/pointers.ts";
+import type { Span } from "../../formats/otel/trace.ts";
+import { sequencesOf } from "../../formats/otel/trace-reader.ts";
 import { extractDifferencesOf, type Statement, statementsOf } from "../differences.ts";
 import { entriesWithWordings } from "../earlier-wordings.ts";
 import type { Disclosed } from "../open.ts";
+import { payloadsInMemory } from "../payloads.ts";
 import { type DisclosedOptions, type ReadDisclosed, readDisclosed } from "../read-disclosed.ts";
 import { type Place, placeText, type Reading } from "../reading.ts";
+import { firstRecordsLimit, newestFirst } from "./newest-first.ts";
 import { relocated } from "./relocate.ts";
 
 export interface SelectOptions extends Omit<DisclosedOptions, "isExtract"> {
@@ -37,6 +40,9 @@ interface Candidate {
   readonly kind: string;
 }
 
+/** By the key of a statement: the entries of each place that has it. Statements at one place share the list. */
+type SourcesByText = ReadonlyMap<string, readonly (readonly Entry[])[]>;
+
 /** Above the rank of any other copy. */
 const earlierWordingRank = 100;
 /** The search for further needed entries reads the conversation again and again. What it has not tried to drop by then stays. */
@@ -44,7 +50,7 @@ const attemptsMax = 200;
 const attemptsMin = 16;
 const attemptBytesMax = 256 * 2 ** 20;
 
-/** `whole` is the reading of `all`. Rejects with PARAMETER_INVALID or EVIDENCE_MISMATCH if no extract can be made. */
+/** `all` has the contexts of `whole` that the extract may need. Rejects with PARAMETER_INVALID or EVIDENCE_MISMATCH if no extract can be made. */
 export async function selectExtract(
   all: Disclosed,
   whole: ReadDisclosed,
@@ -52,8 +58,13 @@ export async function selectExtract(
 ): Promise<Selection> {
   const selector = new Selector(all, whole, options);
   const candidates = await selector.candidates();
-  const sources = await selector.sources(candidates);
-  const chosen = (await selector.agrees(sources)) ? sources : await selector.completed(sources, candidates);
+  const byText = await selector.sources(candidates);
+  const sources = new Set(
+    new Set(byText.values().flatMap((lists) => lists)).values().flatMap((list) => list),
+  );
+  const isLarge = selector.bytesOf(sources) > firstRecordsLimit.bytes;
+  let chosen = isLarge ? await selector.newest(byText) : undefined;
+  chosen ??= (await selector.agrees(sources)) ? sources : await selector.completed(sources, candidates);
   return await selector.without(chosen, options.withhold);
 }
 
@@ -66,10 +77,10 @@ class Selector {
   /** The same entries are usually read to find the sources, to check them, and to place the texts. */
   #last: { readonly chosen: ReadonlySet<Entry>; readonly read: ReadDisclosed | undefined } | undefined;
 
-  constructor(all: Disclosed, whole: ReadDisclosed, { withEarlierWordings, pause }: SelectOptions) {
+  constructor(all: Disclosed, whole: ReadDisclosed, options: DisclosedOptions) {
     this.#all = all;
     this.#whole = whole;
-    this.#options = { withEarlierWordings, isExtract: true, ...(pause && { pause }) };
+    this.#options = { ...options, isExtract: true };
     for (const [contextId, entries] of all)
       for (const entry of entries)
         if (entry.erased || erasesMetadataName in entry.metadata || pointedTrace(contextId, entry))
@@ -104,25 +115,47 @@ class Selector {
   }
 
   /** Returns the entries that have the page's texts, each from the lowest rank that has it as often as the page. */
-  async sources(candidates: readonly Candidate[]): Promise<Set<Entry>> {
+  async sources(candidates: readonly Candidate[]): Promise<SourcesByText> {
     const wanted = Map.groupBy(statementsOf(this.#whole.reading), ({ key }) => key);
     const ranks = [...new Set(candidates.map(({ rank }) => rank))].toSorted((a, b) => a - b);
-    const chosen = new Set<Entry>();
+    const chosen = new Map<string, Entry[][]>();
     for (const limit of ranks) {
       if (wanted.size === 0) break;
       const read = await this.#read(
         new Set(candidates.flatMap(({ entry, rank }) => (rank <= limit ? entry : []))),
       );
       if (read === undefined) continue;
+      const byPlace = new Map<string, Entry[]>();
+      const entriesAt = (place: Place): Entry[] =>
+        byPlace.getOrInsertComputed(placeText(place), () => this.#entriesOf(read, place));
       for (const [key, found] of Map.groupBy(statementsOf(read.reading), (each) => each.key)) {
         const own = wanted.get(key);
         if (own === undefined || (found.length < own.length && limit !== ranks.at(-1))) continue;
         wanted.delete(key);
-        for (const place of preferring(own, found))
-          for (const entry of this.#entriesOf(read, place)) chosen.add(entry);
+        chosen.set(key, preferring(own, found).map(entriesAt));
       }
     }
     return chosen;
+  }
+
+  /** Returns few of the sources that have the texts of all, if there are such. */
+  async newest(sources: SourcesByText): Promise<Set<Entry> | undefined> {
+    const { reading, conversation } = this.#whole;
+    const spans = new Map(
+      conversation.spans?.map((span) => [this.#entryAt({ ...span, sequence: Number(span.sequence) }), span]),
+    );
+    const entriesIn = (lists: Iterable<readonly Entry[]>): Set<Entry> =>
+      new Set([...lists].flat().flatMap((entry) => [entry, ...this.#entriesAround(spans.get(entry))]));
+    const lists = await newestFirst(reading, {
+      of: ({ key }) => sources.get(key)?.slice(-1) ?? [],
+      read: async (chosen) => (await this.#read(entriesIn(chosen)))?.reading,
+    });
+    return lists && entriesIn(lists);
+  }
+
+  bytesOf(entries: ReadonlySet<Entry>): number {
+    const { payloads = payloadsInMemory } = this.#options;
+    return entries.values().reduce((sum, entry) => sum + payloads.sizeOf(entry), 0);
   }
 
   async agrees(chosen: ReadonlySet<Entry>): Promise<boolean> {
@@ -134,7 +167,7 @@ class Selector {
   async completed(sources: ReadonlySet<Entry>, candidates: readonly Candidate[]): Promise<Set<Entry>> {
     let chosen = new Set(candidates.map(({ entry }) => entry));
     if (!(await this.agrees(chosen))) throw noExtract(this.#whole);
-    const bytes = candidates.reduce((sum, { entry }) => sum + sizeOf(entry), 0);
+    const bytes = this.bytesOf(chosen);
     const further = candidates.filter(({ entry }) => !sources.has(entry)).toSorted((a, b) => b.rank - a.rank);
     const queue = halvesOf(further);
     const attempts = Math.min(Math.max(attemptBytesMax / bytes, attemptsMin), attemptsMax);
@@ -221,6 +254,15 @@ class Selector {
         sharedWith: sharers.get(member.contextId) ?? [],
         unreadable: member.unreadable + (at === 0 ? omitted : 0),
       }));
+  }
+
+  /** A span's log records have its history, and the spans above it name its conversation and its agent. */
+  #entriesAround(span: Span | undefined): Entry[] {
+    const records = [...(span?.logs ?? [])];
+    for (let above = span?.parent; above !== undefined; above = above.parent) records.push(above);
+    return records.flatMap((record) =>
+      sequencesOf(record).flatMap((each) => this.#entryAt({ ...record, sequence: Number(each) }) ?? []),
+    );
   }
 
   #entriesOf({ sourcesOf }: ReadDisclosed, place: Place): Entry[] {

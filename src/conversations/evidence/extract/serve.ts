@@ -7,8 +7,8 @@
 import { create } from "@bufbuild/protobuf";
 import { quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { checkContextId } from "../../../core/validate.ts";
-import { type Entry, EntrySchema } from "../../../gen/converge/context/v1/context_pb.ts";
 import {
   type SealExtractRequest,
   type SealExtractResponse,
@@ -18,13 +18,14 @@ import { noConversation } from "../../members.ts";
 import { type ConversationCall, ScanReader } from "../../scan-reader.ts";
 import { citedReading } from "../cite.ts";
 import { checkFileLimit } from "../file.ts";
-import { type Disclosed, erasuresOf } from "../open.ts";
 import { pageVersion } from "../page.ts";
-import { readDisclosed } from "../read-disclosed.ts";
+import { type DisclosedOptions, readContexts, type ReadDisclosed } from "../read-disclosed.ts";
 import { formatReading } from "../reading-lines.ts";
 import type { SealedTree } from "../reading.ts";
 import { sealedTreeOf } from "./check-seal.ts";
+import { firstRecordsLimit, newestFirst } from "./newest-first.ts";
 import { selectExtract } from "./select.ts";
+import { SignedEntries } from "./signed-entries.ts";
 
 /** Characters of the reading in one response. */
 const responseLength = 128 * 1024;
@@ -60,9 +61,11 @@ async function readingOf(
     [id, 0],
     ...lastEntries.map(({ contextId, sequence }) => [contextId, Number(sequence)] as const),
   ]);
-  const { all, grown } = await readSigned(reader, sizes);
-  const options = { withEarlierWordings, pause: reader.options.pause };
-  const whole = await readDisclosed(all, options);
+  for (const contextId of sizes.keys()) checkContextId(contextId);
+  const signed = new SignedEntries(reader, sizes);
+  const { pause, bytes, hold } = reader.options;
+  const options = { withEarlierWordings, pause, bytes, payloads: signed };
+  const whole = await readWhole(signed, new Set(sizes.keys()), { ...options, hold });
   if (whole === undefined) throw noConversation(id);
   // A trace that is cut off before the span that names the conversation would vanish without a mark.
   const members = new Set(whole.reading.members.map(({ contextId }) => contextId));
@@ -77,7 +80,9 @@ async function readingOf(
       },
     );
   const places = withhold.map(({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }));
-  const selection = await selectExtract(all, whole, { ...options, withhold: places });
+  await signed.list(places.map(({ contextId }) => contextId));
+  await signed.list((await neededTraces(signed, whole, options)) ?? members);
+  const selection = await selectExtract(signed.listed, whole, { ...options, withhold: places });
   const trees: SealedTree[] = [];
   for (const [contextId, entries] of selection.disclosed) {
     const size = sizes.get(contextId) ?? 0;
@@ -98,73 +103,45 @@ async function readingOf(
     omittedEntries: omitted.reduce((sum, each) => sum + (sizes.get(each) ?? 0), 0),
   };
   // No signature in the file shows where an omitted context ends, so a client must not cut its messages off.
-  const missing = [...whole.reading.missing, ...omitted.filter((each) => grown.has(each))];
+  const missing = [...whole.reading.missing, ...omitted.filter((each) => signed.grown.has(each))];
   const cited = await citedReading(selection, selection.disclosed, options);
   return formatReading({ version: pageVersion, reading: { ...cited, missing, extract } });
 }
 
-/** Reads each context up to its signed size, as a complete file would have it. `grown` are those with later entries. */
-async function readSigned(
-  reader: ScanReader,
-  sizes: ReadonlyMap<string, number>,
-): Promise<{ all: Disclosed; grown: Set<string> }> {
-  const all = new Map<string, Entry[]>();
-  const grown = new Set<string>();
-  let [count, bytes] = [0, 0];
-  for (const [contextId, size] of sizes) {
-    checkContextId(contextId);
-    checkFileLimit("entries", (count += size));
-    const entries: Entry[] = [];
-    for await (const entry of reader.entries(contextId, 0n)) {
-      if (entries.length === size) {
-        grown.add(contextId);
-        break;
-      }
-      entries.push(entry);
-      await reader.options.hold(entry.payload.length);
-      if ((bytes += entry.payload.length) > reader.options.bytes) throw tooLarge(reader.options.bytes);
-    }
-    if (size === 0 || entries.length < size)
-      throw refused(
-        "SEQUENCE_NOT_IN_TREE",
-        `last_entries has no entry that the context ${quote(contextId)} has`,
-        {
-          field: "last_entries",
-          value: size,
-          remedy: "name the last signed entry of each context, also of the main one",
-        },
-      );
-    all.set(contextId, withGaps(contextId, entries));
-  }
-  return { all, grown };
+/** Lists all contexts but the traces without erasures, of which an extract may need few. */
+async function readWhole(
+  signed: SignedEntries,
+  contextIds: ReadonlySet<string>,
+  options: DisclosedOptions,
+): Promise<ReadDisclosed | undefined> {
+  await signed.list([...contextIds].filter((id, at) => at === 0 || tracePrefixOf(id) === undefined));
+  const whole = await readContexts(contextIds, (id) => signed.entriesOf(id), options);
+  const withErasures =
+    whole?.conversation.members.filter(
+      ({ contextId, erased }) => erased > 0 && !signed.listed.has(contextId),
+    ) ?? [];
+  if (withErasures.length === 0) return whole;
+  await signed.list(withErasures.map(({ contextId }) => contextId));
+  return await readContexts(contextIds, (id) => signed.entriesOf(id), options);
 }
 
-/** Gives erased entries the form that they have in a file. */
-function withGaps(contextId: string, entries: readonly Entry[]): Entry[] {
-  const erasures = erasuresOf(entries);
-  return entries.map((entry, at) => {
-    const { sequence, contentHash } = entry;
-    const erasure = erasures[at];
-    if (erasure !== undefined)
-      return create(EntrySchema, { sequence, contentHash, appendedAtNs: erasure.lastAtNs, erased: {} });
-    if (entry.erased === undefined) return entry;
-    throw refused(
-      "ENTRY_ERASED",
-      `entry ${sequence} of ${quote(contextId)} was erased after the context was signed`,
-      {
-        remedy: "make the evidence again",
-      },
-    );
-  });
-}
-
-function tooLarge(limit: number): Error {
-  return refused(
-    "CONVERSATION_TOO_LARGE",
-    `this server makes extracts of conversations up to ${limit} bytes`,
-    {
-      limit,
-      remedy: "give the server more memory, or make a complete file",
+/** Returns undefined if the entries of all traces are candidates. */
+async function neededTraces(
+  signed: SignedEntries,
+  { reading }: ReadDisclosed,
+  options: DisclosedOptions,
+): Promise<Set<string> | undefined> {
+  const unlisted = reading.members.length - signed.listed.size;
+  if (signed.storedBytes <= firstRecordsLimit.bytes || unlisted <= 1) return undefined;
+  return await newestFirst(reading, {
+    of: ({ contextId }) => [contextId],
+    async read(chosen) {
+      const contextIds = new Set([...signed.listed.keys(), ...chosen]);
+      const read = await readContexts(contextIds, (id) => signed.entriesOf(id), {
+        ...options,
+        isExtract: true,
+      });
+      return read?.reading;
     },
-  );
+  });
 }
