@@ -52,7 +52,7 @@ export function* itemsOf(text: string, depthMax: number): Generator<string, void
   expectEnd(text, at + 1);
 }
 
-function scanValue(text: string, start: number, depthMax: number): JsonExtent {
+export function scanValue(text: string, start: number, depthMax: number): JsonExtent {
   /** The closing character of each object and list that is open. */
   let closers = new Uint8Array(32);
   let depth = 0;

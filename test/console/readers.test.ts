@@ -25,7 +25,11 @@ describe.each(allRecordings().map((recording) => [recording.name, recording] as 
       const { messages, unreadable, foreign, lacksBeginning, isStale } = conversationOf(entries);
       // The subgraph `library` keeps its messages to itself.
       const current = messages.filter(({ dropped, agent }) => dropped === undefined && agent !== "library");
-      expect(current.flatMap(linesOf)).toEqual([...reported]);
+      // A rewritten answer keeps the tokens of its call, which LangGraph's state has lost.
+      const stated = current.map((message) =>
+        name === "langgraph-edited" && message.earlier ? { ...message, tokens: undefined } : message,
+      );
+      expect(stated.flatMap(linesOf)).toEqual([...reported]);
       expect({ unreadable, lacksBeginning, isStale }).toEqual({
         unreadable: [],
         lacksBeginning: false,

@@ -92,7 +92,9 @@ test.each([...samples.keys()])(
         differences: [],
       });
     const keys = extract.contexts.flatMap(({ entries }) => entries.map((entry) => entry.key));
-    expect(keys.filter((each) => each.startsWith("checkpoint:"))).toEqual([]);
+    // The question of an entrypoint that has failed is only in its checkpoint.
+    const needed = id.startsWith("langgraph/functional") ? ["checkpoint:"] : [];
+    expect(keys.filter((each) => each.startsWith("checkpoint:"))).toEqual(needed);
   },
 );
 

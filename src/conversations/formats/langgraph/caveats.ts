@@ -1,0 +1,83 @@
+/**
+ * What a thread does not tell.
+ *
+ * @module
+ */
+
+import type { Caveat } from "../../caveat.ts";
+import type { Message } from "../../message.ts";
+import type { Replay } from "./replay.ts";
+import type { Step } from "./steps.ts";
+import type { Thread } from "./thread.ts";
+
+const caveats = {
+  encrypted: {
+    kind: "encrypted",
+    text: "the checkpointer's serializer encrypts values or has a format of its own: read the thread with LangGraph, or use the default serializer",
+    affectsSums: true,
+  },
+  pickled: {
+    kind: "encrypted",
+    text: "values are pickled: read the thread with LangGraph, or keep only values that need no pickle_fallback",
+    affectsSums: true,
+  },
+  withoutMessages: {
+    kind: "unknown",
+    text: "the graph's state has no chat, so its first 4 MiB of values are shown raw: keep questions and answers in a list of messages",
+    affectsSums: true,
+  },
+  unknownMessages: {
+    kind: "unknown",
+    text: "the channel messages has values that are no messages, which are shown raw: use LangChain's messages, or role and content",
+    affectsSums: true,
+  },
+  summarised: {
+    kind: "missing",
+    text: "LangGraph does not store the model call that writes a summary: send traces to count its tokens",
+    affectsSums: true,
+  },
+  pruned: {
+    kind: "missing",
+    text: "the thread was pruned, so older messages have the time and the agent of the first state that is left: prove a thread before you prune it",
+    affectsSums: false,
+  },
+  withoutSubagents: {
+    kind: "missing",
+    text: 'with the durability "exit", LangGraph does not store the steps of subagents: use the default durability, or send traces',
+    affectsSums: true,
+  },
+} satisfies Record<string, Caveat>;
+
+/** The tools with which Deep Agents and supervisors start a subagent. */
+const delegatingTool = /^(?:task$|transfer_to_)/;
+
+export function caveatOfType(type: string): Caveat {
+  return type === "pickle" ? caveats.pickled : caveats.encrypted;
+}
+
+export function* caveatsOf(thread: Thread, replay: Replay, messages: readonly Message[]): Generator<Caveat> {
+  const { events, isRaw, lacksBeginning } = replay;
+  if (isRaw) yield caveats.withoutMessages;
+  if (thread.lists.hasUnknownItems) yield caveats.unknownMessages;
+  if (messages.some(({ role, tokens }) => role === "summary" && tokens === undefined))
+    yield caveats.summarised;
+  if (!lacksBeginning && events.some(({ step }) => isLeftByPrune(step))) yield caveats.pruned;
+  if (events.some(({ step }) => skipsSteps(step)) && messages.some(delegates)) yield caveats.withoutSubagents;
+}
+
+/** A prune keeps the last checkpoint of each run of a subgraph. */
+function isLeftByPrune({ checkpoint }: Step): boolean {
+  return [checkpoint?.caller, checkpoint?.parent].every(
+    (step) => step !== undefined && step.checkpoint === undefined,
+  );
+}
+
+function skipsSteps({ checkpoint }: Step): boolean {
+  if (checkpoint?.cause !== "loop") return false;
+  const { parent, number } = checkpoint;
+  return number > (parent === undefined ? -1 : (parent.checkpoint?.number ?? number)) + 1;
+}
+
+function delegates({ parts }: Message): boolean {
+  return parts.some((part) => part.kind === "call" && delegatingTool.test(part.name));
+}

@@ -1,0 +1,95 @@
+/**
+ * The messages of a replayed thread, with their speakers, times and marks.
+ *
+ * @module
+ */
+
+import type { Message, Part, StoredMessage } from "../../message.ts";
+import { asRejected } from "../parts.ts";
+import { runId } from "./items.ts";
+import type { Replay } from "./replay.ts";
+import type { Slot, Wording } from "./slots.ts";
+import { type Speaker, speakersOf } from "./speakers.ts";
+import { nodeOf, sendIndexOf } from "./steps.ts";
+import { durationMsOf, type Event, timeOf } from "./timeline.ts";
+
+/** The nodes of the ready-made agents, which do nothing but one call. */
+const callingNodes: ReadonlySet<string | undefined> = new Set(["model", "model_request", "agent", "tools"]);
+const uuid = /^[\da-f]{8}-[\da-f-]{27}$/;
+
+export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMessage[] {
+  const { slots, events, current } = replay;
+  const byWritingStep = Map.groupBy(slots, ({ first: { event } }) => event.write && event.step);
+  const counts = new Map<Event, number>();
+  const messages: StoredMessage[] = [];
+  for (const [slot, speaker] of speakersOf(slots, events, nodes)) {
+    const { first } = slot;
+    const shown = current?.get(slot) ?? slot.latest;
+    const others = [...(slot.wordings?.values() ?? [])].filter((wording) => wording !== shown);
+    const nth = (counts.get(first.event) ?? 0) + 1;
+    counts.set(first.event, nth);
+    const message: StoredMessage = {
+      ...first.message,
+      ...speaker,
+      parts: partsOf(shown),
+      sequence: shown.source.sequence,
+      alsoIn: shown.source.alsoIn,
+      timeNs: slot.answeredAt?.step.checkpoint?.timeNs ?? timeOf(first.event),
+      durationMs: byWritingStep.get(first.event.step)?.length === 1 ? callDurationOf(first) : undefined,
+      originId: originOf(first, nth),
+      dropped: droppedOf(slot, replay),
+      earlier: others.length === 0 ? undefined : others.map((wording) => storedWording(wording, speaker)),
+    };
+    messages.push(message);
+    for (const rewrite of rewritingCallsOf(slot)) messages.push(rewrite);
+  }
+  return messages;
+}
+
+function storedWording({ message, source, event }: Wording, speaker: Speaker): StoredMessage {
+  return { ...message, ...speaker, ...source, timeNs: timeOf(event) };
+}
+
+/** The node that asks for approval runs no tool. Older versions tell a refusal in no other way. */
+function partsOf({ message: { parts }, event: { write } }: Wording): readonly Part[] {
+  if (write?.path.includes("HumanInTheLoopMiddleware") !== true) return parts;
+  return parts.map((part) => (part.kind === "result" && part.isError ? asRejected(part) : part));
+}
+
+function callDurationOf({ message, event, isFromModel }: Wording): number | undefined {
+  const { write, inner } = event;
+  if (write === undefined) return undefined;
+  const isCallingNode = callingNodes.has(nodeOf(write));
+  const isToolCall = message.role === "tool" && (isCallingNode || sendIndexOf(write) !== undefined);
+  const isModelCall = isFromModel === true && isCallingNode && inner === undefined;
+  return isToolCall || isModelCall ? durationMsOf(event) : undefined;
+}
+
+/** Only LangChain's own ids are random for certain. A copy of a thread keeps them, and the ids of checkpoints and writes. */
+function originOf({ id = "", event: { step, write }, channel }: Wording, nth: number): string | undefined {
+  if (runId.test(id)) return id;
+  return uuid.test(step.id) ? [step.id, write?.call, write?.task, channel, nth].join(" ") : undefined;
+}
+
+function droppedOf(slot: Slot, { current, lacksBeginning }: Replay): Message["dropped"] {
+  if (current === undefined || current.has(slot)) return undefined;
+  if (slot.first.event.branch !== undefined && slot.isOnCurrentBranch !== true) return "branch";
+  return slot.isSaved === true && !lacksBeginning ? "removed" : undefined;
+}
+
+/** A later wording with other tokens is the answer of a further call, which sums must have. */
+function* rewritingCallsOf({ first, wordings }: Slot): Generator<StoredMessage> {
+  if (wordings === undefined) return;
+  const callOf = ({ responseId, tokens }: Message): string =>
+    `${responseId} ${tokens?.input} ${tokens?.output}`;
+  const calls = new Set([callOf(first.message)]);
+  for (const wording of wordings.values()) {
+    if (wording.message.tokens === undefined || calls.has(callOf(wording.message))) continue;
+    calls.add(callOf(wording.message));
+    yield {
+      ...storedWording(wording, { role: "assistant", agent: "rewrite", isSideCall: true }),
+      parts: [],
+      originId: originOf(wording, 0),
+    };
+  }
+}

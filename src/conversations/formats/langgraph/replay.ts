@@ -1,0 +1,192 @@
+/**
+ * Follows the events of a thread, and notes each message where it first appears.
+ *
+ * @module
+ */
+
+import type { Json } from "../../../core/json-view.ts";
+import { sameBytes } from "../../../core/same-bytes.ts";
+import type { Message } from "../../message.ts";
+import { type Chain, type ChatState, reduced } from "./chat-state.ts";
+import { Recogniser, type Relation } from "./recogniser.ts";
+import { Signals } from "./signals.ts";
+import type { Slot, Wording } from "./slots.ts";
+import type { Content, Step, Write } from "./steps.ts";
+import type { Thread } from "./thread.ts";
+import { type Event, isInput, Timeline } from "./timeline.ts";
+import { functional, functionalChannels, mainChannel } from "./values.ts";
+
+type Mark = "isInChat" | "isSaved" | "isOnCurrentBranch";
+
+export class Replay {
+  readonly events: readonly Event[];
+  /** In the order of the conversation. */
+  readonly slots: readonly Slot[];
+  /** The messages of the last state, in the wording that they have there. Undefined if that state is not known. */
+  readonly current: ReadonlyMap<Slot, Wording> | undefined;
+  readonly lacksBeginning: boolean;
+  /** True if the state's other values stand in for a chat. */
+  readonly isRaw: boolean;
+  readonly #chatChannel: string;
+  readonly #recogniser = new Recogniser();
+  readonly #signals = new Signals();
+  /** The chat at each step's checkpoint, and after its writes. */
+  readonly #before = new Map<Step | undefined, ChatState>();
+  readonly #after = new Map<Step | undefined, ChatState>();
+  /** The step of each namespace that began last. */
+  readonly #latest = new Map<string, Step>();
+  /** The steps that take over their parent's writes. */
+  readonly #heirs = new Set<Step | undefined>();
+  readonly #marked: Record<Mark, Set<Chain>> = {
+    isInChat: new Set(),
+    isSaved: new Set(),
+    isOnCurrentBranch: new Set(),
+  };
+  readonly #rawSlots = new Set<Slot>();
+  readonly #lastRaw = new Map<string, Json>();
+
+  constructor(thread: Thread) {
+    const { events, newest } = new Timeline(thread.steps());
+    this.events = events;
+    this.#chatChannel = thread.chat.name();
+    for (const event of events) {
+      if (event.write === undefined) this.#begin(event);
+      else this.#write(event, event.write);
+    }
+    const { all } = this.#recogniser.slots;
+    const roles = new Set(all.filter(({ isInChat }) => isInChat).map(({ first }) => first.message.role));
+    this.isRaw =
+      !thread.chat.isFound && this.#rawSlots.size > 0 && !(roles.has("user") && roles.has("assistant"));
+    const shown = all.filter((slot) => this.isRaw || !this.#rawSlots.has(slot));
+    this.slots = this.#signals.settled(shown.toSorted((a, b) => a.rank - b.rank));
+    // Writes may be stored before their checkpoint.
+    const last = this.#after.get(this.#latest.get(""));
+    this.lacksBeginning = thread.chat.isFound && (newest === undefined || last?.lacksBeginning === true);
+    this.current = newest && last && reduced(last);
+  }
+
+  #begin(event: Event): void {
+    const { step, next, branch } = event;
+    const { values = [], parent } = step.checkpoint ?? {};
+    let state = this.#inherited(step);
+    const stored = values.find(({ channel }) => this.#isHistory(step, channel));
+    if (stored !== undefined) {
+      const value = this.#recogniser.chainOf(stored, event, "whole", state);
+      // An empty value begins the run of a subgraph, whose input may repeat the chat around it.
+      if (value !== undefined || parent !== undefined) state = { value, lacksBeginning: stored.lacksPieces };
+      this.#markChat(value, step, stored.channel);
+      if (step.namespace === "" && branch === undefined) this.#mark(value, "isOnCurrentBranch");
+    }
+    for (const value of values) {
+      const { channel, pieces } = value;
+      const isAsked = channel === functional.input;
+      if (value === stored || (isAsked && !this.#callsEntrypoint(event))) continue;
+      const chain = this.#recogniser.chainOf(value, event, isAsked ? "asked" : "aside", state);
+      this.#markChat(chain, step, channel);
+      if (isAsked) state = withWrite(state, chain);
+      // Writes tell the changes better, where they are stored.
+      if (isAsked || (parent?.tasks.size ?? 0) === 0) for (const piece of pieces) this.#addRaw(piece, event);
+    }
+    this.#before.set(step, state);
+    this.#after.set(step, state);
+    this.#latest.set(step.namespace, step);
+    this.#heirs.add(next);
+  }
+
+  /** A `StateGraph` writes its input to the state. That of an entrypoint is only in the checkpoint. */
+  #callsEntrypoint(event: Event): boolean {
+    const { checkpoint, writes } = event.step;
+    if (this.#chatChannel !== functional.saved || checkpoint?.cause !== "input") return false;
+    return !writes.some((write) => isInput({ ...event, write }));
+  }
+
+  #inherited(step: Step): ChatState {
+    const { checkpoint, namespace } = step;
+    if (checkpoint === undefined) {
+      const previous = this.#latest.get(namespace) ?? this.#latest.get("");
+      return this.#after.get(previous) ?? { lacksBeginning: true };
+    }
+    const states = checkpoint.parent === undefined || this.#heirs.has(step) ? this.#after : this.#before;
+    return states.get(checkpoint.parent ?? checkpoint.caller) ?? {};
+  }
+
+  #write(event: Event, write: Write): void {
+    const { step, inner } = event;
+    const { channel, list, source } = write;
+    const notice = this.#signals.noticeOf(event, write);
+    if (notice !== undefined) this.#recogniser.slots.add({ message: notice, event, channel, source });
+    this.#addRaw(write, event);
+    if (list === undefined || (channel === functional.input && this.#chatChannel !== functional.saved))
+      return;
+    const state = this.#after.get(step) ?? {};
+    const relation = this.#relationOf(event, write);
+    const repeated = (relation === "whole" && this.#after.get(inner)) || state;
+    const chain = this.#recogniser.chainOf({ channel, list, pieces: [write] }, event, relation, repeated);
+    this.#markChat(chain, step, channel);
+    if (relation === "aside") return;
+    const isReplacement =
+      channel === functional.saved || (this.#isHistory(step, channel) && isWholeValue(event, write));
+    this.#after.set(step, isReplacement && write.task !== "" ? { value: chain } : withWrite(state, chain));
+  }
+
+  #relationOf(event: Event, write: Write): Relation {
+    const { step, inner, next } = event;
+    const { channel, task } = write;
+    if (channel === functional.task) return this.#chatChannel === functional.saved ? "unsure" : "aside";
+    if (functionalChannels.has(channel)) return "whole";
+    if (!this.#isHistory(step, channel)) return "aside";
+    if (isInput(event) && step.namespace === "") return isWholeValue(event, write) ? "asked" : "added";
+    if (task === "" || inner !== undefined || isInput(event) || isWholeValue(event, write)) return "whole";
+    return next === undefined ? "unsure" : "added";
+  }
+
+  #isHistory({ namespace }: Step, channel: string): boolean {
+    return (
+      channel === this.#chatChannel ||
+      (namespace !== "" && (channel === mainChannel || channel === functional.saved))
+    );
+  }
+
+  #markChat(chain: Chain | undefined, { namespace }: Step, channel: string): void {
+    const isHistory = channel === this.#chatChannel;
+    if (namespace !== "" || !(isHistory || channel === functional.input || channel === functional.output))
+      return;
+    this.#mark(chain, "isInChat");
+    // An entrypoint or a node may keep only its latest answer, which is no history.
+    if (channel === mainChannel || (isHistory && chain?.rest !== undefined)) this.#mark(chain, "isSaved");
+  }
+
+  #mark(chain: Chain | undefined, mark: Mark): void {
+    const marked = this.#marked[mark];
+    for (let link = chain; link !== undefined && !marked.has(link); link = link.rest) {
+      marked.add(link);
+      if (link.last !== undefined) link.last.slot[mark] = true;
+    }
+  }
+
+  /** A checkpoint also has the values that have not changed. */
+  #addRaw({ channel, source, raw }: Content, event: Event): void {
+    if (raw === undefined || channel === functional.saved) return;
+    const place = `${channel} ${source.sequence}`;
+    const last = this.#lastRaw.get(place) ?? this.#lastRaw.get(channel);
+    if (
+      event.write === undefined &&
+      channel !== functional.input &&
+      last !== undefined &&
+      (last === raw || sameBytes(last, raw))
+    )
+      return;
+    this.#lastRaw.set(place, raw).set(channel, raw);
+    const message: Message = { role: "notice", parts: [{ kind: "data", label: channel, value: raw }] };
+    this.#rawSlots.add(this.#recogniser.slots.add({ message, event, channel, source }));
+  }
+}
+
+function withWrite(state: ChatState, chain: Chain | undefined): ChatState {
+  return { ...state, writes: { last: chain, rest: state.writes } };
+}
+
+/** Tells whether a write has become the channel's value, as it does without a reducer. */
+function isWholeValue({ next }: Event, { channel, list }: Write): boolean {
+  return next?.checkpoint?.values.find((value) => value.channel === channel)?.list === list;
+}
