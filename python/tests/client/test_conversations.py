@@ -2,19 +2,29 @@
 
 import asyncio
 import json
+import os
+import subprocess
 from pathlib import Path
 
 import pytest
 
 from converge_ledger import Ledger, LedgerError, NewEntry, Transcript
+from support.server import EXECUTABLE
 
-RECORDINGS = Path(__file__).parents[3] / "test/console/recordings"
+RECORDINGS = Path(__file__).parents[3] / "test/recordings"
+
+
+def decompressed(file: Path) -> bytes:
+    """Python has zstd only from 3.14 on, so the executable's runtime does the work."""
+    command = [str(EXECUTABLE), "-e", "await Bun.stdout.write(Bun.zstdDecompressSync(await Bun.stdin.bytes()))"]
+    return subprocess.check_output(command, input=file.read_bytes(), env={**os.environ, "BUN_BE_BUN": "1"})
 
 
 @pytest.fixture
 def filled(ledger: Ledger, prefix: str) -> Ledger:
     for name in "langgraph-python", "adk":
-        _, *lines = map(json.loads, (RECORDINGS / f"{name}.jsonl").read_text().splitlines())
+        [file] = RECORDINGS.glob(f"*/history.{name}.jsonl.zst")
+        _, *lines = map(json.loads, decompressed(file).splitlines())
         ledger.append_batch(prefix + name, [NewEntry(line["key"], line["text"], line["metadata"]) for line in lines])
     return ledger
 
@@ -29,6 +39,14 @@ def test_list(filled: Ledger, prefix: str) -> None:
     assert sources(until="1h") == []
     with pytest.raises(ValueError, match="user is empty"):
         sources(user="")
+
+
+def test_senders(ledger: Ledger, prefix: str) -> None:
+    ledger.append(prefix + "chats/1", "message", '{"role":"user","content":"Is it raining?"}')
+    found = ledger.senders(prefix, since="1h")
+    [sender] = found.senders
+    assert (sender.source, sender.prefix, sender.conversations, found.sampled) == ("plain", prefix + "chats/", 1, False)
+    assert [(lack.kind, lack.count, lack.example) for lack in sender.lacks] == [("user", 1, prefix + "chats/1")]
 
 
 def test_a_hit_has_its_steps(filled: Ledger, prefix: str) -> None:
