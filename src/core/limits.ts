@@ -140,13 +140,14 @@ export const limits = {
   largeReadsWaitingMax: 24,
   /** Senders in their list, and the contexts whose ids it looks at. */
   sendersMax: 200,
-  sendersListedMax: 160_000,
+  sendersListedMax: 250_000,
   /** The newest contexts of one prefix, or traces of one service, that the list of senders reads. */
   senderSampleMax: 200,
   /** What that list keeps of one conversation. */
   senderKeptBytesMax: 2 * MiB,
-  /** The time that the list of senders has for listing contexts, and again for reading them. */
-  sendersPhaseMs: 4000,
+  /** The time that the list of senders has for listing contexts, and then for reading them. */
+  sendersListingMs: 6000,
+  sendersReadingMs: 4000,
   listContextsDefault: 100,
   /** Contexts, erased ones included, that one page of a list by last change looks at. */
   listRecentSearchedMax: 50_000,

@@ -16,7 +16,6 @@ import { send } from "../console/recorded-traces.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { memoryIo } from "../support/memory-io.ts";
-import { expectSenders, fillLedger } from "./listed-ledger.ts";
 import { storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
 
 let server: Listening;
@@ -124,9 +123,10 @@ describe("a sender", () => {
     expect(await lines("otel/shop")).toEqual(["otel/shop 1 text"]);
   });
 
-  test("is gone after an erasure", async () => {
-    await fillLedger(client, url);
-    await expectSenders(client);
+  test("in an unknown dialect is told so", async () => {
+    const messages = JSON.stringify([{ role: "user", content: "Is it raining?" }]);
+    await storeSpans({ id: 1, attributes: { "own.llm.model": "small-1", "own.llm.messages": messages } });
+    expect(await lines()).toEqual(["otel/shop 1 user conversation-id format"]);
   });
 
   test("has a name that cannot act on a terminal", async () => {
@@ -190,11 +190,12 @@ describe("the sample", () => {
           range.startAfter > "busy/9"
             ? await server.ledger.list(range)
             : { contexts: busy(range.limit), more: true },
-        listRecent: ({ limit }) => Promise.resolve({ contexts: busy(limit), next: undefined }),
+        listRecent: ({ limit }) =>
+          Promise.resolve({ contexts: busy(limit), next: { ...newer, contextId: "busy/" } }),
         get: (range) => server.ledger.get({ ...range, contextId: "quiet/1" }),
       },
-      limits.sendersPhaseMs / 4,
-      limits.sendersPhaseMs,
+      limits.sendersListingMs / 4,
+      limits.sendersReadingMs,
     );
     expect(answer).toMatchObject({
       senders: [
@@ -209,7 +210,7 @@ describe("the sample", () => {
   test("has a quiet service among the traces of a busy one", async () => {
     await storeSpans({ id: 1, service: "quiet", attributes: bareCall });
     await storeSpans(...Array.from({ length: 24 }, (_, at) => ({ trace: at + 2, id: 1, service: "busy" })));
-    const { senders } = await survey(server.ledger, 0, limits.sendersPhaseMs);
+    const { senders } = await survey(server.ledger, 0, limits.sendersReadingMs);
     expect(senders.map(({ service, sampled }) => `${service} ${sampled}`).toSorted()).toEqual([
       "busy true",
       "quiet false",
@@ -220,8 +221,8 @@ describe("the sample", () => {
     await client.append("chats/1", "message", question);
     const { gaps } = await survey(
       {
-        list: async (range) => ({ ...(await server.ledger.list(range)), unanswered: ["b"] }),
-        listRecent: (range) => server.ledger.listRecent(range),
+        listRecent: async (range) => ({ ...(await server.ledger.listRecent(range)), unanswered: ["b"] }),
+        list: (range) => server.ledger.list(range),
         get: () => Promise.reject(refused("ENTRY_DAMAGED", "it is damaged")),
       },
       0,

@@ -1,5 +1,5 @@
 /**
- * Lists contexts into folders, and reads none. It lists by id, since in a list by time a busy sender hides all others.
+ * Lists contexts into folders, and reads none.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { ContextPage, LedgerApi } from "../../ledger/ledger-api.ts";
+import type { ContextPage, LedgerApi, RecentPage } from "../../ledger/ledger-api.ts";
 import type { ScanReader } from "../scan-reader.ts";
 import { type Folder, folderPathOf } from "./folder.ts";
 
@@ -25,11 +25,19 @@ export interface Survey {
 
 const treeBytesMax = 12 * 2 ** 20;
 /** After this share of a limit, the rest of a folder that fills a page is skipped, so that later folders are reached. */
-const thoroughShare = 0.75;
+const thoroughShare = 0.5;
 const lastCharacter = "\u{10ffff}";
 
 /** Fills `survey.root`. Rejects with LedgerError. */
 export async function takeCensus(survey: Survey): Promise<void> {
+  const { ledger, prefix } = survey;
+  const newest = await ledger.listRecent({ prefix, before: undefined, limit: limits.listContextsMax });
+  if (coversPeriod(survey, newest)) await addPage(survey, newest);
+  else await listById(survey);
+}
+
+/** In a list by time, a busy sender would hide all others. */
+async function listById(survey: Survey): Promise<void> {
   const { ledger, reader, prefix, root, gaps } = survey;
   let startAfter = "";
   for (let listed = limits.listContextsMax; ; listed += limits.listContextsMax) {
@@ -39,7 +47,7 @@ export async function takeCensus(survey: Survey): Promise<void> {
     if (!page.more || first === undefined || last === undefined) return;
     const used = Math.max(
       listed / limits.sendersListedMax,
-      reader.slot.ageMs / limits.sendersPhaseMs,
+      reader.slot.ageMs / limits.sendersListingMs,
       root.bytes / treeBytesMax,
     );
     const folder = folderToSkip(first, last, used);
@@ -69,8 +77,12 @@ async function addNewestAfter(survey: Survey, prefix: string, last: string): Pro
   const page = await survey.ledger.listRecent({ prefix, before: undefined, limit: limits.senderSampleMax });
   const contexts = page.contexts.filter(({ contextId }) => compareCodePoints(contextId, last) > 0);
   const folders = await addPage(survey, { ...page, contexts });
-  if (page.next === undefined || page.next.appendedAtNs < survey.sinceNs) return;
+  if (coversPeriod(survey, page)) return;
   for (const folder of [...folders, ...survey.root.chainTo(last).slice(-1)]) folder.isPartial = true;
+}
+
+function coversPeriod({ sinceNs }: Survey, { next }: RecentPage): boolean {
+  return next === undefined || next.appendedAtNs < sinceNs;
 }
 
 /** Returns the folders that have taken a context. */

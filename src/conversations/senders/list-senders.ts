@@ -37,7 +37,7 @@ export async function listSenders(
   };
   await takeCensus(survey);
   const tally = new Tally(survey);
-  const endMs = reader.slot.ageMs + limits.sendersPhaseMs;
+  const endMs = reader.slot.ageMs + limits.sendersReadingMs;
   let reads = 0;
   for await (const _ of readsOf(survey.root, new Sampler(survey, tally))) {
     reads += 1;

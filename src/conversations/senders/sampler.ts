@@ -44,7 +44,7 @@ export class Sampler {
   async *readsOf(context: ListedContext): Reads {
     if (this.#visited.has(context.id)) return;
     const service = await this.#visit(context);
-    if (service === undefined || service.traces.length === 0) yield;
+    if (service === undefined) yield;
     for (const trace of service?.traces ?? []) {
       if (this.#visited.has(trace.id)) continue;
       await this.#visit(trace, context.id);
@@ -61,7 +61,11 @@ export class Sampler {
       return await this.#read(context, listedBy);
     } catch (error) {
       if (reader.slot.mustPause) await reader.slot.pause();
-      if (error instanceof LedgerError && error.code === "UNAUTHENTICATED") throw error;
+      if (
+        error instanceof LedgerError &&
+        (error.code === "UNAUTHENTICATED" || error.facts.reason === "OVERLOADED")
+      )
+        throw error;
       const problem = error instanceof LedgerError ? error.message : "its entries cannot be decoded";
       gaps.add(`${quote(context.id)} was not read: ${problem}`);
       return undefined;
@@ -71,16 +75,38 @@ export class Sampler {
   }
 
   async #read(context: ListedContext, listedBy: string | undefined): Promise<ServiceTraces | undefined> {
-    const { id } = context;
-    const sample = await unlessDenied(sampleOf(this.#port(id), id));
-    if (sample === undefined && listedBy !== undefined)
-      this.#tally.addWithheldTrace({ id: listedBy, changedNs: context.changedNs });
-    if (sample === undefined) return undefined;
-    const conversationId = await conversationIdOf(this.#port(id), id);
-    if (conversationId === undefined) return await this.#readOther(context, sample);
-    const isListed = await this.#readConversation({ id: conversationId, changedNs: context.changedNs });
-    if (tracePrefixOf(id) !== undefined) this.#tally.addTrace(await readTrace(this.#port(id), id), isListed);
+    const isTrace = tracePrefixOf(context.id) !== undefined;
+    const service = isTrace ? undefined : await this.#readService(context.id);
+    if (service !== undefined) return service;
+    const sample = await unlessDenied(sampleOf(this.#survey.reader, context.id));
+    if (sample !== undefined) await this.#readContext(context, sample);
+    else if (listedBy !== undefined) this.#tally.addWithheldTrace({ ...context, id: listedBy });
     return undefined;
+  }
+
+  /** A service is told by its newest entries, since millions of the first may have expired. */
+  async #readService(id: string): Promise<ServiceTraces | undefined> {
+    const { entries, hasOlder } = await this.#newest(id, "trace");
+    const traces = entries.flatMap((entry): ListedContext[] => {
+      const trace = traceOfService(id, entry);
+      return trace === undefined ? [] : [{ id: trace, changedNs: entry.appendedAtNs }];
+    });
+    if (traces.length === 0) return undefined;
+    this.#tally.isServiceRead.set(id, false);
+    await this.#readLogs(id);
+    return { traces, hasOlder };
+  }
+
+  async #readContext(context: ListedContext, sample: readonly Entry[]): Promise<void> {
+    const { id } = context;
+    const port = this.#port(id);
+    const conversationId = await conversationIdOf(port, id);
+    if (conversationId !== undefined) {
+      const trace = tracePrefixOf(id) === undefined ? undefined : await readTrace(port, id);
+      const isListed = await this.#readConversation({ ...context, id: conversationId });
+      if (trace !== undefined) this.#tally.addTrace(trace, isListed);
+    } else if (!(await this.#readLogs(id)) && sample.some((entry) => traceOfService(id, entry) === undefined))
+      this.#tally.addOther(context, sharingFrameworkOf(sample));
   }
 
   async #readConversation(main: ListedContext): Promise<boolean> {
@@ -97,23 +123,11 @@ export class Sampler {
     return isListed;
   }
 
-  /** The context of a service is told by its newest entries, since the first ones may have expired. */
-  async #readOther(context: ListedContext, sample: readonly Entry[]): Promise<ServiceTraces | undefined> {
-    const { id } = context;
-    const [pointers, lines] = [await this.#newest(id, "trace"), await this.#newest(id, "log")];
-    const traces = pointers.entries.flatMap((entry): ListedContext[] => {
-      const trace = traceOfService(id, entry);
-      return trace === undefined ? [] : [{ id: trace, changedNs: entry.appendedAtNs }];
-    });
-    const { logs } = await readTrace(portOf(lines.entries.toReversed()), id);
-    const hasLogs = this.#tally.addLogs(id, logs);
-    if (traces.length > 0 || hasLogs) {
-      this.#tally.isServiceRead.set(id, false);
-      return { traces, hasOlder: pointers.hasOlder || lines.hasOlder };
-    }
-    if (sample.some((entry) => traceOfService(id, entry) === undefined))
-      this.#tally.addOther(context, sharingFrameworkOf(sample));
-    return undefined;
+  /** Returns false if the context has no log records of a service. */
+  async #readLogs(id: string): Promise<boolean> {
+    const { entries } = await this.#newest(id, "log");
+    const { logs } = await readTrace(portOf(entries.toReversed()), id);
+    return this.#tally.addLogs(id, logs);
   }
 
   /** Returns the newest entries of the period that have a key, the newest first. */
