@@ -139,7 +139,10 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 export const otlpRight: Right = onEach("append");
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
-  [/^\/v1\/(?:watch|search|entries|latest|count|overview\/(?:activity|folders|preview))$/, onEach("read")],
+  [
+    /^\/v1\/(?:watch|search|entries|latest|count|senders|overview\/(?:activity|folders|preview))$/,
+    onEach("read"),
+  ],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
