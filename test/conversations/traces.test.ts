@@ -190,6 +190,11 @@ describe("calls", () => {
       ["9", "5"],
     ],
     [
+      "each a child of the one before",
+      [1, 2, 3].map((id) => ({ id, parent: id - 1, attributes: usage(9, 1, `r${id}`) })),
+      ["9", "9", "9"],
+    ],
+    [
       "a retry within a call",
       [
         { id: 1, attributes: usage(9, 2) },

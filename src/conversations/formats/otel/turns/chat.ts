@@ -9,7 +9,7 @@ import type { Call } from "../calls.ts";
 import type { Span } from "../trace.ts";
 import { type Exchange, isRepetition } from "./exchanges.ts";
 import type { MainLine } from "./main-line.ts";
-import { hasSameWords, textOf } from "./wording.ts";
+import { hasSameWords, isRequest, textOf, wordsOf } from "./wording.ts";
 
 export interface Question {
   readonly message: Message;
@@ -19,6 +19,8 @@ export interface Question {
 export interface Turn extends MainLine {
   /** Missing if it is not recorded, or if the turn answers that of the turn before again. */
   question: Question | undefined;
+  /** The words of the messages that the user has sent just before the question. */
+  readonly preface: ReadonlySet<string>;
   /** What the chat went on without. */
   abandoned?: "answer" | "turn";
 }
@@ -38,15 +40,30 @@ export function turnsOf(
   hasCrashed: (line: MainLine) => boolean,
 ): Turn[] {
   let frame: Frame | undefined;
-  const turns = lines.map((line): Turn => {
+  let addsContext = false;
+  const turns = lines.map((line, at): Turn => {
     const { first } = line.opening;
     const question = questionOf(line, frame, queries.get(first.span.traceId));
     if (question !== undefined && first.request !== undefined)
       frame = frameOf(textOf(first.request), textOf(question.message)) ?? frame;
-    return { ...line, question };
+    const others = first.otherRequests.map(wordsOf);
+    const confirmed = others.length === 0 ? undefined : confirmedWordsOf(line);
+    const hasHistory = line.opening.previous !== undefined;
+    const preface =
+      hasHistory || at === 0
+        ? others.filter((words) => confirmed?.has(words) ?? (hasHistory && !addsContext))
+        : [];
+    addsContext ||= preface.length < others.length;
+    return { ...line, question, preface: new Set(preface) };
   });
   markAbandoned(turns, hasCrashed);
   return turns;
+}
+
+/** A program may send its context in the user's role. The input of the run and the next history have only what the user said. */
+function confirmedWordsOf({ run, closing }: MainLine): Set<string> | undefined {
+  const history = run.question?.span.contents.input.messages ?? closing.next.at(-1)?.first.readInput();
+  return history && new Set(history.filter(isRequest).map(wordsOf));
 }
 
 /** A program adds documents to a question when it is asked, and keeps it in the history without them. `frame` is of an earlier turn. */
@@ -59,6 +76,9 @@ function questionOf(
   if (run.question !== undefined && !hasSameWords(run.question.message, request))
     return { message: run.question.message, layers: [run.question.span] };
   if (request === undefined) return undefined;
+  const isDropped = !hasSameWords(request, opening.keptRequest);
+  const beforeContext = opening.first.otherRequests.find((other) => hasSameWords(other, opening.keptRequest));
+  if (isDropped && beforeContext !== undefined) return { message: beforeContext, layers };
   const prompt = textOf(request);
   const kept = opening.keptRequest && textOf(opening.keptRequest);
   const text = [kept, asLineEnd(prompt, query), kept === undefined ? framed(prompt, frame) : undefined].find(

@@ -8,7 +8,7 @@ import type { Message, ToolCall } from "../../../message.ts";
 import type { Span } from "../trace.ts";
 import { type ModelCall, neighboursMax } from "./model-calls.ts";
 import { firstOf } from "./operations.ts";
-import { contains, hasPart, hasSameWords, isRequest, keysOf, textOf, wordsOf } from "./wording.ts";
+import { contains, hasPart, hasSameWords, isRequest, keysOf, startOf, textOf, wordsOf } from "./wording.ts";
 
 /** The calls that answer one request: the first, its retries, and those after the results of tools. */
 export interface Exchange {
@@ -36,7 +36,7 @@ interface Link {
 
 /** Instructions often end with documents or the time, so only their beginning tells their purpose. */
 const instructionsLength = 48;
-const templateLength = 12;
+
 const decoder = new TextDecoder();
 
 export function instructionsOf({ instructions }: ModelCall): string {
@@ -45,7 +45,7 @@ export function instructionsOf({ instructions }: ModelCall): string {
 
 /** Is equal for the exchanges that one place in a program makes, unless it sends nothing but the user's words. */
 export function templateOf({ first }: Exchange): string {
-  return instructionsOf(first) || wordsOf(first.request).slice(0, templateLength);
+  return instructionsOf(first) || startOf(first.request);
 }
 
 /** A call that is the whole answer is usually a structured output, and runs no tool. */

@@ -5,10 +5,22 @@
  */
 
 import { type Message, noticeOf } from "../../../message.ts";
+import type { Turn } from "./chat.ts";
 import { type ModelCall, neighboursMax } from "./model-calls.ts";
-import type { Place } from "./operations.ts";
+import { type Place, placeOf } from "./operations.ts";
+import type { TurnStart } from "./timeline.ts";
 import type { Transcript } from "./transcript.ts";
-import { callKeyOf, contains, hasPart, isRequest, keysOf, quotes, wordsOf } from "./wording.ts";
+import {
+  callKeyOf,
+  contains,
+  hasPart,
+  hasSameWords,
+  isRequest,
+  keysOf,
+  quotes,
+  startOf,
+  wordsOf,
+} from "./wording.ts";
 
 /** A model's input, or a piece of it. */
 interface Input {
@@ -17,6 +29,8 @@ interface Input {
   readonly place: Place;
 }
 
+/** A shorter answer is a label or a query. */
+const summaryLengthMin = 24;
 const rewritten = noticeOf("The history has this in place of an earlier message.").parts;
 
 export class Inputs {
@@ -38,7 +52,7 @@ export class Inputs {
 
   /** Is told of each question and each answer. */
   note(message: Message, transcript: Transcript): void {
-    if (transcript.speaker.isSideCall)
+    if (transcript.speaker.isSideCall && wordsOf(message).length >= summaryLengthMin)
       this.#sideAnswers = [...this.#sideAnswers.slice(-neighboursMax), message];
     if (transcript !== this.#chat) return;
     this.#said = [...this.#said.slice(-neighboursMax), message];
@@ -48,25 +62,32 @@ export class Inputs {
 
   /**
    * Adds what was said before a turn and is in no trace. Unless the call is the first thing in the turn, its instructions and
-   * summaries wait for {@link addRest}: they may be made from what comes before it. `helpers` are the side calls until then.
+   * summaries wait for {@link addRest}: they may be made from what comes before it.
    */
-  addPast(call: ModelCall, place: Place, isImmediate: boolean, helpers: readonly ModelCall[]): void {
+  addPast({ turn, startNs, isImmediate, helpers }: TurnStart): void {
+    const call = turn.opening.first;
+    const place = { ...placeOf(call.layers), timeNs: startNs };
     const all = call.readInput();
     const history = call.request === undefined ? all : all.slice(0, all.findLastIndex(isRequest));
     const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
     const input = { history, transcript: this.#chat, place };
+    const hasTemplate = fillsTemplate(turn, history);
     let isInUntracedTurn = false;
     for (const [at, message] of this.#newMessages(input)) {
+      if (at > lastAnswer && hasSameWords(message, turn.question?.message)) continue;
+      const isPreface = turn.preface.has(wordsOf(message));
       // Between the last answer and the question, a program puts its context.
-      const isContext = !isSpoken(message) || (at > lastAnswer && call.request !== undefined);
+      const isContext = !isSpoken(message) || (at > lastAnswer && call.request !== undefined && !isPreface);
       if ((isContext && !isImmediate) || helpers.some(({ answer }) => quotes(message, answer))) continue;
       if (isContext || this.#isSummary(message, history) || this.#isExample(message))
         this.#addContext(message, input);
       else if (!isInUntracedTurn && this.#isVariant(message)) this.#chat.remember(message);
+      else if (hasTemplate) this.#addPrompt(message, input);
       else {
         const goesOn = at < lastAnswer && !this.#isKnown(history[at + 1], this.#chat);
         const isUntraced: boolean =
           isInUntracedTurn ||
+          isPreface ||
           this.#said.length === 0 ||
           hasPart(message, "call") ||
           (message.role === "user" && goesOn);
@@ -184,6 +205,16 @@ export class Inputs {
       !history.some((each) => each !== message && each.role === "user" && contains(each, this.#firstQuestion))
     );
   }
+}
+
+/** True if the earlier requests are made from the template of the turn's own, as a framework's examples are. */
+function fillsTemplate({ question, opening }: Turn, history: readonly Message[]): boolean {
+  const start = startOf(opening.first.request);
+  return (
+    question !== undefined &&
+    start !== startOf(question.message) &&
+    start === startOf(history.findLast(isRequest))
+  );
 }
 
 function isSpoken({ role }: Message): boolean {

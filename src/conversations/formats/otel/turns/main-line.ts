@@ -5,6 +5,7 @@
  */
 
 import { type Exchange, instructionsOf, isRepetition, templateOf, usesTools } from "./exchanges.ts";
+import { neighboursMax } from "./model-calls.ts";
 import type { Run } from "./runs.ts";
 import { hasPart, hasSameWords, quotes, wordsOf } from "./wording.ts";
 
@@ -61,9 +62,11 @@ export function likeliestFirst(exchanges: readonly Exchange[], question = ""): E
   const own = new Set<Exchange | undefined>(exchanges);
   const ranked = exchanges.map((exchange, at) => {
     const { first, last, previous } = exchange;
+    const earlier = exchanges.slice(Math.max(0, at - neighboursMax), at);
     const signs = [
       usesTools(exchange),
       previous !== undefined && !own.has(previous),
+      !earlier.some((other) => judges(exchange, other)),
       last.error !== undefined && at === exchanges.length - 1,
       !/^[[{]/.test(wordsOf(last.answer)),
       wordsOf(first.request) === question,
@@ -72,6 +75,13 @@ export function likeliestFirst(exchanges: readonly Exchange[], question = ""): E
     return { exchange, rank, length: wordsOf(last.answer).length };
   });
   return ranked.toSorted((a, b) => b.rank - a.rank || b.length - a.length).map(({ exchange }) => exchange);
+}
+
+/** A judge gets a request with its answer, which unlike a query or a label is a statement. */
+function judges({ first: { request } }: Exchange, { first, last }: Exchange): boolean {
+  return (
+    /[.!。]/.test(wordsOf(last.answer)) && quotes(request, last.answer) && quotes(request, first.request)
+  );
 }
 
 /** Adds the exchanges that lead to the given ones: by their history, as steps of the same agent, or by a handoff. */

@@ -8,7 +8,7 @@ import type { Message, Tokens } from "../../../message.ts";
 import type { Call } from "../calls.ts";
 import type { Span } from "../trace.ts";
 import { byStart, type Operation, type SpanTree, type Surroundings, tokensOf } from "./operations.ts";
-import { keysOf, openRequestOf } from "./wording.ts";
+import { keysOf, openRequestOf, openRequestsOf } from "./wording.ts";
 
 export interface ModelCall extends Operation, Surroundings {
   /** The histories of all calls together may be too large to keep. */
@@ -16,6 +16,8 @@ export interface ModelCall extends Operation, Surroundings {
   readonly instructions: Message | undefined;
   /** Missing if the input ends with the result of a tool, or is not recorded. */
   request: Message | undefined;
+  /** The messages in the user's role just before it. */
+  readonly otherRequests: readonly Message[];
   /** The sender has cut the input, so its last message may not be the newest. */
   readonly isCut: boolean;
   readonly lastInput: Message | undefined;
@@ -59,6 +61,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     readInput,
     instructions: input[0]?.role === "system" ? input[0] : undefined,
     request: requestOf(input),
+    otherRequests: openRequestsOf(input).slice(-neighboursMax, -1),
     isCut: source.contents.input.isCut === true,
     lastInput: input.at(-1),
     isWholeRun,

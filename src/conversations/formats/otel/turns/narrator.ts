@@ -68,10 +68,10 @@ export class Narrator {
     }
   }
 
-  #startTurn({ turn, startNs: timeNs, isImmediate, helpers }: TurnStart): void {
-    const { question, opening, exchanges, abandoned } = turn;
-    if (exchanges.length > 0)
-      this.#inputs.addPast(opening.first, { ...placeOf(opening.first.layers), timeNs }, isImmediate, helpers);
+  #startTurn(start: TurnStart): void {
+    const { turn, startNs: timeNs } = start;
+    const { question, exchanges, abandoned } = turn;
+    if (exchanges.length > 0) this.#inputs.addPast(start);
     if (question === undefined) return;
     this.#chat.add(shownRequest(question.message), {
       ...placeOf(question.layers),

@@ -133,13 +133,16 @@ function speakerOf(exchange: Exchange, below: ReadonlyMap<Span, CallsBelow>): Sp
   return usesTools(exchange) ? { agent } : { agent, isSideCall: true };
 }
 
-/** Returns the name of the agent, or else of the outermost span, that has no other calls. */
+/** Returns the name of the agent, or else of the outermost span below the root, that has no other calls. */
 function nameOf({ first, calls }: Exchange, below: ReadonlyMap<Span, CallsBelow>): string {
   const own: Span[] = [];
   let span = (first.layers.findLast(({ parent }) => parent !== undefined) ?? first.span).parent;
   for (
     ;
-    span !== undefined && (below.get(span)?.count ?? 0) <= calls.length && own.length < neighboursMax;
+    span !== undefined &&
+    (span.parent !== undefined || span.kind === "agent") &&
+    (below.get(span)?.count ?? 0) <= calls.length &&
+    own.length < neighboursMax;
     span = span.parent
   )
     own.push(span);

@@ -10,7 +10,7 @@ import type { Span } from "../trace.ts";
 import type { Exchange } from "./exchanges.ts";
 import { answerOf, type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
 import { firstOf, type SpanTree } from "./operations.ts";
-import { contains, hasSameWords, openRequestOf, textOf, wordsOf } from "./wording.ts";
+import { contains, hasSameWords, openRequestOf, startOf, textOf, wordsOf } from "./wording.ts";
 
 /** A message with the span that has it. */
 export interface Stated {
@@ -132,5 +132,14 @@ export function runsOf(exchanges: readonly Exchange[], bySpan: ReadonlyMap<Span,
     run.exchanges.push(exchange);
     runs.add(run);
   }
-  return [...runs];
+  return [...runs].flatMap((run) =>
+    isSession(run) ? run.exchanges.map((exchange) => ({ exchanges: [exchange] })) : run,
+  );
+}
+
+/** The span of an agent may also last for a whole chat. Unlike a user, a framework asks again in the same words. */
+function isSession({ question, exchanges }: Run): boolean {
+  const own = new Set<Exchange | undefined>(exchanges);
+  const followUps = exchanges.filter(({ previous, followsDirectly }) => followsDirectly && own.has(previous));
+  return question === undefined && new Set(followUps.map(({ first }) => startOf(first.request))).size > 1;
 }

@@ -7,7 +7,7 @@
 import { instructionsOf, isRepetition, templateOf, usesTools } from "./exchanges.ts";
 import { likeliestFirst, type MainLine } from "./main-line.ts";
 import { neighboursMax } from "./model-calls.ts";
-import { hasSameWords, quotes } from "./wording.ts";
+import { hasSameWords, quotes, wordsOf } from "./wording.ts";
 
 export interface SideRuns {
   readonly lines: ReadonlySet<MainLine>;
@@ -60,8 +60,7 @@ function besideHistory(lines: readonly MainLine[], continued: ReadonlySet<MainLi
 function chatOf(lines: readonly MainLine[], continued: ReadonlySet<MainLine>): Set<MainLine> {
   const calls = [...continued].flatMap(({ exchanges }) => exchanges.flatMap((exchange) => exchange.calls));
   const instructions = new Set(calls.map(instructionsOf));
-  const byTrace = Map.groupBy(continued, traceOf);
-  const hasTracePerTurn = byTrace.size === continued.size && new Set(lines.map(traceOf)).size > 1;
+  const addenda = new Set(lines.filter(isAddendum).map(({ opening }) => wordsOf(opening.first.request)));
   const chat = new Set(continued);
   for (const [at, line] of lines.entries()) {
     const { first, previous } = line.opening;
@@ -70,9 +69,15 @@ function chatOf(lines: readonly MainLine[], continued: ReadonlySet<MainLine>): S
     const isAttempt = neighboursOf(lines, at).some(
       (other) => continued.has(other) && isRepetition(line.opening, other.opening),
     );
-    if (isAttempt || (isAlike && !(hasTracePerTurn && byTrace.has(traceOf(line))))) chat.add(line);
+    if (isAttempt || (isAlike && !addenda.has(wordsOf(first.request)))) chat.add(line);
   }
   return chat;
+}
+
+/** True for a further request in the trace of a turn, such as one for suggestions, without which the next trace goes on. */
+function isAddendum({ opening: { first, previous } }: MainLine): boolean {
+  const { traceId } = first.span;
+  return previous?.last.span.traceId === traceId && previous.next.at(-1)?.first.span.traceId !== traceId;
 }
 
 /** Without any history, successive runs are one turn if they are made from different templates and one is about another. */

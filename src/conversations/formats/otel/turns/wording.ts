@@ -12,6 +12,7 @@ export const notRecorded = "(not recorded)";
 
 /** Shorter words occur in other texts by chance. */
 const quoteLengthMin = 8;
+const startLength = 12;
 const asideRoles: ReadonlySet<string> = new Set(["system", "developer", "summary", "notice"]);
 const keptWords = new WeakMap<Message, string>();
 const keptKeys = new WeakMap<Message, readonly string[]>();
@@ -28,6 +29,11 @@ export function wordsOf(message: Message | undefined): string {
   const words = textOf(message).replaceAll(/\s+/g, "");
   keptWords.set(message, words);
   return words;
+}
+
+/** Is equal for the prompts that are made from one template. */
+export function startOf(message: Message | undefined): string {
+  return wordsOf(message).slice(0, startLength);
 }
 
 export function hasSameWords(one: Message | undefined, other: Message | undefined): boolean {
@@ -56,6 +62,12 @@ export function isRequest({ role, parts }: Message): boolean {
 export function openRequestOf(history: readonly Message[]): Message | undefined {
   const last = history.findLast(({ role }) => !asideRoles.has(role));
   return last !== undefined && isRequest(last) ? last : undefined;
+}
+
+/** Returns all requests since the model's last response. */
+export function openRequestsOf(history: readonly Message[]): Message[] {
+  const responseAt = history.findLastIndex((message) => !asideRoles.has(message.role) && !isRequest(message));
+  return history.slice(responseAt + 1).filter(isRequest);
 }
 
 /** Two messages are the same if they share a key. A history may split an answer, and drop its reasoning or the ids of its calls. */

@@ -1,0 +1,292 @@
+/** The turns, side calls and failures of traces, in shapes that the recordings do not have. */
+
+import { describe, expect, test } from "bun:test";
+import type { Conversation } from "../../src/conversations/conversation.ts";
+import { isSaid } from "../../src/conversations/list-candidate.ts";
+import { stepsOf } from "../../src/conversations/steps.ts";
+import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
+
+interface Node {
+  readonly attributes?: Record<string, unknown>;
+  readonly error?: string;
+  readonly children?: readonly Node[];
+}
+
+const [bike, dog, cat] = ["Can I take my bike?", "And what about a dog?", "May my cat come too?"];
+const [forBike, forDog, forCat] = ["Bikes cost three euros.", "Dogs travel for free.", "Cats need a basket."];
+const turns = [
+  [bike, forBike],
+  [dog, forDog],
+  [cat, forCat],
+] as const;
+const rules = "You sell tickets.";
+
+const said = (role: string, content: string) => ({ role, parts: [{ type: "text", content }] });
+
+/** The texts of `history` are the user's and the model's in turn. */
+function model(instructions: string, history: readonly (string | string[])[], answer?: string): Node {
+  const input = history.flatMap((texts, at) =>
+    [texts].flat().map((text) => said(at % 2 === 0 ? "user" : "assistant", text)),
+  );
+  const attributes = {
+    "gen_ai.operation.name": "chat",
+    "gen_ai.input.messages": JSON.stringify([
+      ...(instructions ? [said("system", instructions)] : []),
+      ...input,
+    ]),
+    "gen_ai.output.messages": answer && JSON.stringify([said("assistant", answer)]),
+  };
+  return { attributes };
+}
+
+function run(input: string, output: string | undefined, ...children: Node[]): Node {
+  return {
+    attributes: { "openinference.span.kind": "CHAIN", "input.value": input, "output.value": output },
+    children,
+  };
+}
+
+const request = (...children: Node[]): Node => ({ children });
+const failed = (node: Node, error: string): Node => ({ ...node, error });
+const ofKind = (kind: string, attributes: object, ...children: Node[]): Node => ({
+  attributes: { "openinference.span.kind": kind, ...attributes },
+  children,
+});
+
+/** Each root is a trace. */
+async function read(...roots: Node[]): Promise<Conversation> {
+  const spans: WrittenSpan[] = [];
+  let clock = 0;
+  const add = ({ children = [], attributes, ...rest }: Node, trace: number, parent?: number): void => {
+    const id = (clock += 1);
+    for (const child of children) add(child, trace, id);
+    spans.push({
+      ...rest,
+      trace,
+      id,
+      ...(parent && { parent }),
+      end: (clock += 1),
+      attributes: { "session.id": "chat", ...attributes },
+    });
+  };
+  for (const [at, root] of roots.entries()) add(root, at + 1);
+  return await conversationIn(await storedSpans(spans), "otel/shop/chat");
+}
+
+/** Returns the texts of the user and of the answers. Those on abandoned branches are in brackets. */
+function chatOf({ messages }: Conversation): string[] {
+  return messages
+    .filter(({ role, agent }) => agent === undefined && (role === "user" || role === "assistant"))
+    .flatMap(({ parts, dropped }) =>
+      parts.flatMap((part) => (part.kind !== "text" ? [] : dropped ? `(${part.text})` : part.text)),
+    );
+}
+
+const rolesOf = ({ messages }: Conversation): string => messages.map(({ role }) => role).join(" ");
+const modelCallsOf = (conversation: Conversation): number =>
+  stepsOf(conversation).filter(({ kind }) => kind === "model").length;
+
+describe("side calls", () => {
+  type Program = (past: string[], question: string, answer: string) => Node[];
+  const programs: Record<string, Program> = {
+    "a guardrail": (past, question, answer) => [
+      model("Is it safe?", [question], "safe"),
+      model(rules, [...past, question], answer),
+    ],
+    "a rewriter with the history": (past, question, answer) => [
+      model("Make search words.", [...past, question], `tariff ${past.length}`),
+      model(rules, [...past, question], answer),
+    ],
+    "a wordy judge": (past, question, answer) => [
+      model(rules, [...past, question], answer),
+      model("Grade it.", [`${question} ${answer}`], "The answer is polite, short and backed by the tariff."),
+    ],
+    "a title from the history": (past, question, answer) => [
+      model(rules, [...past, question], answer),
+      model("Name chats.", [...past, question, answer, "Give a title."], "Ferry"),
+    ],
+    "templates without instructions": (past, question, answer) => [
+      model("", [`Make search words: ${question}`], `tariff ${past.length}`),
+      model("", [...past, `Documents: page ${past.length}\n\nQuestion: ${question}`], answer),
+      model("", [`Is this backed? ${answer}`], "yes"),
+    ],
+  };
+  const roots: Record<string, (calls: Node[], question: string, answer: string) => Node[]> = {
+    "a root with both messages": (calls, question, answer) => [run(question, answer, ...calls)],
+    "a root with the question": (calls, question) => [run(question, undefined, ...calls)],
+    "a web request": (calls) => [request(...calls)],
+    "an agent for each call": (calls) => [request(...calls.map((call) => ofKind("AGENT", {}, call)))],
+    "no root": (calls) => calls,
+  };
+
+  for (const [name, program] of Object.entries(programs))
+    test.each(Object.entries(roots))(`${name}, under %s`, async (root, rootsOf) => {
+      // Only a later history shows which part of a template the user wrote, or that a request was not the user's next.
+      const needsHistory = name.startsWith("templates") || (name.startsWith("a title") && root === "no root");
+      for (const length of needsHistory ? [2] : [1, 3]) {
+        const own = turns.slice(0, length);
+        const conversation = await read(
+          ...own.flatMap(([question, answer], at) =>
+            rootsOf(program(own.slice(0, at).flat(), question, answer), question, answer),
+          ),
+        );
+        expect(chatOf(conversation)).toEqual(own.flat());
+        expect(modelCallsOf(conversation)).toBe(length * program([], "", "").length);
+        expect(conversation.caveats).toEqual([]);
+        expect(conversation.messages.find(({ role }) => role !== "system")?.role).toBe("user");
+      }
+    });
+
+  test("that nothing tells from the chat come with a caveat", async () => {
+    const calls = programs["templates without instructions"]?.([], bike, forBike) ?? [];
+    const conversation = await read(request(...calls));
+    expect([chatOf(conversation).at(-1), conversation.caveats.length]).toEqual([forBike, 1]);
+  });
+
+  test("may write the summary of a later history", async () => {
+    const summary = "They asked about bikes and dogs.";
+    const conversation = await read(
+      model(rules, [bike], forBike),
+      model(rules, [bike, forBike, dog], forDog),
+      request(
+        model("Sum it up.", [`${bike} ${forBike}`], summary),
+        model(rules, [`So far: ${summary}`, forDog, cat], forCat),
+      ),
+    );
+    expect(chatOf(conversation)).toEqual(turns.flat());
+    expect(rolesOf(conversation)).toEndWith("user system prompt assistant summary assistant");
+  });
+});
+
+describe("turns", () => {
+  const plain = turns.map(([question, answer], at) =>
+    model(rules, [...turns.slice(0, at).flat(), question], answer),
+  );
+  const alone = turns.map(([question, answer]) => model("", [question], answer));
+  const [first = {}, second = {}, third = {}] = plain;
+
+  test.each<[string, Node[]]>([
+    ["in one trace", [request(...plain)]],
+    ["within the span of an agent", [ofKind("AGENT", {}, ...plain)]],
+    ["in two traces", [request(first), request(second, third)]],
+    ["in one trace, without a history", [request(...alone)]],
+    ["below a function that takes an id", [run("chat-7", "done", ...plain)]],
+    ["of which one has no trace", [first, third]],
+    [
+      "of which the last goes to another agent",
+      [first, second, model("You know pets.", [bike, forBike, dog, forDog, cat], forCat)],
+    ],
+    [
+      "with instructions that change",
+      turns.map(([question, answer], at) =>
+        model(`It is ${at}:00.`, [...turns.slice(0, at).flat(), question], answer),
+      ),
+    ],
+    ["without a traced model", turns.map(([question, answer]) => run(question, answer))],
+    [
+      "of which one is answered from a cache",
+      [run(bike, forBike, first), run(dog, forDog), run(cat, forCat, third)],
+    ],
+    [
+      "whose answers only later histories have",
+      [model(rules, [bike]), model(rules, [bike, forBike, dog]), third],
+    ],
+    [
+      "with documents in a message of their own",
+      turns.map(([question, answer], at) =>
+        model(rules, [...turns.slice(0, at).flat(), [`Page ${at}`, question]], answer),
+      ),
+    ],
+    [
+      "in a template with changing examples",
+      turns.map(([question, answer], at) =>
+        run(
+          question,
+          answer,
+          model(rules, [`The question is: ${at}?`, `${at}.`, `The question is: ${question}`], answer),
+        ),
+      ),
+    ],
+    [
+      "after examples",
+      turns.map(([question, answer]) => model(rules, ["A horse?", "No.", question], answer)),
+    ],
+  ])("%s", async (_, roots) => {
+    const conversation = await read(...roots);
+    expect([chatOf(conversation), conversation.caveats]).toEqual([turns.flat(), []]);
+  });
+
+  test("end with the answer that the user got, which is no further call", async () => {
+    const conversation = await read(run(bike, "Please ask at the desk.", first));
+    expect([chatOf(conversation).at(-1), modelCallsOf(conversation)]).toEqual(["Please ask at the desk.", 1]);
+  });
+
+  test("that are edited or regenerated stay, marked", async () => {
+    const edited = await read(first, second, model(rules, [bike, forBike, cat], forCat));
+    expect(chatOf(edited).slice(2)).toEqual([`(${dog})`, `(${forDog})`, cat, forCat]);
+    const again = await read(first, model(rules, [bike, forBike, dog], "No."), second, third);
+    expect(chatOf(again).slice(2)).toEqual([dog, "(No.)", forDog, cat, forCat]);
+  });
+
+  test("may have two messages of the user", async () => {
+    const conversation = await read(first, model(rules, [bike, forBike, ["Thanks.", dog]], forDog));
+    expect(chatOf(conversation).slice(2)).toEqual(["Thanks.", dog, forDog]);
+  });
+
+  test("keep an answer that the history has rewritten", async () => {
+    const conversation = await read(first, model(rules, [bike, "[removed]", dog], forDog));
+    expect(rolesOf(conversation)).toBe("system user assistant prompt user assistant");
+  });
+
+  test("have their retrievals between the question and the prompt", async () => {
+    const search = { "input.value": bike, "retrieval.documents.0.document.content": "Bikes: 3" };
+    const retriever = ofKind("RETRIEVER", search, ofKind("RETRIEVER", search));
+    const conversation = await read(request(retriever, model("", [`Bikes: 3\nQuestion: ${bike}`], forBike)));
+    expect([rolesOf(conversation), ...chatOf(conversation)]).toEqual([
+      "user retrieval prompt assistant",
+      bike,
+      forBike,
+    ]);
+  });
+
+  test("are not made of indexing", async () => {
+    const { messages } = await read(run("A long document.", undefined, ofKind("EMBEDDING", {})));
+    expect(messages.map(isSaid)).toEqual([false]);
+  });
+});
+
+describe("failures", () => {
+  const call = model(rules, [bike], forBike);
+  const tool = failed(ofKind("TOOL", {}), "busy");
+  test.each<[string, Node, string[]]>([
+    [
+      "a crash after the answer",
+      failed(request(failed(run(bike, undefined, call), "no JSON")), "500"),
+      ["run"],
+    ],
+    ["a crash before any call", failed(request(), "500"), ["run"]],
+    [
+      "a failed call that ends the turn",
+      failed(request(failed(model(rules, [bike]), "overloaded")), "500"),
+      ["model"],
+    ],
+    ["a crash after a tool's failure that was handled", failed(request(tool, call), "500"), ["tool", "run"]],
+    ["a failed request within a healthy turn", request(failed({}, "404"), call), []],
+    ["a failed retrieval", request(failed(ofKind("RETRIEVER", {}), "down"), call), ["retrieval"]],
+  ])("%s", async (_, root, expected) => {
+    const steps = stepsOf(await read(root)).filter(({ status }) => status === "error");
+    expect<string[]>(steps.map(({ kind }) => kind)).toEqual(expected);
+  });
+});
+
+describe("usage", () => {
+  const used = (prompt: number) => ({ "llm.token_count.prompt": prompt, "llm.token_count.completion": 1 });
+  test.each<[string, Node]>([
+    ["only an agent has", ofKind("AGENT", used(9), model(rules, [bike], forBike))],
+    ["two agents have without a traced model", ofKind("AGENT", used(9), ofKind("AGENT", used(9)))],
+    ["an agent repeats", ofKind("AGENT", used(9), ofKind("LLM", used(9)))],
+    ["only a subagent has", request(ofKind("LLM", used(4)), ofKind("TOOL", {}, ofKind("AGENT", used(5))))],
+  ])("that %s counts once", async (_, root) => {
+    expect(stepsOf(await read(root)).reduce((sum, { tokens }) => sum + (tokens?.input ?? 0), 0)).toBe(9);
+  });
+});
