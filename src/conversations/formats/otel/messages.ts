@@ -9,6 +9,7 @@ import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Conversation } from "../../conversation.ts";
 import { conversationSegmentOf } from "./pointers.ts";
 import { caveatsOfProjects } from "./projects.ts";
+import type { Side, SpanContents } from "./span-contents.ts";
 import type { Span, Trace } from "./trace.ts";
 import { Narrator } from "./turns/narrator.ts";
 import { type Outline, outlineOf } from "./turns/outline.ts";
@@ -54,8 +55,16 @@ function caveatsOfSpans({ tree, turns, purposes }: Outline): Caveat[] {
     ...purposes.flatMap(({ call }) => (call.isWholeRun ? [call.layers] : [])),
     ...turns.flatMap(({ question }) => (question === undefined ? [] : [question.layers])),
   ];
-  const ofSpans = sources
-    .filter((layers) => layers.every(({ contents }) => contents.caveats.length > 0))
-    .flatMap(([{ contents }]) => contents.caveats);
-  return distinctCaveats(ofSpans);
+  return distinctCaveats(
+    sources.flatMap((layers) => {
+      const all = layers.map(({ contents }) => contents);
+      return all.some(isWhole) ? [] : all.flatMap(({ caveats }) => caveats);
+    }),
+  );
+}
+
+function isWhole({ input, output, caveats }: SpanContents): boolean {
+  const isRecorded = ({ messages, value }: Side): boolean =>
+    value !== undefined || messages.some(({ parts }) => parts.length > 0);
+  return caveats.length === 0 && isRecorded(input) && isRecorded(output);
 }

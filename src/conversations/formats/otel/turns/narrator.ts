@@ -30,12 +30,14 @@ export class Narrator {
   readonly #others = new Map<string, Transcript>();
   readonly #inputs: Inputs;
   readonly #hasTracedModel: boolean;
+  readonly #toolsWithModel: ReadonlySet<Operation | undefined>;
   /** By the tool within which they ran, the transcripts whose models have asked for tools, the latest first. */
   readonly #callers = new Map<Operation | undefined, Transcript[]>();
   readonly #running = new Map<Operation, RunningTool>();
 
   constructor({ turns, purposes }: Outline) {
     this.#inputs = new Inputs(this.#chat, examplesOf(turns.map(({ opening }) => opening.first)));
+    this.#toolsWithModel = new Set(purposes.map(({ call }) => call.tool));
     this.#hasTracedModel = purposes.some(({ call }) => !call.isWholeRun);
   }
 
@@ -57,9 +59,12 @@ export class Narrator {
       case "tool end":
         return this.#endTool(event.operation);
       case "embedding":
-        return this.#within(event.tool).add(embeddingOf(event.operation), modelFactsOf(event.operation));
+        return this.#searcherIn(event.tool).add(embeddingOf(event.operation), modelFactsOf(event.operation));
       case "retrieval":
-        return this.#within(event.tool).add(retrievalOf(event.operation), outcomePlaceOf(event.operation));
+        return this.#searcherIn(event.tool).add(
+          retrievalOf(event.operation),
+          outcomePlaceOf(event.operation),
+        );
       case "crash":
         return this.#chat.add(noticeOf(errorOf([event.span]), true), {
           ...placeOf([event.span]),
@@ -165,6 +170,13 @@ export class Narrator {
     this.#running.delete(operation);
     if (result === undefined) transcript.reopen(request);
     else transcript.addResultOfSpan(request, result, outcomePlaceOf(operation));
+  }
+
+  /** A tool without a subagent searches for its caller. */
+  #searcherIn(tool: Operation | undefined): Transcript {
+    const running =
+      tool === undefined || this.#toolsWithModel.has(tool) ? undefined : this.#running.get(tool);
+    return running?.transcript ?? this.#within(tool);
   }
 
   #within(tool: Operation | undefined): Transcript {
