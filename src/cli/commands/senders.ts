@@ -31,6 +31,9 @@ const nothingText = `nothing has arrived that you may read
   Coding agents: by default the hook writes to the local memory; see "converge-ledger memory senders".
   docs/senders.md has more.`;
 
+const emptyMemoryText =
+  "nothing has arrived in the local memory; docs/coding-agents.md shows how to set up a coding agent's hook";
+
 const headings: Readonly<Record<string, string>> = {
   text: "no text",
   user: "no user",
@@ -57,10 +60,11 @@ export const sendersCommand = serverCommand(grammar, async (session, given, { si
   }
   if (senders.length > 0 || sampled || gaps.length > 0) return;
   const isFiltered = prefix !== "" || since !== undefined;
+  const nothing = io.memory === undefined ? nothingText : emptyMemoryText;
   await notify(
     session,
     "empty",
-    isFiltered ? 'no sender matches; "converge-ledger senders" lists all' : nothingText,
+    isFiltered ? 'no sender matches; "converge-ledger senders" lists all' : nothing,
   );
 });
 
