@@ -62,8 +62,10 @@ export function unsigned(value: number | bigint = 0): bigint {
 }
 
 function firstTextOf(steps: readonly Step[]): string {
-  for (const { message } of steps)
-    for (const part of message.parts) if (part.kind === "text") return part.text;
+  for (const { message } of steps) {
+    const texts = message.parts.flatMap((part) => (part.kind === "text" ? part.text : []));
+    if (texts.length > 0) return texts.join(" ");
+  }
   return "";
 }
 
