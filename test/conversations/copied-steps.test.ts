@@ -12,7 +12,7 @@ import { append, ledgerWorld } from "../support/ledger-world.ts";
 
 const world = ledgerWorld();
 for (const id of ["first", "second", "third"])
-  for (const { key, payload, metadata } of readRecording("claude").entries)
+  for (const { key, payload, metadata } of readRecording("langgraph").entries)
     await append(world.ledger, id, { key, payload, metadata: Object.entries(metadata) });
 const request = {
   selection: selection(),
