@@ -71,7 +71,7 @@ function blocksFor(latest: string): Block[] {
   return [{ type: "text", text: `Answer ${responses}` }];
 }
 
-function eventsOf(block: Block, index: number): Block[] {
+export function eventsOf(block: Block, index: number): Block[] {
   const { type, text, thinking, input } = block;
   const [empty, ...deltas] =
     type === "text"

@@ -1,13 +1,15 @@
 /**
- * Runs the real Codex and Gemini CLI in a home of their own, through one conversation with a stand-in model.
+ * Runs the real coding agents in a home of their own, with a stand-in model.
  *
  * @module
  */
 
+import { claudeCode, environmentOf } from "../adapters/claude-agent/claude-code.ts";
 import { type Answer, type Call, type Script, type StandInModel, startModel } from "./stand-in-model.ts";
 
 export const agentNames = ["codex", "gemini"] as const;
 export type AgentName = (typeof agentNames)[number];
+export type ProgramName = AgentName | "claude";
 
 export interface Place {
   readonly home: string;
@@ -17,14 +19,34 @@ export interface Place {
 
 export const prompts = ["When does the harbour open?", "How many boats are there?", "Thank you."];
 
-const scripts: Record<AgentName, () => Script> = {
-  codex() {
-    const namespace = "multi_agent_v1";
-    const steps = mainSteps((file) => ({ name: "exec_command", args: { cmd: `cat ${file}` } }), {
-      name: "spawn_agent",
-      namespace,
-      args: { fork_context: true, message: "Count the boats" },
-    });
+const namespace = "multi_agent_v1";
+const task = "Count the boats";
+
+export const tools: Record<ProgramName, { read: (file: string) => Call; delegation: Call }> = {
+  claude: {
+    read: (file_path) => ({ name: "Read", args: { file_path } }),
+    delegation: { name: "Agent", args: { description: "Count", prompt: task, run_in_background: false } },
+  },
+  codex: {
+    read: (file) => ({ name: "exec_command", args: { cmd: `cat ${file}` } }),
+    delegation: { name: "spawn_agent", namespace, args: { fork_context: true, message: task } },
+  },
+  gemini: {
+    read: (file_path) => ({ name: "read_file", args: { file_path } }),
+    delegation: { name: "invoke_agent", args: { agent_name: "generalist", prompt: task } },
+  },
+};
+
+/** Each takes the main agent's answers from `steps`, and plays the subagent. */
+export const scripts: Record<ProgramName, (steps: Answer[]) => Script> = {
+  claude(steps) {
+    return (request) => {
+      const { messages } = JSON.parse(request) as { messages: unknown[] };
+      if (JSON.stringify(messages[0]).includes(task)) return { text: "Seven boats." };
+      return steps.shift() ?? { text: "Goodbye." };
+    };
+  },
+  codex(steps) {
     let isWaiting = false;
     return (request) => {
       const { client_metadata } = JSON.parse(request) as { client_metadata: unknown };
@@ -32,63 +54,63 @@ const scripts: Record<AgentName, () => Script> = {
       const subagent = /agent_id\\":\\"([\w-]+)/.exec(request)?.[1];
       if (subagent === undefined || isWaiting) return steps.shift() ?? { text: "Goodbye." };
       isWaiting = true;
-      return { call: { name: "wait_agent", namespace, args: { targets: [subagent] } } };
+      return { calls: [{ name: "wait_agent", namespace, args: { targets: [subagent] } }] };
     };
   },
-  gemini() {
-    const steps = mainSteps((file_path) => ({ name: "read_file", args: { file_path } }), {
-      name: "invoke_agent",
-      args: { agent_name: "generalist", prompt: "Count the boats" },
-    });
+  gemini(steps) {
     return (request) =>
       request.includes('"name":"complete_task"')
-        ? { call: { name: "complete_task", args: { result: { response: "Seven boats." } } } }
+        ? { calls: [{ name: "complete_task", args: { result: { response: "Seven boats." } } }] }
         : (steps.shift() ?? { text: "Goodbye." });
   },
 };
 
-function mainSteps(read: (file: string) => Call, delegation: Call): Answer[] {
+function mainSteps(name: AgentName): Answer[] {
+  const { read, delegation } = tools[name];
   return [
-    { thought: "**Plan** The note has it.", text: "I will look.", call: read("note.txt") },
-    { call: read("missing.txt") },
+    { thought: "**Plan** The note has it.", text: "I will look.", calls: [read("note.txt")] },
+    { calls: [read("missing.txt")] },
     { text: "The harbour opens at nine." },
-    { call: delegation },
+    { calls: [delegation] },
     { text: "There are seven." },
   ];
 }
 
 /** A run with two tool calls, a resumed one with a subagent, and one that compacts the history. Returns the model's requests. */
 export async function converse(name: AgentName, place: Place): Promise<string[]> {
-  using model = startModel(scripts[name]());
+  using model = startModel(scripts[name](mainSteps(name)));
   await Bun.write(`${place.home}/shop/note.txt`, "The gates are unlocked at nine.\n");
   for (const [turn, prompt] of prompts.entries())
     await ask(name, place, model, prompt, { resumes: turn > 0, compacts: turn === 2 });
   return model.requests;
 }
 
+export interface RunOptions {
+  readonly resumes?: boolean;
+  readonly compacts?: boolean;
+  /** The program is expected to end with an error. */
+  readonly fails?: boolean;
+  readonly flags?: readonly string[];
+}
+
 export async function ask(
-  name: AgentName,
+  name: ProgramName,
   { home, hooks }: Place,
   model: StandInModel,
   prompt: string,
-  { resumes = false, compacts = false } = {},
+  options: RunOptions = {},
 ): Promise<void> {
-  const files =
-    name === "codex" ? codexFiles(hooks, model.url, compacts) : geminiFiles(hooks, home, compacts);
+  const { compacts = false, fails = false } = options;
+  const files = {
+    claude: { "settings.json": JSON.stringify({ hooks }) },
+    codex: codexFiles(hooks, model.url, compacts),
+    gemini: geminiFiles(hooks, home, compacts),
+  }[name];
   for (const [file, text] of Object.entries(files)) await Bun.write(`${home}/.${name}/${file}`, text);
-  // A person trusts a hook of Codex once, with /hooks.
-  const args =
-    name === "codex"
-      ? [
-          "exec",
-          "--skip-git-repo-check",
-          "--dangerously-bypass-hook-trust",
-          ...(resumes ? ["resume", "--last"] : []),
-        ]
-      : ["--model", "gemini-2.5-flash", ...(resumes ? ["--resume", "latest"] : []), "--prompt"];
-  const child = Bun.spawn([`${import.meta.dir}/node_modules/.bin/${name}`, ...args, prompt], {
+  const child = Bun.spawn([...commandOf(name, options), prompt], {
     cwd: `${home}/shop`,
     env: {
+      ...(name === "claude" && environmentOf(home, new URL(model.url))),
       HOME: home,
       PATH: process.env["PATH"],
       STAND_IN_KEY: "made-up",
@@ -99,8 +121,18 @@ export async function ask(
     timeout: 100_000,
   });
   const report = await child.stderr.text();
-  if ((await child.exited) !== 0 || /hook.*failed/i.test(report))
+  if (((await child.exited) !== 0 && !fails) || /hook.*failed/i.test(report))
     throw new Error(`${name} failed: ${report}`);
+}
+
+function commandOf(name: ProgramName, { resumes = false, flags = [] }: RunOptions): string[] {
+  if (name === "claude") return [claudeCode, "--permission-mode", "default", ...(resumes ? ["--continue"] : []), ...flags, "--print"];
+  const program = `${import.meta.dir}/node_modules/.bin/${name}`;
+  if (name === "gemini")
+    return [program, "--model", "gemini-2.5-flash", ...(resumes ? ["--resume", "latest"] : []), ...flags, "--prompt"];
+  // A person trusts a hook of Codex once, with /hooks.
+  const trust = ["--skip-git-repo-check", "--dangerously-bypass-hook-trust"];
+  return [program, "exec", ...trust, ...(resumes ? ["resume", "--last"] : []), ...flags];
 }
 
 function codexFiles(hooks: object, url: string, compacts: boolean): Record<string, string> {

@@ -2,6 +2,7 @@ import { expect } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { agentShape } from "../../src/cli/import/shapes/coding-agents.ts";
 import type { Conversation } from "../../src/conversations/conversation.ts";
+import { claudeShape, isTranscriptPath } from "../../src/conversations/formats/claude/import.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { summaryOf } from "../../src/conversations/summary.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -24,12 +25,18 @@ export async function recordedContexts(
   name: AgentName,
   { files } = readRecording(name),
 ): Promise<Map<string, Entry[]>> {
+  const contexts = await importedContexts(files);
+  return new Map(Array.from(contexts, ([id, entries]) => [id.replace(/^[^/]+/, "chat"), entries]));
+}
+
+/** The ids lack the program and the project. */
+export async function importedContexts(files: Recording["files"]): Promise<Map<string, Entry[]>> {
   const contexts = new Map<string, Entry[]>();
   for (const [path, text] of Object.entries(files)) {
     const lines = text.trimEnd().split("\n");
-    const shape = await agentShape(`/${path}`, lines[0] ?? "");
+    const shape = isTranscriptPath(path) ? claudeShape(path, undefined) : await agentShape(`/${path}`, lines[0] ?? "");
     for (const { context = "", key, payload } of lines.flatMap((line) => [...(shape?.(line) ?? [])])) {
-      const entries = contexts.getOrInsert(context.replace(/^[^/]+\/[^/]+/, "chat"), []);
+      const entries = contexts.getOrInsert(context.replace(/^[^/]+\//, ""), []);
       entries.push(create(EntrySchema, { key, payload, sequence: BigInt(entries.length + 1) }));
     }
   }
@@ -72,11 +79,10 @@ export function expectConversation(
     "assistant text: I will look.",
     "assistant text: The harbour opens at nine.",
     `user text: ${prompts[1]}`,
-    "subagent user text: Count the boats",
-    ...(name === "codex" ? ["subagent assistant text: Seven boats."] : []),
+    "subagent task text: Count the boats",
+    ...(name === "codex" ? ["subagent assistant text: Seven boats.", expect.stringMatching(/^notice text: .*Seven boats/)] : []),
     "assistant text: There are seven.",
-    // Codex logs the answer that summarises the history.
-    ...(name === "codex" ? ["assistant text: Goodbye."] : []),
+    `summary text: ${name === "codex" ? "Goodbye." : "<state_snapshot>The story so far.</state_snapshot>"}`,
     "system notice: The history was compacted.",
     `user text: ${prompts[2]}`,
     "assistant text: Goodbye.",

@@ -73,7 +73,8 @@ function searchedValueOf(part: Part): unknown {
 }
 
 function valueOf(json: Json): unknown {
-  return parseExactJson(decoder.decode(json));
+  const text = decoder.decode(json);
+  return text.startsWith('"') ? JSON.parse(text) : parseExactJson(text);
 }
 
 /** Tells if a member has the arguments or the result of a tool. Its own members are the user's, whatever their names. */

@@ -9,6 +9,8 @@ import { encodeName } from "../../../adapters/names.ts";
 import { jsonContents, type Shape } from "../../../conversations/formats/import-shape.ts";
 import { Fields } from "../../../conversations/formats/record-fields.ts";
 
+/** The members that name the thread which has started a subagent or a review, the outermost first. */
+const codexOwners = ["session_id", "parent_thread_id", "source.subagent.thread_spawn.parent_thread_id"];
 const geminiPath = /^(.+)[/\\]chats[/\\](?:([\w-]+)[/\\])?[^/\\]+$/;
 
 /** Returns undefined unless `firstLine` begins such a transcript. */
@@ -16,8 +18,7 @@ export async function agentShape(path: string, firstLine: string): Promise<Shape
   const first = new Fields(firstLine);
   const thread = first.text("type") === "session_meta" ? first.text("payload.id") : undefined;
   if (thread !== undefined) {
-    const root =
-      first.text("payload.session_id") ?? first.text("payload.source.subagent.thread_spawn.parent_thread_id");
+    const root = codexOwners.map((name) => first.text(`payload.${name}`)).find((id) => id !== undefined && id !== thread);
     return linesShape("codex", first.text("payload.cwd") ?? "-", root ?? thread, thread);
   }
   const [session, projectHash] = [first.text("sessionId"), first.text("projectHash")];

@@ -6,79 +6,69 @@
 
 import { encodeName } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import { type Message, type Source, type StoredMessage } from "../../message.ts";
+import { caveatsOf, globalId } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { marked } from "../history-order.ts";
-import { costOf, messageOf } from "../message-of.ts";
+import { costOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
+import { Calls, type LineMessages } from "./calls.ts";
+import { messagesOf } from "./messages.ts";
+import { PromptQueue } from "./prompt-queue.ts";
 import { claudeEntry, summaryKey } from "./words.ts";
 import { codingAgentGuide } from "../sender-guide.ts";
 
-interface Line {
+interface Line extends LineMessages {
   readonly parent: Line | undefined;
   /** The nearest prompt among its ancestors. Parallel tool calls fork the chain too, so only prompts tell branches apart. */
   readonly turn: Line | undefined;
   readonly isPrompt: boolean;
-  message: StoredMessage | undefined;
+}
+
+interface Subagent {
+  /** Its type, or its id until a line tells the type. Often only answers do. */
+  name: string;
+  /** Its lines so far, while they have the id as the name. */
+  unnamed: Line[] | undefined;
 }
 
 /** Stands between the context of a session and the rest of a subagent's name. */
 const subagents = `/${encodeName("subagents/")}`;
+/** Large lines that have no message, and are no other line's parent. */
+const skippedKey = /^line:(?:file-history-|api-request-)/;
+/** What is kept of a line without a message. */
+const linkBytes = 100;
 
 class ClaudeReader implements FormatReader {
+  keptBytes = 0;
   /** By uuid. */
-  readonly #lines = new Map<string, Line>();
-  /** The line that has the tokens of a response. Each block of a response is a line, and each repeats the usage. */
-  readonly #counted = new Map<string, Line>();
+  readonly #lines = new Map<unknown, Line>();
+  readonly #subagents = new Map<unknown, Subagent>();
+  readonly #calls = new Calls();
+  readonly #queue = new PromptQueue();
+  /** By the type of the line. */
+  readonly #titles = new Map<unknown, string>();
+  /** The titles of older versions, by the uuid of a line. That line may be another conversation's. */
+  readonly #leafTitles = new Map<unknown, unknown>();
   #lastPrompt: Line | undefined;
   /** From the first line of a subagent's transcript. */
   #agentType: string | undefined;
-  #lastAnswer: Line | undefined;
-  /** The latest total that a line has reported. */
-  #cost = 0;
 
   add(value: StoredValue): Outcome {
-    if (summaryKey.test(value.key)) return "read";
+    if (summaryKey.test(value.key) || skippedKey.test(value.key)) return "read";
     if (!value.key.startsWith("line:")) return "foreign";
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
-    if (json["type"] === "agent_metadata") this.#agentType = firstText(json["agentType"]);
-    if (json["type"] === "cost-state") this.#addCost(costOf({ cost: json["totalCostUSD"] }));
-    const uuid = firstText(json["uuid"]) ?? String(value.sequence);
+    const uuid = firstText(json["uuid"]) ?? value.sequence;
     if (this.#lines.has(uuid)) return "read";
-    const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]) ?? "");
-    const message = lineMessage(json);
-    const agent =
-      json["isSidechain"] === true
-        ? firstText(this.#agentType, json["attributionAgent"], json["agentId"], "subagent")
-        : undefined;
-    const line: Line = {
-      parent,
-      turn: parent?.isPrompt ? parent : parent?.turn,
-      isPrompt: json["type"] === "user" && message?.role === "user" && agent === undefined,
-      message:
-        message &&
-        storedMessage({ ...message, agent, cost: costOf(json), timeNs: timeNsOf(json["timestamp"]) }, value),
-    };
+    const hasName = this.#noteNames(json);
+    const isOfQueue = json["type"] === "queue-operation";
+    const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
     if (line.isPrompt) this.#lastPrompt = line;
-    const responseId = message?.responseId;
-    if (responseId === undefined || message?.tokens === undefined) return "read";
-    const earlier = this.#counted.get(responseId);
-    if (earlier?.message !== undefined)
-      earlier.message = { ...earlier.message, tokens: undefined, cost: undefined };
-    this.#counted.set(responseId, line);
-    this.#lastAnswer = line;
+    this.keptBytes += hasName || isOfQueue || line.messages.length > 0 ? value.payload.length : linkBytes;
     return "read";
-  }
-
-  /** Claude reports the cost of the session so far, with its subagents. The latest answer gets the increase. */
-  #addCost(total = 0): void {
-    const answer = this.#lastAnswer;
-    if (total <= this.#cost || answer?.message === undefined) return;
-    answer.message = { ...answer.message, cost: (answer.message.cost ?? 0) + total - this.#cost };
-    this.#cost = total;
   }
 
   history(): History {
@@ -88,14 +78,71 @@ class ClaudeReader implements FormatReader {
     const forked = new Set<Line>();
     const messages: StoredMessage[] = [];
     for (const line of this.#lines.values()) {
-      const { parent, turn, isPrompt, message } = line;
+      const { parent, turn, isPrompt } = line;
       const isFork =
         isPrompt && parent !== undefined && (chain.has(parent) || (turn !== undefined && chain.has(turn)));
       if (!chain.has(line) && (isFork || (parent !== undefined && forked.has(parent)))) forked.add(line);
-      if (message !== undefined && (message.parts.length > 0 || message.tokens !== undefined))
-        messages.push(marked(message, forked.has(line) ? "branch" : undefined));
+      for (const message of line.messages)
+        if ((message.parts.length > 0 || message.tokens !== undefined) && !this.#queue.repeated.has(message))
+          messages.push(marked(message, forked.has(line) ? "branch" : undefined));
     }
-    return { messages };
+    return { messages, title: this.#title(), caveats: [...caveatsOf(messages), ...this.#calls.caveats] };
+  }
+
+  #line(json: JsonObject, { sequence, alsoIn, timeNs: storedAtNs }: Source): Line {
+    const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]));
+    const subagent = json["isSidechain"] === true ? this.#subagentOf(json) : undefined;
+    const agent = subagent?.name;
+    const said = messagesOf(json);
+    const timeNs = said.length > 0 ? timeNsOf(json["timestamp"]) : undefined;
+    const messages = said.map((message) => ({
+      ...message,
+      agent,
+      cost: message.role === "assistant" ? costOf(json) : undefined,
+      durationMs: this.#calls.durationOf(message, json, timeNs),
+      originId: originOf(message, json),
+      sequence,
+      alsoIn,
+      timeNs: timeNs ?? storedAtNs,
+    }));
+    const isInput = json["type"] === "user" && agent === undefined && said[0]?.role !== "tool";
+    const isPrompt = isInput && said.some(({ role }) => role === "user" || role === "prompt");
+    const line = { parent, turn: parent?.isPrompt ? parent : parent?.turn, isPrompt, messages };
+    subagent?.unnamed?.push(line);
+    this.#calls.add(json, line, timeNs);
+    for (const message of said) this.#queue.see(message);
+    return line;
+  }
+
+  #subagentOf({ agentId, attributionAgent }: JsonObject): Subagent {
+    const subagent = this.#subagents.get(agentId) ?? { name: firstText(agentId) ?? "subagent", unnamed: [] };
+    this.#subagents.set(agentId, subagent);
+    const agent = firstText(this.#agentType, attributionAgent);
+    if (agent === undefined || subagent.unnamed === undefined) return subagent;
+    for (const line of subagent.unnamed) line.messages = line.messages.map((message) => ({ ...message, agent }));
+    subagent.name = agent;
+    subagent.unnamed = undefined;
+    return subagent;
+  }
+
+  #queueLine(json: JsonObject, source: Source): Line {
+    const turn = this.#lastPrompt;
+    return { parent: turn, turn, isPrompt: false, messages: this.#queue.add(json, source) };
+  }
+
+  /** Tells if the line names the conversation. */
+  #noteNames({ type, agentType, customTitle, aiTitle, planContent, summary, leafUuid }: JsonObject): boolean {
+    if (type === "agent_metadata") this.#agentType = firstText(agentType);
+    if (type === "summary") this.#leafTitles.set(leafUuid, summary);
+    const title = firstText(customTitle, aiTitle, firstText(planContent)?.match(/[^#\s].*/)?.[0]);
+    if (title !== undefined) this.#titles.set(type, title);
+    return type === "summary" || title !== undefined;
+  }
+
+  /** The person's title is preferred to the model's, and that to the heading of the plan that the conversation carries out. */
+  #title(): string | undefined {
+    const [, ofLeaf] = [...this.#leafTitles].findLast(([uuid]) => this.#lines.has(uuid)) ?? [];
+    return firstText(this.#titles.get("custom-title"), this.#titles.get("ai-title"), ofLeaf, this.#titles.get("user"));
   }
 }
 
@@ -122,17 +169,8 @@ export const claude: FrameworkFormat = {
   },
 };
 
-function lineMessage(line: JsonObject): Message | undefined {
-  const { type, subtype, isMeta, isCompactSummary } = line;
-  const attachment = asObject(line["attachment"]);
-  // A prompt that was typed while the agent worked.
-  if (attachment["type"] === "queued_command" && attachment["commandMode"] !== "task-notification")
-    return messageOf({ role: "user", content: attachment["prompt"] });
-  if (subtype === "compact_boundary") return noticeOf("The history was compacted.");
-  if ((type !== "user" && type !== "assistant") || isMeta === true) return undefined;
-  const read = messageOf(line["message"]);
-  const message = read && { ...read, responseId: firstText(asObject(line["message"])["id"]) };
-  const [part] = message?.parts ?? [];
-  if (line["isApiErrorMessage"] === true && part?.kind === "text") return noticeOf(part.text, true);
-  return message && isCompactSummary === true ? { ...message, role: "system" } : message;
+/** Some forks give a line a new uuid, and name only the one before. The ids of the provider and of a prompt last through all. */
+function originOf({ responseId, parts: [part] }: Message, line: JsonObject): string | undefined {
+  const lasting = part?.kind === "result" ? part.callId : line["turnPromptId"];
+  return globalId(responseId, lasting, asObject(line["forkedFrom"])["messageUuid"], line["uuid"]);
 }

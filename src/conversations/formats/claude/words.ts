@@ -7,7 +7,8 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, objectAt } from "../../../core/json-values.ts";
-import { type Content, type FrameworkEntry, hasOnlyMetadata } from "../words.ts";
+import { type Content, contentsOf, type FrameworkEntry, hasOnlyMetadata } from "../words.ts";
+import { messagesOf } from "./messages.ts";
 
 export const summaryKey = /^summary(?::python)?$/;
 const bookkeeping: ReadonlySet<string> = new Set(
@@ -28,8 +29,9 @@ export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undef
   const isSetting = typeof attached === "string" && !usersAttachment.test(attached);
   if (isSetting || key.startsWith("line:api-request")) return { contents: [] };
   const messageId = typeof json["uuid"] === "string" ? json["uuid"] : "";
-  const message = objectAt(json, "message")["content"];
-  if (message !== undefined) return { contents: [{ value: message, messageId }], copies: "unnamed" };
+  const messages = "message" in json ? messagesOf(json) : [];
+  if (messages.length > 0 || "content" in objectAt(json, "message"))
+    return { contents: contentsOf(messages, messageId), copies: "unnamed", isVerbatim: true };
   const contents = Object.entries(json).flatMap(([name, value]): Content[] =>
     bookkeeping.has(name) || /(?:Id|[Uu]uid)$/.test(name) || typeof value === "boolean"
       ? []

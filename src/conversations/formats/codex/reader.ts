@@ -4,78 +4,198 @@
  * @module
  */
 
-import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import type { Caveat } from "../../caveat.ts";
+import { type Message, noticeOf, type Source, type StoredMessage } from "../../message.ts";
 import { claude } from "../claude/reader.ts";
+import { caveatsOf, compaction, textMessage } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
-import { messageOf, tokensOf } from "../message-of.ts";
+import { tokensOf } from "../usage.ts";
 import { parseJson, timeNsOf } from "../values.ts";
-import { codexEntry, codexKey, isInstruction } from "./words.ts";
-import { codingAgentGuide } from "../sender-guide.ts";
+import { isEncrypted, messagesOf } from "./messages.ts";
+import { Thread } from "./thread.ts";
+import { ToolRuns } from "./tool-runs.ts";
+import { codexEntry, codexKey } from "./words.ts";
 
-const failedExit = /^(?:Chunk ID: .*\n.*\nProcess exited with code|Exit code:) [1-9]/;
+const encryptedMessages: Caveat = {
+  kind: "encrypted",
+  text: "OpenAI has encrypted messages between the agents: read their calls and answers instead",
+  affectsSums: false,
+};
 
 class CodexReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
-  readonly #failedCalls = new Set<unknown>();
-  #session: JsonObject | undefined;
-  /** A fork may begin with copies of its parent's turns. Ids begin with a time, so theirs are below its own. */
-  #isCopy = false;
-  #model: string | undefined;
-  /** The place of the model's latest message, until it has its tokens. */
-  #uncounted: number | undefined;
+  readonly #caveats = new Set<Caveat>();
+  readonly #thread = new Thread();
+  readonly #tools = new ToolRuns();
+  /** The positions of the messages that no rewind has undone. */
+  readonly #live: number[] = [];
+  /** The positions of the model's messages since the last count of tokens. */
+  #uncounted: number[] = [];
   #totalTokens: unknown;
+  /** Newer versions log the usage of each response, which the events then repeat. */
+  #hasUsageRecords = false;
+  /** Codex copies the reviewer's report into the model's role. */
+  #awaitsReport = false;
+  #turnFailure: string | undefined;
+  #title: string | undefined;
 
   add(value: StoredValue): Outcome {
     if (!codexKey.test(value.key)) return "foreign";
     const line = parseJson(value.payload);
     if (!isJsonObject(line)) return "unreadable";
     const payload = asObject(line["payload"]);
-    if (line["type"] === "session_meta") this.#session ??= payload;
-    const { id, forked_from_id, source, agent_role } = this.#session ?? {};
-    if (payload["type"] === "task_started" && forked_from_id !== undefined)
-      this.#isCopy = (firstText(payload["turn_id"]) ?? "z") < (firstText(id) ?? "");
-    const message = this.#read(line["type"], payload);
-    if (message === undefined || this.#isCopy) return "read";
-    const agent = "subagent" in asObject(source) ? firstText(agent_role, "subagent") : undefined;
-    const model = message.role === "assistant" ? this.#model : undefined;
-    if (message.role === "assistant" && message.parts.length > 0) this.#uncounted = this.#messages.length;
-    const timeNs = timeNsOf(line["timestamp"]);
-    this.#messages.push(storedMessage({ ...message, agent, model, timeNs }, value));
+    this.#thread.add(line, payload);
+    const messages = this.#read(line, payload, value);
+    if (this.#thread.isInherited) return "read";
+    for (const message of messages) this.#push(message, value, message.timeNs ?? timeNsOf(line["timestamp"]));
     return "read";
   }
 
   history(): History {
-    return { messages: [...this.#messages] };
+    const messages = [...this.#messages];
+    return { messages, title: this.#title, caveats: [...caveatsOf(messages), ...this.#caveats] };
   }
 
-  #read(type: unknown, payload: JsonObject): Message | undefined {
-    const { status, id } = asObject(payload["item"]);
-    if (status === "failed" || status === "declined") this.#failedCalls.add(id);
-    if (type === "turn_context") this.#model = firstText(payload["model"]);
-    if (type === "compacted") return noticeOf("The history was compacted.");
-    if (payload["type"] === "token_count") return this.#count(asObject(payload["info"]));
-    const failure = firstText(asObject(payload["error"])["message"]);
-    if (payload["type"] === "task_complete" && failure !== undefined) return noticeOf(failure, true);
-    const message = type === "response_item" && !isInstruction(payload) ? messageOf(payload) : undefined;
-    const hasFailed =
-      this.#failedCalls.has(payload["call_id"]) || failedExit.test(firstText(payload["output"]) ?? "");
-    if (message === undefined || !hasFailed) return message;
-    return { ...message, parts: message.parts.map((part) => ({ ...part, isError: true })) };
+  #read({ type, timestamp }: JsonObject, payload: JsonObject, source: Source): Message[] {
+    switch (type) {
+      case "response_item":
+        return this.#readItem(payload, timeNsOf(timestamp));
+      case "event_msg":
+        return this.#readEvent(payload);
+      case "compacted":
+        return this.#readCompaction(payload, source);
+      case "token_usage_record":
+        this.#hasUsageRecords = true;
+        return this.#count(payload["usage"], firstText(payload["response_id"]));
+      case "session_meta":
+        return isJsonObject(payload["history_base"]) && this.#thread.agent === undefined
+          ? [noticeOf(`The earlier turns are in the thread ${firstText(payload["history_base"]["thread_id"]) ?? "of its origin"}.`)]
+          : [];
+      default:
+        return [];
+    }
   }
 
-  /** Codex repeats a count whenever the rate limits change. Returns a message for the tokens if the answer has none. */
-  #count({ total_token_usage, last_token_usage }: JsonObject): Message | undefined {
-    const total = asObject(total_token_usage)["total_tokens"];
-    const tokens = tokensOf(last_token_usage);
-    if (tokens === undefined || total === this.#totalTokens) return undefined;
-    const at = this.#uncounted ?? -1;
-    const answer = this.#messages[at];
-    [this.#totalTokens, this.#uncounted] = [total, undefined];
-    if (answer === undefined) return { role: "assistant", parts: [], tokens };
-    this.#messages[at] = { ...answer, tokens };
-    return undefined;
+  #readItem(item: JsonObject, timeNs: bigint | undefined): Message[] {
+    const { type, role, content, author, recipient } = item;
+    if (asList(content).some(isEncrypted)) this.#caveats.add(encryptedMessages);
+    const isReport = this.#awaitsReport && role === "assistant";
+    if (isReport) this.#awaitsReport = false;
+    // The name of an agent is a path below that of its parent.
+    const isTask = type === "agent_message" && firstText(recipient)?.startsWith(`${firstText(author)}/`) === true;
+    return messagesOf(item).map((message) => ({
+      ...this.#tools.completed(message, item, timeNs),
+      ...(isReport && { role: "notice" }),
+      ...(isTask && { role: "task" }),
+      timeNs,
+    }));
+  }
+
+  #readEvent(event: JsonObject): Message[] {
+    this.#tools.addEvent(event);
+    const fields = event["type"] === "item_completed" ? asObject(event["item"]) : event;
+    switch (fields["type"]) {
+      case "token_count":
+        return this.#readCount(asObject(fields["info"]));
+      case "error":
+        return this.#readFailure(fields);
+      case "task_complete":
+        return this.#readFailure(asObject(fields["error"]));
+      case "turn_aborted":
+        return [noticeOf("The turn was interrupted.")];
+      case "entered_review_mode":
+      case "EnteredReviewMode":
+        return [textMessage("user", fields["user_facing_hint"])];
+      case "exited_review_mode":
+      case "ExitedReviewMode":
+        this.#awaitsReport = true;
+        break;
+      case "task_started":
+      case "user_message":
+        this.#beginTurn();
+        break;
+      case "thread_rolled_back":
+        this.#rewind(fields["num_turns"]);
+        break;
+      case "thread_name_updated":
+        this.#title = firstText(fields["thread_name"]);
+        break;
+    }
+    return [];
+  }
+
+  #beginTurn(): void {
+    this.#uncounted = [];
+    this.#hasUsageRecords = false;
+    this.#awaitsReport = false;
+    this.#turnFailure = undefined;
+  }
+
+  /** The end of a turn may repeat its error. */
+  #readFailure({ message }: JsonObject): Message[] {
+    const text = firstText(message);
+    if (text === undefined || text === this.#turnFailure) return [];
+    this.#turnFailure = text;
+    return [noticeOf(text, true)];
+  }
+
+  /** Codex logs the summary as an answer first, unless OpenAI has written it. */
+  #readCompaction({ message, replacement_history: history }: JsonObject, { sequence }: Source): Message[] {
+    const summary = firstText(message);
+    if (summary === undefined)
+      return [asList(history).some(isEncrypted) ? noticeOf("The history was compacted. OpenAI has encrypted the summary.") : compaction];
+    const { role, parts: [part] = [], alsoIn = [] } = this.#messages.at(-1) ?? {};
+    const isLogged = role === "assistant" && part?.kind === "text" && summary.endsWith(`\n${part.text}`);
+    if (!isLogged) return [textMessage("summary", summary), compaction];
+    this.#amend(this.#messages.length - 1, { role: "summary", alsoIn: [...alsoIn, sequence] });
+    return [compaction];
+  }
+
+  /** Codex repeats a count whenever the rate limits change, and a fork may begin with its parent's last one. */
+  #readCount({ total_token_usage: total, last_token_usage: last }: JsonObject): Message[] {
+    const [before, now] = [this.#totalTokens, asObject(total)["total_tokens"]];
+    this.#totalTokens = now ?? before;
+    const isOfParent = before === undefined && this.#uncounted.length === 0 && now !== asObject(last)["total_tokens"];
+    return this.#hasUsageRecords || now === before || isOfParent ? [] : this.#count(last, undefined);
+  }
+
+  /** Returns a message for the tokens if the answer has none. */
+  #count(usage: unknown, responseId: string | undefined): Message[] {
+    const tokens = tokensOf(usage);
+    if (tokens === undefined) return [];
+    const last = this.#uncounted.pop();
+    if (last === undefined) return [{ role: "assistant", parts: [], tokens, responseId }];
+    this.#amend(last, { tokens, responseId });
+    if (responseId !== undefined) for (const position of this.#uncounted) this.#amend(position, { responseId });
+    this.#uncounted = [];
+    return [];
+  }
+
+  #rewind(turns: unknown): void {
+    for (let left = typeof turns === "number" ? turns : 0; left > 0; ) {
+      const position = this.#live.pop();
+      if (position === undefined) return;
+      this.#amend(position, { dropped: "branch" });
+      if (this.#messages[position]?.role === "user") left -= 1;
+    }
+  }
+
+  #push(message: Message, { sequence, alsoIn, timeNs: storedAtNs }: Source, timeNs = storedAtNs): void {
+    if (message.parts.length === 0 && message.tokens === undefined) return;
+    const position = this.#messages.length;
+    const { agent, isSideCall } = this.#thread;
+    const model = message.role === "assistant" ? this.#thread.model : undefined;
+    const originId = this.#thread.originOf(message, position);
+    if (message.role === "assistant" && message.tokens === undefined) this.#uncounted.push(position);
+    this.#live.push(position);
+    this.#messages.push({ ...message, agent, isSideCall, model, originId, sequence, alsoIn, timeNs });
+  }
+
+  #amend(position: number, changes: Partial<StoredMessage>): void {
+    const message = this.#messages[position];
+    if (message !== undefined) this.#messages[position] = { ...message, ...changes };
   }
 }
 
@@ -84,6 +204,5 @@ export const codex: FrameworkFormat = {
   recognises: ({ key }) => codexKey.test(key),
   Reader: CodexReader,
   wordsOf: codexEntry,
-  senderGuide: codingAgentGuide,
   splitsAnswers: true,
 };

@@ -5,17 +5,19 @@
  */
 
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type Message, noticeOf, type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import { type Part, type Source, type StoredMessage, storedMessage } from "../../message.ts";
 import { claude } from "../claude/reader.ts";
+import { caveatsOf, compaction, globalId } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { contentKeyOf, marked } from "../history-order.ts";
-import { tokensOf } from "../message-of.ts";
-import { callOf, partsOf, prose } from "../parts.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
-import { geminiEntry, geminiKey, withoutContext } from "./words.ts";
-import { codingAgentGuide } from "../sender-guide.ts";
+import { isSynthetic, messagesOf } from "./messages.ts";
+import { geminiEntry, geminiKey } from "./words.ts";
+
+/** A compaction stores the summary as the user, this as the model, and then the messages that it keeps, under new ids. */
+const acknowledgement = "Got it. Thanks for the additional context!";
 
 class GeminiReader implements FormatReader {
   /** By id. */
@@ -23,34 +25,35 @@ class GeminiReader implements FormatReader {
   /** The ids that no rewind has undone, in their order. */
   readonly #live: unknown[] = [];
   readonly #removed = new Set<unknown>();
-  /** The messages since the last `$set`. Before a `$patch` they are copies: a compaction stores those that it keeps again. */
+  /** The new ids since the last `$set`, `$patch` or answer. They are copies if they replace others. */
   #latest: unknown[] = [];
+  /** From a compaction to the next answer: the ids that may be copies. */
+  #kept: unknown[] | undefined;
+  #hasAnswer = false;
   #agent: string | undefined;
+  #title: string | undefined;
 
   add(value: StoredValue): Outcome {
     if (!geminiKey.test(value.key)) return "foreign";
     const line = parseJson(value.payload);
     if (!isJsonObject(line)) return "unreadable";
-    const { id, kind, $set, $patch, $rewindTo } = line;
+    const { kind, $set, $patch, $rewindTo } = line;
     if (kind === "subagent") this.#agent = kind;
+    const { summary, messages } = asObject($set ?? line);
+    // A subagent's summary is its result.
+    if (this.#agent === undefined) this.#title = firstText(summary, this.#title);
     while (this.#messages.has($rewindTo) && !this.#removed.has($rewindTo))
       this.#removed.add(this.#live.pop());
-    for (const [at, copy] of ("removeIds" in asObject($patch) ? this.#latest : []).entries())
-      this.#messages.set(
-        copy,
-        at === 0 ? [storedMessage(noticeOf("The history was compacted."), value)] : [],
-      );
-    if ($set !== undefined || $patch !== undefined) this.#latest = [];
-    if (typeof id !== "string") return "read";
-    if (!this.#messages.has(id)) {
-      this.#live.push(id);
-      this.#latest.push(id);
+    // Older versions store the compacted history in one line.
+    const history = objectsIn(messages);
+    const isCompacted = history.some(isAcknowledgement);
+    if (isCompacted) for (const record of history) if (!this.#messages.has(record["id"])) this.#addRecord(record, value);
+    if (isCompacted || "removeIds" in asObject($patch)) {
+      this.#markCopies(this.#latest);
+      this.#kept = undefined;
     }
-    const facts = { agent: this.#agent, timeNs: timeNsOf(line["timestamp"]) };
-    const messages = messagesOf(line)
-      .filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined)
-      .map((message) => storedMessage({ ...facts, ...message }, value));
-    this.#messages.set(id, withEarlier(messages, this.#messages.get(id) ?? []));
+    if ($set !== undefined || $patch !== undefined) this.#latest = [];
+    this.#addRecord(line, value);
     return "read";
   }
 
@@ -58,7 +61,45 @@ class GeminiReader implements FormatReader {
     const messages = [...this.#messages].flatMap(([id, own]) =>
       own.map((message) => marked(message, this.#removed.has(id) ? "removed" : undefined)),
     );
-    return { messages };
+    return { messages, title: this.#title, caveats: caveatsOf(messages) };
+  }
+
+  #addRecord(record: JsonObject, source: Source): void {
+    const { id, type, timestamp } = record;
+    if (typeof id !== "string") return;
+    const before = this.#messages.get(id);
+    const facts = { agent: this.#agent, timeNs: timeNsOf(timestamp), originId: globalId(id) };
+    const followsSummary = isAcknowledgement(record);
+    const said = followsSummary ? [compaction] : messagesOf(record);
+    const messages = said.map((message) => storedMessage({ ...facts, ...message }, source));
+    this.#messages.set(id, withEarlier(messages, before ?? []));
+    if (before !== undefined) return;
+    this.#live.push(id);
+    this.#latest.push(id);
+    this.#kept?.push(id);
+    if (followsSummary) this.#markSummary(this.#live.at(-2), source);
+    else if (isSynthetic(record)) this.#markCopies(this.#kept?.splice(0) ?? []);
+    else if (type === "gemini") {
+      this.#hasAnswer = true;
+      this.#latest = [];
+      this.#kept = undefined;
+    }
+  }
+
+  #markSummary(id: unknown, { sequence }: Source): void {
+    this.#latest = [];
+    this.#kept = [];
+    const [message] = this.#messages.get(id) ?? [];
+    if (message?.role === "user")
+      this.#messages.set(id, [{ ...message, role: "summary", alsoIn: [...(message.alsoIn ?? []), sequence] }]);
+  }
+
+  /** A fork of a compacted conversation lacks the originals, so there the copies are shown. */
+  #markCopies(ids: readonly unknown[]): void {
+    for (const id of ids) {
+      const shown = this.#hasAnswer ? [] : (this.#messages.get(id) ?? []);
+      this.#messages.set(id, shown.map((message) => ({ ...message, role: "prompt" })));
+    }
   }
 }
 
@@ -67,7 +108,6 @@ export const gemini: FrameworkFormat = {
   recognises: ({ key }) => geminiKey.test(key),
   Reader: GeminiReader,
   wordsOf: geminiEntry,
-  senderGuide: codingAgentGuide,
 };
 
 /** Gemini CLI stores a message again whenever it grows. Only a part that is gone was rewritten. */
@@ -84,31 +124,6 @@ function withEarlier(messages: StoredMessage[], before: readonly StoredMessage[]
   return earlier.length === 0 ? messages : [{ ...first, earlier }, ...others];
 }
 
-/** The results that follow in the user's role repeat those of `toolCalls`. */
-function messagesOf({ type, content, thoughts, toolCalls, tokens, model }: JsonObject): Message[] {
-  const said = partsOf(withoutContext(content));
-  if (type === "user")
-    return said.some(({ kind }) => kind === "result") ? [] : [{ role: "user", parts: said }];
-  if (type !== "gemini") return typeof content === "string" ? [noticeOf(content, type === "error")] : [];
-  const reasoning = objectsIn(thoughts).flatMap(({ subject, description }) =>
-    prose("reasoning", [subject, description].filter((text) => firstText(text)).join(": ")),
-  );
-  const calls = objectsIn(toolCalls);
-  const counts = asObject(tokens);
-  const usage = tokensOf({
-    prompt_token_count: counts["input"],
-    tool_use_prompt_token_count: counts["tool"],
-    cached_content_token_count: counts["cached"],
-    candidates_token_count: counts["output"],
-    thoughts_token_count: counts["thoughts"],
-  });
-  const parts = [...reasoning, ...said, ...calls.map(callOf)];
-  return [
-    { role: "assistant", parts, tokens: usage, model: firstText(model) },
-    ...calls.map((call) => ({
-      role: "tool",
-      parts: partsOf(call["result"]),
-      timeNs: timeNsOf(call["timestamp"]),
-    })),
-  ];
+function isAcknowledgement(record: JsonObject): boolean {
+  return isSynthetic(record) && objectsIn(record["content"])[0]?.["text"] === acknowledgement;
 }

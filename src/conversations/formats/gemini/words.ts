@@ -5,35 +5,28 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { valuesOf } from "../openai-agents/words.ts";
-import { asObject, firstText } from "../../../core/json-values.ts";
-import { type FrameworkEntry, objectsIn } from "../words.ts";
+import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import { type Content, contentsOf, type FrameworkEntry, objectsIn } from "../words.ts";
+import { contentParts, isSynthetic, messagesOf } from "./messages.ts";
 
 export const geminiKey = /^gemini-line:/;
-
-/** Leaves out the texts that Gemini CLI and its hooks put before a prompt. */
-export function withoutContext(content: unknown): unknown {
-  if (!Array.isArray(content)) return content;
-  return objectsIn(content).map((part) => {
-    const text = firstText(part["text"])?.replace(/^<(session_context|hook_context)>.*?<\/\1>\s*/s, "");
-    return text === undefined ? part : { ...part, text };
-  });
-}
 
 export function geminiEntry({ key }: Entry, json: unknown): FrameworkEntry | undefined {
   if (!geminiKey.test(key)) return undefined;
   const line = asObject(json);
   const changes = asObject(line["$patch"] ?? line["$set"]);
   const records = [line, ...objectsIn(changes["updates"] ?? changes["messages"])];
-  const contents = records.map(({ id, type, content, thoughts, toolCalls }) => ({
-    value: valuesOf([
-      withoutContext(content),
-      objectsIn(thoughts).map(({ subject, description }) => [subject, description]),
-      objectsIn(toolCalls).map(({ name, args, result }) => ({ name, args, result })),
-    ]),
-    // A result is also in the next message.
-    messageId:
-      type === "user" && "functionResponse" in asObject(objectsIn(content)[0]) ? "" : (firstText(id) ?? ""),
-  }));
-  return { contents, header: [], isVerbatim: true };
+  const title = { value: changes["summary"] ?? line["summary"], messageId: "" };
+  return { contents: [...records.flatMap(recordContents), title], header: [], isVerbatim: true };
+}
+
+/** Patches, and results in the user's role, are copies. The reader skips them, but the search for a secret must find them. */
+function recordContents(record: JsonObject): Content[] {
+  const { id, type, content, toolCalls } = record;
+  const hasResults = objectsIn(content).some((block) => "functionResponse" in block);
+  const isCopy = type === undefined || hasResults || isSynthetic(record);
+  const parts = isCopy
+    ? [content, ...objectsIn(toolCalls).map(({ result }) => result)].flatMap(contentParts)
+    : messagesOf(record).flatMap((message) => message.parts);
+  return contentsOf([{ parts }], hasResults ? "" : (firstText(id) ?? ""));
 }

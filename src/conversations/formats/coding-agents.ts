@@ -1,0 +1,83 @@
+/**
+ * The rules that the transcripts of Claude Code, Codex and Gemini CLI share. Each program writes texts of its own in the
+ * user's role, and goes on after a tool's error.
+ *
+ * @module
+ */
+
+import type { Caveat } from "../caveat.ts";
+import { dataPart, type Message, noticeOf, type Part } from "../message.ts";
+import { asRejected, prose } from "./parts.ts";
+
+export type ToolStatus = "ok" | "error" | "rejected";
+
+/** A piece of a text: the contents of an element, or without `tag` the text between elements. */
+export interface Section {
+  readonly tag?: string;
+  readonly text: string;
+}
+
+export const compaction: Message = noticeOf("The history was compacted.");
+
+const unknownLabel = "not understood";
+const unknownLines: Caveat = {
+  kind: "unknown",
+  text: "some lines of the transcript are not understood, and are shown as they are stored: try a newer Converge Ledger",
+  affectsSums: true,
+};
+/** A shorter id may be a counter, which unrelated conversations share. */
+const globalIdLengthMin = 20;
+
+/** Splits off the elements with one of the program's `tags`. One within a line is a part of the person's sentence. */
+export function sectionsOf(text: string, tags: RegExp): Section[] {
+  if (!text.includes("</")) return [{ text }];
+  const sections: Section[] = [];
+  let end = 0;
+  for (const { 0: opening, 1: indent, 2: tag = "", index } of text.matchAll(/(?:^([ \t]*)<|<)([\w-]+)(?: [^<>]*)?>/gm)) {
+    const standsAlone = index === end || (index > end && indent !== undefined);
+    if (!standsAlone || !tags.test(tag)) continue;
+    const closing = text.indexOf(`</${tag}>`, index);
+    if (closing < 0) break;
+    sections.push({ text: text.slice(end, index).trim() }, { tag, text: text.slice(index + opening.length, closing).trim() });
+    end = closing + `</${tag}>`.length;
+  }
+  if (end === 0) return [{ text }];
+  return [...sections, { text: text.slice(end).trim() }].filter((section) => section.text !== "");
+}
+
+export function textMessage(role: string, text: unknown): Message {
+  return { role, parts: prose("text", text) };
+}
+
+/** Returns one message for each role among the pieces of a line, so that a line is at most one turn. */
+export function joinedByRole(pieces: readonly Message[]): Message[] {
+  const filled = pieces.filter(({ parts }) => parts.length > 0);
+  if (filled.length < 2) return filled;
+  const groups = Map.groupBy(filled, ({ role }) => role);
+  return Array.from(groups, ([role, own]) => ({ role, parts: own.flatMap(({ parts }) => parts) }));
+}
+
+/** Returns any part but a result as it is. */
+export function withStatus(part: Part, status: ToolStatus): Part {
+  if (part.kind !== "result") return part;
+  if (status === "rejected") return asRejected(part);
+  return status === "error" || part.isError ? { ...part, isError: true, isRoutine: true } : part;
+}
+
+export function unknownMessage(value: unknown): Message {
+  return { role: "notice", parts: [dataPart(unknownLabel, value)] };
+}
+
+export function caveatsOf(messages: readonly Message[]): Caveat[] {
+  return messages.some(({ parts: [part] }) => part?.kind === "data" && part.label === unknownLabel) ? [unknownLines] : [];
+}
+
+/** Returns the first id that is fit to be an `originId`. */
+export function globalId(...ids: unknown[]): string | undefined {
+  return ids.find((id): id is string => typeof id === "string" && id.length >= globalIdLengthMin);
+}
+
+export function millisecondsBetween(startNs: bigint | undefined, endNs: bigint | undefined): number | undefined {
+  if (startNs === undefined || endNs === undefined || endNs < startNs) return undefined;
+  return Number(endNs - startNs) / 1e6;
+}
