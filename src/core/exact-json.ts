@@ -20,7 +20,10 @@ const json = JSON as unknown as JsonWithSource;
 /** As JSON.parse, but whole numbers that would lose digits stay as they are written, also when they become JSON again. */
 export function parseExactJson(text: string): unknown {
   // Most texts have none, and are parsed faster without looking at every value.
-  return /[:[,\s]-?\d{16}/.test(text) ? json.parse(text, withDigits) : JSON.parse(text);
+  // The first pattern is several times faster than the second.
+  return /\d{16}/.test(text) && /[:[,\s]-?\d{16}/.test(text)
+    ? json.parse(text, withDigits)
+    : JSON.parse(text);
 }
 
 /** Tells if JSON may have a number that a double does not hold: one with many digits, or a large exponent. */

@@ -82,7 +82,7 @@ export function parsed(
   valuesMax: number = documentLimits.parsedValuesMax,
 ): unknown {
   try {
-    if (text.length > shortJsonLength) {
+    if (mayPassLimits(text, valuesMax)) {
       const { values } = scanJson(text, documentLimits.parsedDepthMax);
       if (values > valuesMax) return undefined;
     }
@@ -90,6 +90,17 @@ export function parsed(
   } catch {
     return undefined;
   }
+}
+
+/** Measuring takes three times as long as parsing. Each value needs two characters, and each level an opening bracket. */
+function mayPassLimits(text: string, valuesMax: number): boolean {
+  if (text.length <= shortJsonLength) return false;
+  if (text.length >= 2 * valuesMax) return true;
+  let openings = 0;
+  for (const bracket of ["{", "["])
+    for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
+      if ((openings += 1) > documentLimits.parsedDepthMax) return true;
+  return false;
 }
 
 function hasControls(text: string): boolean {
