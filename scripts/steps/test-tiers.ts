@@ -116,6 +116,7 @@ const longFiles = [
   "conversations/step-counts",
   "conversations/step-fields",
   "conversations/why",
+  "recordings/served",
   "damage/flipped-bits",
   "damage/scrub",
   "damage/verification",

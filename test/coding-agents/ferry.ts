@@ -23,7 +23,8 @@ const forbidden: Record<ProgramName, Call> = {
 const files = {
   "shop/note.txt": "The ferry leaves at nine.\n",
   ".codex/rules/default.rules": 'prefix_rule(pattern = ["touch"], decision = "forbidden")\n',
-  ".gemini/policies/fares.toml": '[[rule]]\ntoolName = "read_file"\nargsPattern = "fares"\ndecision = "deny"\npriority = 500\n',
+  ".gemini/policies/fares.toml":
+    '[[rule]]\ntoolName = "read_file"\nargsPattern = "fares"\ndecision = "deny"\npriority = 500\n',
 };
 
 /** Returns the facts of the conversation without the fork, and the path of its main transcript. */
@@ -44,7 +45,10 @@ export async function leadFerry(name: ProgramName, home: string): Promise<{ log:
 
   const { read, delegation } = tools[name];
   await turn("When does the ferry leave?", [
-    { thought: "**Plan** A note may have it.", calls: [read("note.txt"), { ...read("missing.txt"), status: "error" }] },
+    {
+      thought: "**Plan** A note may have it.",
+      calls: [read("note.txt"), { ...read("missing.txt"), status: "error" }],
+    },
     { calls: [{ ...forbidden[name], status: "rejected" }] },
     { text: "It leaves at nine." },
   ]);
@@ -52,8 +56,12 @@ export async function leadFerry(name: ProgramName, home: string): Promise<{ log:
   await turn("How many boats are there?", [{ calls: [delegation] }, { text: "There are seven." }]);
   const summary = { text: "<summary>The story so far.</summary>" };
   if (name === "claude") await run("/compact", [summary, summary]);
-  await turn("Is it on time?", [...(name === "codex" ? [summary] : []), { text: "It is." }], { compacts: true });
-  await turn("And tomorrow?", Array<Answer>(retriesMax).fill({ error: "The model is out of order." }), { fails: true });
+  await turn("Is it on time?", [...(name === "codex" ? [summary] : []), { text: "It is." }], {
+    compacts: true,
+  });
+  await turn("And tomorrow?", Array<Answer>(retriesMax).fill({ error: "The model is out of order." }), {
+    fails: true,
+  });
   const log = { turns, ...callsOf(model, name, summary) };
 
   const thread = path.slice(-42, -".jsonl".length);
@@ -67,9 +75,19 @@ export async function leadFerry(name: ProgramName, home: string): Promise<{ log:
   return { log, path };
 }
 
-function callsOf({ answers, summaryRequests }: StandInModel, name: ProgramName, summary: Answer): Omit<Log, "turns"> {
+function callsOf(
+  { answers, summaryRequests }: StandInModel,
+  name: ProgramName,
+  summary: Answer,
+): Omit<Log, "turns"> {
   const { input, output, cached, thoughts: reasoning } = usage;
-  const call: TrueModelCall = { input, output, cached, reasoning, cacheWritten: name === "claude" ? usage.cacheWritten : 0 };
+  const call: TrueModelCall = {
+    input,
+    output,
+    cached,
+    reasoning,
+    cacheWritten: name === "claude" ? usage.cacheWritten : 0,
+  };
   const unlogged = { ...call, untold: "The transcript lacks the call that writes a summary." };
   const answered = answers.filter(({ error }) => error === undefined);
   return {
@@ -77,7 +95,9 @@ function callsOf({ answers, summaryRequests }: StandInModel, name: ProgramName, 
       ...answered.map((answer) => (answer === summary && name === "claude" ? unlogged : call)),
       ...summaryRequests.map(() => unlogged),
     ],
-    toolCalls: answers.flatMap(({ calls = [] }) => calls.map(({ name: tool, status = "ok" }) => ({ name: tool, status }))),
+    toolCalls: answers.flatMap(({ calls = [] }) =>
+      calls.map(({ name: tool, status = "ok" }) => ({ name: tool, status })),
+    ),
     failedRuns: answered.length < answers.length ? 1 : 0,
   };
 }

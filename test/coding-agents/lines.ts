@@ -13,10 +13,21 @@ import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 
-export async function readLines(key: string, main: JsonObject[], subagent: JsonObject[] = []): Promise<Conversation> {
+export async function readLines(
+  key: string,
+  main: JsonObject[],
+  subagent: JsonObject[] = [],
+): Promise<Conversation> {
   const entryOf = (line: JsonObject, at: number): Entry =>
-    create(EntrySchema, { key: `${key}:${firstText(line["type"]) ?? "session"}`, payload: encodeUtf8(JSON.stringify(line)), sequence: BigInt(at + 1) });
-  const contexts = new Map([["chat", main.map(entryOf)], ["chat/subagents%2Fagent-1", subagent.map(entryOf)]]);
+    create(EntrySchema, {
+      key: `${key}:${firstText(line["type"]) ?? "session"}`,
+      payload: encodeUtf8(JSON.stringify(line)),
+      sequence: BigInt(at + 1),
+    });
+  const contexts = new Map([
+    ["chat", main.map(entryOf)],
+    ["chat/subagents%2Fagent-1", subagent.map(entryOf)],
+  ]);
   const conversation = await readConversation(portOf(contexts), "chat");
   if (conversation === undefined) throw new Error("the lines are no conversation");
   return conversation;
@@ -31,7 +42,9 @@ export function said({ messages }: Conversation): string[] {
 }
 
 export function toolStatuses(conversation: Conversation): string[] {
-  return stepsOf(conversation).flatMap(({ kind, status, isRoutine }) => (kind === "tool" ? `${isRoutine ? "routine " : ""}${status}` : []));
+  return stepsOf(conversation).flatMap(({ kind, status, isRoutine }) =>
+    kind === "tool" ? `${isRoutine ? "routine " : ""}${status}` : [],
+  );
 }
 
 export function origins({ messages }: Conversation): (string | undefined)[] {

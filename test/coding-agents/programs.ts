@@ -126,10 +126,25 @@ export async function ask(
 }
 
 function commandOf(name: ProgramName, { resumes = false, flags = [] }: RunOptions): string[] {
-  if (name === "claude") return [claudeCode, "--permission-mode", "default", ...(resumes ? ["--continue"] : []), ...flags, "--print"];
+  if (name === "claude")
+    return [
+      claudeCode,
+      "--permission-mode",
+      "default",
+      ...(resumes ? ["--continue"] : []),
+      ...flags,
+      "--print",
+    ];
   const program = `${import.meta.dir}/node_modules/.bin/${name}`;
   if (name === "gemini")
-    return [program, "--model", "gemini-2.5-flash", ...(resumes ? ["--resume", "latest"] : []), ...flags, "--prompt"];
+    return [
+      program,
+      "--model",
+      "gemini-2.5-flash",
+      ...(resumes ? ["--resume", "latest"] : []),
+      ...flags,
+      "--prompt",
+    ];
   // A person trusts a hook of Codex once, with /hooks.
   const trust = ["--skip-git-repo-check", "--dangerously-bypass-hook-trust"];
   return [program, "exec", ...trust, ...(resumes ? ["resume", "--last"] : []), ...flags];

@@ -22,7 +22,8 @@ const installed: Record<string, string> = manifest.devDependencies;
 
 // Codex does not run its tools with a home in /tmp or /dev.
 const homes = await mkdtemp("/var/tmp/converge-ledger-agent-");
-if (process.argv[2] === "harbour") for (const name of agentNames) await recordHarbour(name, `${homes}/${name}`);
+if (process.argv[2] === "harbour")
+  for (const name of agentNames) await recordHarbour(name, `${homes}/${name}`);
 else for (const name of ["claude", ...agentNames] as const) await recordFerry(name, `${homes}/${name}`);
 await rm(homes, { recursive: true });
 
@@ -46,7 +47,9 @@ async function recordFerry(name: ProgramName, home: string): Promise<void> {
     versions: { [packageName]: installed[packageName] ?? /"version":"([\d.]+)"/.exec(transcript)?.[1] ?? "" },
     shapes: ["subagent", "parallel tools", "failure", "rejection", "shortened history"],
     ...log,
-    ...(name === "gemini" && { untold: { failures: "Without a terminal, a failed request only removes its question." } }),
+    ...(name === "gemini" && {
+      untold: { failures: "Without a terminal, a failed request only removes its question." },
+    }),
   };
   const [original] = (await importedContexts({ [path]: transcript })).keys();
   const sessions = Map.groupBy(await importedContexts(files), ([id]) => id.replace(/\/.*/, ""));
@@ -54,6 +57,10 @@ async function recordFerry(name: ProgramName, home: string): Promise<void> {
     const scenario = session === original ? "ferry" : members.length > 1 ? "review" : "ferry-fork";
     const context = `${name}/${scenario}`;
     const contexts = new Map(members.map(([id, entries]) => [id.replace(session, context), entries]));
-    await saveRecording({ scenario, name }, { head: { context, ...(session === original && { truth }) }, contexts }, home);
+    await saveRecording(
+      { scenario, name },
+      { head: { context, ...(session === original && { truth }) }, contexts },
+      home,
+    );
   }
 }

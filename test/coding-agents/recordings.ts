@@ -34,7 +34,9 @@ export async function importedContexts(files: Recording["files"]): Promise<Map<s
   const contexts = new Map<string, Entry[]>();
   for (const [path, text] of Object.entries(files)) {
     const lines = text.trimEnd().split("\n");
-    const shape = isTranscriptPath(path) ? claudeShape(path, undefined) : await agentShape(`/${path}`, lines[0] ?? "");
+    const shape = isTranscriptPath(path)
+      ? claudeShape(path, undefined)
+      : await agentShape(`/${path}`, lines[0] ?? "");
     for (const { context = "", key, payload } of lines.flatMap((line) => [...(shape?.(line) ?? [])])) {
       const entries = contexts.getOrInsert(context.replace(/^[^/]+\//, ""), []);
       entries.push(create(EntrySchema, { key, payload, sequence: BigInt(entries.length + 1) }));
@@ -80,7 +82,9 @@ export function expectConversation(
     "assistant text: The harbour opens at nine.",
     `user text: ${prompts[1]}`,
     "subagent task text: Count the boats",
-    ...(name === "codex" ? ["subagent assistant text: Seven boats.", expect.stringMatching(/^notice text: .*Seven boats/)] : []),
+    ...(name === "codex"
+      ? ["subagent assistant text: Seven boats.", expect.stringMatching(/^notice text: .*Seven boats/)]
+      : []),
     "assistant text: There are seven.",
     `summary text: ${name === "codex" ? "Goodbye." : "<state_snapshot>The story so far.</state_snapshot>"}`,
     "system notice: The history was compacted.",

@@ -55,7 +55,9 @@ export function startModel(script: Script): StandInModel {
       const body = await request.text();
       if (pathname.endsWith(":generateContent")) {
         summaryRequests.push(body);
-        return Response.json(geminiEvents({ text: "<state_snapshot>The story so far.</state_snapshot>" }, 0)[0]);
+        return Response.json(
+          geminiEvents({ text: "<state_snapshot>The story so far.</state_snapshot>" }, 0)[0],
+        );
       }
       const eventsOf = apis.get(pathname.replace(/.*[/:]/, ""));
       if (eventsOf === undefined) return new Response(null, { status: 404 });
@@ -67,12 +69,21 @@ export function startModel(script: Script): StandInModel {
         return Response.json({ type: "error", error }, { status: 400 });
       }
       const text = eventsOf(answer, requests.length)
-        .map((event) => `${"type" in event ? `event: ${String(event.type)}\n` : ""}data: ${JSON.stringify(event)}\n\n`)
+        .map(
+          (event) =>
+            `${"type" in event ? `event: ${String(event.type)}\n` : ""}data: ${JSON.stringify(event)}\n\n`,
+        )
         .join("");
       return new Response(text, { headers: { "content-type": "text/event-stream" } });
     },
   });
-  return { url: server.url.origin, requests, answers, summaryRequests, [Symbol.dispose]: () => void server.stop(true) };
+  return {
+    url: server.url.origin,
+    requests,
+    answers,
+    summaryRequests,
+    [Symbol.dispose]: () => void server.stop(true),
+  };
 }
 
 function responsesEvents({ text, thought, calls = [] }: Answer, number: number): object[] {
@@ -112,7 +123,12 @@ function messagesEvents({ text, thought, calls = [] }: Answer, number: number): 
   const blocks = [
     ...(thought === undefined ? [] : [{ type: "thinking", thinking: thought }]),
     ...(text === undefined ? [] : [{ type: "text", text }]),
-    ...calls.map(({ name, args }, at) => ({ type: "tool_use", id: `toolu_${number}_${at}`, name, input: args })),
+    ...calls.map(({ name, args }, at) => ({
+      type: "tool_use",
+      id: `toolu_${number}_${at}`,
+      name,
+      input: args,
+    })),
   ];
   const counts = {
     input_tokens: usage.input - usage.cached - usage.cacheWritten,
@@ -125,7 +141,11 @@ function messagesEvents({ text, thought, calls = [] }: Answer, number: number): 
   return [
     { type: "message_start", message: { ...message, usage: counts } },
     ...blocks.flatMap(blockEvents),
-    { type: "message_delta", delta: { stop_reason: calls.length > 0 ? "tool_use" : "end_turn" }, usage: counts },
+    {
+      type: "message_delta",
+      delta: { stop_reason: calls.length > 0 ? "tool_use" : "end_turn" },
+      usage: counts,
+    },
     { type: "message_stop" },
   ];
 }

@@ -8,14 +8,39 @@ import { origins, readLines, said, toolStatuses } from "./lines.ts";
 
 describe("Claude Code", () => {
   const read = (...lines: JsonObject[]): Promise<Conversation> => readLines("line", lines);
-  const user = (content: unknown, more = {}): JsonObject => ({ type: "user", uuid: crypto.randomUUID(), message: { role: "user", content }, ...more });
-  const answer = (content: unknown, more = {}): JsonObject => ({ type: "assistant", uuid: crypto.randomUUID(), message: { role: "assistant", id: crypto.randomUUID(), content }, ...more });
-  const queue = (operation: string, content?: string): JsonObject => ({ type: "queue-operation", operation, content });
-  const failed = (content: string): JsonObject => ({ type: "tool_result", tool_use_id: content, is_error: true, content });
+  const user = (content: unknown, more = {}): JsonObject => ({
+    type: "user",
+    uuid: crypto.randomUUID(),
+    message: { role: "user", content },
+    ...more,
+  });
+  const answer = (content: unknown, more = {}): JsonObject => ({
+    type: "assistant",
+    uuid: crypto.randomUUID(),
+    message: { role: "assistant", id: crypto.randomUUID(), content },
+    ...more,
+  });
+  const queue = (operation: string, content?: string): JsonObject => ({
+    type: "queue-operation",
+    operation,
+    content,
+  });
+  const failed = (content: string): JsonObject => ({
+    type: "tool_result",
+    tool_use_id: content,
+    is_error: true,
+    content,
+  });
 
   test.each([
-    ["<command-message>review</command-message>\n<command-name>/review</command-name>\n<command-args>7</command-args>", ["user: /review 7"]],
-    ["<command-name>/model</command-name>\n  <command-message>model</command-message>\n  <command-args></command-args>", ["notice: /model"]],
+    [
+      "<command-message>review</command-message>\n<command-name>/review</command-name>\n<command-args>7</command-args>",
+      ["user: /review 7"],
+    ],
+    [
+      "<command-name>/model</command-name>\n  <command-message>model</command-message>\n  <command-args></command-args>",
+      ["notice: /model"],
+    ],
     ["<bash-stdout>a</bash-stdout><bash-stderr>b</bash-stderr>", ["notice: a b"]],
     ["<task-notification>Done</task-notification>\nRead the file", ["notice: Done Read the file"]],
     ["[Request interrupted by user]", ["notice: [Request interrupted by user]"]],
@@ -35,11 +60,17 @@ describe("Claude Code", () => {
       expect(said(await read(typed, ...rest))).toEqual(["user: Wait"]);
     expect(said(await read(typed, queue("popAll", "Wait"), taken))).toEqual([]);
     expect(said(await read(typed, taken, answer("Yes"), user("Wait")))).toHaveLength(3);
-    expect(said(await read(user([failed("No"), { type: "text", text: "Wait" }])))).toEqual(["tool: result", "user: Wait"]);
+    expect(said(await read(user([failed("No"), { type: "text", text: "Wait" }])))).toEqual([
+      "tool: result",
+      "user: Wait",
+    ]);
   });
 
   test("tells a refusal from a command that was denied a file", async () => {
-    const results = ["The user doesn't want to proceed with this tool use.", "Exit code 1\nPermission denied"].map(failed);
+    const results = [
+      "The user doesn't want to proceed with this tool use.",
+      "Exit code 1\nPermission denied",
+    ].map(failed);
     expect(toolStatuses(await read(user(results)))).toEqual(["rejected", "routine error"]);
   });
 
@@ -58,13 +89,22 @@ describe("Claude Code", () => {
 
   test("keeps origins in a fork with new uuids, and skips what a subagent inherits", async () => {
     const lines = [user("When?"), answer("At nine")];
-    const copies = lines.map((line) => ({ ...line, uuid: crypto.randomUUID(), forkedFrom: { messageUuid: line["uuid"] } }));
+    const copies = lines.map((line) => ({
+      ...line,
+      uuid: crypto.randomUUID(),
+      forkedFrom: { messageUuid: line["uuid"] },
+    }));
     const original = origins(await read(...lines));
     expect(original).not.toContain(undefined);
     expect(origins(await read(...copies))).toEqual(original);
     const own = [user("Count"), answer("Seven", { attributionAgent: "fork" })];
     const inherited = [...lines, ...own].map((line) => ({ ...line, isSidechain: true, agentId: "1" }));
-    expect(said(await readLines("line", lines, inherited))).toEqual(["user: When?", "assistant: At nine", "fork task: Count", "fork assistant: Seven"]);
+    expect(said(await readLines("line", lines, inherited))).toEqual([
+      "user: When?",
+      "assistant: At nine",
+      "fork task: Count",
+      "fork assistant: Seven",
+    ]);
   });
 });
 
@@ -72,8 +112,12 @@ describe("Codex", () => {
   const read = (...lines: JsonObject[]): Promise<Conversation> => readLines("codex-line", lines);
   const item = (payload: object): JsonObject => ({ type: "response_item", payload });
   const event = (type: string, more = {}): JsonObject => ({ type: "event_msg", payload: { type, ...more } });
-  const session = (more = {}): JsonObject => ({ type: "session_meta", payload: { id: crypto.randomUUID(), ...more } });
-  const message = (role: string, text: string): JsonObject => item({ type: "message", role, content: [{ type: "input_text", text }] });
+  const session = (more = {}): JsonObject => ({
+    type: "session_meta",
+    payload: { id: crypto.randomUUID(), ...more },
+  });
+  const message = (role: string, text: string): JsonObject =>
+    item({ type: "message", role, content: [{ type: "input_text", text }] });
 
   test("sets the editor's context apart, and marks a rewind", async () => {
     const conversation = await read(
@@ -83,25 +127,40 @@ describe("Codex", () => {
       event("thread_rolled_back", { num_turns: 1 }),
       event("thread_name_updated", { thread_name: "Ferries" }),
     );
-    expect(said(conversation)).toEqual(["notice: # Open tabs", "user: When?", "branch user: Where?", "branch assistant: Here"]);
+    expect(said(conversation)).toEqual([
+      "notice: # Open tabs",
+      "user: When?",
+      "branch user: Where?",
+      "branch assistant: Here",
+    ]);
     expect(conversation.title).toBe("Ferries");
   });
 
   test("tells the status of a call by its output", async () => {
-    const outputs = ["exec command rejected by user", "apply_patch verification failed: no", "Exit code: 0\nExit code: 1"];
+    const outputs = [
+      "exec command rejected by user",
+      "apply_patch verification failed: no",
+      "Exit code: 0\nExit code: 1",
+    ];
     const results = outputs.map((output) => item({ type: "function_call_output", call_id: output, output }));
     expect(toolStatuses(await read(...results))).toEqual(["rejected", "routine error", "ok"]);
   });
 
-  test.each([crypto.randomUUID(), undefined])("keeps origins in a fork that copies the lines (%#)", async (turn_id) => {
-    const lines = [session(), event("task_started", { turn_id }), message("user", "When?")];
-    const original = origins(await read(...lines));
-    expect(original).not.toContain(undefined);
-    expect(origins(await read(session({ forked_from_id: "1" }), ...lines))).toEqual(original);
-  });
+  test.each([crypto.randomUUID(), undefined])(
+    "keeps origins in a fork that copies the lines (%#)",
+    async (turn_id) => {
+      const lines = [session(), event("task_started", { turn_id }), message("user", "When?")];
+      const original = origins(await read(...lines));
+      expect(original).not.toContain(undefined);
+      expect(origins(await read(session({ forked_from_id: "1" }), ...lines))).toEqual(original);
+    },
+  );
 
   test("names what is encrypted or not understood", async () => {
-    const { caveats } = await read(item({ type: "novelty" }), item({ type: "agent_message", content: [{ encrypted_content: "AAAA" }] }));
+    const { caveats } = await read(
+      item({ type: "novelty" }),
+      item({ type: "agent_message", content: [{ encrypted_content: "AAAA" }] }),
+    );
     expect(caveats.map(({ kind }) => kind)).toEqual(["unknown", "encrypted"]);
   });
 
@@ -114,15 +173,28 @@ describe("Codex", () => {
 
 describe("Gemini CLI", () => {
   const read = (...lines: JsonObject[]): Promise<Conversation> => readLines("gemini-line", lines);
-  const record = (type: string, text: string, more = {}): JsonObject => ({ id: crypto.randomUUID(), type, content: [{ text }], ...more });
+  const record = (type: string, text: string, more = {}): JsonObject => ({
+    id: crypto.randomUUID(),
+    type,
+    content: [{ text }],
+    ...more,
+  });
 
   test("has what was typed apart from its expansion", async () => {
-    const conversation = await read(record("user", "Make a plan", { displayContent: [{ text: "/plan" }] }), { $set: { summary: "Ferries" } });
-    expect([said(conversation), conversation.title]).toEqual([["user: /plan", "notice: Make a plan"], "Ferries"]);
+    const conversation = await read(record("user", "Make a plan", { displayContent: [{ text: "/plan" }] }), {
+      $set: { summary: "Ferries" },
+    });
+    expect([said(conversation), conversation.title]).toEqual([
+      ["user: /plan", "notice: Make a plan"],
+      "Ferries",
+    ]);
   });
 
   test("has each call once in a resumed record", async () => {
-    const calls = [{ id: "a", name: "read", status: "success" }, { id: "b", name: "write", status: "cancelled" }];
+    const calls = [
+      { id: "a", name: "read", status: "success" },
+      { id: "b", name: "write", status: "cancelled" },
+    ];
     const result = calls.map(({ id, name }) => ({ functionResponse: { id, name, response: {} } }));
     const content = calls.map((functionCall) => ({ functionCall }));
     const resumed = record("gemini", "", { content, toolCalls: calls.map((call) => ({ ...call, result })) });
@@ -130,8 +202,16 @@ describe("Gemini CLI", () => {
   });
 
   test("reads a compaction that is stored in one line", async () => {
-    const messages = [record("user", "So far"), record("gemini", "Got it. Thanks for the additional context!"), record("user", "When?")];
-    const conversation = await read(record("user", "When?"), record("gemini", "At nine", { model: "small" }), { $set: { messages } });
+    const messages = [
+      record("user", "So far"),
+      record("gemini", "Got it. Thanks for the additional context!"),
+      record("user", "When?"),
+    ];
+    const conversation = await read(
+      record("user", "When?"),
+      record("gemini", "At nine", { model: "small" }),
+      { $set: { messages } },
+    );
     expect(said(conversation).slice(2)).toEqual(["summary: So far", "system: The history was compacted."]);
   });
 });

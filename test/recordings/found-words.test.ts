@@ -1,42 +1,63 @@
-/** Search finds every word of a question, an answer, an argument and a result that `show` prints. */
+/** Search finds every stored word that `show` prints: of texts, reasoning, arguments, results, data and failures. */
 
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import { readDisclosed } from "../../src/conversations/evidence/read-disclosed.ts";
-import { isQuotation, textsOf } from "../../src/conversations/evidence/reading.ts";
+import { isStockPhrase } from "../../src/conversations/evidence/reading.ts";
 import { embeddedIn, isContainer, walk } from "../../src/conversations/evidence/values.ts";
+import type { Part } from "../../src/conversations/message.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { entryTextOf, labelledText } from "../../src/search/documents/passages.ts";
+import { portOf } from "../conversations/contexts-port.ts";
 import { allSamples, type Sample } from "./samples.ts";
 
-const samples = allSamples();
+const decoder = new TextDecoder();
+/** Codex puts the same lines before the output of every command. */
+const outputHeader = /^Chunk ID: [^]*?\nOutput:\n/;
 
 function wordsIn(text: string): string[] {
   return text.toLowerCase().match(/\p{L}{3,}/gu) ?? [];
 }
 
-function indexedWordsOf(sample: Sample): Set<string> {
-  const textOf = (entry: Entry): string[] =>
-    entryTextOf({
+/** Of JSON only the values count. Of a failure only the pieces that an entry has: a reader may add words of its own. */
+function textsOf(part: Part, entries: readonly Entry[]): string[] {
+  if (part.kind === "file") return [];
+  if (part.kind === "notice") {
+    const isStored = (piece: string): boolean =>
+      entries.some(({ payload }) => Buffer.from(payload).includes(JSON.stringify(piece).slice(1, -1)));
+    return part.isError === true ? part.text.split(/: |\n/).filter(isStored) : [];
+  }
+  const texts: string[] = [];
+  const value: unknown =
+    "text" in part
+      ? part.text
+      : JSON.parse(decoder.decode(part.kind === "call" ? part.arguments : part.value));
+  walk(value, (each) => {
+    if (typeof each === "string" && !isStockPhrase(each) && embeddedIn(each) === undefined)
+      texts.push(each.replace(outputHeader, ""));
+  });
+  return texts;
+}
+
+/** Returns each word with the kind of a part that has it. */
+async function missedWordsOf(id: string, sample: Sample): Promise<string[]> {
+  const entries = [...sample.values()].flat();
+  const { messages = [] } = (await readConversation(portOf(sample), id)) ?? {};
+  const missed = new Map<string, string>();
+  for (const { parts } of messages.flatMap((message) => [message, ...(message.earlier ?? [])]))
+    for (const part of parts)
+      for (const word of textsOf(part, entries).flatMap(wordsIn)) missed.set(word, part.kind);
+  // Later entries often repeat the history.
+  for (const entry of entries.toReversed()) {
+    if (missed.size === 0) break;
+    const { passages } = entryTextOf({
       ...entry,
       sequence: Number(entry.sequence),
       metadata: Object.entries(entry.metadata),
-    }).passages.map(labelledText);
-  return new Set([...sample.values()].flat().flatMap(textOf).flatMap(wordsIn));
-}
-
-/** Of JSON only the values count. */
-async function shownWordsOf(sample: Sample): Promise<Set<string>> {
-  const words = new Set<string>();
-  for (const shown of textsOf((await readDisclosed(sample))?.reading.messages ?? [])) {
-    if (!isQuotation(shown) || !/^(?:text|call|result)$/.test(shown.kind)) continue;
-    // Codex puts the same lines before the output of every command.
-    const text = shown.text.replace(/^Chunk ID: [^]*?\nOutput:\n/, "");
-    walk(embeddedIn(text) ?? text, (value) => {
-      if (typeof value === "string") for (const word of wordsIn(value)) words.add(word);
     });
+    for (const word of wordsIn(passages.map(labelledText).join(" "))) missed.delete(word);
   }
-  return words;
+  return Array.from(missed, ([word, kind]) => `${kind}: ${word}`);
 }
 
 /** Gives the arguments of each recorded call the names that frameworks use for their bookkeeping. */
@@ -50,21 +71,18 @@ function withAwkwardArguments(sample: Sample): Sample {
   };
   const extended = (name: string, value: unknown): unknown =>
     /^(?:args|arguments|input)$/.test(name) && isContainer(value) && !Array.isArray(value)
-      ? { ...value, ...awkward }
+      ? { ...awkward, ...value }
       : value;
   const changed = (entry: Entry): Entry => {
-    const text = new TextDecoder().decode(entry.payload);
-    if (embeddedIn(text) === undefined) return entry;
+    const text = decoder.decode(entry.payload);
+    if (!/"(?:args|arguments|input)": ?\{/.test(text) || embeddedIn(text) === undefined) return entry;
     return { ...entry, payload: new TextEncoder().encode(JSON.stringify(JSON.parse(text, extended))) };
   };
   return new Map(Array.from(sample, ([id, entries]) => [id, entries.map(changed)]));
 }
 
-test.each([...samples])("in %s", async (_, recorded) => {
-  for (const sample of [recorded, withAwkwardArguments(recorded)]) {
-    const shown = await shownWordsOf(sample);
-    expect([...shown.difference(indexedWordsOf(sample))]).toEqual([]);
-  }
+test.each([...allSamples()])("in %s", async (id, sample) => {
+  expect(await missedWordsOf(id, withAwkwardArguments(sample))).toEqual([]);
 });
 
 test("a serializer's records within arguments give their values, and a state's input is no tool's", () => {

@@ -33,12 +33,17 @@ export function sectionsOf(text: string, tags: RegExp): Section[] {
   if (!text.includes("</")) return [{ text }];
   const sections: Section[] = [];
   let end = 0;
-  for (const { 0: opening, 1: indent, 2: tag = "", index } of text.matchAll(/(?:^([ \t]*)<|<)([\w-]+)(?: [^<>]*)?>/gm)) {
+  for (const { 0: opening, 1: indent, 2: tag = "", index } of text.matchAll(
+    /(?:^([ \t]*)<|<)([\w-]+)(?: [^<>]*)?>/gm,
+  )) {
     const standsAlone = index === end || (index > end && indent !== undefined);
     if (!standsAlone || !tags.test(tag)) continue;
     const closing = text.indexOf(`</${tag}>`, index);
     if (closing < 0) break;
-    sections.push({ text: text.slice(end, index).trim() }, { tag, text: text.slice(index + opening.length, closing).trim() });
+    sections.push(
+      { text: text.slice(end, index).trim() },
+      { tag, text: text.slice(index + opening.length, closing).trim() },
+    );
     end = closing + `</${tag}>`.length;
   }
   if (end === 0) return [{ text }];
@@ -69,7 +74,9 @@ export function unknownMessage(value: unknown): Message {
 }
 
 export function caveatsOf(messages: readonly Message[]): Caveat[] {
-  return messages.some(({ parts: [part] }) => part?.kind === "data" && part.label === unknownLabel) ? [unknownLines] : [];
+  return messages.some(({ parts: [part] }) => part?.kind === "data" && part.label === unknownLabel)
+    ? [unknownLines]
+    : [];
 }
 
 /** Returns the first id that is fit to be an `originId`. */
@@ -77,7 +84,10 @@ export function globalId(...ids: unknown[]): string | undefined {
   return ids.find((id): id is string => typeof id === "string" && id.length >= globalIdLengthMin);
 }
 
-export function millisecondsBetween(startNs: bigint | undefined, endNs: bigint | undefined): number | undefined {
+export function millisecondsBetween(
+  startNs: bigint | undefined,
+  endNs: bigint | undefined,
+): number | undefined {
   if (startNs === undefined || endNs === undefined || endNs < startNs) return undefined;
   return Number(endNs - startNs) / 1e6;
 }

@@ -18,7 +18,9 @@ export async function agentShape(path: string, firstLine: string): Promise<Shape
   const first = new Fields(firstLine);
   const thread = first.text("type") === "session_meta" ? first.text("payload.id") : undefined;
   if (thread !== undefined) {
-    const root = codexOwners.map((name) => first.text(`payload.${name}`)).find((id) => id !== undefined && id !== thread);
+    const root = codexOwners
+      .map((name) => first.text(`payload.${name}`))
+      .find((id) => id !== undefined && id !== thread);
     return linesShape("codex", first.text("payload.cwd") ?? "-", root ?? thread, thread);
   }
   const [session, projectHash] = [first.text("sessionId"), first.text("projectHash")];

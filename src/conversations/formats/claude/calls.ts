@@ -10,6 +10,7 @@ import type { Message, StoredMessage } from "../../message.ts";
 import { millisecondsBetween } from "../coding-agents.ts";
 import { costOf } from "../message-of.ts";
 import { timeNsOf } from "../values.ts";
+import { isCopy } from "./messages.ts";
 
 /** The messages of a line. An answer is the only one of its line. */
 export interface LineMessages {
@@ -34,7 +35,11 @@ export class Calls {
   /** The time of the last answer that a fork has copied, until a total is reported. */
   #copiedAtNs: bigint | undefined;
 
-  durationOf({ role, parts: [part] }: Message, json: JsonObject, endNs: bigint | undefined): number | undefined {
+  durationOf(
+    { role, parts: [part] }: Message,
+    json: JsonObject,
+    endNs: bigint | undefined,
+  ): number | undefined {
     if (role === "assistant") return millisecondsBetween(this.#starts.get(json["requestRef"]), endNs);
     if (part?.kind !== "result" || part.isRejected === true) return undefined;
     const { totalDurationMs, durationMs = totalDurationMs } = asObject(json["toolUseResult"]);
@@ -43,13 +48,13 @@ export class Calls {
   }
 
   add(json: JsonObject, line: LineMessages, timeNs: bigint | undefined): void {
-    const { type, id, sessionId, requestSessionId = sessionId } = json;
+    const { type, id } = json;
     if (type === "api-request" && id !== undefined) this.#starts.set(id, timeNsOf(json["timestamp"]));
     if (type === "cost-state") this.#addCost(json);
     const [answer] = line.messages;
     if (answer?.role !== "assistant") return;
     for (const part of answer.parts) if (part.kind === "call") this.#starts.set(part.id, timeNs);
-    if (requestSessionId !== sessionId || "forkedFrom" in json) this.#copiedAtNs = timeNs;
+    if (isCopy(json)) this.#copiedAtNs = timeNs;
     if (answer.responseId === undefined || answer.tokens === undefined) return;
     const earlier = this.#counted.get(answer.responseId);
     if (earlier !== undefined) amend(earlier, { tokens: undefined, cost: undefined, durationMs: undefined });

@@ -6,7 +6,15 @@
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, noticeOf, type Part, type ToolResult } from "../../message.ts";
-import { compaction, joinedByRole, sectionsOf, textMessage, type ToolStatus, unknownMessage, withStatus } from "../coding-agents.ts";
+import {
+  compaction,
+  joinedByRole,
+  sectionsOf,
+  textMessage,
+  type ToolStatus,
+  unknownMessage,
+  withStatus,
+} from "../coding-agents.ts";
 import { answerFactsOf } from "../message-of.ts";
 import { partsOf } from "../parts.ts";
 
@@ -61,7 +69,19 @@ export function inputMessages(content: unknown, marks: JsonObject): Message[] {
   );
 }
 
-function authorOf({ isCompactSummary, isMeta, origin, promptSource, commandMode, planContent }: JsonObject): string {
+/** Tells if a fork has marked the line of an answer as another conversation's. Older versions do not. */
+export function isCopy({ sessionId, requestSessionId = sessionId, forkedFrom }: JsonObject): boolean {
+  return requestSessionId !== sessionId || forkedFrom !== undefined;
+}
+
+function authorOf({
+  isCompactSummary,
+  isMeta,
+  origin,
+  promptSource,
+  commandMode,
+  planContent,
+}: JsonObject): string {
   if (isCompactSummary === true) return "summary";
   // Claude Code begins a new conversation with the plan that the model has written.
   if (planContent !== undefined) return "prompt";
@@ -85,18 +105,24 @@ function textPieces(text: string, author: string): Message[] {
   });
 }
 
-function statusOf({ isError, value }: ToolResult, { toolDenialKind, permissionDecision }: JsonObject): ToolStatus {
+function statusOf(
+  { isError, value }: ToolResult,
+  { toolDenialKind, permissionDecision }: JsonObject,
+): ToolStatus {
   if (!isError) return "ok";
-  const isMarked = typeof toolDenialKind === "string" || asObject(permissionDecision)["decision"] === "reject";
+  const isMarked =
+    typeof toolDenialKind === "string" || asObject(permissionDecision)["decision"] === "reject";
   return isMarked || refusal.test(decoder.decode(value.subarray(0, refusalBytesMax))) ? "rejected" : "error";
 }
 
-function answerOf(fields: JsonObject, { isApiErrorMessage }: JsonObject): Message {
+function answerOf(fields: JsonObject, line: JsonObject): Message {
   const parts = partsOf(fields["content"]);
-  if (isApiErrorMessage === true && parts[0]?.kind === "text") return noticeOf(parts[0].text, true);
+  if (line["isApiErrorMessage"] === true && parts[0]?.kind === "text") return noticeOf(parts[0].text, true);
   if (fields["model"] === "<synthetic>") return { role: "notice", parts };
   const { tokens, model } = answerFactsOf(fields);
-  return { role: "assistant", parts, tokens, model, responseId: firstText(fields["id"]) };
+  // A fork sets the usage of the answers that a compaction has kept to zero.
+  const hasNoCall = (tokens === undefined && isCopy(line)) || undefined;
+  return { role: "assistant", parts, tokens, model, hasNoCall, responseId: firstText(fields["id"]) };
 }
 
 function systemMessages({ subtype, content }: JsonObject): Message[] {

@@ -119,7 +119,8 @@ class ClaudeReader implements FormatReader {
     this.#subagents.set(agentId, subagent);
     const agent = firstText(this.#agentType, attributionAgent);
     if (agent === undefined || subagent.unnamed === undefined) return subagent;
-    for (const line of subagent.unnamed) line.messages = line.messages.map((message) => ({ ...message, agent }));
+    for (const line of subagent.unnamed)
+      line.messages = line.messages.map((message) => ({ ...message, agent }));
     subagent.name = agent;
     subagent.unnamed = undefined;
     return subagent;
@@ -142,7 +143,12 @@ class ClaudeReader implements FormatReader {
   /** The person's title is preferred to the model's, and that to the heading of the plan that the conversation carries out. */
   #title(): string | undefined {
     const [, ofLeaf] = [...this.#leafTitles].findLast(([uuid]) => this.#lines.has(uuid)) ?? [];
-    return firstText(this.#titles.get("custom-title"), this.#titles.get("ai-title"), ofLeaf, this.#titles.get("user"));
+    return firstText(
+      this.#titles.get("custom-title"),
+      this.#titles.get("ai-title"),
+      ofLeaf,
+      this.#titles.get("user"),
+    );
   }
 }
 

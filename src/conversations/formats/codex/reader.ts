@@ -71,7 +71,11 @@ class CodexReader implements FormatReader {
         return this.#count(payload["usage"], firstText(payload["response_id"]));
       case "session_meta":
         return isJsonObject(payload["history_base"]) && this.#thread.agent === undefined
-          ? [noticeOf(`The earlier turns are in the thread ${firstText(payload["history_base"]["thread_id"]) ?? "of its origin"}.`)]
+          ? [
+              noticeOf(
+                `The earlier turns are in the thread ${firstText(payload["history_base"]["thread_id"]) ?? "of its origin"}.`,
+              ),
+            ]
           : [];
       default:
         return [];
@@ -84,10 +88,11 @@ class CodexReader implements FormatReader {
     const isReport = this.#awaitsReport && role === "assistant";
     if (isReport) this.#awaitsReport = false;
     // The name of an agent is a path below that of its parent.
-    const isTask = type === "agent_message" && firstText(recipient)?.startsWith(`${firstText(author)}/`) === true;
+    const isTask =
+      type === "agent_message" && firstText(recipient)?.startsWith(`${firstText(author)}/`) === true;
     return messagesOf(item).map((message) => ({
       ...this.#tools.completed(message, item, timeNs),
-      ...(isReport && { role: "notice" }),
+      ...(isReport && { hasNoCall: true }),
       ...(isTask && { role: "task" }),
       timeNs,
     }));
@@ -145,7 +150,11 @@ class CodexReader implements FormatReader {
   #readCompaction({ message, replacement_history: history }: JsonObject, { sequence }: Source): Message[] {
     const summary = firstText(message);
     if (summary === undefined)
-      return [asList(history).some(isEncrypted) ? noticeOf("The history was compacted. OpenAI has encrypted the summary.") : compaction];
+      return [
+        asList(history).some(isEncrypted)
+          ? noticeOf("The history was compacted. OpenAI has encrypted the summary.")
+          : compaction,
+      ];
     const { role, parts: [part] = [], alsoIn = [] } = this.#messages.at(-1) ?? {};
     const isLogged = role === "assistant" && part?.kind === "text" && summary.endsWith(`\n${part.text}`);
     if (!isLogged) return [textMessage("summary", summary), compaction];
@@ -157,7 +166,8 @@ class CodexReader implements FormatReader {
   #readCount({ total_token_usage: total, last_token_usage: last }: JsonObject): Message[] {
     const [before, now] = [this.#totalTokens, asObject(total)["total_tokens"]];
     this.#totalTokens = now ?? before;
-    const isOfParent = before === undefined && this.#uncounted.length === 0 && now !== asObject(last)["total_tokens"];
+    const isOfParent =
+      before === undefined && this.#uncounted.length === 0 && now !== asObject(last)["total_tokens"];
     return this.#hasUsageRecords || now === before || isOfParent ? [] : this.#count(last, undefined);
   }
 
@@ -168,13 +178,14 @@ class CodexReader implements FormatReader {
     const last = this.#uncounted.pop();
     if (last === undefined) return [{ role: "assistant", parts: [], tokens, responseId }];
     this.#amend(last, { tokens, responseId });
-    if (responseId !== undefined) for (const position of this.#uncounted) this.#amend(position, { responseId });
+    if (responseId !== undefined)
+      for (const position of this.#uncounted) this.#amend(position, { responseId });
     this.#uncounted = [];
     return [];
   }
 
   #rewind(turns: unknown): void {
-    for (let left = typeof turns === "number" ? turns : 0; left > 0; ) {
+    for (let left = typeof turns === "number" ? turns : 0; left > 0;) {
       const position = this.#live.pop();
       if (position === undefined) return;
       this.#amend(position, { dropped: "branch" });
@@ -186,9 +197,10 @@ class CodexReader implements FormatReader {
     if (message.parts.length === 0 && message.tokens === undefined) return;
     const position = this.#messages.length;
     const { agent, isSideCall } = this.#thread;
-    const model = message.role === "assistant" ? this.#thread.model : undefined;
+    const isOfModel = message.role === "assistant" && message.hasNoCall !== true;
+    const model = isOfModel ? this.#thread.model : undefined;
     const originId = this.#thread.originOf(message, position);
-    if (message.role === "assistant" && message.tokens === undefined) this.#uncounted.push(position);
+    if (isOfModel && message.tokens === undefined) this.#uncounted.push(position);
     this.#live.push(position);
     this.#messages.push({ ...message, agent, isSideCall, model, originId, sequence, alsoIn, timeNs });
   }

@@ -40,7 +40,9 @@ export class Thread {
   /** A copy gets a new time, and older versions give ids neither to items nor to turns. */
   originOf(message: Message, position: number): string | undefined {
     if (this.#turn !== undefined) return `${this.#turn} ${this.agent ?? ""}`;
-    return this.#ancestor && `${this.#ancestor} ${position} ${contentKeyOf(message).slice(0, contentKeyLength)}`;
+    return (
+      this.#ancestor && `${this.#ancestor} ${position} ${contentKeyOf(message).slice(0, contentKeyLength)}`
+    );
   }
 
   #addSession(session: JsonObject): void {

@@ -19,11 +19,13 @@ export class ToolRuns {
     const { call_id, id = call_id, status, success, result, duration } = asObject(event["item"] ?? event);
     if (id === undefined) return;
     const { Ok: answer, Err: error } = asObject(result);
-    const hasFailed = status === "failed" || success === false || error !== undefined || asObject(answer)["isError"] === true;
+    const hasFailed =
+      status === "failed" || success === false || error !== undefined || asObject(answer)["isError"] === true;
     if (status === "declined") this.#statuses.set(id, "rejected");
     else if (hasFailed) this.#statuses.set(id, "error");
     const { secs, nanos } = asObject(duration);
-    if (typeof secs === "number" && typeof nanos === "number") this.#durations.set(id, secs * 1000 + nanos / 1e6);
+    if (typeof secs === "number" && typeof nanos === "number")
+      this.#durations.set(id, secs * 1000 + nanos / 1e6);
   }
 
   /** Notes the start of a call. Returns a result with its status and duration, and any other message as it is. */

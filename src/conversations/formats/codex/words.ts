@@ -20,13 +20,16 @@ const outputHeader = /^(?:Chunk ID|Exit code): .{0,200}?\nOutput:\n/s;
 export function codexEntry({ key, sequence }: Entry, json: unknown): FrameworkEntry | undefined {
   if (!codexKey.test(key)) return undefined;
   const payload = asObject(asObject(json)["payload"]);
-  const contents = key.endsWith(":response_item") ? itemContents(payload, String(sequence)) : copiedContents(payload);
+  const contents = key.endsWith(":response_item")
+    ? itemContents(payload, String(sequence))
+    : copiedContents(payload);
   return { contents, header: [], isVerbatim: true };
 }
 
 function itemContents(item: JsonObject, messageId: string): Content[] {
   const { output } = item;
-  if (typeof output === "string" && outputHeader.test(output)) return [{ value: output.replace(outputHeader, ""), messageId }];
+  if (typeof output === "string" && outputHeader.test(output))
+    return [{ value: output.replace(outputHeader, ""), messageId }];
   return contentsOf(messagesOf(item), messageId);
 }
 

@@ -6,7 +6,15 @@
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, noticeOf, type Part, type Tokens } from "../../message.ts";
-import { joinedByRole, millisecondsBetween, sectionsOf, textMessage, type ToolStatus, unknownMessage, withStatus } from "../coding-agents.ts";
+import {
+  joinedByRole,
+  millisecondsBetween,
+  sectionsOf,
+  textMessage,
+  type ToolStatus,
+  unknownMessage,
+  withStatus,
+} from "../coding-agents.ts";
 import { callOf, partsOf, prose, resultParts } from "../parts.ts";
 import { tokensOf } from "../usage.ts";
 import { timeNsOf } from "../values.ts";
@@ -32,7 +40,9 @@ export function isSynthetic({ type, content, model, tokens, toolCalls }: JsonObj
 export function contentParts(content: unknown): Part[] {
   return partsOf(content).flatMap((part) =>
     part.kind === "text"
-      ? sectionsOf(part.text, contextTags).flatMap(({ tag, text }) => (tag === undefined ? prose("text", text) : []))
+      ? sectionsOf(part.text, contextTags).flatMap(({ tag, text }) =>
+          tag === undefined ? prose("text", text) : [],
+        )
       : part,
   );
 }
@@ -40,10 +50,15 @@ export function contentParts(content: unknown): Part[] {
 function allMessagesOf(record: JsonObject): Message[] {
   const { type, content } = record;
   if (type === "user") return inputMessages(record);
-  if (isSynthetic(record)) return [{ role: "notice", parts: partsOf(content).filter(({ kind }) => kind === "text") }];
+  if (isSynthetic(record))
+    return [{ role: "notice", parts: partsOf(content).filter(({ kind }) => kind === "text") }];
   if (type === "gemini") return answerMessages(record);
   if (type === "error" && typeof content === "string") return [noticeOf(content, true)];
-  return [type === "info" || type === "warning" ? { role: "notice", parts: partsOf(content) } : unknownMessage(record)];
+  return [
+    type === "info" || type === "warning"
+      ? { role: "notice", parts: partsOf(content) }
+      : unknownMessage(record),
+  ];
 }
 
 /** `displayContent` is what the person typed, if the program has expanded a command or the name of a file. */
@@ -56,16 +71,24 @@ function inputMessages({ content, displayContent }: JsonObject): Message[] {
   const typed = contentParts(displayContent);
   if (typed.length > 0) {
     const typedTexts = new Set(typed.map((part) => part.kind === "text" && part.text));
-    return [{ role: "user", parts: typed }, { role: "notice", parts: parts.filter((_, at) => !typedTexts.has(texts[at] ?? "")) }];
+    return [
+      { role: "user", parts: typed },
+      { role: "notice", parts: parts.filter((_, at) => !typedTexts.has(texts[at] ?? "")) },
+    ];
   }
   const files = texts.findIndex((text) => filesHeading.test(text));
   if (files < 0) return [{ role: "user", parts }];
-  return [{ role: "user", parts: parts.slice(0, files) }, { role: "notice", parts: parts.slice(files) }];
+  return [
+    { role: "user", parts: parts.slice(0, files) },
+    { role: "notice", parts: parts.slice(files) },
+  ];
 }
 
 function steeringPieces(text: string): Message[] {
   if (!text.startsWith("User steering update:")) return [];
-  return sectionsOf(text, /^user_input$/).flatMap((section) => (section.tag === undefined ? [] : textMessage("user", section.text)));
+  return sectionsOf(text, /^user_input$/).flatMap((section) =>
+    section.tag === undefined ? [] : textMessage("user", section.text),
+  );
 }
 
 function answerMessages({ content, thoughts, toolCalls, tokens, model, timestamp }: JsonObject): Message[] {

@@ -47,7 +47,8 @@ class GeminiReader implements FormatReader {
     // Older versions store the compacted history in one line.
     const history = objectsIn(messages);
     const isCompacted = history.some(isAcknowledgement);
-    if (isCompacted) for (const record of history) if (!this.#messages.has(record["id"])) this.#addRecord(record, value);
+    if (isCompacted)
+      for (const record of history) if (!this.#messages.has(record["id"])) this.#addRecord(record, value);
     if (isCompacted || "removeIds" in asObject($patch)) {
       this.#markCopies(this.#latest);
       this.#kept = undefined;
@@ -91,14 +92,19 @@ class GeminiReader implements FormatReader {
     this.#kept = [];
     const [message] = this.#messages.get(id) ?? [];
     if (message?.role === "user")
-      this.#messages.set(id, [{ ...message, role: "summary", alsoIn: [...(message.alsoIn ?? []), sequence] }]);
+      this.#messages.set(id, [
+        { ...message, role: "summary", alsoIn: [...(message.alsoIn ?? []), sequence] },
+      ]);
   }
 
   /** A fork of a compacted conversation lacks the originals, so there the copies are shown. */
   #markCopies(ids: readonly unknown[]): void {
     for (const id of ids) {
       const shown = this.#hasAnswer ? [] : (this.#messages.get(id) ?? []);
-      this.#messages.set(id, shown.map((message) => ({ ...message, role: "prompt" })));
+      this.#messages.set(
+        id,
+        shown.map((message) => ({ ...message, role: "prompt" })),
+      );
     }
   }
 }

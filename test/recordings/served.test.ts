@@ -1,0 +1,77 @@
+/** A server's list, `show`, `count` and `erase` agree about every recording. */
+
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { cli } from "../conversations/erasing.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { patienceMs } from "../support/until.ts";
+import { allSamples, sampleOf, storeSample } from "./samples.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+/** A shorter text may be a part of a name, or of bookkeeping. */
+const phrase = /\p{L}[\p{L}\d ]{11,}/gu;
+
+async function countedFacts(id: string): Promise<object> {
+  const { groups, sums } = await client.count({
+    prefix: id,
+    where: { "step.conversation": id },
+    groupBy: ["step.kind", "step.status"],
+    sum: ["step.input_tokens", "step.output_tokens"],
+  });
+  const countOf = (value: string): number =>
+    groups.reduce((total, { by, count }) => total + (Object.values(by).includes(value) ? count : 0), 0);
+  return {
+    turns: countOf("user"),
+    toolCalls: countOf("tool"),
+    failures: countOf("error"),
+    inputTokens: sums["step.input_tokens"] ?? 0,
+    outputTokens: sums["step.output_tokens"] ?? 0,
+  };
+}
+
+/** Returns the contexts that the command says stay. */
+async function erase(id: string): Promise<string[]> {
+  const { code, out, err } = await cli(url, ["erase", "--conversation", id]);
+  expect(code, err).toBe(0);
+  return out.match(/(?<=^stays: )\S+/gm) ?? [];
+}
+
+test.each([...allSamples()])("%s is counted as it is listed and shown, and erased", async (id, sample) => {
+  await storeSample(url, sample);
+  const shown = await client.conversation(id);
+  const listed = await Array.fromAsync(client.conversations({ prefix: id }));
+  const counted = await countedFacts(id);
+  expect(shown).toMatchObject(counted);
+  expect(listed.find((each) => each.id === id)).toMatchObject(counted);
+
+  const parts = shown.messages
+    .flatMap((message) => message.parts)
+    .filter(({ kind }) => kind === "text" || kind === "call");
+  const phrases = new Set(
+    parts.flatMap(({ text, result }) => `${text}\n${result?.text ?? ""}`.match(phrase) ?? []),
+  );
+  const staying = await erase(id);
+  const left = new Set<string>();
+  for (const contextId of sample.keys().filter((each) => !staying.includes(each)))
+    for await (const { payload } of client.get(contextId)) {
+      const stored = new TextDecoder().decode(payload);
+      for (const text of phrases) if (stored.includes(text)) left.add(`${contextId}: ${text}`);
+    }
+  expect([...left]).toEqual([]);
+});
+
+test.each(["claude", "codex", "gemini"])("a fork of %s adds only its own question and call", async (name) => {
+  const prefix = `forked/${name}/`;
+  const totalsWith = async (scenario: string): Promise<{ steps: number; tokens: number }> => {
+    const [, sample] = sampleOf({ scenario, name });
+    await storeSample(url, new Map(Array.from(sample, ([id, entries]) => [prefix + id, entries])));
+    const { count, sums } = await client.count({ prefix, sum: "step.total_tokens" });
+    return { steps: count, tokens: Number(sums["step.total_tokens"]) };
+  };
+  const { steps, tokens } = await totalsWith("ferry");
+  expect(await totalsWith("ferry-fork")).toEqual({ steps: steps + 2, tokens: tokens + 110 });
+});
