@@ -21,11 +21,11 @@ function wordsIn(text: string): string[] {
 
 /** Of JSON only the values count. Of a failure only the pieces that an entry has: a reader may add words of its own. */
 function textsOf(part: Part, entries: readonly Entry[]): string[] {
-  if (part.kind === "file") return [];
-  if (part.kind === "notice") {
+  if (part.kind === "file" || (part.kind === "notice" && part.isError !== true)) return [];
+  if (part.kind === "notice" && embeddedIn(part.text) === undefined) {
     const isStored = (piece: string): boolean =>
       entries.some(({ payload }) => Buffer.from(payload).includes(JSON.stringify(piece).slice(1, -1)));
-    return part.isError === true ? part.text.split(/: |\n/).filter(isStored) : [];
+    return part.text.split(/: |\n/).filter(isStored);
   }
   const texts: string[] = [];
   const value: unknown =

@@ -23,7 +23,7 @@ async function countedFacts(id: string): Promise<object> {
     sum: ["step.input_tokens", "step.output_tokens"],
   });
   const countOf = (value: string): number =>
-    groups.reduce((total, { by, count }) => total + (Object.values(by).includes(value) ? count : 0), 0);
+    groups.reduce((total, { group, count }) => total + (Object.values(group).includes(value) ? count : 0), 0);
   return {
     turns: countOf("user"),
     toolCalls: countOf("tool"),
@@ -43,7 +43,7 @@ async function erase(id: string): Promise<string[]> {
 test.each([...allSamples()])("%s is counted as it is listed and shown, and erased", async (id, sample) => {
   await storeSample(url, sample);
   const shown = await client.conversation(id);
-  const listed = await Array.fromAsync(client.conversations({ prefix: id }));
+  const { conversations: listed } = await client.conversations({ prefix: id });
   const counted = await countedFacts(id);
   expect(shown).toMatchObject(counted);
   expect(listed.find((each) => each.id === id)).toMatchObject(counted);

@@ -17,6 +17,9 @@ export interface Section {
   readonly text: string;
 }
 
+/** About what a reader keeps of a line without a message: ids and numbers. */
+export const bookkeepingBytes = 100;
+
 export const compaction: Message = noticeOf("The history was compacted.");
 
 const unknownLabel = "not understood";

@@ -7,7 +7,7 @@
 import { encodeName } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, type Source, type StoredMessage } from "../../message.ts";
-import { caveatsOf, globalId } from "../coding-agents.ts";
+import { bookkeepingBytes, caveatsOf, globalId } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { marked } from "../history-order.ts";
@@ -37,8 +37,6 @@ interface Subagent {
 const subagents = `/${encodeName("subagents/")}`;
 /** Large lines that have no message, and are no other line's parent. */
 const skippedKey = /^line:(?:file-history-|api-request-)/;
-/** What is kept of a line without a message. */
-const linkBytes = 100;
 
 class ClaudeReader implements FormatReader {
   keptBytes = 0;
@@ -67,7 +65,7 @@ class ClaudeReader implements FormatReader {
     const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
     if (line.isPrompt) this.#lastPrompt = line;
-    this.keptBytes += hasName || isOfQueue || line.messages.length > 0 ? value.payload.length : linkBytes;
+    this.keptBytes += hasName || isOfQueue || line.messages.length > 0 ? value.payload.length : bookkeepingBytes;
     return "read";
   }
 

@@ -8,7 +8,7 @@ import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../.
 import type { Caveat } from "../../caveat.ts";
 import { type Message, noticeOf, type Source, type StoredMessage } from "../../message.ts";
 import { claude } from "../claude/reader.ts";
-import { caveatsOf, compaction, textMessage } from "../coding-agents.ts";
+import { bookkeepingBytes, caveatsOf, compaction, textMessage } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { tokensOf } from "../usage.ts";
@@ -25,6 +25,7 @@ const encryptedMessages: Caveat = {
 };
 
 class CodexReader implements FormatReader {
+  keptBytes = 0;
   readonly #messages: StoredMessage[] = [];
   readonly #caveats = new Set<Caveat>();
   readonly #thread = new Thread();
@@ -48,6 +49,7 @@ class CodexReader implements FormatReader {
     const payload = asObject(line["payload"]);
     this.#thread.add(line, payload);
     const messages = this.#read(line, payload, value);
+    this.keptBytes += messages.length > 0 ? value.payload.length : bookkeepingBytes;
     if (this.#thread.isInherited) return "read";
     for (const message of messages) this.#push(message, value, message.timeNs ?? timeNsOf(line["timestamp"]));
     return "read";
@@ -155,7 +157,8 @@ class CodexReader implements FormatReader {
           ? noticeOf("The history was compacted. OpenAI has encrypted the summary.")
           : compaction,
       ];
-    const { role, parts: [part] = [], alsoIn = [] } = this.#messages.at(-1) ?? {};
+    const { role, parts, alsoIn = [] } = this.#messages.at(-1) ?? {};
+    const part = parts?.[0];
     const isLogged = role === "assistant" && part?.kind === "text" && summary.endsWith(`\n${part.text}`);
     if (!isLogged) return [textMessage("summary", summary), compaction];
     this.#amend(this.#messages.length - 1, { role: "summary", alsoIn: [...alsoIn, sequence] });
