@@ -64,7 +64,10 @@ describe("Claude", () => {
   });
 
   test("the limits are for all members together, and count each entry once", async () => {
-    const entries = [...contexts.values()].flat().length;
+    // Nothing is kept of the store's summaries and of the copies of requests.
+    const entries = [...contexts.values()]
+      .flat()
+      .filter(({ key }) => /^line:(?!api-request-)/.test(key)).length;
     expect(await readConversation(portOf(contexts), context, { entries })).toBeDefined();
     for (const limits of [{ entries: entries - 1 }, { bytes: 1000 }])
       await expect(readConversation(portOf(contexts), context, limits)).rejects.toMatchObject({

@@ -47,7 +47,9 @@ describe.each([...chatNames])("a chat through %s", (name) => {
       log.map(({ id, model, input, output, cached, text }) => ({
         id: name === "adk-python" || (name === "openai-agents" && text === "") ? undefined : id,
         model: name === "openai-agents" ? undefined : model,
-        tokens: name.startsWith("openai-agents") ? undefined : { input, output, cached },
+        tokens: name.startsWith("openai-agents")
+          ? undefined
+          : { input, output, cached, reasoning: name === "adk-python" ? 1 : undefined },
       })),
     );
   });

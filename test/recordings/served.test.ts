@@ -17,7 +17,8 @@ const phrase = /\p{L}[\p{L}\d ]{11,}/gu;
 
 async function countedFacts(id: string): Promise<object> {
   const { groups, sums } = await client.count({
-    prefix: id,
+    // The steps of a traced conversation are in its traces.
+    prefix: id.split("/", id.startsWith("traced/") ? 2 : 1).join("/"),
     where: { "step.conversation": id },
     groupBy: ["step.kind", "step.status"],
     sum: ["step.input_tokens", "step.output_tokens"],
@@ -42,13 +43,13 @@ async function erase(id: string): Promise<string[]> {
 
 test.each([...allSamples()])("%s is counted as it is listed and shown, and erased", async (id, sample) => {
   await storeSample(url, sample);
-  const shown = await client.conversation(id);
+  const { messages, ...shown } = await client.conversation(id);
   const { conversations: listed } = await client.conversations({ prefix: id });
   const counted = await countedFacts(id);
   expect(shown).toMatchObject(counted);
   expect(listed.find((each) => each.id === id)).toMatchObject(counted);
 
-  const parts = shown.messages
+  const parts = messages
     .flatMap((message) => message.parts)
     .filter(({ kind }) => kind === "text" || kind === "call");
   const phrases = new Set(

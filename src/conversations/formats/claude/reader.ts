@@ -65,7 +65,8 @@ class ClaudeReader implements FormatReader {
     const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
     if (line.isPrompt) this.#lastPrompt = line;
-    this.keptBytes += hasName || isOfQueue || line.messages.length > 0 ? value.payload.length : bookkeepingBytes;
+    this.keptBytes +=
+      hasName || isOfQueue || line.messages.length > 0 ? value.payload.length : bookkeepingBytes;
     return "read";
   }
 
