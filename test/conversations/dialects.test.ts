@@ -208,6 +208,14 @@ describe("a caveat", () => {
     });
   });
 
+  test("comes with a message that has lost its role, which is not given to the user", () => {
+    const attributes = { ...inference, "llm.input_messages.3.message.content": "Yes." };
+    expect(read(attributes, { droppedAttributesCount: 9 })).toMatchObject({
+      lines: [],
+      caveats: [caveats.droppedAttributes],
+    });
+  });
+
   test.each<[JsonObject, string[], keyof typeof caveats]>([
     [{ ...inference, "input.value": "__REDACTED__" }, [], "redactedValue"],
     [{ ...inference, "input.value": { messages: ["Message(role='user')"] } }, ["data: "], "unknownRequest"],

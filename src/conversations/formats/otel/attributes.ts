@@ -57,6 +57,10 @@ export function factList(attributes: JsonObject, fact: Fact, except?: Fact): unk
   return undefined;
 }
 
+export function hasSpreadList(attributes: JsonObject): boolean {
+  return spreadNamesOf(attributes).size > 0;
+}
+
 /** The names that have an index, by their part before it. */
 const spreadNamesOf = lastResult((attributes: JsonObject): Map<string, string[]> => {
   const lists = new Map<string, string[]>();

@@ -5,9 +5,9 @@
  */
 
 import { asList, asObject, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Part } from "../../message.ts";
+import { dataPart, type Message, type Part } from "../../message.ts";
 import { prose } from "../parts.ts";
-import { decoded, decodedAttribute, factList, factName, factValue } from "./attributes.ts";
+import { decoded, decodedAttribute, factList, factName, factValue, hasSpreadList } from "./attributes.ts";
 import {
   asChoices,
   choicesIn,
@@ -20,7 +20,7 @@ import {
 import { argumentsIn, resultIn } from "./run-contents.ts";
 import { droppedAttributes, unknownDialect } from "./span-caveats.ts";
 import { type Direction, messageEventsOf, type SpanEvent } from "./span-events.ts";
-import { callOf, partsOf } from "./span-messages.ts";
+import { callOf, isMessage, partsOf } from "./span-messages.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 import { guessOf } from "./unknown-dialect.ts";
 
@@ -45,23 +45,39 @@ export function modelMessagesOf(
   const { record, attributes } = span;
   const listed = listedMessagesOf(attributes, events, direction);
   const hasDropped = Number(record["droppedAttributesCount"]) > 0;
-  if (listed.messages.length > 0 && !hasDropped) return listed;
+  if (listed.messages.length > 0 && !(hasDropped && hasSpreadList(attributes))) return listed;
   const name = factName(attributes, direction);
   const body = bodyAt(attributes, name, direction);
   if (hasDropped) {
     const isWhole = body.caveat === undefined && body.messages.length > 0;
     if (isWhole && (direction === "input" || typeof decodedAttribute(attributes, name) === "object"))
       return body;
-    const best = listed.messages.length > 0 ? listed : body;
-    return { messages: best.messages.filter(({ parts }) => parts.length > 0), caveat: droppedAttributes };
+    return {
+      messages: remainingMessagesOf(attributes, direction) ?? body.messages,
+      caveat: droppedAttributes,
+    };
   }
   if (name !== undefined) return body;
   const guessed = bodyAt(attributes, guessOf(attributes)[direction], direction);
   return guessed.messages.length > 0 ? { ...guessed, caveat: unknownDialect } : noMessages;
 }
 
+/** At the edge of the dropped attributes, a message may have lost its role or its contents, and a call its name. */
+function remainingMessagesOf(attributes: JsonObject, direction: Direction): Message[] | undefined {
+  const items = asList(listedItemsOf(attributes, direction)).filter(isMessage);
+  const messages = listOf(items, "user").messages.map(({ role, parts }) => ({
+    role,
+    parts: parts.filter((part) => part.kind !== "call" || part.name !== ""),
+  }));
+  return messages.length > 0 ? messages : undefined;
+}
+
+function listedItemsOf(attributes: JsonObject, direction: Direction): unknown {
+  return factList(attributes, direction === "input" ? "inputMessages" : "outputMessages", direction);
+}
+
 function listIn(attributes: JsonObject, direction: Direction): MessageList {
-  const items = factList(attributes, `${direction}Messages`, direction);
+  const items = listedItemsOf(attributes, direction);
   if (direction === "input") return items === undefined ? noMessages : listOf(items, "user");
   if (items === undefined) return aiSdkAnswerOf(attributes);
   const list = listOf(items, "assistant");

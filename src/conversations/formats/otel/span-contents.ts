@@ -119,6 +119,7 @@ function runSideOf(span: TelemetryRecord, events: readonly SpanEvent[], directio
   const { value } = plainSideOf(span, events, direction);
   const messages = spokenIn(value, direction);
   if (messages.length > 0) return { messages };
+  if (direction === "input" && isCutJson(value)) return { messages: [], value, caveat: cutValue };
   return { ...listedMessagesOf(span.attributes, events, direction), value };
 }
 

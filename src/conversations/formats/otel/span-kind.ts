@@ -4,9 +4,9 @@
  * @module
  */
 
-import { firstText, type JsonObject } from "../../../core/json-values.ts";
+import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
-import { factName, factText } from "./attributes.ts";
+import { decodedAttribute, factName, factText } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
@@ -39,7 +39,11 @@ export function namesKind(attributes: JsonObject): boolean {
 
 export function modelOf(attributes: JsonObject): string | undefined {
   if (attributes["genkit:metadata:subtype"] === "model") return firstText(attributes["genkit:name"]);
-  return factText(attributes, "model") ?? factText(attributes, "requestedModel");
+  return (
+    factText(attributes, "model") ??
+    factText(attributes, "requestedModel") ??
+    firstText(asObject(decodedAttribute(attributes, "llm.invocation_parameters"))["model"])
+  );
 }
 
 function namedKindOf(attributes: JsonObject): string | undefined {

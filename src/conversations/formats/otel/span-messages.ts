@@ -116,7 +116,7 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
   }
   const calls = callsOf(fields);
   if (body === undefined && calls.length === 0 && fields["role"] === undefined)
-    return { role, parts: "finish_reason" in outer || Object.keys(outer).length === 0 ? [] : partsOf(outer) };
+    return { role, parts: isEmptyChoice(outer) ? [] : partsOf(outer) };
   // A call may stand both among the contents and in the list of calls.
   const listed = new Set(calls.map(({ id }) => id));
   const reasoning = provider.prose("reasoning", fields["reasoning_content"] ?? fields["reasoning"]);
@@ -124,6 +124,10 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
     contents === undefined || said.some(({ kind }) => kind === "text") ? [] : partsOf(content);
   const unlisted = said.filter((part) => part.kind !== "call" || !listed.has(part.id));
   return { role, parts: [...reasoning, ...unlisted, ...besideBlocks, ...calls] };
+}
+
+function isEmptyChoice(choice: JsonObject): boolean {
+  return "finish_reason" in choice || choice["text"] === "" || Object.keys(choice).length === 0;
 }
 
 function callsOf(fields: JsonObject): ToolCall[] {

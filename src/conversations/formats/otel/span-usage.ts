@@ -57,15 +57,15 @@ export function costOfSpan({ attributes }: TelemetryRecord): number | undefined 
 function reportedUsageOf(span: TelemetryRecord): Usage {
   const { attributes } = span;
   const told = tokensOf(factValue(attributes, "usage")) ?? responseTokensOf(span);
-  const count = (part: keyof Usage): number | undefined =>
-    countOf(attributes, `${part}Tokens`) ?? langfuseSum(attributes, "usage", part);
+  const count = (part: keyof Usage, fact: Fact): number | undefined =>
+    countOf(attributes, fact) ?? langfuseSum(attributes, "usage", part);
   return {
-    input: count("input") ?? told?.input,
-    output: count("output") ?? told?.output,
-    total: count("total"),
-    cached: count("cached") ?? told?.cached,
-    cacheWritten: count("cacheWritten") ?? told?.cacheWritten,
-    reasoning: count("reasoning") ?? told?.reasoning,
+    input: count("input", "inputTokens") ?? told?.input,
+    output: count("output", "outputTokens") ?? told?.output,
+    total: count("total", "totalTokens"),
+    cached: count("cached", "cachedTokens") ?? told?.cached,
+    cacheWritten: count("cacheWritten", "cacheWrittenTokens") ?? told?.cacheWritten,
+    reasoning: count("reasoning", "reasoningTokens") ?? told?.reasoning,
   };
 }
 
