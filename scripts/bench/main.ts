@@ -38,6 +38,7 @@ import { client } from "./rows/client.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
 import { conversationsList, conversationsRead } from "./rows/conversations.ts";
+import { conversationsCpu } from "./rows/conversations-cpu.ts";
 import { getNewest } from "./rows/get-newest.ts";
 import { getTail } from "./rows/get-tail.ts";
 import { hook } from "./rows/hook.ts";
@@ -71,6 +72,7 @@ const rows: readonly Row[] = [
   why,
   conversationsList,
   conversationsRead,
+  conversationsCpu,
   appendAgainstOlder,
   importAgainstOlder,
   hook,
@@ -115,7 +117,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows append-against-older, import-against-older and everyday: the executable of an earlier release
+  --older-server FILE  rows append-against-older, import-against-older, conversations-cpu and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -124,7 +126,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list N conversations, import-against-older N records; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; default 10
-  --turns N          rows python-langgraph, python-langgraph-chat and conversations-read: turns of the thread; default 1000, with --report 300
+  --turns N          rows python-langgraph, python-langgraph-chat, conversations-read and conversations-cpu: turns of the thread; default 1000, with --report 300
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;

@@ -102,7 +102,7 @@ async function storeNewest(client: LedgerClient, count: number): Promise<void> {
 }
 
 /** Gives the checkpointer a write and a checkpoint for each message, as a graph does. */
-async function storeThread(client: LedgerClient, turns: number): Promise<void> {
+export async function storeThread(client: LedgerClient, turns: number): Promise<void> {
   // Writes the same JSON as LangGraph's serializer, which needs minutes for all checkpoints of a long thread.
   const serde = {
     dumpsTyped: (value: unknown) =>

@@ -23,6 +23,7 @@ const heading = [
 
 const grammar = {
   description: "list conversations, the newest first",
+  takesLong: true,
   arguments: [
     ["[PREFIX]", "only conversations whose ids begin with this; 'PREFIX*' means the same", { default: "" }],
   ],

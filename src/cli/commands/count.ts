@@ -10,6 +10,7 @@ type Cells = readonly (string | null)[];
 
 const grammar = {
   description: "count entries and add up their fields, by time, context, key or any field",
+  takesLong: true,
   arguments: [scanArgument],
   options: {
     ...scanOptions,

@@ -4,6 +4,7 @@ import { latestSequence, notify, notRecordedText } from "../notices.ts";
 
 const grammar = {
   description: "print the messages of a conversation, with tool calls beside their results",
+  takesLong: true,
   arguments: [
     [
       "<CTX>",

@@ -11,6 +11,7 @@ const writeLength = 64 * 1024;
 
 const grammar = {
   description: "print the tree of an entry's causes, or of its effects",
+  takesLong: true,
   arguments: [["<CTX@SEQ>", "the entry"]],
   options: {
     "--effects": "print the entries that were built on it, instead of its causes",
