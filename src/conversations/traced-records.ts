@@ -27,7 +27,7 @@ export function tracedRecords(call: ReadingCall): (contextId: string) => Promise
     };
     using port = new LedgerPort({ ...call, onRead, isAlwaysSmall: true });
     try {
-      const { spans, conversations } = await port.reads(contextId, { isOutline: true }).trace(contextId);
+      const { spans, conversations } = await port.reads(contextId).trace(contextId);
       const named = Map.groupBy(conversations, conversationSegmentOf);
       for (const span of spans) {
         const [conversation] = named.get(span.conversation ?? "") ?? [];

@@ -40,7 +40,9 @@ export function parseWrittenNumbers(text: string): unknown {
 
 /** Returns how a number is written that one of these parsers has left as it was; undefined for all other values. */
 export function digitsOf(value: unknown): string | undefined {
-  return json.isRawJSON(value) ? value.rawJSON : undefined;
+  // The look at the member is much faster than the test.
+  const mayBeRaw = typeof value === "object" && value !== null && "rawJSON" in value;
+  return mayBeRaw && json.isRawJSON(value) ? value.rawJSON : undefined;
 }
 
 function withDigits(_: string, value: unknown, { source = "" }: { readonly source?: string }): unknown {

@@ -52,6 +52,7 @@ export function* itemsOf(text: string, depthMax: number): Generator<string, void
   expectEnd(text, at + 1);
 }
 
+/** Measures the value that begins at `start`. Throws as {@link scanJson} does. */
 export function scanValue(text: string, start: number, depthMax: number): JsonExtent {
   /** The closing character of each object and list that is open. */
   let closers = new Uint8Array(32);

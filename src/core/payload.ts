@@ -82,7 +82,12 @@ export function parsed(
   valuesMax: number = documentLimits.parsedValuesMax,
 ): unknown {
   try {
-    if (mayPassLimits(text, valuesMax)) {
+    // Each value takes two characters at least. Checking the result is much faster than measuring the text.
+    if (parse === parseExactJson && text.length <= 2 * valuesMax) {
+      const value: unknown = JSON.parse(text);
+      if (isOrdinary(value, documentLimits.parsedDepthMax)) return value;
+    }
+    if (text.length > shortJsonLength) {
       const { values } = scanJson(text, documentLimits.parsedDepthMax);
       if (values > valuesMax) return undefined;
     }
@@ -92,15 +97,14 @@ export function parsed(
   }
 }
 
-/** Measuring takes three times as long as parsing. Each value needs two characters, and each level an opening bracket. */
-function mayPassLimits(text: string, valuesMax: number): boolean {
-  if (text.length <= shortJsonLength) return false;
-  if (text.length >= 2 * valuesMax) return true;
-  let openings = 0;
-  for (const bracket of ["{", "["])
-    for (let at = text.indexOf(bracket); at >= 0; at = text.indexOf(bracket, at + 1))
-      if ((openings += 1) > documentLimits.parsedDepthMax) return true;
-  return false;
+/** Tells if a value has at most so many levels, and no number that may have lost digits. */
+function isOrdinary(value: unknown, levels: number): boolean {
+  if (typeof value === "number") return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  if (typeof value !== "object" || value === null) return true;
+  if (levels === 0) return false;
+  for (const member of Array.isArray(value) ? value : Object.values(value))
+    if (typeof member !== "string" && !isOrdinary(member, levels - 1)) return false;
+  return true;
 }
 
 function hasControls(text: string): boolean {

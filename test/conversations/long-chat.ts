@@ -6,6 +6,8 @@
 
 import { hash } from "node:crypto";
 import type { JsonObject } from "../../src/core/json-values.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { entriesOfRecording, type TraceRecording } from "./trace-recording.ts";
 
 /** The history is one attribute of JSON, two attributes for each message, or a log record for each message. */
 export const historyForms = ["json", "flattened", "logs"] as const;
@@ -73,6 +75,19 @@ export function* turnsOfChat(chat: LongChat): Generator<JsonObject[], void> {
     yield [...logs, { ...call, parentSpanId: root["spanId"] }, root];
     history.push(answer);
   }
+}
+
+/** Returns the entries that a server would store. The conversation's own context is the first. */
+export function contextsOfChat(chat: LongChat): Map<string, Entry[]> {
+  const pointers: TraceRecording["contexts"][string] = [];
+  const contexts = { [conversationIdOf(chat)]: pointers };
+  const traces = Map.groupBy([...turnsOfChat(chat)].flat(), ({ traceId }) => String(traceId));
+  for (const [traceId, records] of traces) {
+    const context = `otel/traces/${traceId}`;
+    contexts[context] = records.map((json) => ({ key: "name" in json ? "span" : "log", json }));
+    pointers.push({ key: "trace", json: { context, traceId } });
+  }
+  return entriesOfRecording({ contexts });
 }
 
 function timeOf(turn: number, offsetNs: number): string {

@@ -51,7 +51,10 @@ export const conversationsCpu: Row = {
 
 function* storesOf(turns: number): Generator<[name: string, Store]> {
   yield ["stored, ordinary", (client) => Array.fromAsync(storedChats, (name) => storeChat(client, name))];
-  yield ["traced, ordinary", (_, url) => Array.fromAsync(traceRecordingNames(), (name) => storeTraces(url, name))];
+  yield [
+    "traced, ordinary",
+    (_, url) => Array.fromAsync(traceRecordingNames(), (name) => storeTraces(url, name)),
+  ];
   yield [`stored, ${turns} turns`, (client) => storeThread(client, turns).then(() => [`threads/${turns}`])];
   for (const form of historyForms) {
     const chat = { name: form, form, turns: Math.min(turns, tracedTurnsMax) };

@@ -5,10 +5,11 @@
  * @module
  */
 
-import type { JsonObject } from "../../../core/json-values.ts";
+import { asList, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { parsed } from "../../../core/payload.ts";
 import { type Fact, namesOf } from "./dialects.ts";
+import { repeatedItems } from "./repeated-items.ts";
 import { attributeText } from "./telemetry-record.ts";
 
 /** The members of a spread value, by the steps of their names. */
@@ -21,7 +22,7 @@ const firstIndex = /\.\d+(?:\.|$)/;
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {
   if (typeof value !== "string" || !/^\s*["[{]/.test(value)) return value;
-  return parsed(value, undefined, valuesMax) ?? value;
+  return repeatedItems()?.parsed(value) ?? parsed(value, undefined, valuesMax) ?? value;
 }
 
 const decodedValuesOf = lastResult<JsonObject, Map<string, unknown>>(() => new Map());
@@ -52,7 +53,8 @@ export function factList(attributes: JsonObject, fact: Fact, except?: Fact): unk
     const isWhole = attributes[name] !== undefined && !(except && namesOf(except).includes(name));
     if (isWhole) return decodedAttribute(attributes, name);
     const members = spreadNamesOf(attributes).get(name);
-    if (members !== undefined) return gathered(attributes, name, members);
+    if (members !== undefined)
+      return withKnownItems(attributes, name, members) ?? gathered(attributes, name, members);
   }
   return undefined;
 }
@@ -74,6 +76,25 @@ const spreadNamesOf = lastResult((attributes: JsonObject): Map<string, string[]>
   }
   return lists;
 });
+
+/** Returns undefined unless the names come item by item, in order. */
+function withKnownItems(
+  attributes: JsonObject,
+  list: string,
+  members: readonly string[],
+): unknown[] | undefined {
+  const known = repeatedItems();
+  if (known === undefined) return undefined;
+  const items: unknown[] = [];
+  for (let from = 0, to = 0; from < members.length; from = to) {
+    const index = `.${items.length}.`;
+    while (members[to]?.startsWith(index, list.length) === true) to += 1;
+    if (to === from) return undefined;
+    const names = members.slice(from, to);
+    items.push(known.spread(attributes, names, () => asList(gathered(attributes, list, names))[0]));
+  }
+  return items;
+}
 
 function gathered(attributes: JsonObject, list: string, members: readonly string[]): unknown {
   const root: Branch = new Map();

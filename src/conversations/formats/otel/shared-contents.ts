@@ -4,28 +4,30 @@
  * @module
  */
 
+import type { Message } from "../../message.ts";
 import { copyOfData, hashOfData, isSameData, sizeOfData } from "./plain-data.ts";
+import { RepeatedItems } from "./repeated-items.ts";
 import { type Chunks, messagesIn, SharedMessages } from "./shared-messages.ts";
 import type { SpanContents } from "./span-contents.ts";
+import type { RecordHead } from "./trace-reader.ts";
 
 /** May build the lists of messages anew with each call, so the results for all spans must not be kept. */
 export type ReadContents = () => SpanContents;
 
 /** The first records stay as they are parsed. That is faster for a short conversation, which needs the contents of few. */
-const unpackedBytesMax = 384 * 1024;
+export const unpackedLimit = { bytes: 384 * 1024 };
 
 export class SharedContents {
   readonly messages = new SharedMessages();
+  readonly items = new RepeatedItems((message) => this.messages.share(message));
+  /** The log records that repeat a message, by all that they say besides their span and their time. */
+  readonly repeatedLogs = new Map<string, { readonly head: RecordHead; readonly message: Message }>();
   readonly #rests = new Map<number, SpanContents>();
-  #unpackedRoom: number;
+  #unpackedRoom = unpackedLimit.bytes;
   #ownBytes = 0;
 
-  constructor(unpackedRoom = unpackedBytesMax) {
-    this.#unpackedRoom = unpackedRoom;
-  }
-
   get keptBytes(): number {
-    return this.#ownBytes + this.messages.keptBytes;
+    return this.#ownBytes + this.messages.keptBytes + this.items.keptBytes;
   }
 
   /** Tells if a record of this size may stay unpacked, and counts it then. */

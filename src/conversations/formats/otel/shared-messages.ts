@@ -36,17 +36,24 @@ export class SharedMessages {
     return known && this.#follow(known).message;
   }
 
+  /** Returns the kept message that equals this one, and keeps it if there is none. */
+  share(message: Message): Message {
+    return this.#kept(message).message;
+  }
+
   chunksOf(messages: readonly Message[]): Chunks {
     if (messages.length === 0) return noChunks;
     const chunks: (readonly Message[])[] = [];
     let chunk: Message[] = [];
     let [chunkHash, listHash] = [0, 0];
-    for (const [at, given] of messages.entries()) {
+    let left = messages.length;
+    for (const given of messages) {
+      left -= 1;
       const { message, hash } = this.#follow(this.#expected(given) ?? this.#kept(given));
       chunk.push(message);
       chunkHash = joinedHash(chunkHash, hash);
       const isBoundary = (hash >>> 16) % chunkLengthMean === 0 && chunk.length > chunkLengthMean / 4;
-      if (!isBoundary && chunk.length < chunkLengthMax && at < messages.length - 1) continue;
+      if (!isBoundary && chunk.length < chunkLengthMax && left > 0) continue;
       chunks.push(this.#sharedList(this.#chunks, chunkHash, chunk));
       listHash = joinedHash(listHash, chunkHash);
       [chunk, chunkHash] = [[], 0];

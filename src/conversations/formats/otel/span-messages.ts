@@ -18,6 +18,7 @@ import * as stored from "../message-of.ts";
 import * as provider from "../parts.ts";
 import { parseJson } from "../values.ts";
 import { decoded } from "./attributes.ts";
+import { repeatedItems } from "./repeated-items.ts";
 import { isRedaction, isRefusal, isRelayed, isSummary, withoutPlaceholders } from "./stock-texts.ts";
 
 /** smolagents repeats calls and results to its model as text, in roles of their own. */
@@ -35,6 +36,10 @@ const refusalBytesMax = 1024;
 
 /** `defaultRole` is for a message that names none. */
 export function messageOf(value: unknown, defaultRole: string): Message {
+  return repeatedItems()?.messageOf(value, defaultRole, readMessage) ?? readMessage(value, defaultRole);
+}
+
+function readMessage(value: unknown, defaultRole: string): Message {
   const { role, parts } = isJsonObject(value)
     ? (frameworkMessageOf(value) ?? conventionalMessageOf(value, defaultRole))
     : { role: defaultRole, parts: partsOf(value) };

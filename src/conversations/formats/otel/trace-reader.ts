@@ -12,6 +12,7 @@ import { parseJson } from "../values.ts";
 import { contentsOfLog } from "./log-contents.ts";
 import { loggedCallOf } from "./logged-calls.ts";
 import { copyOfData, sizeOfData } from "./plain-data.ts";
+import { withRepeatedItems } from "./repeated-items.ts";
 import { type ReadContents, SharedContents } from "./shared-contents.ts";
 import { contentsOf, type SpanContents } from "./span-contents.ts";
 import { eventOf } from "./span-events.ts";
@@ -41,16 +42,18 @@ export interface ParsedRecord extends Source {
   readonly repeatsThrough?: bigint;
 }
 
-type Head = Omit<ParsedRecord, "readContents">;
+export type RecordHead = Omit<ParsedRecord, "readContents">;
 
-/** Consecutive log records of one span, each with a message that is kept already. */
+/** Consecutive log records of one span, whose messages are kept already, or not wanted. */
 interface Repeats {
-  readonly head: Head;
+  readonly head: RecordHead;
+  through: bigint;
   readonly messages: Message[];
 }
 
 /** The plain input and output of such spans are a request or a state, which has the whole history once more. */
 const kindsWithoutValues: ReadonlySet<string | undefined> = new Set(["llm", "agent", "chain", "other"]);
+const shortLogBytes = 4096;
 const noContents = contentsOf({ record: {}, attributes: {}, resourceAttributes: {} }, []);
 const readNothing: ReadContents = () => noContents;
 
@@ -63,7 +66,7 @@ export class TraceReader implements FormatReader {
   #repeats: Repeats | undefined;
   #headBytes = 0;
 
-  /** `shared` is the same for all traces of a conversation. In an outline, spans have no contents. */
+  /** `shared` is the same for all traces of a conversation. In an outline, records have no contents. */
   constructor(shared = new SharedContents(), { isOutline = false } = {}) {
     this.#shared = shared;
     this.#isOutline = isOutline;
@@ -80,11 +83,11 @@ export class TraceReader implements FormatReader {
     const stored = recordIn(parseJson(payload));
     if (stored === undefined) return "unreadable";
     const before = this.#shared.keptBytes + this.#headBytes;
-    const head = headOf(stored, value);
-    if (this.#isOutline && key === "span") this.#keep(head, readNothing);
-    else if (this.#shared.takesUnpacked(payload.length))
+    if (this.#isOutline) this.#outline(headOf(stored, value));
+    else if (this.#shared.takesUnpacked(payload.length)) {
+      const head = headOf(stored, value);
       this.#records.push({ ...head, readContents: whenNeeded(stored, head) });
-    else this.#pack(head, contentsIn(stored, head));
+    } else withRepeatedItems(this.#shared.items, () => this.#pack(stored, value));
     this.keptBytes += Math.min(this.#shared.keptBytes + this.#headBytes - before, payload.length);
     return "read";
   }
@@ -93,17 +96,39 @@ export class TraceReader implements FormatReader {
     return { messages: [] };
   }
 
-  #pack(head: Head, contents: SpanContents): void {
-    const only =
-      (head.facts ?? head.loggedCall ?? head.alsoIn) === undefined ? onlyMessageOf(contents) : undefined;
-    const repeated = only && this.#shared.messages.find(only);
-    if (repeated === undefined) return this.#keep(head, this.#shared.packed(contents));
-    if (this.#repeats !== undefined && !continues(this.#repeats, head)) this.#endRepeats();
-    this.#repeats ??= { head, messages: [] };
-    this.#repeats.messages.push(repeated);
+  #outline(head: RecordHead): void {
+    if (isPlainLog(head)) this.#addRepeat(head);
+    else this.#keep(head, readNothing);
   }
 
-  #keep(head: Head, readContents: ReadContents): void {
+  #pack(stored: TelemetryRecord, value: StoredValue): void {
+    const { items, messages, repeatedLogs } = this.#shared;
+    const { sequence, timeNs } = value;
+    const isShortLog =
+      value.key === "log" && value.alsoIn === undefined && value.payload.length < shortLogBytes;
+    const wording = isShortLog ? wordingOf(stored) : undefined;
+    const known = wording === undefined ? undefined : repeatedLogs.get(wording);
+    if (known !== undefined) {
+      const spanId = firstText(stored.record["spanId"]) ?? "";
+      return this.#addRepeat({ ...known.head, sequence, timeNs, spanId }, known.message);
+    }
+    const head = headOf(stored, value);
+    const contents = contentsIn(stored, head);
+    const only = isPlainLog(head) ? onlyMessageOf(contents) : undefined;
+    const message = only && messages.find(only);
+    if (message === undefined) return this.#keep(head, this.#shared.packed(contents));
+    if (wording !== undefined && items.takes(wording.length)) repeatedLogs.set(wording, { head, message });
+    this.#addRepeat(head, message);
+  }
+
+  #addRepeat(head: RecordHead, message?: Message): void {
+    if (this.#repeats !== undefined && !continues(this.#repeats, head)) this.#endRepeats();
+    this.#repeats ??= { head, through: head.sequence, messages: [] };
+    this.#repeats.through = head.sequence;
+    if (message !== undefined) this.#repeats.messages.push(message);
+  }
+
+  #keep(head: RecordHead, readContents: ReadContents): void {
     this.#endRepeats();
     this.#records.push({ ...copyOfData(head), readContents });
     this.#headBytes += sizeOfData(head);
@@ -111,10 +136,10 @@ export class TraceReader implements FormatReader {
 
   #endRepeats(): void {
     if (this.#repeats === undefined) return;
-    const { head, messages } = this.#repeats;
+    const { head, through, messages } = this.#repeats;
     this.#repeats = undefined;
     this.#keep(
-      { ...head, repeatsThrough: head.sequence + BigInt(messages.length - 1) },
+      { ...head, repeatsThrough: through },
       this.#shared.packed({ ...noContents, input: { ...noContents.input, messages } }),
     );
   }
@@ -126,7 +151,7 @@ export function sequencesOf({ alsoIn = [], sequence, repeatsThrough = sequence }
   return [...alsoIn, ...Array.from({ length }, (_, at) => sequence + BigInt(at))];
 }
 
-function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: StoredValue): Head {
+function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: StoredValue): RecordHead {
   const { record, attributes, resourceAttributes } = stored;
   const scope = objectAt(record, "scope");
   const isSpan = key === "span";
@@ -148,16 +173,24 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
   };
 }
 
-function contentsIn(stored: TelemetryRecord, { facts }: Head): SpanContents {
+function contentsIn(stored: TelemetryRecord, { facts }: RecordHead): SpanContents {
   const contents = facts === undefined ? contentsOfLog(stored) : contentsOf(stored, []);
   if (!kindsWithoutValues.has(facts?.kind)) return contents;
   const { input, output } = contents;
   return { ...contents, input: { ...input, value: undefined }, output: { ...output, value: undefined } };
 }
 
-function whenNeeded(stored: TelemetryRecord, head: Head): ReadContents {
+function whenNeeded(stored: TelemetryRecord, head: RecordHead): ReadContents {
   let contents: SpanContents | undefined;
   return () => (contents ??= contentsIn(stored, head));
+}
+
+function isPlainLog({ facts, loggedCall, alsoIn }: RecordHead): boolean {
+  return (facts ?? loggedCall ?? alsoIn) === undefined;
+}
+
+function wordingOf({ record }: TelemetryRecord): string {
+  return JSON.stringify({ ...record, traceId: 0, spanId: 0, timeUnixNano: 0, observedTimeUnixNano: 0 });
 }
 
 function onlyMessageOf({ input, output, failures, caveats }: SpanContents): Message | undefined {
@@ -165,9 +198,9 @@ function onlyMessageOf({ input, output, failures, caveats }: SpanContents): Mess
   return input.messages.length === 1 && others === 0 ? input.messages[0] : undefined;
 }
 
-function continues({ head, messages }: Repeats, next: Head): boolean {
+function continues({ head, through }: Repeats, next: RecordHead): boolean {
   return (
-    next.sequence === head.sequence + BigInt(messages.length) &&
+    next.sequence === through + 1n &&
     next.spanId === head.spanId &&
     next.user === head.user &&
     next.conversationName === head.conversationName &&
