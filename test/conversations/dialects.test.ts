@@ -216,6 +216,10 @@ describe("a caveat", () => {
     });
   });
 
+  test("comes with a span that is only the start of a call", () => {
+    expect(read(inference, { name: "backend.chat.start-3" }).caveats).toEqual([caveats.spansOfPhases]);
+  });
+
   test.each<[JsonObject, string[], keyof typeof caveats]>([
     [{ ...inference, "input.value": "__REDACTED__" }, [], "redactedValue"],
     [{ ...inference, "input.value": { messages: ["Message(role='user')"] } }, ["data: "], "unknownRequest"],

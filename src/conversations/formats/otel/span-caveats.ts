@@ -47,3 +47,9 @@ export const unknownDialect: Caveat = {
   text: "a model's call has attributes of no known instrumentation, so their meaning is guessed: use the names of OpenTelemetry's GenAI conventions, such as gen_ai.input.messages",
   affectsSums: true,
 };
+
+export const spansOfPhases: Caveat = {
+  kind: "unknown",
+  text: "the instrumentation writes one span for the start of a call and others for its end, so calls count several times: use one that writes a span for each call",
+  affectsSums: true,
+};

@@ -20,7 +20,14 @@ import { isCutJson } from "./cut-json.ts";
 import { listOf, type MessageList, noMessages, withInstructions } from "./message-lists.ts";
 import { listedMessagesOf, modelMessagesOf } from "./recorded-messages.ts";
 import { argumentsIn, resultIn, spokenIn, toolResultIn } from "./run-contents.ts";
-import { cutValue, droppedAttributes, droppedEvents, redactedValue, unknownDialect } from "./span-caveats.ts";
+import {
+  cutValue,
+  droppedAttributes,
+  droppedEvents,
+  redactedValue,
+  spansOfPhases,
+  unknownDialect,
+} from "./span-caveats.ts";
 import { type Direction, eventOf, eventsOf, messageEventsOf, type SpanEvent } from "./span-events.ts";
 import { spanKindOf } from "./span-kind.ts";
 import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
@@ -59,6 +66,9 @@ interface ReadSide extends MessageList {
 
 type SideReader = (span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction) => ReadSide;
 
+/** As an early instrumentation of BeeAI names its spans. */
+const phaseName = /\.(?:start|success|finish)-\d+$/;
+
 /** By kind. All other spans are read as runs. */
 const sideReaders: Readonly<Record<string, SideReader>> = {
   llm: modelMessagesOf,
@@ -81,6 +91,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     input.caveat,
     output.caveat,
     isUnknown ? unknownDialect : undefined,
+    phaseName.test(firstText(span.record["name"]) ?? "") ? spansOfPhases : undefined,
     kind === "llm" ? limitCaveatOf(span) : undefined,
     [input, output].some(lacksContents) && [span, ...events].some(hasRedaction) ? redactedValue : undefined,
   ];

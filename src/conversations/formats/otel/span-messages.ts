@@ -153,6 +153,7 @@ function partsOfBlock(item: JsonObject): Part[] {
     case "thinking":
       if (typeof content !== "string") return provider.partsOf(block);
       return provider.prose(type === "text" ? type : "reasoning", content);
+    case "function":
     case "tool_call":
     case "server_tool_call":
       return [callOf(block)];
