@@ -2,6 +2,7 @@
 
 import random
 import sqlite3
+import time
 from contextlib import closing
 
 import pytest
@@ -52,6 +53,16 @@ def move_in(url, prefix):
 @pytest.fixture
 def move_back(url, prefix):
     return lambda address, **options: move("openai-agents", url, address, prefix, **options)
+
+
+@pytest.mark.parametrize("database", SCHEMES, indirect=True)
+async def test_an_item_keeps_the_time_of_its_row(database, own, logged, move_in, async_ledger):
+    start = int(time.time())
+    await own(database).add_items(items("Hello"))
+    end = time.time()
+    await move_in(database)
+    [entry] = [entry async for entry in async_ledger.get(logged().context)]
+    assert start <= float(entry.metadata["time"]) <= end
 
 
 @function_tool(needs_approval=True)

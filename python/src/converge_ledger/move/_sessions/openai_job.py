@@ -45,7 +45,7 @@ class OpenAiJob(SessionJob):
     async def _delete(self, ids: Ids) -> None:
         if not self._sides.is_back:
             log = self._log(ids[0])
-            await log.replace_end(await log.read(), 0, [], {})
+            await log.replace_end(await log.read(), 0, [], [], {})
             return
         async with self._database.writing() as transaction:
             await self._tables.replace_end(transaction, ids[0], await self._tables.read(transaction, ids[0]), 0, [])
@@ -66,7 +66,8 @@ class OpenAiJob(SessionJob):
         [session_id] = ids
         log = self._log(session_id)
         async with self._database.reading() as transaction:
-            source = (await self._tables.read(transaction, session_id)).items
+            rows = await self._tables.read(transaction, session_id)
+        source = rows.items
         stored = await log.read(await self._marks.noted(log.context))
         kept = _common_length(source, stored.items)
         if kept == len(source) == len(stored.items):
@@ -79,7 +80,11 @@ class OpenAiJob(SessionJob):
         if outcome is None:
             is_long = id_of(name_of(session_id)) is None
             await log.replace_end(
-                stored, kept, encode_items(source[kept:]), {SESSION_ID: session_id} if is_long else {}
+                stored,
+                kept,
+                encode_items(source[kept:]),
+                rows.times[kept:],
+                {SESSION_ID: session_id} if is_long else {},
             )
         return outcome or "copied"
 

@@ -64,7 +64,7 @@ class OpenAiLog:
         return await self._history.items(await self._entries_through(sequence))
 
     async def replace_end(
-        self, session: LoggedSession, kept: int, added: list[EncodedItem], metadata: dict[str, str]
+        self, session: LoggedSession, kept: int, added: list[EncodedItem], times: list[Any], metadata: dict[str, str]
     ) -> None:
         """Every entry leaves a beginning of the source's history, so a killed copy can go on from there."""
         generation = max(session.marker, session.erasure)
@@ -80,10 +80,15 @@ class OpenAiLog:
         metadata = {**metadata, "sdk": OWN_SDK, MOVED: self._marks.origin}
         # With a key for each place in the history, the last request of a killed copy doubles nothing.
         entries = [
-            NewEntry(item.key, item.payload, metadata, f"moved:{generation}:{place}")
-            for place, item in enumerate(added, kept)
+            NewEntry(item.key, item.payload, _with_time(metadata, time), f"moved:{generation}:{place}")
+            for place, (item, time) in enumerate(zip(added, times, strict=True), kept)
         ]
         await self._ledger.put_batch(self.context, entries)
 
     async def _entries_through(self, sequence: int) -> list[Entry]:
         return (await self._history.tail(Head(0, 0), None, before=sequence + 1)).entries
+
+
+def _with_time(metadata: dict[str, str], seconds: Any) -> dict[str, str]:
+    """An item has no time of its own, so readers take that of its row."""
+    return metadata if seconds is None else {**metadata, "time": str(seconds)}

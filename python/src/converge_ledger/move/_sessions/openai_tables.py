@@ -15,6 +15,8 @@ from .database import Database, Postgres, Transaction
 class StoredItems:
     ids: list[int]
     items: list[Any]
+    times: list[Any]
+    """In seconds since 1970, or None."""
 
 
 class OpenAiTables:
@@ -48,14 +50,15 @@ class OpenAiTables:
         if lock and self._database.row_lock:
             parent = f"SELECT 1 FROM {self.sessions} WHERE session_id = :session{self._database.row_lock}"
             await transaction.rows(parent, session=session_id)
-        statement = f"SELECT id, message_data FROM {self._messages} WHERE session_id = :session ORDER BY id"
+        columns = f"id, message_data, {self._seconds_of('created_at')}"
+        statement = f"SELECT {columns} FROM {self._messages} WHERE session_id = :session ORDER BY id"
         rows = await transaction.rows(statement, session=session_id)
-        return StoredItems([row[0] for row in rows], [self._item_in(*row) for row in rows])
+        items = [self._item_in(row[0], row[1]) for row in rows]
+        return StoredItems([row[0] for row in rows], items, [row[2] for row in rows])
 
     async def summary(self, transaction: Transaction, session_id: str) -> tuple[float, int] | None:
         """Returns the time of the last added item and the number of items, if the session exists."""
-        is_postgres = self._database.is_postgres
-        seconds = "EXTRACT(EPOCH FROM CAST(updated_at AS TIMESTAMPTZ))" if is_postgres else "strftime('%s', updated_at)"
+        seconds = self._seconds_of("updated_at")
         rows = await transaction.rows(
             f"SELECT {seconds}, (SELECT count(*) FROM {self._messages} WHERE session_id = :session) "
             f"FROM {self.sessions} WHERE session_id = :session",
@@ -82,6 +85,11 @@ class OpenAiTables:
             f"INSERT INTO {self._messages} (session_id, message_data) VALUES (:session, :item)",
             *({**session, "item": json.dumps(item)} for item in added),
         )
+
+    def _seconds_of(self, column: str) -> str:
+        if self._database.is_postgres:
+            return f"EXTRACT(EPOCH FROM CAST({column} AS TIMESTAMPTZ))"
+        return f"strftime('%s', {column})"
 
     def _item_in(self, row_id: int, text: str) -> Any:
         try:
