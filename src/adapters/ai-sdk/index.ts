@@ -10,7 +10,7 @@ import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { requiredNameOf } from "../names.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
-import { continuedIn, type Message } from "./message.ts";
+import { type ChatRequest, type Message, requestOf } from "./message.ts";
 import { type MakeStream, produce } from "./produce.ts";
 import { replay } from "./replay.ts";
 import { chunksKey, type Stream, StreamLog } from "./stream-log.ts";
@@ -110,7 +110,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     id: string,
     source: Text,
     generation: AbortController | undefined,
-    continued: Message | null | undefined,
+    request: ChatRequest | undefined,
   ): Promise<void> => {
     const makeStream: MakeStream = (signal) => {
       signal.addEventListener("abort", () => generation?.abort());
@@ -119,7 +119,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     try {
       const started = await inOrder(id, async (log) => ({
         log,
-        stream: await log.start(silenceMs, continued),
+        stream: await log.start(silenceMs, request),
       }));
       await produce(started.log, started.stream, makeStream, onError);
     } catch (error) {
@@ -130,9 +130,9 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   return {
     contextOf,
     record(id, generation, { messages } = {}) {
-      const continued = messages === undefined ? undefined : continuedIn(messages);
+      const request = messages === undefined ? undefined : requestOf(messages);
       return ({ stream }) => {
-        const stored = record(id, stream, generation, continued);
+        const stored = record(id, stream, generation, request);
         waitUntil?.(stored);
         return stored;
       };

@@ -15,10 +15,31 @@ export interface Message {
   readonly parts: readonly { readonly type: string }[];
 }
 
+/** The page chooses the ids. */
+const idLengthMax = 256;
+
 type Part = ChunkEvent & { readonly type: string };
 
+/** What a stream answers. */
+export interface ChatRequest {
+  /** Null if the stream begins a message. */
+  readonly continued: Message | null;
+  /** The ids of the user's last two messages, by which a reader tells a regeneration or an edit from a new turn. */
+  readonly questionId: string | undefined;
+  readonly previousQuestionId: string | undefined;
+}
+
+export function requestOf(messages: readonly Message[]): ChatRequest {
+  const continued = continuedIn(messages);
+  const ids = messages.filter((message?: Message) => message?.role === "user").map(({ id }) => id);
+  const [questionId, previousQuestionId] = [ids.at(-1), ids.at(-2)].map((id) =>
+    typeof id === "string" && id.length <= idLengthMax ? id : undefined,
+  );
+  return { continued, questionId, previousQuestionId };
+}
+
 /** Returns the message that an answer to these messages continues, or null if the answer is a new message. */
-export function continuedIn(messages: readonly Message[]): Message | null {
+function continuedIn(messages: readonly Message[]): Message | null {
   if (!Array.isArray(messages))
     throw new TypeError(`messages is of type ${typeof messages}: give the list of messages of the request`);
   const last = messages.at(-1) as Message | undefined;

@@ -7,7 +7,7 @@
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
 import { erasedRangeOf, isErasureRecord } from "../erase.ts";
-import type { Message } from "./message.ts";
+import type { ChatRequest, Message } from "./message.ts";
 
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
 
@@ -96,11 +96,12 @@ export class StreamLog {
     return { ...stream, state: changed.json<Pick<Stream, "state">>().state, since: changed.sequence };
   }
 
-  /** Starts a stream that replaces the current one. `continued` is null if the stream begins a message. */
-  async start(silenceMs: number, continued?: Message | null): Promise<Stream> {
+  /** Starts a stream that replaces the current one. */
+  async start(silenceMs: number, request?: ChatRequest): Promise<Stream> {
+    const { continued, ...questions } = request ?? {};
     const continues = continued && (await this.#storeMessage(continued));
     const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
-    const { entry } = await this.ledger.append(this.contextId, startKey, start);
+    const { entry } = await this.ledger.append(this.contextId, startKey, { ...start, ...questions });
     return started(entry.sequence, start);
   }
 
