@@ -5,12 +5,9 @@
  */
 
 import type { LedgerClient } from "../../src/client/index.ts";
-import {
-  contextsBelow,
-  type RecordingName,
-  saveRecording,
-} from "../../test/recordings/recordings.ts";
-import type { Truth } from "../../test/recordings/truth.ts";
+import { contextsBelow, type RecordingName, saveRecording } from "../../test/recordings/recordings.ts";
+import type { TrueModelCall, Truth } from "../../test/recordings/truth.ts";
+import { trueCalls } from "./garden-apis.ts";
 
 export interface ScenarioReport extends RecordingName {
   /** The main context. */
@@ -18,6 +15,10 @@ export interface ScenarioReport extends RecordingName {
   /** Every context whose id begins with it is saved. No other recording has it. */
   readonly prefix: string;
   readonly truth: Truth;
+  /** The models of `garden-apis.ts` whose calls are added to the truth, each with the reason why the entries lack them, or "". */
+  readonly models?: Readonly<Record<string, string>>;
+  /** The reason why the entries lack the failed calls of these models. */
+  readonly untoldFailures?: string;
 }
 
 export async function saveScenario(
@@ -25,9 +26,18 @@ export async function saveScenario(
   ledger: LedgerClient,
   home: string,
 ): Promise<void> {
-  const { context, prefix, truth } = report;
+  const { context, prefix } = report;
+  const truth = { ...report.truth, modelCalls: [...report.truth.modelCalls, ...loggedCallsOf(report)] };
   const contexts = await contextsBelow(ledger, prefix);
-  if (!contexts.has(context))
-    throw new Error(`there is no context ${context} below ${prefix}`);
+  if (!contexts.has(context)) throw new Error(`there is no context ${context} below ${prefix}`);
   await saveRecording(report, { head: { context, truth }, contexts }, home);
+}
+
+function loggedCallsOf({ models = {}, untoldFailures }: ScenarioReport): TrueModelCall[] {
+  return Object.entries(models).flatMap(([model, reason]) =>
+    (trueCalls.get(model) ?? []).map((call) => {
+      const untold = call.failed === true ? untoldFailures : reason;
+      return untold ? { ...call, untold } : call;
+    }),
+  );
 }

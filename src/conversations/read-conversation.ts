@@ -6,7 +6,7 @@
 
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import { distinctCaveats } from "./caveat.ts";
+import { type Caveat, distinctCaveats } from "./caveat.ts";
 import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
@@ -66,8 +66,8 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
-    messages: merged(read),
-    caveats: distinctCaveats(read.flatMap(({ caveats }) => caveats)),
+    messages: withToolDurations(merged(read), read),
+    caveats: distinctCaveats(read.flatMap(caveatsOfMember)),
     title: read[0]?.title,
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
   };
@@ -89,22 +89,42 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
   };
 }
 
+/** The main context has what its history lacks. */
+function caveatsOfMember({ member, caveats }: MemberContents): readonly Caveat[] {
+  return member.role === "history" ? caveats.filter(({ kind }) => kind !== "missing") : caveats;
+}
+
+/** An id that several calls have gives no duration. */
+function withToolDurations(messages: PlacedMessage[], read: readonly MemberContents[]): PlacedMessage[] {
+  const durations = new Map<string, number | undefined>();
+  for (const { toolDurations = [] } of read)
+    for (const [id, durationMs] of toolDurations)
+      durations.set(id, durations.has(id) ? undefined : durationMs);
+  return messages.map((message) => {
+    const [part] = message.parts;
+    const durationMs = part?.kind === "result" ? durations.get(part.callId) : undefined;
+    return durationMs === undefined ? message : { ...message, durationMs };
+  });
+}
+
 /** Orders by time, but keeps the order of each member, and a subagent's messages together. A history repeats the main context. */
 function merged(read: readonly MemberContents[]): PlacedMessage[] {
-  const keyOf = (message: PlacedMessage): string =>
+  const keyOf = (message: Message): string =>
     `${message.role === "system" ? "" : message.timeNs} ${contentKeyOf(message)}`;
+  const keysOf = (message: Message): string[] => [message, ...(message.earlier ?? [])].map(keyOf);
   const timed: { readonly at: bigint; readonly message: PlacedMessage }[] = [];
   const origins = new Set(read[0]?.messages.map(({ originId }) => originId));
   // A forked subagent begins with copies of its parent's messages.
   const isOwn = ({ originId }: Message): boolean => originId === undefined || !origins.has(originId);
   for (const { member, messages: all } of read) {
     const messages = member.role === "subagent" ? all.filter(isOwn) : all;
-    const known = member.role === "history" ? new Set(timed.map(({ message }) => keyOf(message))) : undefined;
+    const known =
+      member.role === "history" ? new Set(timed.flatMap(({ message }) => keysOf(message))) : undefined;
     let at = messages[0]?.timeNs ?? 0n;
     for (const stored of messages) {
       const message = { ...stored, contextId: member.contextId };
       if (member.role !== "subagent" && (stored.timeNs ?? 0n) > at) at = stored.timeNs ?? at;
-      if (known?.has(keyOf(message)) !== true) timed.push({ at, message });
+      if (known === undefined || !keysOf(message).some((key) => known.has(key))) timed.push({ at, message });
     }
   }
   return timed.toSorted((a, b) => Number(a.at - b.at)).map(({ message }) => message);

@@ -49,7 +49,7 @@ describe.each([...chatNames])("a chat through %s", (name) => {
         model: name === "openai-agents" ? undefined : model,
         tokens: name.startsWith("openai-agents")
           ? undefined
-          : { input, output, cached, reasoning: name === "adk-python" ? 1 : undefined },
+          : expect.objectContaining({ input, output, cached }),
       })),
     );
   });

@@ -71,7 +71,9 @@ function runOf(conversation: Conversation, truth: Truth): Run {
   for (const { role, agent, dropped, parts } of conversation.messages) {
     const text = parts.flatMap((part) => (part.kind === "text" ? part.text.trim() : [])).join("\n");
     const turn = turns.at(-1);
-    const isAnswer = role === "assistant" && agent === undefined && dropped !== "branch" && text !== "";
+    // Every agent in a session of ADK speaks to the person, as after a transfer.
+    const isToUser = agent === undefined || conversation.source === "adk";
+    const isAnswer = role === "assistant" && isToUser && dropped !== "branch" && text !== "";
     if (role === "user") turns.push({ question: text });
     // The model may have answered before the application crashed.
     else if (isAnswer && turn !== undefined && truth.turns[turns.length - 1]?.answer !== undefined)

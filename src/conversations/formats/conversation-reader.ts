@@ -30,6 +30,7 @@ export interface Conversation {
   readonly users: readonly string[];
   readonly owner?: string | undefined;
   readonly title?: string | undefined;
+  readonly toolDurations?: History["toolDurations"];
   readonly caveats: readonly Caveat[];
   /** The last sequence that was added. */
   readonly size: bigint;
@@ -125,6 +126,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       users: [...users].filter((user) => user !== undefined),
       owner,
       title,
+      toolDurations: history.toolDurations,
       caveats: distinctCaveats(caveats),
       size: this.#latest,
       updatedAtNs: this.#updatedAtNs,

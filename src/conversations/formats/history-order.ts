@@ -1,5 +1,5 @@
 /**
- * Puts the messages that a framework has dropped, or keeps apart, among those of its current history.
+ * The mark of a message that a framework has dropped, and the key by which its copies are found.
  *
  * @module
  */
@@ -9,19 +9,6 @@ import type { Message, StoredMessage } from "../message.ts";
 const decoder = new TextDecoder();
 const droppedCopies = new WeakMap<StoredMessage, StoredMessage>();
 const contentKeys = new WeakMap<Message, string>();
-
-/** Returns each item once. `current` keeps its order; any other item follows the items of `current` that are older than it. */
-export function interleaved<Item>(byAge: Iterable<Item>, current: ReadonlySet<Item>): Item[] {
-  const places = new Map([...current].map((item, at) => [item, at + 1]));
-  const groups: Item[][] = [[], ...[...current].map((item) => [item])];
-  let reached = 0;
-  for (const item of byAge) {
-    const place = places.get(item);
-    if (place === undefined) groups[reached]?.push(item);
-    else reached = Math.max(reached, place);
-  }
-  return groups.flat();
-}
 
 /** Gives the same object for the same arguments, so that the page does not draw the message again. */
 export function marked(message: StoredMessage, dropped: Message["dropped"]): StoredMessage {
@@ -40,11 +27,18 @@ export function contentKeyOf(message: Message): string {
   return key;
 }
 
+/** Lengths keep the values apart, and cost less than escapes. */
 function newContentKey({ role, parts }: Message): string {
-  const values = parts.map((part) =>
-    Object.values(part).map((value: unknown) =>
-      value instanceof Uint8Array ? decoder.decode(value) : value,
-    ),
-  );
-  return JSON.stringify([role, values]);
+  let key = `${role.length} ${role}`;
+  for (const part of parts)
+    for (const value of Object.values(part) as unknown[]) {
+      const text = textOfValue(value);
+      key += ` ${text.length} ${text}`;
+    }
+  return key;
+}
+
+function textOfValue(value: unknown): string {
+  if (typeof value === "string") return value;
+  return value instanceof Uint8Array ? decoder.decode(value) : JSON.stringify(value ?? null);
 }

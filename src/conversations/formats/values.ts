@@ -11,6 +11,7 @@ import { scalarText } from "../../core/json-values.ts";
 import { parsed } from "../../core/payload.ts";
 
 const valuesMax = 1_000_000;
+const utcTime = /^(\d{4}-\d\d-(\d\d)T\d\d:\d\d:[0-5]\d)(\.\d{1,9})?(?:Z|\+00:00)$/;
 
 /** Returns undefined for bytes that are no JSON, or are past a limit. */
 export function parseJson(bytes: Uint8Array): unknown {
@@ -19,8 +20,20 @@ export function parseJson(bytes: Uint8Array): unknown {
 
 /** Takes an ISO time, which is UTC without an offset, or a number since 1970. */
 export function timeNsOf(value: unknown): bigint | undefined {
-  const timeNs = fieldTimeNs(scalarText(value) ?? "") ?? 0n;
+  const text = scalarText(value);
+  if (text === undefined) return undefined;
+  const timeNs = utcTimeNs(text) ?? fieldTimeNs(text) ?? 0n;
   return timeNs > 0n ? timeNs : undefined;
+}
+
+/** The fast way for the form that nearly all stored times have. */
+function utcTimeNs(text: string): bigint | undefined {
+  const match = utcTime.exec(text);
+  if (match === null) return undefined;
+  const date = new Date(`${match[1]}Z`);
+  // Engines read 31 February as a day in March.
+  if (date.getUTCDate() !== Number(match[2])) return undefined;
+  return BigInt(date.getTime()) * 1_000_000n + BigInt(Math.round(Number(match[3] ?? 0) * 1e9));
 }
 
 /** Returns a text as it is unless all its escapes are valid. */

@@ -6,28 +6,13 @@ import { Annotation, END, MessagesAnnotation, START, StateGraph } from "@langcha
 import { ToolNode, toolsCondition } from "@langchain/langgraph/prebuilt";
 import * as agents from "@openai/agents";
 import * as ai from "ai";
-import { MockLanguageModelV4 } from "ai/test";
 import { createResumableStreamContext } from "../../../src/adapters/ai-sdk/index.ts";
 import { LedgerSessionStore } from "../../../src/adapters/claude-agent/index.ts";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
 import type { ChatReport } from "../../conversations/recorded-chats.ts";
+import { complete, streamingModel } from "./completions.ts";
 import { plantSchema, url, water } from "./report.ts";
-
-interface Completion {
-  readonly id: string;
-  readonly choices: readonly [
-    {
-      readonly message: {
-        readonly content: string | null;
-        readonly tool_calls?: readonly { id: string; function: { name: string; arguments: string } }[];
-      };
-    },
-  ];
-  readonly usage: Readonly<Record<"prompt_tokens" | "completion_tokens" | "total_tokens", number>> & {
-    readonly prompt_tokens_details: { readonly cached_tokens: number };
-  };
-}
 
 const prompts = ["Water the plants", "Thanks"];
 const userId = "user/7";
@@ -35,15 +20,6 @@ const execute = (input: unknown): string => water(input as { plant: string });
 
 function report(chat: ChatReport): void {
   console.log(JSON.stringify(chat));
-}
-
-async function complete(model: string, messages: unknown): Promise<Completion> {
-  const body = JSON.stringify({ model, messages });
-  const response = await fetch(`${process.env["OPENAI_BASE_URL"]}/chat/completions`, {
-    method: "POST",
-    body,
-  });
-  return (await response.json()) as Completion;
 }
 
 async function recordLangGraph(name: string): Promise<void> {
@@ -89,36 +65,6 @@ async function recordOpenAiAgents(name: string): Promise<void> {
   const session = new LedgerSession({ url, sessionId: "garden", prefix: `${name}/` });
   for (const prompt of prompts) await agents.run(agent, prompt, { session });
   report({ name, context: await session.getContextId(), prompts });
-}
-
-function streamingModel(name: string): MockLanguageModelV4 {
-  return new MockLanguageModelV4({
-    async doStream({ prompt }) {
-      const { id, choices, usage } = await complete(name, prompt);
-      const { content: delta, tool_calls = [] } = choices[0].message;
-      const chunks = [
-        { type: "response-metadata", id, modelId: name },
-        ...(delta === null
-          ? []
-          : ["start", "delta", "end"].map((part) => ({ type: `text-${part}`, id: "0", delta }))),
-        ...tool_calls.map((call) => ({
-          type: "tool-call",
-          toolCallId: call.id,
-          toolName: call.function.name,
-          input: call.function.arguments,
-        })),
-        {
-          type: "finish",
-          finishReason: { unified: delta === null ? "tool-calls" : "stop" },
-          usage: {
-            inputTokens: { total: usage.prompt_tokens, cacheRead: usage.prompt_tokens_details.cached_tokens },
-            outputTokens: { total: usage.completion_tokens },
-          },
-        },
-      ];
-      return { stream: ai.simulateReadableStream({ chunks: chunks as never[] }) };
-    },
-  });
 }
 
 /** The application sends the usage of each step, and that of the whole answer too. */

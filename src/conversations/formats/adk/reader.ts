@@ -6,13 +6,14 @@
 
 import { idOf } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import { type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
-import { tokensOf, userIn } from "../message-of.ts";
-import { partsOf, prose } from "../parts.ts";
-import { parseJson, timeNsOf } from "../values.ts";
+import { userIn } from "../message-of.ts";
+import { parseJson } from "../values.ts";
+import { eventMessage } from "./events.ts";
+import { asInterim, WaitingCalls } from "./waiting-calls.ts";
 import { adkEntry, memoryKey } from "./words.ts";
 import { adkGuide } from "./sender-guide.ts";
 
@@ -24,6 +25,9 @@ class AdkReader implements FormatReader {
   readonly #invocations = new Map<string, number>();
   /** Payloads of more than 4 MiB, by sequence, until an entry points to them. */
   readonly #large = new Map<string, StoredValue>();
+  readonly #waiting = new WaitingCalls();
+  /** The place of the newest result of each call, by the call's id. */
+  readonly #results = new Map<string, number>();
   /** The first agent that has spoken. */
   #mainAgent: string | undefined;
   #user: string | undefined;
@@ -66,23 +70,28 @@ class AdkReader implements FormatReader {
     if (invocation !== undefined && !this.#invocations.has(invocation))
       this.#invocations.set(invocation, this.#messages.length);
 
-    const summary = partsOf(asObject(asObject(actions["compaction"])["compacted_content"])["parts"]);
-    const parts = [...eventParts(event), ...summary];
-    const tokens = tokensOf(event["usage_metadata"]);
-    if ((parts.length === 0 && tokens === undefined) || event["partial"] === true) return;
-    const author = firstText(event["author"]) ?? "user";
-    const isUser = author === "user" || event["input_transcription"] !== undefined;
-    if (!isUser) this.#mainAgent ??= author;
-    const speaker = parts[0]?.kind === "result" ? "tool" : isUser ? "user" : "assistant";
-    const message = {
-      role: summary.length > 0 ? "system" : speaker,
-      parts,
-      timeNs: timeNsOf(event["timestamp"]),
-      tokens,
-      model: firstText(event["model_version"]),
-      agent: isUser || author === this.#mainAgent ? undefined : author,
-    };
-    this.#live.push(this.#messages.push(storedMessage(message, value)) - 1);
+    if (event["partial"] === true) return;
+    const told = this.#waiting.read(eventMessage(event), event);
+    if (told.parts.length === 0 && told.tokens === undefined) return;
+    if (told.role === "assistant") this.#mainAgent ??= told.agent;
+    const agent = told.agent === (this.#mainAgent ?? told.agent) ? undefined : told.agent;
+    for (const part of told.parts) {
+      if (part.kind === "call") this.#results.delete(part.id);
+      else if (part.kind === "result" && part.callId !== "") this.#replaceResult(part.callId);
+    }
+    this.#live.push(this.#messages.push(storedMessage({ ...told, agent }, value)) - 1);
+  }
+
+  /** The application may report the progress of a call in several results. The last one is its outcome. */
+  #replaceResult(callId: string): void {
+    const at = this.#results.get(callId) ?? -1;
+    this.#results.set(callId, this.#messages.length);
+    const earlier = this.#messages[at];
+    if (earlier === undefined) return;
+    const parts = earlier.parts.map((part) =>
+      part.kind === "result" && part.callId === callId ? asInterim(part) : part,
+    );
+    this.#messages[at] = { ...earlier, parts };
   }
 }
 
@@ -98,23 +107,4 @@ export const adk: FrameworkFormat = {
 
 function isOfSession({ key, metadata }: Sample): boolean {
   return /^(?:events?|created)$/.test(key) && "follows" in metadata;
-}
-
-function eventParts({
-  content,
-  input_transcription,
-  output_transcription,
-  output,
-  error_code,
-  error_message,
-}: JsonObject): Part[] {
-  const said = [
-    ...partsOf(asObject(content)["parts"]),
-    ...[input_transcription, output_transcription].flatMap((spoken) =>
-      prose("text", asObject(spoken)["text"]),
-    ),
-  ];
-  const error = firstText(error_message, error_code);
-  if (error !== undefined) return [...said, { kind: "notice", text: error, isError: true }];
-  return said.length > 0 || output === undefined || output === null ? said : [dataPart("output", output)];
 }

@@ -8,12 +8,14 @@ import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject, objectAt } from "../../../core/json-values.ts";
 import {
   type Content,
+  contentsOf,
   type FrameworkEntry,
   hasMembers,
   hasOnlyMetadata,
   metadataValue,
   objectsIn,
 } from "../words.ts";
+import { eventMessage } from "./events.ts";
 
 export const memoryKey = /^[\da-f]{32}$/;
 
@@ -56,34 +58,15 @@ function isEvent(value: unknown): value is JsonObject {
 
 function eventContent(event: JsonObject): Content {
   const actions = objectAt(event, "actions");
-  const contents = [
-    objectAt(event, "content"),
-    objectAt(objectAt(actions, "compaction"), "compacted_content"),
-  ];
+  const message = eventMessage(event);
+  const showsOutput = event["content"] === undefined && message.parts[0]?.kind === "data";
   const value = [
-    ...contents.flatMap(({ parts }) => objectsIn(parts).flatMap(partValues)),
-    ...["input_transcription", "output_transcription"].map((name) => objectAt(event, name)["text"]),
-    ...["output", "error_code", "error_message", "custom_metadata"].map((name) => event[name]),
+    ...contentsOf([message], "").map((content) => content.value),
+    showsOutput ? null : event["output"],
+    event["error_message"] === undefined ? null : event["error_code"],
+    event["custom_metadata"],
     actions["state_delta"],
     Object.keys(objectAt(actions, "artifact_delta")),
   ];
   return { value, messageId: "", isUnique: true };
-}
-
-function partValues(part: JsonObject): unknown[] {
-  const [call, answer] = [objectAt(part, "function_call"), objectAt(part, "function_response")];
-  // ADK puts a result that is no object into the member `result`.
-  const { result, ...members } = objectAt(answer, "response");
-  return [
-    part["text"],
-    call["name"],
-    call["args"],
-    answer["name"],
-    result,
-    members,
-    objectAt(part, "executable_code")["code"],
-    objectAt(part, "code_execution_result")["output"],
-    objectAt(part, "file_data")["file_uri"],
-    ...["file_data", "inline_data"].map((name) => objectAt(part, name)["display_name"]),
-  ];
 }

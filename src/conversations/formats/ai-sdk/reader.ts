@@ -6,70 +6,91 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Message, type Part, type StoredMessage } from "../../message.ts";
+import { dataPart, type Notice, type Part } from "../../message.ts";
+import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
-import { costOf, tokensOf, userIn } from "../message-of.ts";
+import { costOf, userIn } from "../message-of.ts";
 import { callOf, outcomeParts, partsOf } from "../parts.ts";
+import { tokensOf } from "../usage.ts";
 import { parseJson } from "../values.ts";
+import { objectsIn } from "../words.ts";
+import { Draft } from "./draft.ts";
+import { Questions, type Reply } from "./questions.ts";
 import { aiSdkEntry } from "./words.ts";
 import { aiSdkGuide } from "./sender-guide.ts";
 
-interface Step {
-  /** By the kind and id of the part. */
-  readonly parts: Map<string, readonly Part[]>;
-  readonly timeNs: bigint;
-  sequence: bigint;
-  readonly alsoIn: Set<bigint>;
-  facts: Pick<Message, "tokens" | "cost" | "model" | "responseId">;
-  /** True if an earlier step of its stream has tokens, so that the total of the stream would count them again. */
-  readonly followsTokens: boolean;
-  /** Undefined after a change. */
-  message: StoredMessage | undefined;
+interface Stream {
+  readonly reply: Reply | undefined;
+  /** The step that its producer writes. */
+  step?: Draft | undefined;
+  /** True if an earlier step has tokens, so that the total of the stream would count them again. */
+  hasEarlierTokens?: boolean;
+}
+
+interface Call {
+  readonly name: string;
+  /** The message for its result: that of the call, unless an approval lies between them. */
+  holder: Draft;
 }
 
 /** Events that say nothing new. The whole input of a tool follows its deltas. */
 const framing = /^(?:(?:text|reasoning|tool-input)-(?:start|end)|tool-input-delta|finish-step)$/;
+const stopped: Notice = { kind: "notice", text: "The answer was stopped.", isError: false };
+const endings: ReadonlyMap<unknown, Notice> = new Map([
+  ["stopped", stopped],
+  ["interrupted", { kind: "notice", text: "The answer broke off: its producer has died.", isError: true }],
+  ["failed", { kind: "notice", text: "The answer broke off: its stream has failed.", isError: true }],
+]);
 
 class AiSdkReader implements FormatReader {
-  readonly #steps: Step[] = [];
-  /** The step that each producer writes. */
-  readonly #open = new Map<string, Step>();
-  /** The latest step with each call, by the call's id. */
-  readonly #calls = new Map<string, Step>();
+  /** In the order of their first contents. */
+  readonly #drafts = new Set<Draft>();
+  /** By their producers, which are named after the sequence of the entry that starts or continues the stream. */
+  readonly #streams = new Map<string, Stream>();
+  /** The latest call with each id. */
+  readonly #calls = new Map<string, Call>();
+  /** The approvals without an answer, by their id. */
+  readonly #approvals = new Map<string, Reply | undefined>();
+  readonly #questions = new Questions();
   readonly #messageIds = new Set<string>();
   readonly #users = new Set<string | undefined>();
 
   add(value: StoredValue): Outcome {
-    const { key, metadata } = value;
-    if (key === "start" || /^state:\d+$/.test(key)) return "read";
-    const producer = metadata["producer"];
-    if (key !== "message" && (key !== "chunks" || producer === undefined)) return "foreign";
+    const {
+      key,
+      metadata: { producer },
+    } = value;
+    if (!/^(?:start|state:\d+|message)$/.test(key) && (key !== "chunks" || producer === undefined))
+      return "foreign";
     const json = parseJson(value.payload);
-    if (key === "message" && isJsonObject(json)) this.#addContinued(json, value);
-    else if (!Array.isArray(json)) return "unreadable";
-    for (const chunk of asList(json)) this.#addChunk(producer ?? "", chunk, value);
+    if (key === "start")
+      this.#streams.set(String(value.sequence), { reply: this.#questions.replyOf(asObject(json)) });
+    else if (key.startsWith("state:")) this.#addState(asObject(json)["state"], value);
+    else if (key === "message" && isJsonObject(json)) this.#addContinued(json, value);
+    else if (Array.isArray(json))
+      for (const chunk of asList(json)) this.#addChunk(this.#streamOf(producer), chunk, value);
+    else return "unreadable";
     return "read";
   }
 
   history(): History {
-    const messages = this.#steps.map((step) => {
-      const { parts, sequence, alsoIn, timeNs, facts } = step;
-      step.message ??= {
-        role: "assistant",
-        parts: [...parts.values()].flat(),
-        sequence,
-        alsoIn: [...alsoIn],
-        timeNs,
-        ...facts,
-      };
-      return step.message;
-    });
+    const messages = Array.from(this.#drafts, (draft) => draft.message());
     const told = messages.filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined);
     return { messages: told, users: this.#users };
   }
 
-  /** The page's copy of a message adds the results of the tools that ran in the page. */
+  #addState(state: unknown, value: StoredValue): void {
+    const stream = this.#streamOf(value.key.slice("state:".length));
+    const ending = endings.get(state);
+    if (state === "running") {
+      this.#streams.set(String(value.sequence), stream);
+      stream.step?.put("ending", [], value);
+    } else if (ending !== undefined && stream.step?.get("error") === undefined)
+      this.#put(stepOf(stream, value), "ending", [ending], value);
+  }
+
+  /** The page's copy of a message adds the answers to approvals, and the results of the tools that ran in the page. */
   #addContinued({ id, parts }: JsonObject, value: StoredValue): void {
     const messageId = firstText(id) ?? "";
     const stored = partsOf(parts);
@@ -77,86 +98,98 @@ class AiSdkReader implements FormatReader {
       this.#messageIds.has(messageId) ||
       stored.some((part) => part.kind === "call" && this.#calls.has(part.id));
     this.#messageIds.add(messageId);
-    const fresh = isKnown ? undefined : this.#newStep(value);
+    for (const { approval } of objectsIn(parts))
+      this.#addDecision(asObject(approval)["id"], asObject(approval), value);
+    const fresh = isKnown ? undefined : new Draft("assistant", undefined, value);
     for (const [at, part] of stored.entries()) {
-      if (part.kind === "call" && fresh !== undefined) this.#calls.set(part.id, fresh);
+      if (part.kind === "call" && fresh !== undefined)
+        this.#calls.set(part.id, { name: part.name, holder: fresh });
       const name = part.kind === "result" ? `result ${part.callId}` : String(at);
-      const step = fresh ?? (part.kind === "result" ? this.#calls.get(part.callId) : undefined);
-      if (step !== undefined && !step.parts.get(name)?.length) change(step, value).parts.set(name, [part]);
+      const draft = fresh ?? (part.kind === "result" ? this.#calls.get(part.callId)?.holder : undefined);
+      if (draft !== undefined && draft.get(name) === undefined) this.#put(draft, name, [part], value);
     }
   }
 
-  #addChunk(producer: string, chunk: unknown, value: StoredValue): void {
-    const open = this.#open.get(producer);
+  #addChunk(stream: Stream, chunk: unknown, value: StoredValue): void {
     // A stream of plain text has strings, and its text has no id. The strings of server-sent events are their end, and comments.
     const isText =
-      typeof chunk === "string" && (open?.parts.has("text ") || !/^(?:data)?:.*\n+$/.test(chunk));
+      typeof chunk === "string" &&
+      (stream.step?.get("text ") !== undefined || !/^(?:data)?:.*\n+$/.test(chunk));
     const event = isText ? { type: "text-delta", delta: chunk } : asObject(chunk);
     const type = firstText(event["type"]);
     if (type === undefined || framing.test(type)) return;
-    const step =
-      open === undefined || (type === "start-step" && open.parts.size > 0)
-        ? this.#newStep(value, open)
-        : open;
-    this.#open.set(producer, step);
-    const callId = firstText(event["toolCallId"]) ?? "";
-    const put = (target: Step, name: string, parts: readonly Part[]): void => {
-      change(target, value).parts.set(name, parts);
-    };
-    const outcome = outcomeParts(type.replace(/^tool-/, ""), event);
-
-    if (type === "text-delta" || type === "reasoning-delta") {
-      const kind = type === "text-delta" ? "text" : "reasoning";
-      const name = `${kind} ${firstText(event["id"]) ?? ""}`;
-      const [earlier] = step.parts.get(name) ?? [];
-      put(step, name, [
-        { kind, text: (earlier?.kind === kind ? earlier.text : "") + (firstText(event["delta"]) ?? "") },
-      ]);
-    } else if (type === "tool-input-available" || type === "tool-input-error") {
-      this.#calls.set(callId, step);
-      put(step, `call ${callId}`, [callOf(event)]);
-      // Keeps the place after the call for its result.
-      put(step, `result ${callId}`, outcome);
-    } else if (outcome.length > 0) put(this.#calls.get(callId) ?? step, `result ${callId}`, outcome);
-    else if (/^(?:start|start-step|finish|message-metadata)$/.test(type)) this.#addFacts(step, event, value);
-    else if (type === "error" || type === "abort") {
-      const text = firstText(event["errorText"]) ?? "The answer was stopped.";
-      put(step, type, [{ kind: "notice", text, isError: type === "error" }]);
-    } else if (event["transient"] !== true) {
-      // A data part replaces the earlier one with its id.
-      const name = `${type} ${firstText(event["id"]) ?? step.parts.size}`;
-      put(step, name, type === "file" ? partsOf(event) : [dataPart(type, event["data"] ?? event)]);
+    if (type === "start-step" && stream.step?.hasAnswer() === true) {
+      stream.hasEarlierTokens ||= stream.step.facts.tokens !== undefined;
+      stream.step = undefined;
     }
+    const step = stepOf(stream, value);
+    if (/^(?:start|start-step|finish|message-metadata)$/.test(type)) this.#addFacts(stream, event, value);
+    else if (/^tool-(?:input|output)-(?:available|error|denied)$/.test(type))
+      this.#addToolEvent(step, type, event, value);
+    else if (type === "tool-approval-request") this.#addApprovalRequest(stream, event, value);
+    else if (type === "tool-approval-response") this.#addDecision(event["approvalId"], event, value);
+    else if (event["transient"] !== true) this.#put(step, ...namedPartsOf(step, type, event), value);
+  }
+
+  #addToolEvent(step: Draft, type: string, event: JsonObject, value: StoredValue): void {
+    const callId = firstText(event["toolCallId"]) ?? "";
+    if (type.startsWith("tool-input-")) {
+      const call = callOf(event);
+      this.#calls.set(callId, { name: call.name, holder: step });
+      this.#put(step, `call ${callId}`, [call], value);
+    }
+    // Without an outcome, this keeps the place after the call for its result.
+    const { name, holder = step } = this.#calls.get(callId) ?? {};
+    const outcome = outcomeParts(type.slice("tool-".length), event, name);
+    this.#put(holder, `result ${callId}`, outcome, value);
+  }
+
+  #addApprovalRequest({ reply }: Stream, { approvalId, toolCallId }: JsonObject, value: StoredValue): void {
+    const id = firstText(approvalId) ?? "";
+    const call = this.#calls.get(firstText(toolCallId) ?? "");
+    if (call !== undefined) call.holder = new Draft("tool", reply, value);
+    this.#approvals.set(id, reply);
+    this.#put(new Draft("system", reply, value), "request", [approvalRequest(id, call?.name)], value);
+  }
+
+  #addDecision(id: unknown, { approved, reason }: JsonObject, value: StoredValue): void {
+    if (typeof id !== "string" || typeof approved !== "boolean" || !this.#approvals.has(id)) return;
+    const parts = [approvalAnswer(id, approved), ...(reason ? [dataPart("reason", reason)] : [])];
+    this.#put(new Draft("system", this.#approvals.get(id), value), "answer", parts, value);
+    this.#approvals.delete(id);
   }
 
   /** The SDK sends tokens and the model only if the application puts them into the metadata of the message. */
-  #addFacts(step: Step, { messageId, messageMetadata }: JsonObject, value: StoredValue): void {
+  #addFacts(stream: Stream, { messageId, messageMetadata }: JsonObject, value: StoredValue): void {
     if (typeof messageId === "string") this.#messageIds.add(messageId);
     if (!isJsonObject(messageMetadata)) return;
     const { totalUsage, usage, model, modelId, responseId } = messageMetadata;
+    const step = stepOf(stream, value);
+    const tokens = tokensOf(
+      (stream.hasEarlierTokens === true ? undefined : totalUsage) ?? usage ?? messageMetadata,
+    );
     this.#users.add(userIn(messageMetadata));
-    change(step, value).facts = {
-      tokens:
-        tokensOf((step.followsTokens ? undefined : totalUsage) ?? usage ?? messageMetadata) ??
-        step.facts.tokens,
-      cost: costOf(messageMetadata) ?? step.facts.cost,
-      responseId: firstText(responseId) ?? step.facts.responseId,
-      model: firstText(model, modelId) ?? step.facts.model,
-    };
+    step.addFacts(
+      {
+        tokens,
+        cost: costOf(messageMetadata),
+        responseId: firstText(responseId),
+        model: firstText(model, modelId),
+      },
+      value,
+    );
+    if (tokens !== undefined) this.#drafts.add(step);
   }
 
-  #newStep({ sequence, timeNs }: StoredValue, previous?: Step): Step {
-    const step: Step = {
-      followsTokens: previous?.followsTokens === true || previous?.facts.tokens !== undefined,
-      parts: new Map(),
-      sequence,
-      alsoIn: new Set(),
-      timeNs,
-      facts: {},
-      message: undefined,
-    };
-    this.#steps.push(step);
-    return step;
+  #put(draft: Draft, name: string, parts: readonly Part[], value: StoredValue): void {
+    draft.put(name, parts, value);
+    this.#drafts.add(draft);
+  }
+
+  #streamOf(producer = ""): Stream {
+    const stream = this.#streams.get(producer) ?? { reply: undefined };
+    this.#streams.set(producer, stream);
+    return stream;
   }
 }
 
@@ -167,10 +200,25 @@ export const aiSdk: FrameworkFormat = {
   senderGuide: aiSdkGuide,
 };
 
-function change(step: Step, { sequence, alsoIn = [] }: StoredValue): Step {
-  if (sequence !== step.sequence) step.alsoIn.add(step.sequence);
-  for (const part of alsoIn) step.alsoIn.add(part);
-  step.sequence = sequence;
-  step.message = undefined;
-  return step;
+function stepOf(stream: Stream, value: StoredValue): Draft {
+  stream.step ??= new Draft("assistant", stream.reply, value);
+  return stream.step;
+}
+
+/** The parts replace those of the step that have the same name. */
+function namedPartsOf(step: Draft, type: string, event: JsonObject): [name: string, parts: Part[]] {
+  const { id, delta, errorText, data } = event;
+  if (type === "text-delta" || type === "reasoning-delta") {
+    const kind = type === "text-delta" ? "text" : "reasoning";
+    const name = `${kind} ${firstText(id) ?? ""}`;
+    const earlier = step.get(name);
+    return [name, [{ kind, text: (earlier?.kind === kind ? earlier.text : "") + (firstText(delta) ?? "") }]];
+  }
+  if (type === "abort") return ["ending", [stopped]];
+  if (type === "error")
+    return [type, [{ kind: "notice", text: firstText(errorText) ?? stopped.text, isError: true }]];
+  return [
+    `${type} ${firstText(id) ?? step.size}`,
+    type === "file" ? partsOf(event) : [dataPart(type, data ?? event)],
+  ];
 }

@@ -1,118 +1,147 @@
 /**
- * A session of the OpenAI Agents SDK, in either language: items, and markers that remove items or add staged ones.
+ * A session of the OpenAI Agents SDK, in either language: items, and markers that remove items or add staged ones. To trim or
+ * compact a session, the SDK and applications remove items and add some of them again.
  *
  * @module
  */
 
 import { firstIndexWhere } from "../../../core/bisect.ts";
-import { asList, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Message, noticeOf, type StoredMessage, storedMessage } from "../../message.ts";
+import { asList, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import type { Caveat } from "../../caveat.ts";
+import type { StoredMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
-import { contentKeyOf, interleaved, marked } from "../history-order.ts";
-import { messageOf } from "../message-of.ts";
-import { parseJson } from "../values.ts";
+import { bytesOf, compare, firstOf, type Occurrence, Timeline } from "../history/timeline.ts";
+import { caveatsOfUnknownItems } from "../unknown-items.ts";
+import { parseJson, timeNsOf } from "../values.ts";
+import { idOfItem, itemMessage, originOfItem } from "./items.ts";
 import { openAiAgentsEntry } from "./words.ts";
 import { openAiAgentsGuide } from "./sender-guide.ts";
 
 interface Item {
-  readonly sequence: number;
-  /** That of an earlier item, if this one is its copy. */
-  message: StoredMessage;
+  readonly message: StoredMessage;
+  readonly id: string | undefined;
 }
 
-/** The SDK has no flag for a tool that has failed. It gives the model this text, unless the tool has an error function. */
-const failure = /^"An error occurred while (?:running the tool|parsing tool arguments)/;
-const decoder = new TextDecoder();
+const encrypted: Caveat = {
+  kind: "encrypted",
+  text: "the items are encrypted by the SDK's EncryptedSession: read them through that session, or store them without it",
+  affectsSums: true,
+};
 
 class OpenAiAgentsReader implements FormatReader {
-  /** The items of the history, among them those that `#removed` has. */
-  #items: Item[] = [];
+  readonly #timeline = new Timeline();
+  /** The items of the history, by their sequence. */
+  readonly #current = new Map<number, Occurrence>();
   /** Items that no marker has added yet. */
   readonly #staged: Item[] = [];
-  readonly #removed = new Set<unknown>();
-  readonly #byAge = new Set<StoredMessage>();
-  /** The history before its last replacement. */
-  #replaced: Item[] = [];
+  /** The items that were removed directly before the unsettled ones were added, the last one first. */
+  #removed: Occurrence[] = [];
+  readonly #regenerated = new Set<Occurrence>();
   #start = 0;
+  /** Of the staged and the unsettled items. */
+  #openBytes = 0;
+  #keptBytes = 0;
+  #isEncrypted = false;
+
+  get keptBytes(): number {
+    return this.#keptBytes;
+  }
 
   add(value: StoredValue): Outcome {
     if (!isItem(value) && value.key !== "marker") return "foreign";
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
     if (value.key === "marker") return this.#addMarker(json);
-    const message = itemMessage(json);
-    if (message === undefined) return "read";
-    const item = { sequence: Number(value.sequence), message: storedMessage(message, value) };
-    if ("staged" in value.metadata) this.#staged.push(item);
-    else {
-      this.#append([item]);
-      // Without `withAtomicCompaction` the SDK clears the session, and then appends the messages that it keeps.
-      if (json["type"] === "compaction") this.#mergeCopies();
+    if ("__enc__" in json) {
+      this.#isEncrypted = true;
+      return "unreadable";
     }
+    const item = itemOf(json, value);
+    if (item === undefined) return "read";
+    this.#openBytes += bytesOf(item.message);
+    this.#keptBytes = Math.max(this.#keptBytes, this.#timeline.settledBytes + this.#openBytes);
+    if ("staged" in value.metadata) this.#staged.push(item);
+    else this.#append(item);
     return "read";
   }
 
   history(): History {
-    const current = new Set(this.#live().map(({ message }) => message));
+    const regenerated = new Set([...this.#regenerated, ...this.#compare()]);
+    const current = new Set(Array.from(this.#current.values(), firstOf));
+    const messages = this.#timeline.messages((first) => {
+      if (current.has(first)) return undefined;
+      return regenerated.has(first) ? "branch" : "removed";
+    });
     return {
-      messages: interleaved(this.#byAge, current).map((message) =>
-        marked(message, current.has(message) ? undefined : "removed"),
-      ),
+      messages,
+      caveats: [...(this.#isEncrypted ? [encrypted] : []), ...caveatsOfUnknownItems(messages)],
     };
   }
 
   #addMarker({ start, through, removes, adds }: JsonObject): Outcome {
     if (typeof start !== "number" || typeof through !== "number") return "foreign";
+    this.#remove(asList(removes).filter((sequence) => typeof sequence === "number"));
     if (start > this.#start) {
       this.#start = start;
-      const live = this.#live();
-      this.#replaced = live.filter(({ sequence }) => sequence <= start);
-      this.#items = live.filter(({ sequence }) => sequence > start);
+      this.#remove([...this.#current.keys()].filter((sequence) => sequence <= start));
     }
-    for (const sequence of asList(removes)) this.#removed.add(sequence);
     const added = this.#takeStaged(asList(adds));
-    if (added.length === 0) return "read";
-    // The added items stand before those that other writers have appended since `through`.
-    const later = this.#items.splice(this.#items.findLastIndex(({ sequence }) => sequence <= through) + 1);
-    this.#append([...added, ...later]);
-    this.#mergeCopies();
+    for (const item of added) this.#append(item);
+    // A marker has all items of its change, so later ones are no copies.
+    if (added.length > 0) this.#settle();
     return "read";
   }
 
+  #append({ message, id }: Item): void {
+    this.#current.set(Number(message.sequence), this.#timeline.add(message, id));
+  }
+
+  #remove(sequences: readonly number[]): void {
+    for (const sequence of sequences.toSorted((a, b) => b - a)) {
+      const occurrence = this.#current.get(sequence);
+      if (occurrence === undefined) continue;
+      if (this.#timeline.unsettled.length > 0) this.#settle();
+      this.#current.delete(sequence);
+      this.#removed.push(occurrence);
+    }
+  }
+
+  #settle(): void {
+    for (const first of this.#compare()) this.#regenerated.add(first);
+    for (const { message } of this.#timeline.unsettled) this.#openBytes -= bytesOf(message);
+    this.#timeline.settle();
+    this.#removed = [];
+  }
+
+  /** Returns the removed answer that a new one has replaced, if any. */
+  #compare(): Occurrence[] {
+    const [before, after] = [this.#removed.toReversed(), this.#timeline.unsettled];
+    if (before.length === 0) return [];
+    // The items of one call are a nanosecond apart. If they reach the old end, later items are new even if they repeat words.
+    const startNs = after[0]?.message.timeNs ?? 0n;
+    const firstCall = after.filter(({ message: { timeNs = 0n } }, at) => timeNs - startNs <= at);
+    if (firstCall.length > 1 && compare(before, firstCall).abandoned.length === 0) return [];
+    const {
+      abandoned,
+      fresh: [next],
+    } = compare(before, after);
+    const isRegenerated =
+      next?.message.role === "assistant" && abandoned.every(({ message }) => message.role !== "user");
+    return isRegenerated ? abandoned.map(firstOf) : [];
+  }
+
   #takeStaged(ranges: readonly unknown[]): Item[] {
+    const staged = this.#staged;
+    const sequenceAt = (at: number): number => Number(staged[at]?.message.sequence);
     const taken: Item[][] = [];
     for (const [from, to] of ranges.map(asList).toReversed()) {
       if (typeof from !== "number" || typeof to !== "number") continue;
-      const first = firstIndexWhere(this.#staged.length, (at) => (this.#staged[at]?.sequence ?? 0) >= from);
-      const end = firstIndexWhere(this.#staged.length, (at) => (this.#staged[at]?.sequence ?? 0) > to);
-      taken.push(this.#staged.splice(first, end - first));
+      const first = firstIndexWhere(staged.length, (at) => sequenceAt(at) >= from);
+      const end = firstIndexWhere(staged.length, (at) => sequenceAt(at) > to);
+      if (end > first) taken.push(staged.splice(first, end - first));
     }
     return taken.toReversed().flat();
-  }
-
-  #append(items: readonly Item[]): void {
-    for (const item of items) {
-      this.#items.push(item);
-      this.#byAge.add(item.message);
-    }
-  }
-
-  /** A compaction stores the messages that it keeps again. */
-  #mergeCopies(): void {
-    if (this.#replaced.length === 0) return;
-    const originals = Map.groupBy(this.#replaced, ({ message }) => contentKeyOf(message));
-    this.#replaced = [];
-    for (const item of this.#items.toReversed()) {
-      const original = originals.get(contentKeyOf(item.message))?.pop();
-      if (original === undefined) continue;
-      this.#byAge.delete(item.message);
-      item.message = original.message;
-    }
-  }
-
-  #live(): Item[] {
-    return this.#items.filter(({ sequence }) => !this.#removed.has(sequence));
   }
 }
 
@@ -128,18 +157,12 @@ function isItem({ key, metadata }: Sample): boolean {
   return key.startsWith("item:") && "sdk" in metadata;
 }
 
-function itemMessage(item: JsonObject): Message | undefined {
-  const type = firstText(item["type"]) ?? "message";
-  if (type === "compaction") return noticeOf("The history was compacted.");
-  const message = messageOf(item);
-  if (message === undefined)
-    return type === "message" || type === "reasoning"
-      ? undefined
-      : { role: "system", parts: [dataPart(type, item)] };
-  const parts = message.parts.map((part) =>
-    part.kind === "result" && failure.test(decoder.decode(part.value.subarray(0, 64)))
-      ? { ...part, isError: true }
-      : part,
-  );
-  return { ...message, parts };
+/** A moved item has the time of its row in the metadata. */
+function itemOf(json: JsonObject, value: StoredValue): Item | undefined {
+  const message = itemMessage(json);
+  if (message === undefined) return undefined;
+  const id = idOfItem(json, message);
+  const { sequence, alsoIn, metadata } = value;
+  const timeNs = message.timeNs ?? timeNsOf(metadata["time"]) ?? value.timeNs;
+  return { id, message: { ...message, sequence, alsoIn, timeNs, originId: originOfItem(id, message) } };
 }

@@ -5,70 +5,112 @@
  */
 
 import { defined } from "../../../core/defined.ts";
-import { dataPart, type Message, storedMessage } from "../../message.ts";
+import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
-import { contentKeyOf } from "../history-order.ts";
+import type { Said } from "../history/alignment.ts";
+import { withSummaryRole } from "../history/summaries.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
 import { partsOf } from "../parts.ts";
 import { asList, asObject, firstText } from "../../../core/json-values.ts";
+import { caveatsOfUnknownItems, unknownItem } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Branches } from "./branches.ts";
 import { chatGptMessageOf } from "./chatgpt.ts";
 import { conversationKey, listNames } from "./import.ts";
+import { MessageLog } from "./message-log.ts";
 import { shareGptMessageOf } from "./sharegpt.ts";
 
 /** Returns the messages of one payload; none if it has another shape. */
 export function messagesIn(payload: Uint8Array): Message[] {
-  return messagesOfJson(parseJson(payload));
+  const json = parseJson(payload);
+  const single = singleMessageOf(json);
+  return single === undefined ? listIn(json).map(({ message }) => message) : [single];
 }
 
-function messagesOfJson(json: unknown, entry?: StoredValue): Message[] {
-  const single =
+function singleMessageOf(json: unknown, entry?: StoredValue): Message | undefined {
+  return (
     chatGptMessageOf(json, entry?.metadata["parent"]) ??
     messageOf(json) ??
-    shareGptMessageOf(json, entry?.key);
-  if (single !== undefined) return [single];
+    shareGptMessageOf(json, entry?.key)
+  );
+}
+
+function listIn(json: unknown): Said[] {
   const outer = asObject(json);
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
   const items = [json, ...lists].flatMap(asList);
   const found = items.map(messageOf);
   if (found.every((message) => message === undefined)) return [];
-  const all = found.map(
-    (message, at): Message => message ?? { role: "other", parts: [dataPart("item", items[at])] },
-  );
-  const last = all.at(-1);
-  if (last?.role === "assistant") all[all.length - 1] = { ...answerFactsOf(outer), ...defined(last) };
+  const last = found.at(-1);
+  if (last?.role === "assistant") found[found.length - 1] = { ...answerFactsOf(outer), ...defined(last) };
+  const all = items.flatMap((item, at): Said[] => {
+    const message = found[at] ?? (isEmptyMessage(item) ? undefined : unknownItem("item", item));
+    return message === undefined ? [] : [{ message: withSummaryRole(message), id: idOf(item) }];
+  });
   const instructions = partsOf(outer["system"]);
-  return instructions.length === 0 ? all : [{ role: "system", parts: instructions }, ...all];
+  return instructions.length === 0 ? all : [{ message: { role: "system", parts: instructions } }, ...all];
+}
+
+function isEmptyMessage(item: unknown): boolean {
+  const fields = asObject(item);
+  return fields["type"] === "reasoning" || ("role" in fields && ("content" in fields || "parts" in fields));
+}
+
+/** A number may be the position in a list. */
+function idOf(item: unknown): string | undefined {
+  const id = firstText(asObject(item)["id"]);
+  return id === undefined || /^\d{1,6}$/.test(id) ? undefined : id;
 }
 
 export class PlainReader implements FormatReader {
   readonly #branches = new Branches();
-  /** The contents of the last list of messages, and of the single messages after it. */
-  #known: string[] = [];
+  readonly #log = new MessageLog();
   readonly #users = new Set<string | undefined>();
+  #treeBytes = 0;
+
+  get keptBytes(): number {
+    return this.#log.keptBytes + this.#treeBytes;
+  }
 
   add(value: StoredValue): Outcome {
     const json = parseJson(value.payload);
-    const messages = messagesOfJson(json, value);
-    if (messages.length > 0 || value.key === conversationKey) {
+    const isRead = this.#addMessages(json, {
+      ...value,
+      timeNs: timeNsOf(value.metadata["time"]) ?? value.timeNs,
+    });
+    if (isRead || value.key === conversationKey) {
       // Claude's data export has an account.
       const { metadata, account } = asObject(json);
       this.#users.add(userIn(json, metadata, value.metadata) ?? firstText(asObject(account)["uuid"]));
     }
-    if (messages.length === 0) return "foreign";
-    const keys = messages.map(contentKeyOf);
-    // A log of requests repeats the whole history in each of them.
-    const continues = keys.length > this.#known.length && this.#known.every((key, at) => key === keys[at]);
-    const timeNs = timeNsOf(value.metadata["time"]) ?? value.timeNs;
-    for (const message of messages.slice(continues ? this.#known.length : 0))
-      this.#branches.add(storedMessage(message, { ...value, timeNs }), value.metadata);
-    if (continues || (keys.length > 1 && messages[0]?.role !== "assistant")) this.#known = keys;
-    else for (const key of keys) this.#known.push(key);
-    return "read";
+    return isRead ? "read" : "foreign";
   }
 
   history(): History {
-    return { messages: this.#branches.messages(), users: this.#users };
+    const messages = inOrderOfEntries(this.#branches.messages(), this.#log.messages());
+    return { messages, users: this.#users, caveats: caveatsOfUnknownItems(messages) };
   }
+
+  /** Returns false if the value has no message. */
+  #addMessages(json: unknown, value: StoredValue): boolean {
+    const single = singleMessageOf(json, value);
+    if (single === undefined) {
+      const list = listIn(json);
+      if (list.length > 0) this.#log.addList(list, value);
+      return list.length > 0;
+    }
+    const message = storedMessage(withSummaryRole(single), value);
+    if (this.#branches.add(message, value.metadata)) this.#treeBytes += value.payload.length;
+    // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
+    else this.#log.addMessage(message, "parts" in asObject(json) ? idOf(json) : undefined);
+    return true;
+  }
+}
+
+function inOrderOfEntries(one: StoredMessage[], other: StoredMessage[]): StoredMessage[] {
+  const placeOf = (message: StoredMessage): bigint => (message.earlier?.[0] ?? message).sequence;
+  const all = [...one, ...other];
+  return one.length === 0 || other.length === 0
+    ? all
+    : all.toSorted((a, b) => Number(placeOf(a) - placeOf(b)));
 }

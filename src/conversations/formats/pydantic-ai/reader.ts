@@ -1,106 +1,184 @@
 /**
- * A conversation of Pydantic AI, or the history of its snapshots: messages that name their parent, and entries that name the last
- * one. A history that changes is stored again from the changed message, and the copies keep their times.
+ * A context of Pydantic AI: a conversation, the history of its snapshots, or a run. The first two have messages that name their
+ * parent, and entries that name the last one.
  *
  * @module
  */
 
 import { idOf } from "../../../adapters/names.ts";
-import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Message, type Part, type StoredMessage, storedMessage } from "../../message.ts";
-import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import type { Caveat } from "../../caveat.ts";
+import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import { approvalAnswer, approvalRequest } from "../approvals.ts";
+import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
-import { contentKeyOf, interleaved, marked } from "../history-order.ts";
-import { costOf, tokensOf, userIn } from "../message-of.ts";
-import { callOf, fileOf, prose, resultParts } from "../parts.ts";
+import { userIn } from "../message-of.ts";
+import { prose } from "../parts.ts";
+import { caveatsOfUnknownItems } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
-import { mediaKind, pydanticAiEntry } from "./words.ts";
+import { objectsIn } from "../words.ts";
+import { idOfMessage, type Link, MessageTree } from "./message-tree.ts";
+import { messagesOf } from "./messages.ts";
+import { RunEvents } from "./run-events.ts";
 import { pydanticAiGuide } from "./sender-guide.ts";
+import { pydanticAiEntry } from "./words.ts";
 
-interface Link {
-  readonly parent: Link | undefined;
-  /** The id of the first message of its history. */
-  readonly rootId: string;
-  readonly lacksBeginning: boolean;
-  readonly messages: readonly StoredMessage[];
+interface Run {
+  /** Set if another run has called it. */
+  readonly agent: string | undefined;
+  readonly startNs: bigint | undefined;
+  /** The last link of its newest snapshot. */
+  head?: Link | undefined;
 }
 
+const ownKey = /^(?:(message|effect):|(record|head|run|event)$)/;
+const toolContentDelayNs = 50_000_000n;
 const decoder = new TextDecoder();
+const unsavedRun: Caveat = {
+  kind: "missing",
+  text: "the step store has no snapshot of the newest run, which is under way or waits: read the conversation again after it",
+  affectsSums: true,
+};
 
 class PydanticAiReader implements FormatReader {
-  readonly #links = new Map<string, Link>();
-  /** By time and content. */
-  readonly #messages = new Map<string, StoredMessage>();
-  readonly #rootIds = new Map<StoredMessage, string>();
-  /** The names of the agents that another run has called, by run. */
-  readonly #subagents = new Map<string, string>();
+  readonly #tree = new MessageTree();
+  readonly #events = new RunEvents();
+  readonly #runs = new Map<string | undefined, Run>();
+  /** The ids of the calls that wait for approval. */
+  readonly #waiting = new Set<string>();
+  readonly #users = new Set<string | undefined>();
   #head: Link | undefined;
+  #newestRun: Run | undefined;
   /** Snapshots of independent runs share a context, and do not replace each other. */
   #hasSnapshots = false;
-  readonly #users = new Set<string | undefined>();
   /** The application decides whether a scope is a person, a team or a channel. */
   #scope: string | undefined;
+  #title: string | undefined;
+  /** Of the entries that are no messages. */
+  #otherBytes = 0;
+
+  get keptBytes(): number {
+    return this.#tree.keptBytes + this.#otherBytes;
+  }
 
   add(value: StoredValue): Outcome {
-    const { key, metadata } = value;
-    if (!/^(?:message:|(?:record|head|run)$)/.test(key)) return "foreign";
+    const [, prefix, kind = prefix] = ownKey.exec(value.key) ?? [];
+    if (kind === undefined) return "foreign";
     const json = parseJson(value.payload);
-    if (json === undefined) return "unreadable";
     const fields = asObject(json);
-    const agent = this.#subagents.get(idOf(metadata["run"] ?? "") ?? "");
-    this.#hasSnapshots ||= "run" in metadata;
+    if ((kind === "event" || kind === "effect") && !("run_id" in fields)) return "foreign";
+    if (json === undefined || (kind === "message" && !isJsonObject(fields["message"]))) return "unreadable";
+    this.#hasSnapshots ||= "run" in value.metadata;
     this.#users.add(userIn(fields["metadata"]));
-    this.#scope ??= firstText(fields["scope"]);
-    if (key === "run") {
-      const { run_id, parent_run_id, agent_name } = fields;
-      if (parent_run_id) this.#subagents.set(firstText(run_id) ?? "", firstText(agent_name) ?? "subagent");
-      return "read";
-    }
-    const id = key.startsWith("message:")
-      ? key.slice("message:".length)
-      : firstText(fields["head_id"], fields["message"]);
-    if (key.startsWith("message:")) {
-      if (!isJsonObject(fields["message"])) return "unreadable";
-      this.#addLink(
-        id ?? "",
-        firstText(fields["parent"]),
-        messagesOf(fields["message"]).map((message) => this.#once({ ...message, agent }, value)),
-      );
-    }
-    if (agent === undefined) this.#head = this.#links.get(id ?? "");
+    if (kind !== "message") this.#otherBytes += value.payload.length;
+
+    if (kind === "message") this.#addMessage(asObject(fields["message"]), firstText(fields["parent"]), value);
+    else if (kind === "record") this.#addRecord(fields, value);
+    else if (kind === "head") this.#endVersion(firstText(fields["message"]), value);
+    else if (kind === "run") this.#addRun(fields);
+    else if (kind === "event") this.#events.addEvent(fields, value);
+    else this.#events.addEffect(fields);
     return "read";
   }
 
-  history(): History {
-    const chain: Link[] = [];
-    for (let link = this.#head; link !== undefined; link = link.parent) chain.push(link);
-    const current = new Set(chain.toReversed().flatMap(({ messages }) => messages));
+  history({ isExtract = false }: HistoryOptions = {}): History {
     const lacksBeginning = this.#head?.lacksBeginning ?? false;
-    const messages = interleaved(this.#messages.values(), current).map((message) => {
-      if (current.has(message)) return message;
-      if (this.#rootIds.get(message) === this.#head?.rootId) return marked(message, "branch");
-      return marked(message, this.#hasSnapshots || lacksBeginning ? undefined : "removed");
-    });
-    return { messages, users: this.#users, owner: this.#scope, lacksBeginning };
+    const stored = this.#tree.messages(
+      this.#head,
+      this.#hasSnapshots || lacksBeginning ? undefined : "removed",
+    );
+    const lacksRun =
+      !isExtract && this.#hasSnapshots && this.#newestRun !== undefined && this.#newestRun.head === undefined;
+    const { failures, caveats, toolDurations } = this.#events;
+    return {
+      messages: [...inOrderOfTime(stored), ...failures],
+      users: this.#users,
+      owner: this.#scope,
+      title: this.#title,
+      lacksBeginning,
+      caveats: [...caveats, ...(lacksRun ? [unsavedRun] : []), ...caveatsOfUnknownItems(stored)],
+      toolDurations,
+    };
   }
 
-  #addLink(id: string, parentId: string | undefined, messages: readonly StoredMessage[]): void {
-    const parent = this.#links.get(parentId ?? "");
-    const rootId = parent?.rootId ?? id;
-    this.#links.set(id, {
-      parent,
-      rootId,
-      lacksBeginning: parent?.lacksBeginning ?? parentId !== undefined,
-      messages,
-    });
-    for (const message of messages) this.#rootIds.set(message, rootId);
+  #addRun({ run_id, parent_run_id, agent_name, started_at }: JsonObject): void {
+    const agent = parent_run_id ? (firstText(agent_name) ?? "subagent") : undefined;
+    const run = { agent, startNs: timeNsOf(started_at) };
+    this.#runs.set(firstText(run_id) ?? "", run);
+    if (agent === undefined) this.#newestRun = run;
   }
 
-  #once(message: Message, value: StoredValue): StoredMessage {
-    const key = `${message.timeNs} ${contentKeyOf(message)}`;
-    const stored = this.#messages.get(key) ?? storedMessage(message, value);
-    this.#messages.set(key, stored);
-    return stored;
+  #addRecord(record: JsonObject, value: StoredValue): void {
+    const { head_id, scope, title, updated_at, deferred_tool_requests } = record;
+    this.#scope ??= firstText(scope);
+    this.#title = firstText(title);
+    this.#endVersion(firstText(head_id), value);
+    for (const { tool_call_id: id, tool_name } of objectsIn(asObject(deferred_tool_requests)["approvals"])) {
+      if (this.#head === undefined || typeof id !== "string" || this.#waiting.has(id)) continue;
+      this.#waiting.add(id);
+      const notice = {
+        role: "system",
+        parts: [approvalRequest(id, firstText(tool_name))],
+        timeNs: timeNsOf(updated_at),
+      };
+      this.#tree.addNotice(this.#head, storedMessage(notice, value));
+    }
+  }
+
+  #endVersion(headId: string | undefined, value: StoredValue): void {
+    this.#tree.settle();
+    this.#moveHead(this.#tree.get(headId), this.#runOf(value));
+  }
+
+  #addMessage(fields: JsonObject, parentId: string | undefined, value: StoredValue): void {
+    const id = value.key.slice("message:".length);
+    const [run, parent, runId] = [this.#runOf(value), this.#tree.get(parentId), firstText(fields["run_id"])];
+    const agent = run?.agent;
+    const told = messagesOf(fields);
+    const messages = continuesRun(parent, runId, run) ? withToolContents(told) : told;
+    const stored = (message: Message, originId?: string): StoredMessage =>
+      Object.assign(storedMessage(message, value), { agent, originId });
+    // The first snapshot of a result does not name its run yet.
+    const said = messages.map((message, at) => {
+      const messageId = idOfMessage(message);
+      const origin = (message.role === "tool" ? parent?.runId : runId) ?? id;
+      return {
+        id: messageId,
+        message: stored(message, `${origin} ${messageId ?? `${message.timeNs} ${at}`}`),
+      };
+    });
+    const instructions = {
+      role: "system",
+      parts: prose("text", fields["instructions"]),
+      timeNs: messages[0]?.timeNs,
+    };
+    const link = this.#tree.add({
+      id,
+      parentId,
+      runId,
+      previous: run?.head ?? (agent === undefined ? this.#head : undefined),
+      instructions: instructions.parts.length > 0 ? stored(instructions) : undefined,
+      notices: messages.flatMap((message) => this.#decisionsIn(message)).map((notice) => stored(notice)),
+      messages: said,
+    });
+    this.#moveHead(link, run);
+  }
+
+  /** The store has no entry for a person's decision, but the result tells it. */
+  #decisionsIn({ parts: [part], timeNs }: Message): Message[] {
+    if (part?.kind !== "result" || !this.#waiting.delete(part.callId)) return [];
+    // A failure may also be the framework's repair of a call that nobody decided on.
+    if (part.isError) return [];
+    return [{ role: "system", parts: [approvalAnswer(part.callId, part.isRejected !== true)], timeNs }];
+  }
+
+  #moveHead(link: Link | undefined, run: Run | undefined): void {
+    if (run !== undefined) run.head = link;
+    if (run?.agent === undefined) this.#head = link;
+  }
+
+  #runOf({ metadata: { run } }: StoredValue): Run | undefined {
+    return run === undefined ? undefined : this.#runs.get(idOf(run));
   }
 }
 
@@ -137,56 +215,33 @@ function segmentsOf(contextId: string): [prefix: string, folder: string, name: s
   return [prefix, folder, name];
 }
 
-/** A request has parts of several roles. Every request repeats the instructions, which have no time and so are shown once. */
-function messagesOf(fields: JsonObject): Message[] {
-  const { kind, parts, instructions, timestamp, usage, model_name } = fields;
-  const stored = asList(parts).map(asObject);
-  const messages: Message[] =
-    kind === "response"
-      ? [
-          {
-            role: "assistant",
-            parts: stored.flatMap(partsOf),
-            timeNs: timeNsOf(timestamp),
-            tokens: tokensOf(usage),
-            model: firstText(model_name),
-            cost: costOf(usage, fields["provider_details"]),
-            responseId: firstText(fields["provider_response_id"]),
-          },
-        ]
-      : [
-          { role: "system", parts: prose("text", instructions) },
-          ...stored.map((part) => ({
-            role: roleOf(part),
-            parts: partsOf(part),
-            timeNs: timeNsOf(part["timestamp"] ?? timestamp),
-          })),
-        ];
-  return messages.filter((message) => message.parts.length > 0 || message.tokens !== undefined);
+/** Tells if a message belongs to the run of its parent, so that it cannot have that run's question. */
+function continuesRun(parent: Link | undefined, runId: string | undefined, run: Run | undefined): boolean {
+  if (runId !== undefined) return runId === parent?.runId;
+  return (parent?.occurrences[0]?.message.timeNs ?? 0n) >= (run?.startNs ?? Infinity);
 }
 
-function roleOf({ part_kind, tool_name }: JsonObject): string {
-  return tool_name ? "tool" : part_kind === "user-prompt" ? "user" : "system";
+/** A tool can send the model further content, which is stored as a user's prompt that is made together with the result. */
+function withToolContents(messages: readonly Message[]): Message[] {
+  const times = messages
+    .flatMap(({ role, timeNs }) => (role === "tool" ? (timeNs ?? []) : []))
+    .toSorted((a, b) => Number(a - b));
+  const followsResult = (timeNs: bigint): boolean =>
+    timeNs >= (times[0] ?? Infinity) && timeNs - (times.at(-1) ?? 0n) < toolContentDelayNs;
+  return messages.map((message) =>
+    message.role === "user" && followsResult(message.timeNs ?? 0n) ? { ...message, role: "notice" } : message,
+  );
 }
 
-function partsOf(part: JsonObject): Part[] {
-  const { content, tool_name, tool_call_id, outcome = "success" } = part;
-  const kind = firstText(part["part_kind"]) ?? "part";
-  if (kind === "thinking") return prose("reasoning", content);
-  if (kind.endsWith("tool-call")) return [callOf({ ...part, name: tool_name })];
-  if (tool_name) {
-    const isError = kind === "retry-prompt" || outcome !== "success";
-    return resultParts(firstText(tool_call_id) ?? "", firstText(tool_name), content, isError);
-  }
-  if (!/^(?:text|file|\w+-prompt)$/.test(kind)) return [dataPart(kind, part)];
-  return (Array.isArray(content) ? content : [content]).flatMap(contentParts);
-}
-
-function contentParts(content: unknown): Part[] {
-  if (typeof content === "string") return prose("text", content);
-  const fields = asObject(content);
-  const kind = firstText(fields["kind"]) ?? "content";
-  if (kind === "cache-point") return [];
-  if (kind === "text-content") return prose("text", fields["content"]);
-  return [mediaKind.test(kind) ? fileOf(fields) : dataPart(kind, content)];
+/** A subagent's run and a summary are stored before the question that caused them. Each agent's other messages keep their order. */
+function inOrderOfTime(messages: readonly StoredMessage[]): StoredMessage[] {
+  const reached = new Map<string | undefined, bigint>();
+  const timed = messages.map((message) => {
+    const { agent, role, timeNs = 0n } = message;
+    const earliest = reached.get(agent) ?? 0n;
+    const at = timeNs > earliest ? timeNs : earliest;
+    if (role !== "summary" && role !== "prompt") reached.set(agent, at);
+    return { at, message };
+  });
+  return timed.toSorted((a, b) => Number(a.at - b.at)).map(({ message }) => message);
 }

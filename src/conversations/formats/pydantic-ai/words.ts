@@ -8,23 +8,24 @@ import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import {
   type Content,
+  contentsOf,
   type FrameworkEntry,
   hasMembers,
   hasOnlyMetadata,
   metadataValue,
   objectsIn,
 } from "../words.ts";
+import { mediaKind, messagesOf } from "./messages.ts";
 
 const ownKey = /^(?:(message|effect):|(save|record|run|event|snapshot|head)$)/;
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
-export const mediaKind = /^(?:binary|uploaded-file|(?:image|audio|video|document)-url)$/;
 
 export function pydanticAiEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const match = ownKey.exec(entry.key);
   if (match === null) return undefined;
   const kind = match[1] ?? match[2] ?? "";
   const isOwnJson = isJsonObject(json) && hasOnlyMetadata(entry, "run");
-  const contents = isOwnJson ? contentsOf(entry, kind, json) : isOfIndex(entry, kind) ? [] : undefined;
+  const contents = isOwnJson ? entryContents(entry, kind, json) : isOfIndex(entry, kind) ? [] : undefined;
   return contents && { contents, header: [], isVerbatim: true };
 }
 
@@ -38,7 +39,7 @@ function isOfIndex(entry: Entry, kind: string): boolean {
   );
 }
 
-function contentsOf(entry: Entry, kind: string, json: JsonObject): Content[] | undefined {
+function entryContents(entry: Entry, kind: string, json: JsonObject): Content[] | undefined {
   // Every version of a record, and every event of a run, has these again.
   const repeated = (name: string): Content => ({ value: json[name], messageId: "" });
   const ofTool = (name: string): Content => ({
@@ -75,14 +76,13 @@ function messageContents(json: JsonObject): Content[] | undefined {
   return [
     { value: message["instructions"], messageId: "" },
     // Parts have no ids, but their copies keep the time.
-    ...parts.map((part) => ({
-      value: [part["tool_name"], part["args"], withoutMedia(part["content"]), part["transcript"]],
-      messageId: scalarText(part["timestamp"] ?? message["timestamp"]) ?? "",
-    })),
+    ...messagesOf(message)
+      .flatMap((each) => contentsOf([each], String(each.timeNs ?? "")))
+      .map((content) => ({ ...content, value: withoutMedia(content.value) })),
   ];
 }
 
-/** Media may be anywhere in a prompt or in the result of a tool. Only its address stays. */
+/** Media may be anywhere in the result of a tool. Only its address stays. */
 function withoutMedia(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutMedia);
   if (!isJsonObject(value)) return value;

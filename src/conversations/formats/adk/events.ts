@@ -1,0 +1,61 @@
+/**
+ * One event of ADK as a message, as far as the event tells by itself.
+ *
+ * @module
+ */
+
+import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import { dataPart, type Message, type Part } from "../../message.ts";
+import { partsOf, prose } from "../parts.ts";
+import { tokensOf } from "../usage.ts";
+import { timeNsOf } from "../values.ts";
+import { objectsIn } from "../words.ts";
+
+/** Its `agent` is the author, unless that is the user. It has no parts if the event only changes the state. */
+export function eventMessage(event: JsonObject): Message {
+  const { id, timestamp, actions, usage_metadata, model_version } = event;
+  const summary = partsOf(asObject(asObject(asObject(actions)["compaction"])["compacted_content"])["parts"]);
+  const parts = [...eventParts(event), ...summary];
+  const author = firstText(event["author"]) ?? "user";
+  const isUser = author === "user" || event["input_transcription"] !== undefined;
+  const timeNs = timeNsOf(timestamp);
+  return {
+    role: summary.length > 0 ? "summary" : roleOf(event, parts, isUser),
+    parts,
+    timeNs,
+    tokens: tokensOf(usage_metadata),
+    model: firstText(model_version),
+    agent: isUser ? undefined : author,
+    originId: typeof id === "string" && id !== "" ? `${id} ${timeNs}` : undefined,
+  };
+}
+
+function roleOf(event: JsonObject, parts: readonly Part[], isUser: boolean): string {
+  const { content, node_info, model_version, usage_metadata } = event;
+  if (parts[0]?.kind === "result" && !(isUser && parts.some(({ kind }) => kind === "text"))) return "tool";
+  // A workflow passes the input of a node in the user's name.
+  if (isUser) return event["author"] === "user" && asObject(node_info)["path"] ? "task" : "user";
+  if (model_version !== undefined || usage_metadata !== undefined) return "assistant";
+  const isOutput = parts.every((part) => part.kind === "data" && part.label === "output");
+  return isOutput || asObject(content)["role"] === "user" ? "notice" : "assistant";
+}
+
+function eventParts(event: JsonObject): Part[] {
+  const { content, input_transcription, output_transcription, output, error_code, error_message } = event;
+  const said = [
+    ...objectsIn(asObject(content)["parts"]).flatMap(blockParts),
+    ...[input_transcription, output_transcription].flatMap((spoken) =>
+      prose("text", asObject(spoken)["text"]),
+    ),
+  ];
+  const error = firstText(error_message, error_code);
+  if (error !== undefined) return [...said, { kind: "notice", text: error, isError: true }];
+  return said.length > 0 || output === undefined || output === null ? said : [dataPart("output", output)];
+}
+
+function blockParts(block: JsonObject): Part[] {
+  const { code } = asObject(block["executable_code"]);
+  const { output } = asObject(block["code_execution_result"]);
+  if (code !== undefined) return [dataPart("code", code)];
+  return output === undefined ? partsOf(block) : [dataPart("output", output)];
+}

@@ -1,0 +1,81 @@
+/**
+ * A message that the entries of a stream add to. It has the time of its first part, and the sequence of its last change.
+ *
+ * @module
+ */
+
+import { defined } from "../../../core/defined.ts";
+import type { Message, Part, Source, StoredMessage } from "../../message.ts";
+import { marked } from "../history-order.ts";
+import type { Reply } from "./questions.ts";
+
+type Facts = Pick<Message, "tokens" | "cost" | "model" | "responseId">;
+
+export class Draft {
+  readonly #role: string;
+  readonly #reply: Reply | undefined;
+  /** By the kind and id of the part. */
+  readonly #parts = new Map<string, readonly Part[]>();
+  readonly #alsoIn = new Set<bigint>();
+  #facts: Facts = {};
+  #sequence: bigint;
+  #timeNs: bigint;
+  #hasAnswer = false;
+  /** Undefined after a change. */
+  #message: StoredMessage | undefined;
+
+  constructor(role: string, reply: Reply | undefined, { sequence, timeNs }: Source) {
+    this.#role = role;
+    this.#reply = reply;
+    this.#sequence = sequence;
+    this.#timeNs = timeNs;
+  }
+
+  get facts(): Facts {
+    return this.#facts;
+  }
+
+  get size(): number {
+    return this.#parts.size;
+  }
+
+  /** False while it has only the data that an application sends ahead of the model's answer. */
+  hasAnswer(): boolean {
+    return this.#hasAnswer;
+  }
+
+  get(name: string): Part | undefined {
+    return this.#parts.get(name)?.[0];
+  }
+
+  put(name: string, parts: readonly Part[], source: Source): void {
+    if (this.#parts.size === 0) this.#timeNs = source.timeNs;
+    this.#hasAnswer ||= parts.some(({ kind }) => kind !== "data");
+    this.#parts.set(name, parts);
+    this.#change(source);
+  }
+
+  addFacts(facts: Facts, source: Source): void {
+    this.#facts = { ...this.#facts, ...defined(facts) };
+    this.#change(source);
+  }
+
+  message(): StoredMessage {
+    this.#message ??= {
+      role: this.#role,
+      parts: [...this.#parts.values()].flat(),
+      sequence: this.#sequence,
+      alsoIn: [...this.#alsoIn],
+      timeNs: this.#timeNs,
+      ...this.#facts,
+    };
+    return marked(this.#message, this.#reply?.isDiscarded === true ? "branch" : undefined);
+  }
+
+  #change({ sequence, alsoIn = [] }: Source): void {
+    if (sequence !== this.#sequence) this.#alsoIn.add(this.#sequence);
+    for (const part of alsoIn) this.#alsoIn.add(part);
+    this.#sequence = sequence;
+    this.#message = undefined;
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * The notices of a tool call that waits for a person. `question` is any id that the request and its answer share.
+ *
+ * @module
+ */
+
+import type { Notice } from "../message.ts";
+
+export function approvalRequest(question: string, tool = "a tool"): Notice {
+  return {
+    kind: "notice",
+    text: `The run waits for approval of ${tool}.`,
+    pause: { question, isAnswer: false },
+  };
+}
+
+export function approvalAnswer(question: string, isApproved: boolean): Notice {
+  const text = isApproved ? "The call is approved." : "The call is rejected.";
+  return { kind: "notice", text, pause: { question, isAnswer: true } };
+}

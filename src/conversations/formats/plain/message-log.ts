@@ -1,0 +1,123 @@
+/**
+ * The messages and lists of messages that an application appends. A list is a new turn, or it repeats the history, as a request
+ * to a model or a saved chat does.
+ *
+ * @module
+ */
+
+import { type Source, type StoredMessage, storedMessage } from "../../message.ts";
+import { contentKeyOf } from "../history-order.ts";
+import { hasSameContent, type Said } from "../history/alignment.ts";
+import {
+  compare,
+  type Divergence,
+  firstOf,
+  forgetComparison,
+  identify,
+  type Occurrence,
+  Timeline,
+} from "../history/timeline.ts";
+
+/** A list is compared with so many messages more than it has, which keeps the work linear. */
+const furtherMessages = 64;
+
+export class MessageLog {
+  readonly #timeline = new Timeline();
+  /** The first message of a list, which stays while a window moves on. By content. */
+  readonly #instructions = new Map<string, Occurrence>();
+  /** The other messages in their newest wording, about in the order of the last list. */
+  readonly #history: Occurrence[] = [];
+  /** The first message of each list that repeated nothing. It may be a call beside the chat, which no later list discards. */
+  readonly #beginnings = new Set<Occurrence | undefined>();
+  readonly #discarded = new Set<Occurrence>();
+  /** The newest wording of the single messages, by role and id. */
+  readonly #named = new Map<string, Occurrence>();
+
+  get keptBytes(): number {
+    return this.#timeline.settledBytes;
+  }
+
+  addMessage(message: StoredMessage, id: string | undefined): void {
+    const occurrence = this.#timeline.add(message, id);
+    const name = `${message.role} ${id}`;
+    const known = this.#named.get(name);
+    if (known !== undefined) identify(occurrence, known);
+    else if (message.role === "system" && this.#history.length === 0)
+      this.#addInstructions(occurrence, false);
+    else this.#history.push(occurrence);
+    if (id !== undefined) this.#named.set(name, occurrence);
+    this.#timeline.settle();
+  }
+
+  addList(list: readonly Said[], source: Source): void {
+    const after = list.map(({ message, id }) => this.#timeline.add(storedMessage(message, source), id));
+    const instructions = after[0]?.message.role === "system" ? after.shift() : undefined;
+    const hasQuestion = after.some(({ message }) => message.role === "user");
+    const before =
+      hasQuestion && this.#mayRepeat(after) ? this.#history.slice(-after.length - furtherMessages) : [];
+    const divergence = compare(before, after);
+    const repeats = repeatsHistory(after, divergence);
+    if (repeats) this.#replace(before, after, divergence);
+    else {
+      forgetComparison(after);
+      if (hasQuestion) this.#beginnings.add(after[0]);
+      for (const occurrence of after) this.#history.push(occurrence);
+    }
+    if (instructions !== undefined)
+      this.#addInstructions(instructions, repeats || this.#history.length === after.length);
+    this.#timeline.settle();
+  }
+
+  /** A request that lacks older messages does not remove them from the chat, so only discarded ones are marked. */
+  messages(): StoredMessage[] {
+    return this.#timeline.messages((first) => (this.#discarded.has(first) ? "branch" : undefined));
+  }
+
+  /** Spares the comparison for most new turns: they have one question, no ids, and not the last known message. */
+  #mayRepeat(list: readonly Occurrence[]): boolean {
+    const last = this.#history.at(-1);
+    return (
+      last !== undefined &&
+      (hasSeveralQuestions(list) || list.some((each) => each.id !== undefined || hasSameContent(last, each)))
+    );
+  }
+
+  #addInstructions(instructions: Occurrence, mayBeCopy: boolean): void {
+    const key = contentKeyOf(instructions.message);
+    const known = this.#instructions.get(key);
+    if (known === undefined) this.#instructions.set(key, instructions);
+    else if (mayBeCopy) identify(instructions, known);
+  }
+
+  /** The history keeps what the list lacks, since a later list may have it again. */
+  #replace(
+    before: readonly Occurrence[],
+    after: readonly Occurrence[],
+    { abandoned, fresh }: Divergence,
+  ): void {
+    const kept = new Set(after.map(firstOf));
+    const skipped = before
+      .slice(0, before.length - abandoned.length)
+      .filter((each) => !kept.has(firstOf(each)));
+    this.#history.length -= before.length;
+    for (const part of [skipped, after.slice(0, after.length - fresh.length), abandoned, fresh])
+      for (const occurrence of part) this.#history.push(occurrence);
+    for (const first of kept) this.#discarded.delete(first);
+    for (const occurrence of abandoned) {
+      if (this.#beginnings.has(occurrence)) break;
+      this.#discarded.add(firstOf(occurrence));
+    }
+  }
+}
+
+/** A list with one question may be a new turn with the words of an earlier one. */
+function repeatsHistory(list: readonly Occurrence[], { abandoned, fresh }: Divergence): boolean {
+  const copies = list.filter(({ original, message }) => original !== undefined && message.role !== "system");
+  if (copies.length === 0) return false;
+  if (copies.some(({ id, original }) => id !== undefined && id === original?.id)) return true;
+  return hasSeveralQuestions(list) || (abandoned.length === 0 && fresh.length > 0);
+}
+
+function hasSeveralQuestions(list: readonly Occurrence[]): boolean {
+  return list.filter(({ message }) => message.role === "user").length > 1;
+}
