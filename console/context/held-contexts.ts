@@ -6,15 +6,20 @@
 
 import type { ConversationPort } from "../../src/conversations/conversation.ts";
 import { erasesMetadataName } from "../../src/core/erasure.ts";
+import { refused } from "../../src/core/reasons.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 
 interface Held {
   /** Oldest first. */
   readonly entries: Map<bigint, Entry>;
+  bytes: number;
   last?: Entry;
   isCurrent: boolean;
 }
+
+/** A page keeps all entries with their repeats, so the limits of the reader do not bound its memory. */
+const heldMax = { entries: 200_000, bytes: 512 * 2 ** 20 };
 
 export class HeldContexts implements ConversationPort {
   readonly #server: ConversationPort;
@@ -31,14 +36,19 @@ export class HeldContexts implements ConversationPort {
   }
 
   async *entries(contextId: string, after: bigint, isProbe?: boolean): AsyncGenerator<Entry, void> {
-    const held: Held = this.#held.get(contextId) ?? { entries: new Map(), isCurrent: false };
+    const held: Held = this.#held.get(contextId) ?? { entries: new Map(), bytes: 0, isCurrent: false };
     this.#held.set(contextId, held);
     const [known, last, isCurrent] = [[...held.entries.values()], held.last, held.isCurrent];
     yield* known.filter(({ sequence }) => sequence > after);
     if (isCurrent) return;
+    const room = this.#room();
     try {
       for await (const entry of this.#server.entries(contextId, last?.sequence ?? 0n, isProbe)) {
-        if (!held.entries.has(entry.sequence)) held.entries.set(entry.sequence, (held.last = entry));
+        if (!held.entries.has(entry.sequence)) {
+          held.entries.set(entry.sequence, (held.last = entry));
+          held.bytes += entry.payload.length;
+          if ((room.entries -= 1) < 0 || (room.bytes -= entry.payload.length) < 0) throw tooLarge();
+        }
         if (entry.sequence > after) yield entry;
       }
     } catch (error) {
@@ -70,12 +80,27 @@ export class HeldContexts implements ConversationPort {
     const again = last && found.shift();
     if ((last && !(again && sameBytes(again.contentHash, last.contentHash))) || hasErasedContents(held)) {
       this.drops += 1;
-      this.#held.set(contextId, { entries: new Map(), isCurrent: false });
+      this.#held.set(contextId, { entries: new Map(), bytes: 0, isCurrent: false });
       return true;
     }
     held.isCurrent &&= found.length === 0;
     return found.length > 0;
   }
+
+  #room(): typeof heldMax {
+    const room = { ...heldMax };
+    for (const { entries, bytes } of this.#held.values()) {
+      room.entries -= entries.size;
+      room.bytes -= bytes;
+    }
+    return room;
+  }
+}
+
+function tooLarge(): Error {
+  return refused("CONVERSATION_TOO_LARGE", "the traces of this conversation are too large for a browser", {
+    remedy: "read it with converge-ledger show",
+  });
 }
 
 /** True if an erasure record names an entry that is held with its contents. */
