@@ -29,7 +29,8 @@ describe.each(allRecordings().map((recording) => [recording.name, recording] as 
       const stated = current.map((message) =>
         name === "langgraph-edited" && message.earlier ? { ...message, tokens: undefined } : message,
       );
-      expect(stated.flatMap(linesOf)).toEqual([...reported]);
+      // A framework has the task of a subagent in the user's role.
+      expect(stated.flatMap(linesOf).map((line) => line.replace(/^task:/, "user:"))).toEqual([...reported]);
       expect({ unreadable, lacksBeginning, isStale }).toEqual({
         unreadable: [],
         lacksBeginning: false,

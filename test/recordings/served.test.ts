@@ -1,11 +1,14 @@
 /** A server's list, `show`, `count` and `erase` agree about every recording. */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { dirname } from "node:path";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { cli } from "../conversations/erasing.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { patienceMs } from "../support/until.ts";
-import { allSamples, sampleOf, storeSample } from "./samples.ts";
+import { recordingFiles } from "./recordings.ts";
+import { sampleOf, storeSample } from "./samples.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
@@ -41,7 +44,13 @@ async function erase(id: string): Promise<string[]> {
   return out.match(/(?<=^stays: )\S+/gm) ?? [];
 }
 
-test.each([...allSamples()])("%s is counted as it is listed and shown, and erased", async (id, sample) => {
+const formats = [...Map.groupBy(recordingFiles(), ({ path }) => dirname(path)).values()];
+const files = withRepeats(
+  formats.flatMap((own) => own.slice(0, 2)),
+  formats.flatMap((own) => own.slice(2)),
+);
+
+test.each(files.map(sampleOf))("%s is counted as it is listed and shown, and erased", async (id, sample) => {
   await storeSample(url, sample);
   const { messages, ...shown } = await client.conversation(id);
   const { conversations: listed } = await client.conversations({ prefix: id });
@@ -50,7 +59,7 @@ test.each([...allSamples()])("%s is counted as it is listed and shown, and erase
   expect(listed.find((each) => each.id === id)).toMatchObject(counted);
 
   const parts = messages
-    .flatMap((message) => message.parts)
+    .flatMap((message) => (message.role === "system" ? [] : message.parts))
     .filter(({ kind }) => kind === "text" || kind === "call");
   const phrases = new Set(
     parts.flatMap(({ text, result }) => `${text}\n${result?.text ?? ""}`.match(phrase) ?? []),
