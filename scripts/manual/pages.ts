@@ -8,6 +8,7 @@ import { commandsPage, commandsPagePath } from "../steps/commands-page.ts";
 import { bun, projectRoot } from "../steps/project.ts";
 import { apiLimitsPage } from "./api-limits-page.ts";
 import { errorsPage } from "./errors-page.ts";
+import { libraryTables } from "./library-tables.ts";
 import { withTables } from "./markdown.ts";
 import { metricsPage } from "./metrics-page.ts";
 import { poolTables } from "./pool-tables.ts";
@@ -23,6 +24,7 @@ export async function generatedPages(read: ReadPage = readCommitted): Promise<Ma
     "docs/api-limits.md": apiLimitsPage,
     "docs/configuration.md": withTables(await read("docs/configuration.md"), settingsTables()),
     "docs/errors.md": await errorsPage(),
+    "docs/libraries.md": withTables(await read("docs/libraries.md"), libraryTables()),
     "docs/limits.md": withTables(await read("docs/limits.md"), poolTables()),
     "docs/metrics.md": await metricsPage(),
   };

@@ -9,6 +9,8 @@ import type { TrueModelCall } from "../../test/recordings/truth.ts";
 export interface Reply {
   readonly id: string;
   readonly model: string;
+  /** Those of the request, which `responses` repeats. */
+  readonly instructions?: string | undefined;
   readonly text: string | undefined;
   readonly calls: readonly { readonly id: string; readonly name: string; readonly args: object }[];
   readonly usage: TrueModelCall;
@@ -98,7 +100,7 @@ function completionUsage({ input, output, cached = 0, reasoning }: TrueModelCall
   };
 }
 
-function responses({ id, model, text, calls, usage }: Reply): object {
+function responses({ id, model, instructions, text, calls, usage }: Reply): object {
   const { input, output, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
   const items: object[] = calls.map((call) => ({
     type: "function_call",
@@ -117,6 +119,7 @@ function responses({ id, model, text, calls, usage }: Reply): object {
     object: "response",
     created_at: createdAt,
     model,
+    instructions,
     status: "completed",
     tools: [],
     tool_choice: "auto",

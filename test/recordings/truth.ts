@@ -61,9 +61,14 @@ export function comparedFacts(
   conversation: Conversation,
   truth: Truth,
 ): Record<"read" | "expected", Partial<Facts>> {
-  const told = (run: Run): Partial<Facts> =>
-    Object.fromEntries(Object.entries(factsOf(run)).filter(([name]) => !(name in (truth.untold ?? {}))));
-  return { read: told(runOf(conversation, truth)), expected: told(truth) };
+  return {
+    read: toldFacts(runOf(conversation, truth), truth.untold),
+    expected: toldFacts(truth, truth.untold),
+  };
+}
+
+export function toldFacts(run: Run, untold: Truth["untold"] = {}): Partial<Facts> {
+  return Object.fromEntries(Object.entries(factsOf(run)).filter(([name]) => !(name in untold)));
 }
 
 function runOf(conversation: Conversation, truth: Truth): Run {

@@ -22,6 +22,7 @@ interface ApplicationEvent {
 
 interface ModelRequest {
   readonly model?: string;
+  readonly instructions?: string;
   readonly stream?: boolean;
   readonly tools?: readonly Tool[];
 }
@@ -82,7 +83,7 @@ export class StandIn {
   #answer(api: ModelApi, request: ModelRequest): Response {
     const { modelCalls, toolCalls } = this.log;
     // Only Gemini's requests have no model in their bodies.
-    const { model = "gemini-2.5-flash", stream } = request;
+    const { model = "gemini-2.5-flash", instructions, stream } = request;
     const number = modelCalls.length + 1;
     if (api === "embeddings") {
       modelCalls.push({ input: number, output: 0 });
@@ -104,7 +105,8 @@ export class StandIn {
     modelCalls.push(untold === undefined ? usage : { ...usage, untold });
     toolCalls.push(...calls.map(({ name }) => ({ name, status: "ok" })));
     const withIds = calls.map((call, index) => ({ id: `call_${number}_${index}`, ...call }));
-    return replyResponse(api, { id: `reply-${number}`, model, text, calls: withIds, usage }, stream);
+    const reply = { id: `reply-${number}`, model, instructions, text, calls: withIds, usage };
+    return replyResponse(api, reply, stream);
   }
 }
 
