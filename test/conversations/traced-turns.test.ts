@@ -182,7 +182,7 @@ describe("turns", () => {
         model(`It is ${at}:00.`, [...turns.slice(0, at).flat(), question], answer),
       ),
     ],
-    ["without a traced model", turns.map(([question, answer]) => run(question, answer))],
+
     [
       "of which one is answered from a cache",
       [run(bike, forBike, first), run(dog, forDog), run(cat, forCat, third)],
@@ -226,6 +226,21 @@ describe("turns", () => {
     expect(chatOf(edited).slice(2)).toEqual([`(${dog})`, `(${forDog})`, cat, forCat]);
     const again = await read(first, model(rules, [bike, forBike, dog], "No."), second, third);
     expect(chatOf(again).slice(2)).toEqual([dog, "(No.)", forDog, cat, forCat]);
+  });
+
+  test("without a traced model come with a caveat", async () => {
+    const conversation = await read(...turns.map(([question, answer]) => run(question, answer)));
+    expect([chatOf(conversation), conversation.caveats.length]).toEqual([turns.flat(), 1]);
+  });
+
+  test("that end after a side call have its question", async () => {
+    const guard = (question: string): Node => model("Is it safe?", [question], "safe");
+    const conversation = await read(
+      request(guard(bike), first),
+      request(guard(dog), second),
+      failed(request(guard(cat)), "500"),
+    );
+    expect(chatOf(conversation).slice(4)).toEqual([cat]);
   });
 
   test("may have two messages of the user", async () => {
@@ -272,6 +287,11 @@ describe("failures", () => {
     ],
     ["a crash after a tool's failure that was handled", failed(request(tool, call), "500"), ["tool", "run"]],
     ["a failed request within a healthy turn", request(failed({}, "404"), call), []],
+    [
+      "a guardrail that trips",
+      ofKind("AGENT", {}, failed(ofKind("CHAIN", {}, ofKind("GUARDRAIL", {}, call)), "tripped")),
+      ["run"],
+    ],
     ["a failed retrieval", request(failed(ofKind("RETRIEVER", {}), "down"), call), ["retrieval"]],
   ])("%s", async (_, root, expected) => {
     const steps = stepsOf(await read(root)).filter(({ status }) => status === "error");

@@ -272,6 +272,15 @@ describe("calls", () => {
       ["find"],
     ],
     [
+      "a failure that ends a run while another call lasts",
+      [
+        { id: 1, end: 6, error: "500" },
+        { id: 2, end: 4, parent: 1, ...failed },
+        { id: 3, end: 5, parent: 1, attributes: usage(9, 2) },
+      ],
+      ["error", "9"],
+    ],
+    [
       "a run that fails by itself",
       [
         { id: 1, end: 3, error: "too many turns", attributes: { "gen_ai.operation.name": "invoke_agent" } },

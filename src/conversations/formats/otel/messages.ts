@@ -27,6 +27,12 @@ const untracedSummary: Caveat = {
   affectsSums: true,
 };
 
+const untracedModel: Caveat = {
+  kind: "missing",
+  text: "no call of a model is traced: trace the model's SDK too",
+  affectsSums: true,
+};
+
 /** `id` is the conversation's context, or that of a trace which names no conversation. Parents come first. */
 export function spansOfConversation(id: string, traces: readonly Trace[]): Span[] {
   const own = conversationSegmentOf(id);
@@ -43,9 +49,14 @@ export function* tellSpans(
   const narrator = new Narrator(outline);
   for (const event of timelineOf(outline)) yield narrator.tell(event);
   const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
+  if (lacksModelCalls(outline)) caveats.push(untracedModel);
   if (outline.isGuess) caveats.push(guessedChat);
   if (narrator.hasUntracedSummary) caveats.push(untracedSummary);
   return { messages: narrator.messages, caveats };
+}
+
+function lacksModelCalls({ purposes }: Outline): boolean {
+  return purposes.length > 0 && purposes.every(({ call }) => call.isWholeRun && call.tokens === undefined);
 }
 
 /** Only the spans that messages come from count. What one layer of a call lacks is no loss if another is whole. */

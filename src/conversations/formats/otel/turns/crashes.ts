@@ -5,20 +5,24 @@
  */
 
 import type { Span } from "../trace.ts";
+import type { MainLine } from "./main-line.ts";
 import { errorOf, type Operation, type SpanTree } from "./operations.ts";
 import type { Run } from "./runs.ts";
+import { hasPart } from "./wording.ts";
 
 /** What has happened below a span. */
 interface Outcome {
-  /** The operation or crash that ended last. */
-  readonly last: Ending;
+  /** Of any operation or crash. */
+  readonly lastStartNs: bigint;
   readonly lastFailure: Ending | undefined;
 }
 
 type Ending = Pick<Operation, "span" | "error">;
 
 /** Returns the failed roots and runs whose error is not that of a call or a run within them. */
-export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>): Span[] {
+export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: readonly MainLine[]): Span[] {
+  // Some frameworks mark only the step that has ended a run, as when a guardrail trips.
+  const unanswered = new Set<Run | undefined>(lines.filter(isUnanswered).map(({ run }) => run));
   const operations = new Map(tree.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
   const frameworkRoots = frameworkRootsOf(tree);
   const outcomes = new Map<Span | undefined, Outcome>();
@@ -30,16 +34,26 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>): Span[] 
     const isRequest =
       tree.isRoot(span) &&
       (outcome !== undefined || (span.parentId === "" ? span.conversation : span.named) !== undefined);
-    const isTurn = isRequest || runs.get(span)?.span === span || frameworkRoots.has(span);
+    const isLastStep =
+      span.kind !== "other" && unanswered.has(runs.get(span)) && tree.around(span).tool === undefined;
+    const isTurn = isRequest || isLastStep || runs.get(span)?.span === span || frameworkRoots.has(span);
     if (own === undefined && span.isError && isTurn && !isExplained(span, outcome)) {
       crashes.push(span);
       own = { span, error: errorOf([span]) };
     }
     if (own !== undefined)
-      outcome = joined(outcome, { last: own, lastFailure: own.error === undefined ? undefined : own });
+      outcome = joined(outcome, {
+        lastStartNs: own.span.startNs,
+        lastFailure: own.error === undefined ? undefined : own,
+      });
     if (outcome !== undefined) outcomes.set(span.parent, joined(outcomes.get(span.parent), outcome));
   }
   return crashes;
+}
+
+function isUnanswered({ run, exchanges }: MainLine): boolean {
+  const answer = exchanges.at(-1)?.last.answer;
+  return run.answer === undefined && (answer === undefined || hasPart(answer, "call"));
 }
 
 /** Returns the outermost agents and chains. The failure of one within a tool is the tool's. */
@@ -56,17 +70,18 @@ function frameworkRootsOf({ spans }: SpanTree): Set<Span> {
 
 /** A failure after which the turn went on explains a crash only if it has the same words. */
 function isExplained(span: Span, outcome: Outcome | undefined): boolean {
-  const inner = outcome?.lastFailure?.error;
-  if (inner === undefined) return false;
-  const outer = errorOf([span]);
-  return outcome?.last.error !== undefined || outer.includes(inner) || inner.includes(outer);
+  if (outcome?.lastFailure?.error === undefined) return false;
+  const [inner, outer] = [outcome.lastFailure.error, errorOf([span])];
+  const wentOn = outcome.lastStartNs > outcome.lastFailure.span.endNs;
+  return !wentOn || outer.includes(inner) || inner.includes(outer);
 }
 
 function joined(one: Outcome | undefined, other: Outcome): Outcome {
   const later = (first: Ending | undefined, second: Ending): Ending =>
     first !== undefined && first.span.endNs > second.span.endNs ? first : second;
   return {
-    last: later(one?.last, other.last),
+    lastStartNs:
+      one !== undefined && one.lastStartNs > other.lastStartNs ? one.lastStartNs : other.lastStartNs,
     lastFailure:
       other.lastFailure === undefined ? one?.lastFailure : later(one?.lastFailure, other.lastFailure),
   };

@@ -41,6 +41,8 @@ export class Inputs {
   #sideAnswers: Message[] = [];
   /** The latest questions and answers of the chat. */
   #said: Message[] = [];
+  /** The chat's last input, of which nothing is new any more. */
+  #lastHistory: readonly Message[] = [];
   #saidCount = 0;
   #firstQuestion: Message | undefined;
 
@@ -108,6 +110,7 @@ export class Inputs {
       else if (message.role === "assistant" && this.#isVariant(message)) transcript.remember(message);
       else this.#addContext(message, input);
     }
+    if (transcript === this.#chat) this.#lastHistory = history;
   }
 
   #addUntraced(message: Message, place: Place): void {
@@ -144,7 +147,7 @@ export class Inputs {
     const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
     for (let at = 0; at < history.length; at += 1) {
       const message = history[at];
-      if (message === undefined) continue;
+      if (message === undefined || (at <= lastAnswer && message === this.#lastHistory[at])) continue;
       const isKnown = this.#isKnown(message, transcript);
       // A tool may give the same result again.
       if (isKnown && at <= lastAnswer) continue;

@@ -7,6 +7,7 @@
 import type { Span } from "../trace.ts";
 import { type Turn, turnsOf } from "./chat.ts";
 import { crashesOf } from "./crashes.ts";
+import { withEarlyEnds } from "./early-ends.ts";
 import { type Exchange, Exchanges, isNamed, usesTools } from "./exchanges.ts";
 import { type MainLine, mainLinesOf } from "./main-line.ts";
 import {
@@ -62,16 +63,17 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
   );
   const lines = mainLinesOf(runsOf(candidates, runs));
   const side = sideRunsOf(lines);
-  const crashes = crashesOf(tree, runs);
+  const crashes = crashesOf(tree, runs, lines);
   const crashedTraces = new Set(crashes.map(({ traceId }) => traceId));
   const hasCrashed = ({ run, closing: { last } }: MainLine): boolean =>
     last.error !== undefined || run.span?.isError === true || crashedTraces.has(last.span.traceId);
-  const turns = turnsOf(
+  const chat = turnsOf(
     lines.filter((line) => !side.lines.has(line)),
     queriesOf(tree.operations),
     hasCrashed,
   );
 
+  const turns = withEarlyEnds(chat, exchanges);
   const turnOf = new Map(turns.flatMap((turn) => turn.exchanges.map((exchange) => [exchange, turn])));
   const purposes = exchanges.flatMap((exchange) => {
     const turn = turnOf.get(exchange);

@@ -47,7 +47,9 @@ function besideHistory(lines: readonly MainLine[], continued: ReadonlySet<MainLi
     const { first, last, previous } = line.opening;
     const isSkipped = (later?.opening.previous?.first.startNs ?? first.startNs) < first.startNs;
     const isCrashedTurn = last.error !== undefined && previous !== undefined;
-    const isAboutChat = neighboursOf(lines, at).some((other) => chat.has(other) && (isAbout(line, other) || isDuring(line, other)));
+    const isAboutChat = neighboursOf(lines, at).some(
+      (other) => chat.has(other) && (isAbout(line, other) || isDuring(line, other)),
+    );
     if (sharesTrace || (isSkipped && !isCrashedTurn) || (previous === undefined && isAboutChat))
       side.add(line);
     else open.push(line);
@@ -89,7 +91,9 @@ function besideEachOther(lines: readonly MainLine[]): SideRuns {
     const main = group.find(({ closing }) => closing === likeliest);
     if (main === undefined) continue;
     const others = group.filter((line) => line !== main);
-    const related = others.filter((line) => isAbout(line, main) || isAbout(main, line) || isDuring(line, main));
+    const related = others.filter(
+      (line) => isAbout(line, main) || isAbout(main, line) || isDuring(line, main),
+    );
     if (related.length === 0) continue;
     for (const line of others) if (related.includes(line) || traceOf(line) === traceOf(main)) side.add(line);
     isGuess ||= !others.every((line) => isAbout(line, main)) && !usesTools(main.closing);
