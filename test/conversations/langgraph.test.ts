@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { Lists } from "../../src/conversations/formats/langgraph/lists.ts";
 import { readerOf } from "../../src/conversations/formats/recognise.ts";
-import type { Message } from "../../src/conversations/message.ts";
+import { jsonOf, type Message } from "../../src/conversations/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf, linesOf } from "../console/message-lines.ts";
 import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
@@ -229,6 +229,10 @@ describe("caveats", () => {
     expect(conversationOf(entries).caveats).toMatchObject([{ kind: "encrypted", affectsSums: true }]);
   });
 
+  test("a chat has none while only its first checkpoint is stored", () => {
+    expect(conversationOf(recorded("langchain").slice(0, 2)).caveats).toEqual([]);
+  });
+
   test("a pruned supervisor's thread keeps its turns", () => {
     const entries = recorded("supervisor-python");
     const kept = [...new Map(entries.map((entry) => [entry.key, entry])).values()].filter(({ key }) =>
@@ -256,13 +260,16 @@ describe("repeated history", () => {
   });
 
   test("gives the list of its whole JSON, whichever lists came before", () => {
-    const element = fc.constantFrom(human("},{"), human("]"), human("]", "1"), human(""), { other: 1 });
+    const long = ["a", "b"].map((end) => human("é".repeat(17_000) + end));
+    const element = fc.constantFrom(...long, human("},{"), human("]"), human("]", "1"), human(""), {
+      other: 1,
+    });
     const property = fc.property(
       fc.array(fc.array(element, { maxLength: 5 }), { minLength: 20 }),
       (values) => {
         const lists = new Lists();
         for (const value of values)
-          expect(lists.ofJson("messages", JSON.stringify(value))).toBe(lists.ofValue("messages", value));
+          expect(lists.ofJson("messages", jsonOf(value))).toBe(lists.ofValue("messages", value));
       },
     );
     fc.assert(property, { numRuns: 20 });

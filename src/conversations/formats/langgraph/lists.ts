@@ -6,8 +6,9 @@
  */
 
 import { documentLimits } from "../../../core/document-limits.ts";
+import { parseExactJson } from "../../../core/exact-json.ts";
 import { scanValue } from "../../../core/json-scan.ts";
-import { parsed } from "../../../core/payload.ts";
+import { utf8Of } from "../../../core/readable-payload.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { type Item, itemOf, unknownItemOf } from "./items.ts";
 import { elementsOf, mainChannel } from "./values.ts";
@@ -27,35 +28,47 @@ interface Element {
   readonly item: Item | undefined;
   /** The element that followed it last, and probably follows it again. */
   follower?: Element;
+  /** Its JSON in UTF-8, once a long list has repeated it. */
+  bytes?: DataView;
 }
 
 const bytesPerLink = 32;
+const longListBytes = 32 * 1024;
+const openingBytes = 1024;
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
+const [openBracket, openBrace, comma] = encoder.encode("[{,");
 
 export class Lists {
   keptBytes = 0;
   /** True if the channel `messages` has had a value that is no message. */
   hasUnknownItems = false;
   readonly #elements = new Map<string, Element>();
+  /** The first elements of long lists, by the text that these open with. */
+  readonly #firsts = new Map<string, Element>();
   /** By their last item, and then by their rest. */
   readonly #lists = new Map<Item, Map<List | undefined, List>>();
 
-  /** Parses only the new elements. Returns undefined unless the text is a list of messages as objects, without blanks between them. */
-  ofJson(channel: string, json: string): List | undefined {
-    let list: List | undefined;
-    let previous: Element | undefined;
+  /** Decodes only the new elements. Returns undefined unless the JSON is a list of messages as objects, without blanks between them. */
+  ofJson(channel: string, json: Uint8Array): List | undefined {
+    if (json[0] !== openBracket || json[1] !== openBrace) return undefined;
+    const opening = json.length < longListBytes ? undefined : decoder.decode(json.subarray(0, openingBytes));
+    const repeated = repeatedIn(json, opening === undefined ? undefined : this.#firsts.get(opening));
+    const { elements } = repeated;
+    const text = utf8Of(repeated.end === 0 ? json : json.subarray(repeated.end)) ?? "";
     let at = 0;
-    while (json.startsWith(at === 0 ? "[{" : ",{", at)) {
-      const start = at + 1;
+    while (text.startsWith(elements.length === 0 ? "[{" : ",{", at)) {
+      const previous = elements.at(-1);
       const expected = previous?.follower;
-      const isExpected = expected !== undefined && json.startsWith(expected.json, start);
-      const element = isExpected ? expected : this.#elementAt(channel, json, start);
+      const isExpected = expected !== undefined && text.startsWith(expected.json, at + 1);
+      const element = isExpected ? expected : this.#elementAt(channel, text, at + 1);
       if (element === undefined) return undefined;
       if (previous !== undefined) previous.follower = element;
-      list = this.#appended(list, element.item);
-      previous = element;
-      at = start + element.json.length;
+      else if (opening !== undefined) this.#firsts.set(opening, element);
+      elements.push(element);
+      at += 1 + element.json.length;
     }
-    return json.slice(at) === "]" ? list : undefined;
+    if (text.slice(at) !== "]") return undefined;
+    return elements.reduce<List | undefined>((list, { item }) => this.#appended(list, item), undefined);
   }
 
   ofValue(channel: string, value: unknown): List | undefined {
@@ -77,12 +90,13 @@ export class Lists {
 
   #elementAt(channel: string, text: string, start: number): Element | undefined {
     const extent = unlessThrown(() => scanValue(text, start, documentLimits.parsedDepthMax));
-    if (extent === undefined) return undefined;
-    const known = this.#elements.get(text.slice(start, extent.end));
+    if (extent === undefined || extent.values > documentLimits.parsedValuesMax) return undefined;
+    const slice = text.slice(start, extent.end);
+    const known = this.#elements.get(slice);
     if (known !== undefined) return known;
-    // A slice would keep the whole text alive.
-    const json = structuredClone(text.slice(start, extent.end));
-    const value = parsed(json);
+    // A slice keeps the whole text alive.
+    const json = text.length > 2 * slice.length ? structuredClone(slice) : slice;
+    const value = unlessThrown(() => parseExactJson(json));
     return value === undefined ? undefined : this.#added(channel, json, value);
   }
 
@@ -112,4 +126,33 @@ export class Lists {
     this.keptBytes += bytesPerLink;
     return list;
   }
+}
+
+/** Follows a list from `first` as far as it is known. It compares bytes, because a text of each repeat would flood the heap. */
+function repeatedIn(json: Uint8Array, first: Element | undefined): { elements: Element[]; end: number } {
+  const elements: Element[] = [];
+  let end = 0;
+  if (first === undefined) return { elements, end };
+  const view = viewOf(json);
+  for (let element: Element | undefined = first; element !== undefined; element = element.follower) {
+    element.bytes ??= viewOf(encoder.encode(element.json));
+    if ((end > 0 && json[end] !== comma) || !hasAt(view, end + 1, element.bytes)) break;
+    elements.push(element);
+    end += 1 + element.bytes.byteLength;
+  }
+  return { elements, end };
+}
+
+function hasAt(whole: DataView, start: number, part: DataView): boolean {
+  const length = part.byteLength;
+  if (start + length > whole.byteLength) return false;
+  let at = 0;
+  for (; at + 4 <= length; at += 4)
+    if (whole.getInt32(start + at, true) !== part.getInt32(at, true)) return false;
+  for (; at < length; at += 1) if (whole.getUint8(start + at) !== part.getUint8(at)) return false;
+  return true;
+}
+
+function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, length);
 }

@@ -20,6 +20,7 @@ import { hasReadableType, typeOf } from "./values.ts";
 import { langGraphEntry } from "./words.ts";
 import { langGraphGuide } from "./sender-guide.ts";
 
+const markKey = /^id:[^:]*:[^:]/;
 /** An extract, or the beginning of a pruned thread, may have nothing but such pieces. */
 const messagesPieceKey = /^value:[^:]*:messages:[\da-z]{8,13}$/;
 const comparedFacts = [
@@ -45,8 +46,8 @@ class LangGraphReader implements FormatReader {
   }
 
   add(value: StoredValue): Outcome {
+    if (markKey.test(value.key)) return "read";
     const [kind = "", name = "", subject = ""] = value.key.split(":");
-    if (kind === "id" && subject !== "") return "read";
     if (!(kind === "value" && subject !== "") && !isCheckpointOrWrite(value)) return "foreign";
     if (hasReadableType(value) && this.#read(kind, name, subject, value)) return "read";
     this.#caveats.add(caveatOfType(typeOf(value)));

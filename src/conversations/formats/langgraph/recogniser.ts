@@ -83,9 +83,9 @@ export class Recogniser {
     const matches = new Map<Wording, Slot>();
     if (relation === "added" || relation === "aside") return matches;
     const repeats = relation === "asked" ? wordings.slice(0, -1) : wordings;
+    if (this.slots.countWithoutId === 0 && repeats.every(({ id }) => id !== undefined)) return matches;
     const open = new Set(repeats.filter((wording) => this.slots.withIdOf(wording) === undefined));
-    const lacksIds = repeats.some(({ id }) => id === undefined);
-    if (open.size === 0 || (!lacksIds && this.slots.countWithoutId === 0)) return matches;
+    if (open.size === 0) return matches;
     const recent = recentOf(state, repeats.length + lookBackMax);
     // A list without any id may be a plain copy of messages that have them.
     const hasIds = repeats.some(({ id }) => id !== undefined);

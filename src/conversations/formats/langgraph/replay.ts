@@ -67,7 +67,7 @@ export class Replay {
 
   #begin(event: Event): void {
     const { step, next, branch } = event;
-    const { values = [], parent } = step.checkpoint ?? {};
+    const { values = [], parent, cause } = step.checkpoint ?? {};
     let state = this.#inherited(step);
     const stored = values.find(({ channel }) => this.#isHistory(step, channel));
     if (stored !== undefined) {
@@ -85,7 +85,8 @@ export class Replay {
       this.#markChat(chain, step, channel);
       if (isAsked) state = withWrite(state, chain);
       // Writes tell the changes better, where they are stored.
-      if (isAsked || (parent?.tasks.size ?? 0) === 0) for (const piece of pieces) this.#addRaw(piece, event);
+      if (isAsked || (cause !== "input" && (parent?.tasks.size ?? 0) === 0))
+        for (const piece of pieces) this.#addRaw(piece, event);
     }
     this.#before.set(step, state);
     this.#after.set(step, state);
@@ -182,8 +183,11 @@ export class Replay {
   }
 }
 
-function withWrite(state: ChatState, chain: Chain | undefined): ChatState {
-  return { ...state, writes: { last: chain, rest: state.writes } };
+function withWrite(
+  { value, writes, lacksBeginning = false }: ChatState,
+  chain: Chain | undefined,
+): ChatState {
+  return { value, writes: { last: chain, rest: writes }, lacksBeginning };
 }
 
 /** Tells whether a write has become the channel's value, as it does without a reducer. */

@@ -70,8 +70,11 @@ export const signals = { error: "__error__", interrupt: "__interrupt__", resume:
 /** The task under which the graph itself writes a `Command` of its caller. */
 export const graphTask = "00000000-0000-0000-0000-000000000000";
 
+const nodePrefix = "__pregel_pull, ";
+
 export function nodeOf({ path }: Write): string | undefined {
-  return /^[~\d]*__pregel_pull, (.*)/.exec(path)?.[1];
+  const start = path.indexOf("__pregel_");
+  return path.startsWith(nodePrefix, start) ? path.slice(start + nodePrefix.length) : undefined;
 }
 
 export function sendIndexOf({ path }: Write): number | undefined {

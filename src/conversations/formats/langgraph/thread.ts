@@ -7,7 +7,6 @@
 import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
 import { idOf } from "../../../adapters/names.ts";
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { utf8Of } from "../../../core/readable-payload.ts";
 import { jsonOf, type Source } from "../../message.ts";
 import type { StoredValue } from "../format-reader.ts";
 import { userIn } from "../message-of.ts";
@@ -156,8 +155,7 @@ export class Thread {
 
   #storedContent(namespace: string, channel: string, value: StoredValue): Content | undefined {
     const source = sourceOf(value);
-    const list =
-      typeOf(value) === "json" ? this.lists.ofJson(channel, utf8Of(value.payload) ?? "") : undefined;
+    const list = typeOf(value) === "json" ? this.lists.ofJson(channel, value.payload) : undefined;
     if (list !== undefined) return this.#listContent(namespace, channel, list, source);
     const content = decoded(value);
     return content === undefined ? undefined : this.#content(namespace, channel, content, source);

@@ -66,7 +66,13 @@ export class Timeline {
     this.events.push({ step, next, outer, branch });
     // Where a thread forks, the stored writes are those that led to the first branch.
     const writesBranch = branch ?? this.#branches.get(next);
-    const runs = Map.groupBy(this.#called.get(step) ?? [], callingTaskOf);
+    const called = this.#called.get(step);
+    if (called === undefined) {
+      for (const write of orderedWrites(step))
+        this.events.push({ step, write, next, outer, branch: writesBranch });
+      return;
+    }
+    const runs = Map.groupBy(called, callingTaskOf);
     const addRun = (task: string): void => {
       for (const inner of runs.get(task) ?? [])
         this.#add(inner, outer, next !== undefined && inner.id < next.id ? writesBranch : branch);
