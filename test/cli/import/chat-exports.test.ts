@@ -64,7 +64,8 @@ test("later exports add only what is new, and the branch of the latest is curren
   expect(await shown("chats/grown")).toBe("a b [c] [d] e f [g]");
   const longer = { d: { content: { content_type: "text", parts: ["dd"] } } };
   await importFile("4.json", [chat("grown", 4, "a b c d h", longer)]);
-  expect(await shown("chats/grown")).toBe("a b c [d] dd [e] [f] [g] h");
+  expect(await shown("chats/grown")).toBe("a b c dd [e] [f] [g] h");
+  expect(await cli("show", "chats/grown")).toMatch(/earlier wording.*\n +d\n/);
 });
 
 test("calls have their results, and hidden messages and bookkeeping are not found", async () => {
