@@ -74,8 +74,8 @@ function caveatsOfSpans({ tree, turns, purposes }: Outline): Caveat[] {
   );
 }
 
-function isWhole({ input, output, caveats }: SpanContents): boolean {
+function isWhole({ input, output, failures, caveats }: SpanContents): boolean {
   const isRecorded = ({ messages, value }: Side): boolean =>
     value !== undefined || messages.some(({ parts }) => parts.length > 0);
-  return caveats.length === 0 && isRecorded(input) && isRecorded(output);
+  return caveats.length === 0 && isRecorded(input) && (isRecorded(output) || failures.length > 0);
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { asObject } from "../../../../core/json-values.ts";
 import {
   dataPart,
   jsonOf,
@@ -80,10 +81,20 @@ export function retrievalOf(operation: Operation): Message {
     outermostFirst.find(({ contents }) => contents.documents.length > 0)?.contents.documents ?? [];
   const parts = [
     ...(query === undefined ? [] : [dataPart("query", query)]),
-    ...documents.map((document) => dataPart("document", document)),
+    ...documents.flatMap(documentParts),
     ...failureOf(operation),
   ];
   return { role: "retrieval", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts };
+}
+
+/** OpenInference spreads a document over attributes, and evidence can cite only values that are stored. */
+function documentParts(document: unknown): Part[] {
+  const { content, ...details } = asObject(document);
+  if (content === undefined) return [dataPart("document", document)];
+  return [
+    dataPart("document", content),
+    ...Object.entries(details).map(([name, value]) => dataPart(name, value)),
+  ];
 }
 
 export function queryOf({ layers }: Operation): unknown {
