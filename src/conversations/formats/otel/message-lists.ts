@@ -22,6 +22,7 @@ export interface MessageList {
 
 export const noMessages: MessageList = { messages: [] };
 
+const usualRoles: ReadonlySet<string> = new Set(["user", "assistant", "system", "tool"]);
 /** OpenLIT and LlamaIndex print a history as one text, with the role before each message. */
 const printedRole = /(?:^|\n)(system|developer|user|assistant|tool): /;
 
@@ -108,7 +109,8 @@ function rawMessage(role: string, label: string, value: unknown): Message {
 }
 
 function isCutBlockList(part: Part): boolean {
-  return part.kind === "text" && /^\[\{"(?:type|text|tool\w+)":/.test(part.text) && isCutJson(part.text);
+  if (part.kind !== "text" || part.text[0] !== "[") return false;
+  return /^\[\{"(?:type|text|tool\w+)":/.test(part.text) && isCutJson(part.text);
 }
 
 function withRawBlocks(message: Message): Message {
@@ -128,14 +130,14 @@ function printedHistoryOf(text: string): MessageList {
 }
 
 /** Langfuse for JavaScript gives a tool's result the name of the tool as its role. */
-function withNamedResults(messages: readonly Message[]): Message[] {
+function withNamedResults(messages: readonly Message[]): readonly Message[] {
+  if (messages.every(({ role }) => usualRoles.has(role))) return messages;
   const tools = new Map<string, string>();
   return messages.map((message) => {
     for (const part of message.parts) if (part.kind === "call") tools.set(part.name.toLowerCase(), part.name);
     const [first] = message.parts;
     const name = tools.get(message.role);
-    if (name === undefined || first?.kind !== "text" || /^(?:user|assistant|system)$/.test(message.role))
-      return message;
+    if (name === undefined || first?.kind !== "text" || usualRoles.has(message.role)) return message;
     return { role: "tool", parts: resultParts("", name, first.text, false) };
   });
 }
