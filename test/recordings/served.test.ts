@@ -69,6 +69,9 @@ test.each(files.map(sampleOf))("%s is counted as it is listed and shown, and era
   for (const contextId of sample.keys().filter((each) => !staying.includes(each)))
     for await (const { payload } of client.get(contextId)) {
       const stored = new TextDecoder().decode(payload);
+      // A tool may return documents that the application has indexed before the conversation, in a trace of its own.
+      const endMs = Number(/"endTimeUnixNano":"(\d+)"/.exec(stored)?.[1]) / 1e6;
+      if (endMs < Number(shown.started)) continue;
       for (const text of phrases) if (stored.includes(text)) left.add(`${contextId}: ${text}`);
     }
   expect([...left]).toEqual([]);

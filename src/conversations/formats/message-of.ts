@@ -11,8 +11,6 @@ import { callOf, partsOf, resultParts } from "./parts.ts";
 import { tokensOf } from "./usage.ts";
 import { timeNsOf } from "./values.ts";
 
-export { tokensOf };
-
 export const roles: ReadonlyMap<string, string> = new Map([
   ["human", "user"],
   ["ai", "assistant"],
