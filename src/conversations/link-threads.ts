@@ -123,7 +123,18 @@ function newThread(): Thread {
   return { request: undefined, distance: 0, inputs: [], recalls: [], last: undefined };
 }
 
-export function causesIn(
+export function causesIn(thread: Thread, node: LinkNode): LinkNode[] {
+  return predecessorsIn(thread, node)
+    .filter((cause) => cause !== undefined)
+    .filter((cause) => !isInsertedLater(cause, node));
+}
+
+/** A program may put a summary or its own text before older messages. For other roles the order counts, since clocks differ. */
+function isInsertedLater({ role, parts, timeNs }: LinkNode, node: LinkNode): boolean {
+  return timeNs > node.timeNs && (role === "summary" || (role === "notice" && parts[0]?.kind !== "notice"));
+}
+
+function predecessorsIn(
   { request, distance, inputs, recalls, last, approval }: Thread,
   node: LinkNode,
 ): (LinkNode | undefined)[] {
@@ -144,7 +155,8 @@ export function advance(thread: Thread, node: LinkNode): void {
   // The model sees a program's text, but no event of the run.
   if (node.role === "notice" && first?.kind === "notice") return;
   if (node.role !== "tool") thread.approval = undefined;
-  if (node.role === "assistant") thread.inputs = [];
+  if (node.role === "assistant")
+    thread.inputs = thread.inputs.filter((input) => isInsertedLater(input, node)).slice(-1);
   else thread.inputs.push(node);
   if (node.role === "user" || node.role === "task") [thread.request, thread.distance] = [node, 0];
   else if (node.role === "assistant" || node.role === "tool") thread.distance += 1;

@@ -5,6 +5,8 @@
 
 import { describe, expect, test } from "bun:test";
 import { readableTranscript, type Transcript } from "../../src/client/conversations.ts";
+import type { LinkNode } from "../../src/conversations/link-node.ts";
+import { ConversationLinks } from "../../src/conversations/links.ts";
 import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { transcriptText } from "../../src/conversations/transcript-text.ts";
@@ -15,6 +17,23 @@ import { type Sample, sampleOf } from "./samples.ts";
 
 async function transcriptOf(id: string, sample: Sample): Promise<Transcript> {
   return readableTranscript([...((await readResponses(portOf(sample), id, {})) ?? [])]);
+}
+
+function nameOf({ role, contextId, sequence, timeNs }: LinkNode): string {
+  return `${role} ${contextId}@${sequence} at ${timeNs}`;
+}
+
+/** Providers date their answers in whole seconds. */
+function isLater(cause: LinkNode, { timeNs }: LinkNode): boolean {
+  const secondNs = 1_000_000_000n;
+  return cause.timeNs >= timeNs + (timeNs % secondNs === 0n ? secondNs : 1n);
+}
+
+/** Returns the nodes with their direct and indirect causes. */
+function withCauses(nodes: readonly LinkNode[]): Set<LinkNode> {
+  const reached = new Set(nodes);
+  for (const { causes } of reached) for (const cause of causes) reached.add(cause);
+  return reached;
 }
 
 describe.each(recordingFiles())("$scenario $name", (recording) => {
@@ -42,6 +61,19 @@ describe.each(recordingFiles())("$scenario $name", (recording) => {
       failures: steps.filter(({ status }) => status === "error").length,
       inputTokens: steps.reduce((sum, { tokens }) => sum + (tokens?.input ?? 0), 0),
     }).toEqual(summary);
+  });
+
+  test("has no cause after its effect, and an answer for each retrieval", async () => {
+    const conversation = await readConversation(portOf(sample), id);
+    const { messages } = new ConversationLinks(conversation ?? { members: [], messages: [] });
+    const lateCauses = [...withCauses(messages)].flatMap((effect) =>
+      effect.causes
+        .filter((cause) => isLater(cause, effect))
+        .map((cause) => `${nameOf(cause)} causes ${nameOf(effect)}`),
+    );
+    const reached = withCauses(messages.filter(({ role }) => role === "assistant"));
+    const unused = messages.filter((node) => node.role === "retrieval" && !reached.has(node)).map(nameOf);
+    expect({ lateCauses, unused }).toEqual({ lateCauses: [], unused: [] });
   });
 });
 
