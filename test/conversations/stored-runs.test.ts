@@ -42,6 +42,23 @@ describe("ADK", () => {
     );
   });
 
+  test("a tool that is an agent gives a notice, unless the session has that agent's events", () => {
+    const caveatsOf = (args: object, ...between: Line[]): readonly unknown[] =>
+      read("adk", [
+        event("desk", call("1", "expert", args)),
+        ...between,
+        event("desk", result("1", "expert", { result: "Yes" })),
+      ]).caveats;
+    expect(caveatsOf({ request: "Check" })).toMatchObject([{ affectsSums: true }]);
+    expect(caveatsOf({ request: "Check", order: 7 })).toEqual([]);
+    expect(caveatsOf({ request: "Check" }, event("expert", { text: "Yes" }))).toEqual([]);
+  });
+
+  test("an answer with a transcription of null is not the user's", () => {
+    const { messages } = read("adk", [event("desk", { text: "Hello" }, { input_transcription: null })]);
+    expect(messages).toMatchObject([{ role: "assistant" }]);
+  });
+
   test("the input of a workflow's node is a task", () => {
     expect(
       outlineOf("adk", [event("user", { text: "Draft" }, { node_info: { path: "flow@1/edit@1" } })]),
@@ -105,6 +122,22 @@ describe("Pydantic AI", () => {
       new Set(read("pydantic-ai", lines).messages.map(({ originId }) => originId));
     expect(originsOf(start).intersection(originsOf(saved("b", [...turn(1), ...turn(3)]))).size).toBe(2);
   });
+});
+
+test("the total at the end of a stream of the AI SDK does not count its steps again", () => {
+  const facts = (type: string, count: number): object => ({
+    type,
+    messageMetadata: { usage: { inputTokens: count }, cost: count },
+  });
+  const step = (count: number): object[] => [
+    { type: "start-step" },
+    { type: "text-delta", delta: "A" },
+    facts("message-metadata", count),
+  ];
+  const json = [...step(5), ...step(7), facts("finish", 12)];
+  expect(read("ai-sdk", [{ key: "chunks", metadata: { producer: "1" }, json }]).messages).toMatchObject(
+    [5, 7].map((count) => ({ tokens: { input: count }, cost: count })),
+  );
 });
 
 test("an answer of the AI SDK whose producer has died is a failure until it is continued", () => {

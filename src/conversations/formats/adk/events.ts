@@ -4,7 +4,7 @@
  * @module
  */
 
-import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { partsOf, prose } from "../parts.ts";
 import { tokensOf } from "../usage.ts";
@@ -17,7 +17,7 @@ export function eventMessage(event: JsonObject): Message {
   const summary = partsOf(asObject(asObject(asObject(actions)["compaction"])["compacted_content"])["parts"]);
   const parts = [...eventParts(event), ...summary];
   const author = firstText(event["author"]) ?? "user";
-  const isUser = author === "user" || event["input_transcription"] !== undefined;
+  const isUser = author === "user" || isJsonObject(event["input_transcription"]);
   const timeNs = timeNsOf(timestamp);
   return {
     role: summary.length > 0 ? "summary" : roleOf(event, parts, isUser),

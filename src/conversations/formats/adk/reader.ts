@@ -12,6 +12,7 @@ import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { userIn } from "../message-of.ts";
 import { parseJson } from "../values.ts";
+import { AgentTools } from "./agent-tools.ts";
 import { eventMessage } from "./events.ts";
 import { asInterim, WaitingCalls } from "./waiting-calls.ts";
 import { adkEntry, memoryKey } from "./words.ts";
@@ -26,6 +27,7 @@ class AdkReader implements FormatReader {
   /** Payloads of more than 4 MiB, by sequence, until an entry points to them. */
   readonly #large = new Map<string, StoredValue>();
   readonly #waiting = new WaitingCalls();
+  readonly #agentTools = new AgentTools();
   /** The place of the newest result of each call, by the call's id. */
   readonly #results = new Map<string, number>();
   /** The first agent that has spoken. */
@@ -58,6 +60,7 @@ class AdkReader implements FormatReader {
     return {
       messages: this.#messages.map((message, at) => marked(message, live.has(at) ? undefined : "removed")),
       users: [this.#user],
+      caveats: this.#agentTools.caveats(),
     };
   }
 
@@ -71,6 +74,7 @@ class AdkReader implements FormatReader {
       this.#invocations.set(invocation, this.#messages.length);
 
     if (event["partial"] === true) return;
+    this.#agentTools.add(event);
     const told = this.#waiting.read(eventMessage(event), event);
     if (told.parts.length === 0 && told.tokens === undefined) return;
     if (told.role === "assistant") this.#mainAgent ??= told.agent;

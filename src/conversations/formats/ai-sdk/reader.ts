@@ -160,19 +160,21 @@ class AiSdkReader implements FormatReader {
   }
 
   /** The SDK sends tokens and the model only if the application puts them into the metadata of the message. */
-  #addFacts(stream: Stream, { messageId, messageMetadata }: JsonObject, value: StoredValue): void {
+  #addFacts(stream: Stream, { type, messageId, messageMetadata }: JsonObject, value: StoredValue): void {
     if (typeof messageId === "string") this.#messageIds.add(messageId);
     if (!isJsonObject(messageMetadata)) return;
     const { totalUsage, usage, model, modelId, responseId } = messageMetadata;
     const step = stepOf(stream, value);
-    const tokens = tokensOf(
-      (stream.hasEarlierTokens === true ? undefined : totalUsage) ?? usage ?? messageMetadata,
-    );
+    const countsSteps = stream.hasEarlierTokens === true;
+    // The end of a stream has its totals, under whatever name.
+    const ofStep = countsSteps && type === "finish" ? step.facts : {};
+    const tokens =
+      ofStep.tokens ?? tokensOf((countsSteps ? undefined : totalUsage) ?? usage ?? messageMetadata);
     this.#users.add(userIn(messageMetadata));
     step.addFacts(
       {
         tokens,
-        cost: costOf(messageMetadata),
+        cost: ofStep.cost ?? costOf(messageMetadata),
         responseId: firstText(responseId),
         model: firstText(model, modelId),
       },
