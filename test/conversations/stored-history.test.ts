@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { readerOf } from "../../src/conversations/formats/recognise.ts";
+import type { Message } from "../../src/conversations/message.ts";
 import { entriesOf, type Line, outlineOf, read } from "./stored-lines.ts";
 
 const user = (content: string): object => ({ role: "user", content });
@@ -80,6 +81,16 @@ describe("a session of OpenAI Agents", () => {
       "has a person's request for a summary",
       [turn(1), [user("Summarize the chat"), bot("S")]],
       "Q1|A1|Summarize the chat|S",
+    ],
+    [
+      "begins again with a question that looks like a summary",
+      [turn(1), "clear", [user("Summary: is it right?")], [bot("Yes", "msg_2")]],
+      "-Q1|-A1|Summary: is it right?|Yes",
+    ],
+    [
+      "begins again and later repeats an unanswered question",
+      [turn(1), [user("Q2")], "clear", turn(3), turn(2)],
+      "-Q1|-A1|-Q2|Q3|A3|Q2|A2",
     ],
     ["gets a memory in front", [turn(1), "clear", [user("M"), ...turn(1)]], "Q1|A1|prompt: M"],
     [
@@ -204,6 +215,22 @@ describe("plain entries", () => {
       [first, [user("Summarize the chat"), bot("S")]],
       "Q1|A1|Summarize the chat|S",
     ],
+    [
+      "a turn of two messages, of which one was said before",
+      [yes, first, [user("Yes"), ...second]],
+      "Yes|Done|Q1|A1|Yes|Q2|A2",
+    ],
+    [
+      "only a summary before the question",
+      [first, [user("Summary: S"), user("Q2")]],
+      "Q1|A1|summary: Summary: S|Q2",
+    ],
+    ["a question that looks like a summary", [first, [user("Summary: S"), bot("A2")]], "Q1|A1|Summary: S|A2"],
+    [
+      "the id of the chat in Gemini's messages",
+      ["Q1", "Q2"].map((text) => ({ id: "chat", role: "user", parts: [{ text }] })),
+      "Q1|Q2",
+    ],
     ["a message that grows and changes", [saved("A"), saved("A", "B"), saved("C")], "C (was A B)"],
   ])("with %s", (_, payloads, outline) => {
     expect(
@@ -212,6 +239,39 @@ describe("plain entries", () => {
         payloads.map((json) => ({ key: "log", json })),
       ),
     ).toBe(outline);
+  });
+
+  const messagesOf = (payloads: readonly unknown[]): readonly Message[] =>
+    read(
+      "plain",
+      payloads.map((json) => ({ key: "log", json })),
+    ).messages;
+  const usage = (input: number): object => ({ usage: { input_tokens: input, output_tokens: 1 } });
+  const call = (id: string): object => ({
+    id,
+    messages: [...first, user("Q2")],
+    choices: [{ message: bot("A2") }],
+    ...usage(5),
+  });
+  test.each<[string, unknown[], number[]]>([
+    ["two calls with the same answer", [call("chatcmpl-1"), call("chatcmpl-2")], [5, 5]],
+    ["one call that is stored twice", [call("chatcmpl-1"), call("chatcmpl-1")], [5]],
+    ["an answer that gets its usage later", [saved("A"), { ...saved("A"), ...usage(5) }, saved("A")], [5]],
+    [
+      "an answer whose usage grows with it",
+      [{ ...saved("A"), ...usage(5) }, { ...saved("A", "B"), ...usage(12) }, saved("C")],
+      [12],
+    ],
+  ])("have the tokens of %s", (_, payloads, inputs) => {
+    expect(messagesOf(payloads).flatMap(({ tokens }) => tokens?.input ?? [])).toEqual(inputs);
+  });
+
+  test("have each message once after an edit far back", () => {
+    const chat = Array.from({ length: 60 }, (_, at) => bareTurn(at)).flat();
+    const edited = [...chat.slice(0, 20), ...yes];
+    const messages = messagesOf([chat, edited, [...edited, user("More")]]);
+    expect(messages).toHaveLength(123);
+    expect(messages.filter(({ dropped }) => dropped === undefined)).toHaveLength(23);
   });
 });
 

@@ -8,7 +8,7 @@
 import { firstIndexWhere } from "../../../core/bisect.ts";
 import type { Message } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
-import { isHeadedAsSummary, wordingOf } from "./summaries.ts";
+import { asksForSummary, isHeadedAsSummary, wordingOf } from "./summaries.ts";
 
 export interface Said {
   readonly message: Message;
@@ -125,6 +125,8 @@ class Aligner {
       this.#hasIdOf(from + offset, at + offset) && hasSameContent(this.#before[from + offset] as Said, said);
     if (copies.some(isProven)) return true;
     if (at - this.#reached.at > insertedMax) return false;
+    const unknown = this.#after.slice(this.#reached.at, at);
+    if (hasNewTurn(unknown)) return false;
     const spoken = copies.filter(({ message }) => message.role !== "system");
     const hasQuestion = spoken.some(({ message }) => message.role === "user");
     if (spoken.length === 0 || (hasQuestion && spoken.length > 1)) return true;
@@ -138,9 +140,9 @@ class Aligner {
       );
     }
     // A new question may get an old answer.
-    const followsNewQuestion = this.#after
-      .slice(this.#reached.at, at)
-      .some(({ message }) => message.role === "user" && !isHeadedAsSummary(message));
+    const followsNewQuestion = unknown.some(
+      ({ message }) => message.role === "user" && !isHeadedAsSummary(message),
+    );
     return !followsNewQuestion || this.#resembles(from - 1, at - 1);
   }
 
@@ -187,12 +189,28 @@ function spokenKeyOf(message: Message): string {
 
 /** The ids of questions and results tell nothing: a compaction or a page gives their copies new ones. */
 function haveTwoIds(old: Said, said: Said): boolean {
-  return (
-    said.message.role !== "user" &&
-    said.message.role !== "tool" &&
-    old.id !== undefined &&
-    said.id !== undefined &&
-    old.id !== said.id
+  const { role, responseId } = said.message;
+  if (role === "user" || role === "tool") return false;
+  return areTwo(old.id, said.id) || areTwo(old.message.responseId, responseId);
+}
+
+function areTwo(id: string | undefined, other: string | undefined): boolean {
+  return id !== undefined && other !== undefined && id !== other;
+}
+
+/** An answer that the application has made up has no id. */
+export function isModelAnswer(said: Said | undefined): boolean {
+  return said?.message.role === "assistant" && said.id !== undefined;
+}
+
+/** Tells if a model has answered a question other than the request for a summary. */
+function hasNewTurn(messages: readonly Said[]): boolean {
+  return messages.some(
+    ({ message }, at) =>
+      message.role === "user" &&
+      isModelAnswer(messages[at + 1]) &&
+      !asksForSummary(message) &&
+      !isHeadedAsSummary(message),
   );
 }
 

@@ -95,7 +95,8 @@ export function firstOf(occurrence: Occurrence): Occurrence {
 /** Notes that `occurrence` is a copy or an edit of `known`. */
 export function identify(occurrence: Occurrence, known: Occurrence): void {
   occurrence.original = firstOf(known);
-  occurrence.copied = hasSameContent(known, occurrence) ? known : undefined;
+  const addsTokens = known.message.tokens === undefined && occurrence.message.tokens !== undefined;
+  occurrence.copied = !addsTokens && hasSameContent(known, occurrence) ? known : undefined;
 }
 
 /** Marks the copies, edits and summaries among the unsettled occurrences `after`, in place of an earlier comparison. */
@@ -140,7 +141,7 @@ export function markInserted(inserted: readonly Occurrence[], replacesOthers = t
 }
 
 /** Without a copy after it, only its words tell a summary from a new beginning. */
-function leadingSummaryOf(fresh: readonly Occurrence[]): Occurrence[] {
+export function leadingSummaryOf(fresh: readonly Occurrence[]): Occurrence[] {
   const [first, second] = fresh
     .slice(0, insertedMax)
     .filter(({ message }) => message.role !== "system" || isHeadedAsSummary(message));
@@ -159,7 +160,17 @@ export function rewritten(wordings: readonly StoredMessage[]): StoredMessage {
     .slice(0, -1)
     .filter((wording, at) => !isContainedIn(wording, wordings[at + 1] ?? newest));
   const { parts, sequence, alsoIn } = newest;
-  return { ...first, parts, sequence, alsoIn, ...(earlier.length > 0 && { earlier }) };
+  // An answer that is saved while it grows has its whole usage at its end.
+  const complete = earlier[0] ?? newest;
+  const { tokens, cost = first.cost, model = first.model } = complete;
+  return {
+    ...first,
+    ...(tokens && { tokens, cost, model }),
+    parts,
+    sequence,
+    alsoIn,
+    ...(earlier.length > 0 && { earlier }),
+  };
 }
 
 function isContainedIn(message: Message, other: Message): boolean {

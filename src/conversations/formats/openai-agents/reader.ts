@@ -11,6 +11,7 @@ import type { Caveat } from "../../caveat.ts";
 import type { StoredMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
+import { isModelAnswer } from "../history/alignment.ts";
 import { bytesOf, compare, firstOf, type Occurrence, Timeline } from "../history/timeline.ts";
 import { caveatsOfUnknownItems } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
@@ -122,10 +123,10 @@ class OpenAiAgentsReader implements FormatReader {
     const startNs = after[0]?.message.timeNs ?? 0n;
     const firstCall = after.filter(({ message: { timeNs = 0n } }, at) => timeNs - startNs <= at);
     if (firstCall.length > 1 && compare(before, firstCall).abandoned.length === 0) return [];
-    const {
-      abandoned,
-      fresh: [next],
-    } = compare(before, after);
+    const { abandoned, fresh } = compare(before, after);
+    const [next, reply] = fresh;
+    // The SDK stores the input of each run, so the message that a model has answered is no summary.
+    if (next?.message.role === "user" && isModelAnswer(reply)) next.role = undefined;
     const isRegenerated =
       next?.message.role === "assistant" && abandoned.every(({ message }) => message.role !== "user");
     return isRegenerated ? abandoned.map(firstOf) : [];

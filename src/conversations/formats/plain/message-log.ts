@@ -14,12 +14,16 @@ import {
   firstOf,
   forgetComparison,
   identify,
+  leadingSummaryOf,
+  markInserted,
   type Occurrence,
   Timeline,
 } from "../history/timeline.ts";
 
 /** A list is compared with so many messages more than it has, which keeps the work linear. */
 const furtherMessages = 64;
+/** Each stored message pays for so many in comparisons with the whole history. */
+const creditPerMessage = 4;
 
 export class MessageLog {
   readonly #timeline = new Timeline();
@@ -32,6 +36,9 @@ export class MessageLog {
   readonly #discarded = new Set<Occurrence>();
   /** The newest wording of the single messages, by role and id. */
   readonly #named = new Map<string, Occurrence>();
+  /** The first message after the instructions. */
+  #opening: Occurrence | undefined;
+  #credit = 0;
 
   get keptBytes(): number {
     return this.#timeline.settledBytes;
@@ -39,6 +46,7 @@ export class MessageLog {
 
   addMessage(message: StoredMessage, id: string | undefined): void {
     const occurrence = this.#timeline.add(message, id);
+    this.#credit += creditPerMessage;
     const name = `${message.role} ${id}`;
     const known = this.#named.get(name);
     if (known !== undefined) identify(occurrence, known);
@@ -51,15 +59,16 @@ export class MessageLog {
 
   addList(list: readonly Said[], source: Source): void {
     const after = list.map(({ message, id }) => this.#timeline.add(storedMessage(message, source), id));
+    this.#credit += creditPerMessage * after.length;
     const instructions = after[0]?.message.role === "system" ? after.shift() : undefined;
     const hasQuestion = after.some(({ message }) => message.role === "user");
-    const before =
-      hasQuestion && this.#mayRepeat(after) ? this.#history.slice(-after.length - furtherMessages) : [];
+    const before = hasQuestion && this.#mayRepeat(after) ? this.#comparedWith(after) : [];
     const divergence = compare(before, after);
     const repeats = repeatsHistory(after, divergence);
     if (repeats) this.#replace(before, after, divergence);
     else {
       forgetComparison(after);
+      markInserted(summaryBeforeQuestion(after, before));
       if (hasQuestion) this.#beginnings.add(after[0]);
       for (const occurrence of after) this.#history.push(occurrence);
     }
@@ -80,6 +89,17 @@ export class MessageLog {
       last !== undefined &&
       (hasSeveralQuestions(list) || list.some((each) => each.id !== undefined || hasSameContent(last, each)))
     );
+  }
+
+  /** A short list that begins as the chat does may follow an edit far back. */
+  #comparedWith(list: readonly Occurrence[]): Occurrence[] {
+    const history = this.#history;
+    const usual = list.length + furtherMessages;
+    this.#opening ??= history[0] as Occurrence;
+    const reachesFurther = history.length > usual && hasSameContent(this.#opening, list[0] as Occurrence);
+    if (!reachesFurther || this.#credit < history.length) return history.slice(-usual);
+    this.#credit -= history.length;
+    return [...history];
   }
 
   #addInstructions(instructions: Occurrence, mayBeCopy: boolean): void {
@@ -110,12 +130,23 @@ export class MessageLog {
   }
 }
 
-/** A list with one question may be a new turn with the words of an earlier one. */
+/** A list with one question, or with two in a row, may be a new turn with the words of an earlier one. */
 function repeatsHistory(list: readonly Occurrence[], { abandoned, fresh }: Divergence): boolean {
   const copies = list.filter(({ original, message }) => original !== undefined && message.role !== "system");
   if (copies.length === 0) return false;
   if (copies.some(({ id, original }) => id !== undefined && id === original?.id)) return true;
+  if (
+    abandoned.length > 0 &&
+    copies.length === 1 &&
+    copies[0]?.message.role === "user" &&
+    fresh[0]?.message.role === "user"
+  )
+    return false;
   return hasSeveralQuestions(list) || (abandoned.length === 0 && fresh.length > 0);
+}
+
+function summaryBeforeQuestion(list: readonly Occurrence[], history: readonly Occurrence[]): Occurrence[] {
+  return history.length > 0 && hasSeveralQuestions(list) ? leadingSummaryOf(list) : [];
 }
 
 function hasSeveralQuestions(list: readonly Occurrence[]): boolean {

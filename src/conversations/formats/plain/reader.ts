@@ -51,6 +51,10 @@ function listIn(json: unknown): Said[] {
   return instructions.length === 0 ? all : [{ message: { role: "system", parts: instructions } }, ...all];
 }
 
+function isUiMessage(json: unknown): boolean {
+  return asList(asObject(json)["parts"]).some((part) => "type" in asObject(part));
+}
+
 function isEmptyMessage(item: unknown): boolean {
   const fields = asObject(item);
   return fields["type"] === "reasoning" || ("role" in fields && ("content" in fields || "parts" in fields));
@@ -102,7 +106,7 @@ export class PlainReader implements FormatReader {
     const message = storedMessage(withSummaryRole(single), value);
     if (this.#branches.add(message, value.metadata)) this.#treeBytes += value.payload.length;
     // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
-    else this.#log.addMessage(message, "parts" in asObject(json) ? idOf(json) : undefined);
+    else this.#log.addMessage(message, isUiMessage(json) ? idOf(json) : undefined);
     return true;
   }
 }
