@@ -1,6 +1,7 @@
 /** The reading of single spans, in forms that no recording has. */
 
 import { describe, expect, test } from "bun:test";
+import { parsedRepr } from "../../src/conversations/formats/otel/python-repr.ts";
 import * as caveats from "../../src/conversations/formats/otel/span-caveats.ts";
 import { contentsOf } from "../../src/conversations/formats/otel/span-contents.ts";
 import { fieldsOfSpan } from "../../src/conversations/formats/otel/span-fields.ts";
@@ -294,4 +295,26 @@ test.each([
     resource: { "openinference.project.name": project },
   }));
   expect((await conversationIn(await storedSpans(spans), "otel/shop/chat")).caveats).toHaveLength(count);
+});
+
+describe("an object that Python has printed", () => {
+  test("gives its fields", () => {
+    const text = String.raw`A(_role=<R.U: 'user'>, text='it\'s\n\xe9\\n', no=None, at=date(1, 2), n=(-1.5,), d={'k': {True}})`;
+    expect(parsedRepr(text)).toEqual({
+      role: "user",
+      text: "it's\né\\n",
+      at: "date(1, 2)",
+      n: [-1.5],
+      d: { k: [true] },
+    });
+  });
+
+  test("stays a text if it is cut, too deep, or the start of a sentence", () => {
+    for (const text of ["A(b='c", "A(b=[1,", "A(b=".repeat(9999), "Point(x=1) fails"])
+      expect(parsedRepr(text)).toBe(text);
+  });
+
+  test("stays the answer if it is no response", () => {
+    expect(read({ ...inference, "output.value": "Point(x=1)" }).lines).toEqual(["assistant: Point(x=1)"]);
+  });
 });

@@ -310,3 +310,36 @@ describe("usage", () => {
     expect(stepsOf(await read(root)).reduce((sum, { tokens }) => sum + (tokens?.input ?? 0), 0)).toBe(9);
   });
 });
+
+describe("gaps", () => {
+  const withAttributes = (node: Node, more: object): Node => ({
+    attributes: { ...node.attributes, ...more },
+  });
+  const gapsOf = ({ caveats }: Conversation): string =>
+    caveats.flatMap(({ text, affectsSums }) => (affectsSums ? text : [])).join();
+  const call = { role: "assistant", parts: [{ type: "tool_call", id: "c1", name: "price" }] };
+  const asking = withAttributes(model(rules, [bike]), { "gen_ai.output.messages": JSON.stringify([call]) });
+  const goingOn = withAttributes(model(rules, [], forBike), {
+    "gen_ai.input.messages": JSON.stringify([said("user", bike), call, { role: "tool" }]),
+  });
+
+  test("a missing result has a caveat only if the model went on", async () => {
+    expect(gapsOf(await read(asking))).toBe("");
+    expect(gapsOf(await read(request(asking, goingOn)))).toContain("result is not recorded");
+  });
+
+  test("a result may be only among the messages of the run", async () => {
+    const messages = [call, { role: "tool", tool_call_id: "c1", content: "3" }, said("assistant", forBike)];
+    const conversation = await read(run(bike, JSON.stringify({ messages }), asking, goingOn));
+    expect([rolesOf(conversation), gapsOf(conversation)]).toEqual([
+      "system user assistant tool assistant",
+      "",
+    ]);
+  });
+
+  test("a call without tokens has a caveat if others have some, or if it is not understood", async () => {
+    const counted = withAttributes(model(rules, [bike], forBike), { "gen_ai.usage.input_tokens": 9 });
+    expect(gapsOf(await read(counted, model(rules, [dog], forDog)))).toContain("tokens");
+    expect(gapsOf(await read(ofKind("LLM", { "input.value": '{"odd":1}' })))).toContain("tokens");
+  });
+});

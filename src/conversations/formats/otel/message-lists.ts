@@ -9,6 +9,7 @@ import type { Caveat } from "../../caveat.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { resultParts } from "../parts.ts";
 import { isCutJson, salvaged } from "./cut-json.ts";
+import { isRepr, parsedRepr } from "./python-repr.ts";
 import { cutValue, shortenedValue, unknownRequest } from "./span-caveats.ts";
 import { callOf, isMessage, messageOf, partsOf } from "./span-messages.ts";
 import { hasCutMark, isPrintedObject } from "./stock-texts.ts";
@@ -47,21 +48,28 @@ export function requestOf(value: unknown): MessageList {
   const listed = messages ?? contents ?? input ?? prompt ?? prompts ?? value;
   if (isEmpty(listed)) return noMessages;
   if (typeof listed === "string" && listed.search(printedRole) === 0) return printedHistoryOf(listed);
+  const printed = asObject(parsedRepr(listed));
+  if (isRepr(listed) && Array.isArray(printed["messages"] ?? printed["contents"])) return requestOf(printed);
+  const items = itemsIn(listed);
   const isReadable = (item: unknown): boolean =>
     typeof item === "string" ? !isPrintedObject(item) : isMessage(item) || "parts" in asObject(item);
-  if (!itemsIn(listed).some(isReadable))
+  if (!items.some(isReadable))
     return { messages: [rawMessage("user", "input", value)], caveat: unknownRequest };
   const configured = objectAt(body, "config")["system_instruction"];
-  return withInstructions(listOf(listed, "user"), system ?? instructions ?? systemInstruction ?? configured);
+  return withInstructions(
+    listOf(isCutJson(listed) ? listed : items, "user"),
+    system ?? instructions ?? systemInstruction ?? configured,
+  );
 }
 
-/** `text` is the attribute that `value` is parsed from. JSON that is no response is the text of the answer. */
-export function responseOf(value: unknown, text: unknown): MessageList {
+/** `text` is the attribute that `recorded` is parsed from. A value that is no response is the text of the answer. */
+export function responseOf(recorded: unknown, text: unknown): MessageList {
+  const value = parsedRepr(recorded);
   if (isEmpty(value) || value === "None") return noMessages;
   const choices = choicesIn(value);
   if (choices.length > 0) return asChoices(listOf(choices, "assistant"));
-  const { messages, output, text: answer } = asObject(value);
-  const listed = messages ?? output ?? value;
+  const { messages, replies, output, text: answer } = asObject(value);
+  const listed = messages ?? replies ?? output ?? value;
   const items = itemsIn(listed);
   if (items.length > 0 && items.map(asObject).every((item) => "tool.name" in item || "toolName" in item))
     return { messages: [{ role: "assistant", parts: items.map(asObject).map(callOf) }] };
@@ -90,10 +98,16 @@ export function withInstructions(list: MessageList, instructions: unknown): Mess
 /** LangChain has a list for each prompt of a batch, and takes a pair of role and text as a message. */
 export function itemsIn(value: unknown): unknown[] {
   return (Array.isArray(value) ? asList(value) : [value ?? []]).flatMap((item) => {
+    if (isRepr(item)) return printedMessagesIn(item) ?? item;
     if (!Array.isArray(item)) return isToolDefinition(item) ? [] : item;
     const [role, content] = asList(item);
     return typeof role === "string" && item.length === 2 ? { role, content } : asList(item);
   });
+}
+
+function printedMessagesIn(repr: string): unknown[] | undefined {
+  const items = [parsedRepr(repr)].flat();
+  return items.every(isMessage) ? items : undefined;
 }
 
 function cutListOf(text: string, role: string): MessageList {

@@ -33,6 +33,18 @@ const untracedModel: Caveat = {
   affectsSums: true,
 };
 
+const unrecordedResult: Caveat = {
+  kind: "missing",
+  text: "a model went on after a tool call whose result is not recorded, so that call counts as pending: trace the tools too",
+  affectsSums: true,
+};
+
+const unrecordedTokens: Caveat = {
+  kind: "missing",
+  text: "the tokens of a model's call are not recorded: set gen_ai.usage.input_tokens and gen_ai.usage.output_tokens, and ask for the usage of streams",
+  affectsSums: true,
+};
+
 /** `id` is the conversation's context, or that of a trace which names no conversation. Parents come first. */
 export function spansOfConversation(id: string, traces: readonly Trace[]): Span[] {
   const own = conversationSegmentOf(id);
@@ -50,6 +62,8 @@ export function* tellSpans(
   for (const event of timelineOf(outline)) yield narrator.tell(event);
   const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
   if (lacksModelCalls(outline)) caveats.push(untracedModel);
+  if (!caveats.some(({ affectsSums }) => affectsSums) && lacksTokens(outline)) caveats.push(unrecordedTokens);
+  if (narrator.lacksResults) caveats.push(unrecordedResult);
   if (outline.isGuess) caveats.push(guessedChat);
   if (narrator.hasUntracedSummary) caveats.push(untracedSummary);
   return { messages: narrator.messages, caveats };
@@ -57,6 +71,18 @@ export function* tellSpans(
 
 function lacksModelCalls({ purposes }: Outline): boolean {
   return purposes.length > 0 && purposes.every(({ call }) => call.isWholeRun && call.tokens === undefined);
+}
+
+/** If no call has tokens and all are understood, there is no sum that could look complete. The usage of a run covers its calls. */
+function lacksTokens({ tree, purposes }: Outline): boolean {
+  const covered = new Set<Span | undefined>();
+  for (const span of tree.spans)
+    if (span.ownUsage !== undefined || covered.has(span.parent)) covered.add(span);
+  const hasSum = purposes.some(({ call }) => call.tokens !== undefined);
+  return purposes.some(({ call: { span, tokens, error, isWholeRun } }) => {
+    if (tokens !== undefined || error !== undefined || isWholeRun || covered.has(span)) return false;
+    return hasSum || span.contents.caveats.some(({ kind }) => kind !== "missing");
+  });
 }
 
 /** Only the spans that messages come from count. What one layer of a call lacks is no loss if another is whole. */

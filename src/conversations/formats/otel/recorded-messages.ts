@@ -45,9 +45,11 @@ export function modelMessagesOf(
   const { record, attributes } = span;
   const listed = listedMessagesOf(attributes, events, direction);
   const hasDropped = Number(record["droppedAttributesCount"]) > 0;
-  if (listed.messages.length > 0 && !(hasDropped && hasSpreadList(attributes))) return listed;
+  const isListed = listed.messages.length > 0 && !(hasDropped && hasSpreadList(attributes));
+  if (isListed && !endsWithEmptyResult(listed)) return listed;
   const name = factName(attributes, direction);
   const body = bodyAt(attributes, name, direction);
+  if (isListed) return body.caveat === undefined && body.messages.at(-1)?.role === "tool" ? body : listed;
   if (hasDropped) {
     const isWhole = body.caveat === undefined && body.messages.length > 0;
     if (isWhole && (direction === "input" || typeof decodedAttribute(attributes, name) === "object"))
@@ -60,6 +62,12 @@ export function modelMessagesOf(
   if (name !== undefined) return body;
   const guessed = bodyAt(attributes, guessOf(attributes)[direction], direction);
   return guessed.messages.length > 0 ? { ...guessed, caveat: unknownDialect } : noMessages;
+}
+
+/** An instrumentation may list only the texts of a request, and of a tool's result only the role. */
+function endsWithEmptyResult({ messages }: MessageList): boolean {
+  const last = messages.at(-1);
+  return last?.role === "tool" && last.parts.length === 0;
 }
 
 /** At the edge of the dropped attributes, a message may have lost its role or its contents, and a call its name. */

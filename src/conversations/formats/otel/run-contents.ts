@@ -59,7 +59,8 @@ export function toolResultIn(output: unknown): { value: unknown; isError: boolea
 export function spokenIn(value: unknown, direction: Direction, depth = 0): readonly Message[] {
   const role = direction === "input" ? "user" : "assistant";
   if (typeof value === "string") return isPlainText(value) ? listOf(value, role).messages : [];
-  if (isMessage(itemsIn(value)[0])) return listOf(value, role).messages;
+  const items = itemsIn(value);
+  if (isMessage(items[0])) return listOf(items, role).messages;
   if (!isJsonObject(value) || depth === spokenDepthMax) return [];
   // A step of Mastra or the AI SDK has an answer without a role.
   if (direction === "output" && asList(value["toolCalls"]).length > 0) return listOf(value, role).messages;

@@ -20,6 +20,9 @@ export type Field = readonly [name: string, value: string];
 
 type FieldReader = (span: TelemetryRecord, kind: string, usage: Usage | undefined) => string | undefined;
 
+/** The name of a tool's span may also have the operation, or the method that runs the tool. */
+const aroundToolName = /^execute_tool (?=.)|(?<=.)\.(?:__call__|_?a?(?:call|run|invoke|forward)(?:_async)?)$/;
+
 const readers: Readonly<Record<string, FieldReader>> = {
   "span.conversation": ({ attributes, resourceAttributes }) => conversationOf(attributes, resourceAttributes),
   "span.service": ({ resourceAttributes }) => attributeText(resourceAttributes, ["service.name"]),
@@ -56,7 +59,8 @@ export function fieldsOfSpan(span: TelemetryRecord): Field[] {
 }
 
 export function toolOf({ record, attributes }: TelemetryRecord, kind: string): string | undefined {
-  return kind === "tool" ? (factText(attributes, "tool") ?? scalarText(record["name"])) : undefined;
+  if (kind !== "tool") return undefined;
+  return factText(attributes, "tool") ?? scalarText(record["name"])?.replace(aroundToolName, "");
 }
 
 /** To the microsecond. */

@@ -73,7 +73,7 @@ export function callOf(outer: JsonObject): ToolCall {
   return {
     kind: "call",
     id: firstText(call["call_id"], call["toolCallId"], call["tool_call_id"], call["id"]) ?? "",
-    name: firstText(name, toolName, rest["tool.name"], call["name"], call["type"]) ?? "",
+    name: firstText(name, toolName, rest["tool_name"], rest["tool.name"], call["name"], call["type"]) ?? "",
     arguments: jsonOf(decoded(given)),
   };
 }
@@ -145,8 +145,14 @@ function callsOf(fields: JsonObject): ToolCall[] {
 
 function partsOfBlock(item: JsonObject): Part[] {
   if (isJsonObject(item["tool_call"])) return [callOf(item)];
-  const block = asObject(item["message_content"] ?? item);
+  const block = asObject(item["message_content"] ?? item["tool_call_result"] ?? item);
   const { type, content, image } = block;
+  if (type === undefined && "tool_name" in block && "arguments" in block) return [callOf(block)];
+  if (type === undefined && "origin" in block && "result" in block) {
+    // A result of Haystack has its call as the origin.
+    const { id, name } = callOf(objectAt(block, "origin"));
+    return resultOf({ id, name, is_error: block["error"] }, block["result"]);
+  }
   switch (type) {
     case "text":
     case "reasoning":

@@ -10,6 +10,7 @@ import { tokensOf } from "../usage.ts";
 import { factText, factValue } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
+import { parsedRepr } from "./python-repr.ts";
 import { spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
@@ -21,6 +22,10 @@ export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "t
 
 /** OpenLLMetry passes on Bedrock's count of the input, and its total does not show that. */
 const scopeWithCacheApart = "opentelemetry.instrumentation.bedrock";
+
+/** The members in which frameworks keep a provider's response, or its usage. */
+const responseWrappers = "llm_output raw response replies message meta metadata response_metadata".split(" ");
+const responseDepthMax = 5;
 
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export function usageOf(span: TelemetryRecord): Usage {
@@ -70,20 +75,20 @@ function reportedUsageOf(span: TelemetryRecord): Usage {
 }
 
 function responseTokensOf(span: TelemetryRecord): Tokens | undefined {
-  if (spanKindOf(span) !== "llm") return undefined;
-  const response = asObject(factValue(span.attributes, "output"));
-  const { usage, usage_metadata, usageMetadata, raw } = response;
-  if (typeof raw === "string") return tokensOf(printedUsageIn(raw));
-  return tokensOf(
-    usage ?? usage_metadata ?? usageMetadata ?? objectAt(response, "llm_output")["token_usage"],
-  );
+  return spanKindOf(span) === "llm" ? tokensWithin(factValue(span.attributes, "output"), 0) : undefined;
 }
 
-/** smolagents has the provider's response only as Python prints it, with the usage after the answer. */
-function printedUsageIn(response: string): JsonObject {
-  const start = response.lastIndexOf(" usage=");
-  const counts = start < 0 ? [] : response.slice(start).matchAll(/\b(\w{1,40})=(\d{1,15})\b/g);
-  return Object.fromEntries(Array.from(counts, ([, name = "", count]) => [name, Number(count)]));
+/** Each of several choices has the usage of the whole call. */
+function tokensWithin(value: unknown, depth: number): Tokens | undefined {
+  const response = parsedRepr(value);
+  if (typeof response !== "object" || depth === responseDepthMax) return undefined;
+  if (Array.isArray(response)) return tokensWithin(response[0], depth + 1);
+  const members = asObject(response);
+  const { usage, usage_metadata, usageMetadata, token_usage } = members;
+  // A framework's own count has fewer details than the provider's response.
+  let tokens = tokensOf(parsedRepr(usage ?? usage_metadata ?? usageMetadata));
+  for (const name of responseWrappers) tokens ??= tokensWithin(members[name], depth + 1);
+  return tokens ?? tokensOf(token_usage);
 }
 
 function countOf(attributes: JsonObject, fact: Fact): number | undefined {

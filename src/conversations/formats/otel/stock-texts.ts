@@ -33,7 +33,7 @@ const waitStarts = ["This tool call requires confirmation"];
 
 /** As Python, Java and JavaScript print an object: `Name(field=`, `<Name object`, `{'key':`, `field='…' field=` and the like. */
 const printedObject =
-  /^\[?(?:[A-Z][\w.]*[([](?:\w+=|\)|<)|<[\w.]+ object\b|<(?:async_)?generator|\{'|\w+=(?:'|None|\[|\w+\())|^(?:None|null|\[object \w+])$/;
+  /^\[?(?:[A-Z][\w.]*[([](?:\s*\w+=|\)|<)|<[\w.]+ object\b|<(?:async_)?generator|\{'|\w+=(?:'|None|\[|\w+\())|^(?:None|null|\[object \w+])$/;
 
 /** ADK passes on the messages of other agents in the role of the user. */
 const relayStart = /^For context:(?:$| \[| below is a transcript)/;

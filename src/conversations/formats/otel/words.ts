@@ -7,6 +7,8 @@
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { unquoted } from "../../../core/payload.ts";
+import { decoded } from "./attributes.ts";
+import { isRepr, unescaped } from "./python-repr.ts";
 import { spanKindOf } from "./span-kind.ts";
 import { telemetryRecordOf } from "./telemetry-record.ts";
 import type { Content, FrameworkEntry } from "../words.ts";
@@ -77,12 +79,25 @@ function attributeContents(attributes: JsonObject, messageId: string): Content[]
       lists.getOrInsert(list, new Map()).getOrInsert(position, new Map()).set(member, value);
     else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
     else if (ofModels.test(name))
-      contents.push({ value: unquoted(value), label: property.exec(name)?.[1] ?? "", messageId });
+      contents.push({
+        value: withPlainReprs(unquoted(value)),
+        label: property.exec(name)?.[1] ?? "",
+        messageId,
+      });
     else contents.push({ value, label: name, messageId, isUnique: true });
   }
   for (const messages of lists.values())
     contents.push({ value: Array.from(messages.values(), joinedMessage), messageId });
   return contents;
+}
+
+/** In an object that Python has printed, the escape of a line break would join the next word. */
+function withPlainReprs(value: unknown): unknown {
+  if (isRepr(value)) return unescaped(value);
+  if (typeof value !== "string" || !value.includes("\\\\") || !/=(?:'|\\")/.test(value)) return value;
+  const json = decoded(value);
+  if (json === value) return value;
+  return JSON.stringify(json, (_, member: unknown) => (isRepr(member) ? unescaped(member) : member));
 }
 
 function joinedMessage(members: ReadonlyMap<string, unknown>): JsonObject {

@@ -7,12 +7,14 @@
 import type { PlacedMessage } from "../../../conversation.ts";
 import { type Message, noticeOf } from "../../../message.ts";
 import type { Turn } from "./chat.ts";
+import type { Exchange } from "./exchanges.ts";
 import { examplesOf, Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Request } from "./open-calls.ts";
 import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
 import { embeddingOf, failureOf, modelFactsOf, retrievalOf, type ToolRun, toolRunOf } from "./outcomes.ts";
 import type { Outline, Purpose } from "./outline.ts";
+import { RunResults } from "./run-results.ts";
 import type { Event, TurnStart } from "./timeline.ts";
 import { type Speaker, Transcript } from "./transcript.ts";
 import { hasPart, notRecorded, wordsOf } from "./wording.ts";
@@ -34,6 +36,11 @@ export class Narrator {
   /** By the tool within which they ran, the transcripts whose models have asked for tools, the latest first. */
   readonly #callers = new Map<Operation | undefined, Transcript[]>();
   readonly #running = new Map<Operation, RunningTool>();
+  /** The tool calls in the latest answer of each exchange. */
+  readonly #lastRequests = new Map<Exchange, readonly Request[]>();
+  /** The tool calls that had no result when their model went on. */
+  readonly #overdue: Request[] = [];
+  readonly #runResults = new RunResults();
 
   constructor({ turns, purposes }: Outline) {
     this.#inputs = new Inputs(this.#chat, examplesOf(turns.map(({ opening }) => opening.first)));
@@ -45,28 +52,37 @@ export class Narrator {
     return this.#inputs.hasUntracedSummary;
   }
 
+  get lacksResults(): boolean {
+    return this.#overdue.some(({ resultAt }) => resultAt === undefined);
+  }
+
   tell(event: Event): void {
     switch (event.kind) {
       case "turn start":
-        return this.#startTurn(event);
+        this.#startTurn(event);
+        break;
       case "turn end":
-        return this.#endTurn(event.turn);
+        this.#endTurn(event.turn);
+        break;
       case "model":
         this.#addInput(event.purpose);
-        return this.#addAnswer(event.purpose);
+        this.#addOverdueResults(event.purpose);
+        this.#addAnswer(event.purpose);
+        break;
       case "tool start":
-        return this.#startTool(event.operation, event.tool);
+        this.#startTool(event.operation, event.tool);
+        break;
       case "tool end":
-        return this.#endTool(event.operation);
+        this.#endTool(event.operation);
+        break;
       case "embedding":
-        return this.#searcherIn(event.tool).add(embeddingOf(event.operation), modelFactsOf(event.operation));
+        this.#searcherIn(event.tool).add(embeddingOf(event.operation), modelFactsOf(event.operation));
+        break;
       case "retrieval":
-        return this.#searcherIn(event.tool).add(
-          retrievalOf(event.operation),
-          outcomePlaceOf(event.operation),
-        );
+        this.#searcherIn(event.tool).add(retrievalOf(event.operation), outcomePlaceOf(event.operation));
+        break;
       case "crash":
-        return this.#chat.add(noticeOf(errorOf([event.span]), true), {
+        this.#chat.add(noticeOf(errorOf([event.span]), true), {
           ...placeOf([event.span]),
           timeNs: event.span.endNs,
         });
@@ -124,14 +140,25 @@ export class Narrator {
       transcript.add(shownRequest(request), { ...place, ...(turn.abandoned && onBranch) }, "prompt");
   }
 
-  #addAnswer({ call, speaker, turn }: Purpose): void {
+  #addOverdueResults({ call, exchange, speaker }: Purpose): void {
+    for (const request of this.#lastRequests.get(exchange) ?? []) {
+      if (request.resultAt !== undefined) continue;
+      this.#overdue.push(request);
+      const found = this.#runResults.find(request.call.id, call.span);
+      if (found === undefined) continue;
+      const place = { ...placeOf([found.span]), timeNs: call.startNs };
+      this.#transcriptOf(speaker).addResultOfInput(found.result, place);
+    }
+  }
+
+  #addAnswer({ call, exchange, speaker, turn }: Purpose): void {
     const { answer, tokens, isWholeRun } = call;
     if (isWholeRun && answer === undefined && tokens === undefined) return;
     const transcript = this.#transcriptOf(speaker);
     const place = { ...placeOf(call.answerIn), timeNs: endOf(call.span).timeNs };
     const parts = [...(answer?.parts ?? []), ...failureOf(call)];
     const hasNoCall = isWholeRun && tokens === undefined && this.#hasTracedModel;
-    transcript.add(
+    const requests = transcript.add(
       { role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts },
       {
         ...modelFactsOf(call),
@@ -141,6 +168,7 @@ export class Narrator {
         ...(turn?.abandoned && onBranch),
       },
     );
+    this.#lastRequests.set(exchange, requests);
     for (const choice of call.span.contents.otherChoices)
       this.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
     if (answer !== undefined) this.#inputs.note(answer, transcript);

@@ -89,12 +89,18 @@ export function retrievalOf(operation: Operation): Message {
 
 /** OpenInference spreads a document over attributes, and evidence can cite only values that are stored. */
 function documentParts(document: unknown): Part[] {
-  const { content, ...details } = asObject(document);
+  const { page_content, pageContent, content = page_content ?? pageContent, ...details } = asObject(document);
   if (content === undefined) return [dataPart("document", document)];
   return [
     dataPart("document", content),
-    ...Object.entries(details).map(([name, value]) => dataPart(name, value)),
+    ...Object.entries(details)
+      .filter(([, value]) => !isBlank(value))
+      .map(([name, value]) => dataPart(name, value)),
   ];
+}
+
+function isBlank(value: unknown): boolean {
+  return ["", "{}", "[]", "null"].includes(typeof value === "string" ? value : JSON.stringify(value));
 }
 
 export function queryOf({ layers }: Operation): unknown {

@@ -35,8 +35,8 @@ export class Transcript {
     for (const key of keysOf(message)) this.#known.add(key);
   }
 
-  /** Adds a message that is new. A tool call without an id gets one, so that its result can name it. */
-  add(message: Message, place: Place, role = message.role): void {
+  /** Adds a message that is new. A tool call without an id gets one, so that its result can name it. Returns its calls. */
+  add(message: Message, place: Place, role = message.role): Request[] {
     const askedAt = this.#messages.length;
     const requests: Request[] = [];
     // A tool that the provider runs has its result in the same answer.
@@ -52,6 +52,7 @@ export class Transcript {
     this.#messages.push({ ...place, ...this.speaker, role, parts });
     this.#withoutSpan.put(requests);
     this.#withoutValue.put(requests);
+    return requests;
   }
 
   /** Returns the model's request that the span of a tool fulfils. */
