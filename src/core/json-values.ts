@@ -39,5 +39,6 @@ export function asList(value: unknown): readonly unknown[] {
 
 /** Returns the first string that is not empty. */
 export function firstText(...values: unknown[]): string | undefined {
-  return values.find((value): value is string => typeof value === "string" && value !== "");
+  for (const value of values) if (typeof value === "string" && value !== "") return value;
+  return undefined;
 }

@@ -102,8 +102,9 @@ function isOrdinary(value: unknown, levels: number): boolean {
   if (typeof value === "number") return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
   if (typeof value !== "object" || value === null) return true;
   if (levels === 0) return false;
-  for (const member of Array.isArray(value) ? value : Object.values(value))
-    if (typeof member !== "string" && !isOrdinary(member, levels - 1)) return false;
+  if (Array.isArray(value)) return value.every((member) => isOrdinary(member, levels - 1));
+  for (const name in value)
+    if (!isOrdinary((value as Record<string, unknown>)[name], levels - 1)) return false;
   return true;
 }
 

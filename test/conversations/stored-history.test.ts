@@ -121,6 +121,11 @@ describe("a session of OpenAI Agents", () => {
     expect(outlineOf("openai-agents", session(...changes))).toBe(outline);
   });
 
+  test("loses only the items up to the start of a marker", () => {
+    const marker = { key: "marker", json: { start: 2, through: 4 } };
+    expect(outlineOf("openai-agents", [...session(turn(1), turn(2)), marker])).toBe("-Q1|-A1|Q2|A2");
+  });
+
   test("names encrypted and unknown items, and shows the unknown ones", () => {
     const { messages, caveats } = read(
       "openai-agents",

@@ -117,6 +117,12 @@ describe("Pydantic AI", () => {
     expect(outlineOf("pydantic-ai", [...start, ...lines])).toBe(outline);
   });
 
+  test("a subagent's run may have an id that is too long for a name", () => {
+    const run = { key: "run", json: { run_id: "r".repeat(300), parent_run_id: "1", agent_name: "expert" } };
+    const lines = [run, ...saved("b", turn(3))].map((line) => ({ ...line, metadata: { run: "~hash" } }));
+    expect(outlineOf("pydantic-ai", [...start, ...lines])).toBe("Q1|A1|Q2|A2|task: Q3|A3");
+  });
+
   test("a fork shares the origins of its copies only", () => {
     const originsOf = (lines: Line[]): Set<unknown> =>
       new Set(read("pydantic-ai", lines).messages.map(({ originId }) => originId));

@@ -59,11 +59,13 @@ export function answerFactsOf(fields: JsonObject): Pick<Message, "tokens" | "cos
 
 /** Returns the first cost that one of the objects reports. */
 export function costOf(...holders: unknown[]): number | undefined {
-  return holders
-    .map(asObject)
-    .map(({ cost, costUSD }) => cost ?? costUSD)
-    .map((cost) => (typeof cost === "string" && cost !== "" ? Number(cost) : cost))
-    .find((cost): cost is number => typeof cost === "number" && cost >= 0 && cost < Infinity);
+  for (const holder of holders) {
+    const { cost, costUSD } = asObject(holder);
+    const reported = cost ?? costUSD;
+    const amount = typeof reported === "string" && reported !== "" ? Number(reported) : reported;
+    if (typeof amount === "number" && amount >= 0 && amount < Infinity) return amount;
+  }
+  return undefined;
 }
 
 /** Returns the first id of a person that one of the objects has. */

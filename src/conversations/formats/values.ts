@@ -8,10 +8,17 @@ import { utf8Of } from "../../core/readable-payload.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { fieldTimeNs } from "../../core/field-time.ts";
 import { scalarText } from "../../core/json-values.ts";
+import { lastResult } from "../../core/last-result.ts";
 import { parsed } from "../../core/payload.ts";
 
 const valuesMax = 1_000_000;
-const utcTime = /^(\d{4}-\d\d-(\d\d)T\d\d:\d\d:[0-5]\d)(\.\d{1,9})?(?:Z|\+00:00)$/;
+const utcTime = /^(\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3])):([0-5]\d):([0-5]\d(?:\.\d{1,9})?)(?:Z|\+00:00)$/;
+
+const hourNsOf = lastResult((hour: string): bigint | undefined => {
+  const date = new Date(`${hour}:00Z`);
+  // Engines read 31 February as a day in March.
+  return date.getUTCDate() === Number(hour.slice(8, 10)) ? BigInt(date.getTime()) * 1_000_000n : undefined;
+});
 
 /** Returns undefined for bytes that are no JSON, or are past a limit. */
 export function parseJson(bytes: Uint8Array): unknown {
@@ -30,10 +37,9 @@ export function timeNsOf(value: unknown): bigint | undefined {
 function utcTimeNs(text: string): bigint | undefined {
   const match = utcTime.exec(text);
   if (match === null) return undefined;
-  const date = new Date(`${match[1]}Z`);
-  // Engines read 31 February as a day in March.
-  if (date.getUTCDate() !== Number(match[2])) return undefined;
-  return BigInt(date.getTime()) * 1_000_000n + BigInt(Math.round(Number(match[3] ?? 0) * 1e9));
+  const hourNs = hourNsOf(match[1] ?? "");
+  const seconds = Number(match[2]) * 60 + Number(match[3]);
+  return hourNs === undefined ? undefined : hourNs + BigInt(Math.round(seconds * 1e9));
 }
 
 /** Returns a text as it is unless all its escapes are valid. */

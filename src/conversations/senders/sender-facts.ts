@@ -6,7 +6,6 @@
 
 import { create } from "@bufbuild/protobuf";
 import { shortened } from "../../core/json-view.ts";
-import { unlessThrown } from "../../core/unless-thrown.ts";
 import {
   type Sender,
   type SenderLack,
@@ -15,6 +14,7 @@ import {
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { PlacedRecord } from "../formats/otel/trace.ts";
 import type { Lack } from "../formats/sender-guide.ts";
+import { percentDecoded } from "../formats/values.ts";
 import type { ListedContext } from "./folder.ts";
 
 const instrumentationsMax = 32;
@@ -66,7 +66,7 @@ export class SenderFacts {
     return create(SenderSchema, {
       source: this.source,
       prefix: this.prefix,
-      service: unlessThrown(() => decodeURIComponent(this.service)) ?? this.service,
+      service: percentDecoded(this.service),
       instrumentations: [...this.#instrumentations]
         .sort(([one], [other]) => (one < other ? -1 : 1))
         .map(([, each]) => each),

@@ -6,7 +6,7 @@
 
 import { idOf } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type StoredMessage, storedMessage } from "../../message.ts";
+import { type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
@@ -79,23 +79,29 @@ class AdkReader implements FormatReader {
     if (told.parts.length === 0 && told.tokens === undefined) return;
     if (told.role === "assistant") this.#mainAgent ??= told.agent;
     const agent = told.agent === (this.#mainAgent ?? told.agent) ? undefined : told.agent;
-    for (const part of told.parts) {
-      if (part.kind === "call") this.#results.delete(part.id);
-      else if (part.kind === "result" && part.callId !== "") this.#replaceResult(part.callId);
-    }
+    this.#replaceResults(told.parts);
     this.#live.push(this.#messages.push(storedMessage({ ...told, agent }, value)) - 1);
   }
 
   /** The application may report the progress of a call in several results. The last one is its outcome. */
-  #replaceResult(callId: string): void {
-    const at = this.#results.get(callId) ?? -1;
-    this.#results.set(callId, this.#messages.length);
-    const earlier = this.#messages[at];
-    if (earlier === undefined) return;
-    const parts = earlier.parts.map((part) =>
-      part.kind === "result" && part.callId === callId ? asInterim(part) : part,
-    );
-    this.#messages[at] = { ...earlier, parts };
+  #replaceResults(parts: readonly Part[]): void {
+    const next = this.#messages.length;
+    /** The places of the earlier results, by the call's id. */
+    const replaced = new Map<string, number>();
+    for (const part of parts) {
+      if (part.kind === "call") this.#results.delete(part.id);
+      if (part.kind !== "result" || part.callId === "") continue;
+      const at = this.#results.get(part.callId) ?? next;
+      if (at < next) replaced.set(part.callId, at);
+      this.#results.set(part.callId, next);
+    }
+    for (const at of new Set(replaced.values())) {
+      const earlier = this.#messages[at] as StoredMessage;
+      const revised = earlier.parts.map((part) =>
+        part.kind === "result" && replaced.get(part.callId) === at ? asInterim(part) : part,
+      );
+      this.#messages[at] = { ...earlier, parts: revised };
+    }
   }
 }
 

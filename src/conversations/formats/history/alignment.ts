@@ -6,7 +6,9 @@
  */
 
 import { firstIndexWhere } from "../../../core/bisect.ts";
-import type { Message } from "../../message.ts";
+import { isJsonObject } from "../../../core/json-values.ts";
+import { sameBytes } from "../../../core/same-bytes.ts";
+import type { Message, Part } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { asksForSummary, isHeadedAsSummary, wordingOf } from "./summaries.ts";
 
@@ -38,7 +40,8 @@ export function align(before: readonly Said[], after: readonly Said[]): Run[] {
 class Aligner {
   readonly #before: readonly Said[];
   readonly #after: readonly Said[];
-  readonly #byContent = new Map<string, number[]>();
+  /** By role, and then by content. Most comparisons look up only a question. */
+  readonly #positions = new Map<string, Map<string, number[]>>();
   /** Undefined for an id that several messages have. */
   readonly #byId = new Map<string | undefined, number | undefined>();
   readonly #runs: Run[] = [];
@@ -48,13 +51,9 @@ class Aligner {
   constructor(before: readonly Said[], after: readonly Said[]) {
     this.#before = before;
     this.#after = after;
-    for (const [position, { message, id }] of before.entries()) {
-      const key = spokenKeyOf(message);
-      const positions = this.#byContent.get(key) ?? [];
-      positions.push(position);
-      this.#byContent.set(key, positions);
+    before.forEach(({ id }, position) => {
       if (id !== undefined) this.#byId.set(id, this.#byId.has(id) ? undefined : position);
-    }
+    });
   }
 
   runs(): Run[] {
@@ -85,7 +84,7 @@ class Aligner {
     const { message, id } = this.#after[at] as Said;
     const named = this.#byId.get(id);
     if (named !== undefined && named >= this.#reached.from) return [named];
-    const equal = this.#byContent.get(spokenKeyOf(message));
+    const equal = this.#positionsOf(message);
     if (equal === undefined)
       return at === this.#reached.at && this.#isSameResult(this.#reached.from, at)
         ? [this.#reached.from]
@@ -99,6 +98,12 @@ class Aligner {
       ...equal.slice(near, near + candidatesMax),
       ...equal.slice(Math.max(first, equal.length - candidatesMax)),
     ]);
+  }
+
+  #positionsOf(message: Message): readonly number[] | undefined {
+    const byContent = this.#positions.get(message.role) ?? positionsByContent(this.#before, message.role);
+    this.#positions.set(message.role, byContent);
+    return byContent.get(spokenKeyOf(message));
   }
 
   #isSame(from: number, at: number): boolean {
@@ -176,15 +181,43 @@ class Aligner {
 }
 
 /** A copy may lack the reasoning, which many applications do not send back to the model. */
-export function hasSameContent(old: Said, { message }: Said): boolean {
-  const key = contentKeyOf(message);
-  return key === contentKeyOf(old.message) || key === spokenKeyOf(old.message);
+export function hasSameContent({ message: old }: Said, { message: { role, parts } }: Said): boolean {
+  if (old.role !== role) return false;
+  const known = old.parts.length > parts.length ? spokenPartsOf(old) : old.parts;
+  return known.length === parts.length && known.every((part, at) => hasSameFields(part, parts[at] as Part));
 }
 
+function hasSameFields(one: object, other: object): boolean {
+  const [values, others]: [unknown[], unknown[]] = [Object.values(one), Object.values(other)];
+  return values.length === others.length && values.every((value, at) => isSameValue(value, others[at]));
+}
+
+function isSameValue(one: unknown, other: unknown): boolean {
+  if (one instanceof Uint8Array && other instanceof Uint8Array) return sameBytes(one, other);
+  return isJsonObject(one) && isJsonObject(other) ? hasSameFields(one, other) : one === other;
+}
+
+function positionsByContent(history: readonly Said[], role: string): Map<string, number[]> {
+  const byContent = new Map<string, number[]>();
+  history.forEach(({ message }, position) => {
+    if (message.role !== role) return;
+    const key = spokenKeyOf(message);
+    const positions = byContent.get(key) ?? [];
+    positions.push(position);
+    byContent.set(key, positions);
+  });
+  return byContent;
+}
+
+/** Is equal for a message and its copies. */
 function spokenKeyOf(message: Message): string {
-  if (message.parts.length === 1) return contentKeyOf(message);
-  const parts = message.parts.filter(({ kind }) => kind !== "reasoning");
+  const parts = spokenPartsOf(message);
+  if (parts.length === 1 && parts[0]?.kind === "text") return parts[0].text;
   return contentKeyOf(parts.length === message.parts.length ? message : { role: message.role, parts });
+}
+
+function spokenPartsOf({ parts }: Message): readonly Part[] {
+  return parts.length === 1 ? parts : parts.filter(({ kind }) => kind !== "reasoning");
 }
 
 /** The ids of questions and results tell nothing: a compaction or a page gives their copies new ones. */

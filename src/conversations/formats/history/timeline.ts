@@ -133,6 +133,7 @@ export function forgetComparison(occurrences: readonly Occurrence[]): void {
 }
 
 export function markInserted(inserted: readonly Occurrence[], replacesOthers = true): void {
+  if (inserted.length === 0) return;
   const roles = rolesOfInserted(
     inserted.map(({ message }) => message),
     replacesOthers,

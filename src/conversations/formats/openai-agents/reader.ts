@@ -83,10 +83,7 @@ class OpenAiAgentsReader implements FormatReader {
   #addMarker({ start, through, removes, adds }: JsonObject): Outcome {
     if (typeof start !== "number" || typeof through !== "number") return "foreign";
     this.#remove(asList(removes).filter((sequence) => typeof sequence === "number"));
-    if (start > this.#start) {
-      this.#start = start;
-      this.#remove([...this.#current.keys()].filter((sequence) => sequence <= start));
-    }
+    if (start > this.#start) this.#removeThrough(start);
     const added = this.#takeStaged(asList(adds));
     for (const item of added) this.#append(item);
     // A marker has all items of its change, so later ones are no copies.
@@ -96,6 +93,17 @@ class OpenAiAgentsReader implements FormatReader {
 
   #append({ message, id }: Item): void {
     this.#current.set(Number(message.sequence), this.#timeline.add(message, id));
+  }
+
+  /** Goes through the passed sequences or the current items, whichever are fewer. */
+  #removeThrough(start: number): void {
+    const length = start - this.#start;
+    this.#start = start;
+    this.#remove(
+      length < this.#current.size
+        ? Array.from({ length }, (_, back) => start - back)
+        : [...this.#current.keys()].filter((sequence) => sequence <= start),
+    );
   }
 
   #remove(sequences: readonly number[]): void {

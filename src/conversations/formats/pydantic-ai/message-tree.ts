@@ -6,7 +6,6 @@
  */
 
 import type { Message, StoredMessage } from "../../message.ts";
-import { contentKeyOf } from "../history-order.ts";
 import { hasSameContent, insertedMax } from "../history/alignment.ts";
 import {
   bytesOf,
@@ -33,12 +32,18 @@ export interface Link {
   readonly previous: Link | undefined;
 }
 
+interface Instructions {
+  readonly text: string;
+  /** Is called only for a new text. */
+  readonly message: () => StoredMessage;
+}
+
 export interface NewLink {
   readonly id: string;
   readonly parentId: string | undefined;
   readonly runId: string | undefined;
   readonly previous: Link | undefined;
-  readonly instructions: StoredMessage | undefined;
+  readonly instructions: Instructions | undefined;
   /** They stand before the messages. */
   readonly notices: readonly StoredMessage[];
   readonly messages: readonly Pick<Occurrence, "message" | "id">[];
@@ -108,8 +113,10 @@ export class MessageTree {
     if (current.length === this.#links.size) return this.#timeline.messages(() => undefined);
     const marks = new Map<Occurrence, Message["dropped"]>();
     const mark = (links: Iterable<Link>, dropped: Message["dropped"]): void => {
-      for (const { remarks, occurrences } of links)
-        for (const occurrence of [...remarks, ...occurrences]) marks.set(firstOf(occurrence), dropped);
+      for (const { remarks, occurrences } of links) {
+        for (const remark of remarks) marks.set(remark, dropped);
+        for (const occurrence of occurrences) marks.set(firstOf(occurrence), dropped);
+      }
     };
     const forerunners = this.#forerunnersOf(head);
     const roots = new Set(Array.from(forerunners, ({ rootId }) => rootId));
@@ -164,10 +171,9 @@ export class MessageTree {
     return this.#timeline.add(message, id);
   }
 
-  #instructionsOnce(instructions: StoredMessage): Occurrence {
-    const key = contentKeyOf(instructions);
-    const occurrence = this.#instructions.get(key) ?? this.#occur(instructions);
-    this.#instructions.set(key, occurrence);
+  #instructionsOnce({ text, message }: Instructions): Occurrence {
+    const occurrence = this.#instructions.get(text) ?? this.#occur(message());
+    this.#instructions.set(text, occurrence);
     return occurrence;
   }
 }

@@ -102,7 +102,8 @@ function partsOf(part: JsonObject): Part[] {
   if (kind === "speech") return [transcript, audio].filter(Boolean).flatMap(contentParts);
   if (kind === "compaction" && !content) return [{ kind: "notice", text: "The history was compacted." }];
   const hasContent = content !== undefined && (kind === "text" || kind === "file" || requestRoles.has(kind));
-  return hasContent ? [content].flat().flatMap(contentParts) : [dataPart(kind, part)];
+  if (!hasContent) return [dataPart(kind, part)];
+  return Array.isArray(content) ? content.flatMap(contentParts) : contentParts(content);
 }
 
 function outcomeParts({

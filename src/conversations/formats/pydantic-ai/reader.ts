@@ -5,7 +5,6 @@
  * @module
  */
 
-import { idOf } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Caveat } from "../../caveat.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
@@ -13,7 +12,6 @@ import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { userIn } from "../message-of.ts";
-import { prose } from "../parts.ts";
 import { caveatsOfUnknownItems } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
@@ -43,6 +41,7 @@ const unsavedRun: Caveat = {
 class PydanticAiReader implements FormatReader {
   readonly #tree = new MessageTree();
   readonly #events = new RunEvents();
+  /** By the name in the metadata, which is a hash for a long id. */
   readonly #runs = new Map<string | undefined, Run>();
   /** The ids of the calls that wait for approval. */
   readonly #waiting = new Set<string>();
@@ -69,13 +68,13 @@ class PydanticAiReader implements FormatReader {
     if ((kind === "event" || kind === "effect") && !("run_id" in fields)) return "foreign";
     if (json === undefined || (kind === "message" && !isJsonObject(fields["message"]))) return "unreadable";
     this.#hasSnapshots ||= "run" in value.metadata;
-    this.#users.add(userIn(fields["metadata"]));
+    if (fields["metadata"]) this.#users.add(userIn(fields["metadata"]));
     if (kind !== "message") this.#otherBytes += value.payload.length;
 
     if (kind === "message") this.#addMessage(asObject(fields["message"]), firstText(fields["parent"]), value);
     else if (kind === "record") this.#addRecord(fields, value);
     else if (kind === "head") this.#endVersion(firstText(fields["message"]), value);
-    else if (kind === "run") this.#addRun(fields);
+    else if (kind === "run") this.#addRun(fields, value);
     else if (kind === "event") this.#events.addEvent(fields, value);
     else this.#events.addEffect(fields);
     return "read";
@@ -101,10 +100,10 @@ class PydanticAiReader implements FormatReader {
     };
   }
 
-  #addRun({ run_id, parent_run_id, agent_name, started_at }: JsonObject): void {
+  #addRun({ parent_run_id, agent_name, started_at }: JsonObject, { metadata }: StoredValue): void {
     const agent = parent_run_id ? (firstText(agent_name) ?? "subagent") : undefined;
     const run = { agent, startNs: timeNsOf(started_at) };
-    this.#runs.set(firstText(run_id) ?? "", run);
+    this.#runs.set(metadata["run"], run);
     if (agent === undefined) this.#newestRun = run;
   }
 
@@ -134,10 +133,17 @@ class PydanticAiReader implements FormatReader {
     const id = value.key.slice("message:".length);
     const [run, parent, runId] = [this.#runOf(value), this.#tree.get(parentId), firstText(fields["run_id"])];
     const agent = run?.agent;
+    const { sequence, alsoIn, timeNs } = value;
     const told = messagesOf(fields);
-    const messages = continuesRun(parent, runId, run) ? withToolContents(told) : told;
-    const stored = (message: Message, originId?: string): StoredMessage =>
-      Object.assign(storedMessage(message, value), { agent, originId });
+    const messages = told.length > 1 && continuesRun(parent, runId, run) ? withToolContents(told) : told;
+    const stored = (message: Message, originId?: string): StoredMessage => ({
+      ...message,
+      sequence,
+      alsoIn,
+      timeNs: message.timeNs ?? timeNs,
+      agent,
+      originId,
+    });
     // The first snapshot of a result does not name its run yet.
     const said = messages.map((message, at) => {
       const messageId = idOfMessage(message);
@@ -147,17 +153,21 @@ class PydanticAiReader implements FormatReader {
         message: stored(message, `${origin} ${messageId ?? `${message.timeNs} ${at}`}`),
       };
     });
-    const instructions = {
-      role: "system",
-      parts: prose("text", fields["instructions"]),
-      timeNs: messages[0]?.timeNs,
-    };
+    const text = firstText(fields["instructions"]);
+    const instructions =
+      text === undefined
+        ? undefined
+        : {
+            text,
+            message: () =>
+              stored({ role: "system", parts: [{ kind: "text", text }], timeNs: messages[0]?.timeNs }),
+          };
     const link = this.#tree.add({
       id,
       parentId,
       runId,
       previous: run?.head ?? (agent === undefined ? this.#head : undefined),
-      instructions: instructions.parts.length > 0 ? stored(instructions) : undefined,
+      instructions,
       notices: messages.flatMap((message) => this.#decisionsIn(message)).map((notice) => stored(notice)),
       messages: said,
     });
@@ -178,7 +188,7 @@ class PydanticAiReader implements FormatReader {
   }
 
   #runOf({ metadata: { run } }: StoredValue): Run | undefined {
-    return run === undefined ? undefined : this.#runs.get(idOf(run));
+    return run === undefined ? undefined : this.#runs.get(run);
   }
 }
 
