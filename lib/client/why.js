@@ -57,7 +57,7 @@ function linkedEntry(message) {
         ...(message.inferred.length > 0 && { inferred: message.inferred }),
         more,
         key,
-        time: isRead ? new Date(Number(appendedAtNs / 1000000n)) : undefined,
+        time: isRead ? new Date(Number((message.messageTimeNs || appendedAtNs) / 1000000n)) : undefined,
         lamport: isRead ? message.lamport : undefined,
         by,
         excerpt,

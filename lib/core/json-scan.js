@@ -32,7 +32,7 @@ export function* itemsOf(text, depthMax) {
     }
     expectEnd(text, at + 1);
 }
-function scanValue(text, start, depthMax) {
+export function scanValue(text, start, depthMax) {
     let closers = new Uint8Array(32);
     let depth = 0;
     for (let at = start, values = 1;; values += 1) {

@@ -25,6 +25,7 @@ export interface EntrySummary extends Pick<Entry, "key" | "appendedAtNs" | "lamp
   readonly excerpt: string;
   readonly erased: ErasedMark | undefined;
   readonly role?: string;
+  readonly messageTimeNs?: bigint;
   readonly text?: string;
 }
 

@@ -9,6 +9,7 @@ import { onContext } from "../access/scopes.ts";
 import type { LinkNode } from "../conversations/link-node.ts";
 import type { Recalled } from "../conversations/links-recall.ts";
 import { wordsOfNode } from "../conversations/links-words.ts";
+import { unsigned } from "../conversations/summary.ts";
 import { type Cause, causesOf, type EntryReference, referenceText } from "../core/causes.ts";
 import { authorMetadataName, type Entry, entryBytes } from "../core/entry.ts";
 import { LedgerError, quote } from "../core/errors.ts";
@@ -138,7 +139,11 @@ export class WalkReader {
         state === "erased"
           ? undefined
           : (given ?? (await this.inference?.nodeOf(contextId, sequence, entry)));
-      const words = part && { role: part.role, text: wordsOfNode(part, limits.searchExcerptLengthMax) };
+      const words = part && {
+        role: part.role,
+        messageTimeNs: unsigned(part.timeNs),
+        text: wordsOfNode(part, limits.searchExcerptLengthMax),
+      };
       return {
         contextId,
         sequence,

@@ -136,7 +136,7 @@ function linkedEntry(message: LinkedEntryMessage): LinkedEntry {
     ...(message.inferred.length > 0 && { inferred: message.inferred }),
     more,
     key,
-    time: isRead ? new Date(Number(appendedAtNs / 1_000_000n)) : undefined,
+    time: isRead ? new Date(Number((message.messageTimeNs || appendedAtNs) / 1_000_000n)) : undefined,
     lamport: isRead ? message.lamport : undefined,
     by,
     excerpt,

@@ -71,6 +71,15 @@ const chat = (context: string, ...messages: object[]): Promise<unknown> =>
     messages.map((payload) => ({ key: "message", payload })),
   );
 
+test("a message has its own time, and an entry without inferred links that of its append", async () => {
+  const [asked, answered] = ["2024-05-01T10:00:00.000Z", "2024-05-01T10:00:07.000Z"];
+  await chat("dated", { ...user("Hello"), timestamp: asked }, { ...answer("Hi"), timestamp: answered });
+  const timesOf = async (inferred: boolean): Promise<unknown[]> =>
+    (await ledger.why("dated@2", { inferred })).entries.map(({ time }) => time?.toISOString());
+  expect(await timesOf(true)).toEqual([answered, asked]);
+  expect(await timesOf(false)).not.toContain(answered);
+});
+
 const withTools = allRecordings()
   .filter(({ entries }) =>
     entries.some(

@@ -3,7 +3,7 @@ import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { requiredNameOf } from "../names.js";
 import { follow } from "./follow.js";
-import { continuedIn } from "./message.js";
+import { requestOf } from "./message.js";
 import { produce } from "./produce.js";
 import { replay } from "./replay.js";
 import { chunksKey, StreamLog } from "./stream-log.js";
@@ -38,7 +38,7 @@ export function createResumableStreamContext(options) {
         waitUntil?.(stored);
         return replay(log, stream, { skipCharacters });
     };
-    const record = async (id, source, generation, continued) => {
+    const record = async (id, source, generation, request) => {
         const makeStream = (signal) => {
             signal.addEventListener("abort", () => generation?.abort());
             return source;
@@ -46,7 +46,7 @@ export function createResumableStreamContext(options) {
         try {
             const started = await inOrder(id, async (log) => ({
                 log,
-                stream: await log.start(silenceMs, continued),
+                stream: await log.start(silenceMs, request),
             }));
             await produce(started.log, started.stream, makeStream, onError);
         }
@@ -58,9 +58,9 @@ export function createResumableStreamContext(options) {
     return {
         contextOf,
         record(id, generation, { messages } = {}) {
-            const continued = messages === undefined ? undefined : continuedIn(messages);
+            const request = messages === undefined ? undefined : requestOf(messages);
             return ({ stream }) => {
-                const stored = record(id, stream, generation, continued);
+                const stored = record(id, stream, generation, request);
                 waitUntil?.(stored);
                 return stored;
             };

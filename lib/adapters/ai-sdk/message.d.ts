@@ -14,7 +14,14 @@ export interface Message {
         readonly type: string;
     }[];
 }
-/** Returns the message that an answer to these messages continues, or null if the answer is a new message. */
-export declare function continuedIn(messages: readonly Message[]): Message | null;
+/** What a stream answers. */
+export interface ChatRequest {
+    /** Null if the stream begins a message. */
+    readonly continued: Message | null;
+    /** The ids of the user's last two messages, by which a reader tells a regeneration or an edit from a new turn. */
+    readonly questionId: string | undefined;
+    readonly previousQuestionId: string | undefined;
+}
+export declare function requestOf(messages: readonly Message[]): ChatRequest;
 /** Returns the events between `start` and `finish`. Fields that are undefined are left out when an event is sent. */
 export declare function eventsOf({ metadata, parts }: Message): ChunkEvent[];

@@ -1,4 +1,11 @@
-export function continuedIn(messages) {
+const idLengthMax = 256;
+export function requestOf(messages) {
+    const continued = continuedIn(messages);
+    const ids = messages.filter((message) => message?.role === "user").map(({ id }) => id);
+    const [questionId, previousQuestionId] = [ids.at(-1), ids.at(-2)].map((id) => typeof id === "string" && id.length <= idLengthMax ? id : undefined);
+    return { continued, questionId, previousQuestionId };
+}
+function continuedIn(messages) {
     if (!Array.isArray(messages))
         throw new TypeError(`messages is of type ${typeof messages}: give the list of messages of the request`);
     const last = messages.at(-1);

@@ -5,7 +5,7 @@
  * @module
  */
 import { type LedgerClient, type LedgerEntry } from "../../client/index.js";
-import type { Message } from "./message.js";
+import type { ChatRequest, Message } from "./message.js";
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
 /** A state, or what has happened to the stream as a whole. */
 export type Change = State | "replaced" | "deleted";
@@ -40,8 +40,8 @@ export declare class StreamLog {
     before({ start }: Stream): AsyncGenerator<Stream, void>;
     /** Returns undefined if the message is erased. */
     message({ sequence }: ContinuedMessage): Promise<Message | undefined>;
-    /** Starts a stream that replaces the current one. `continued` is null if the stream begins a message. */
-    start(silenceMs: number, continued?: Message | null): Promise<Stream>;
+    /** Starts a stream that replaces the current one. */
+    start(silenceMs: number, request?: ChatRequest): Promise<Stream>;
     /** Starts a stream unless there is one. */
     startFirst(silenceMs: number): Promise<Stream | undefined>;
     /** Returns undefined if another change came first. */

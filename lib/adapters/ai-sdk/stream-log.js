@@ -52,10 +52,11 @@ export class StreamLog {
             return stream;
         return { ...stream, state: changed.json().state, since: changed.sequence };
     }
-    async start(silenceMs, continued) {
+    async start(silenceMs, request) {
+        const { continued, ...questions } = request ?? {};
         const continues = continued && (await this.#storeMessage(continued));
         const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
-        const { entry } = await this.ledger.append(this.contextId, startKey, start);
+        const { entry } = await this.ledger.append(this.contextId, startKey, { ...start, ...questions });
         return started(entry.sequence, start);
     }
     async #storeMessage(message) {

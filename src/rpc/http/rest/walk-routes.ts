@@ -93,7 +93,7 @@ function readableEntry(entry: LinkedEntry): object {
     inferred: inferred.length > 0 ? inferred : undefined,
     more,
     key: summary?.key ?? "",
-    time: summary && timeText(summary.appendedAtNs),
+    time: summary && timeText(summary.messageTimeNs || summary.appendedAtNs),
     lamport: summary && readableLamport(summary.lamport),
     by: summary?.by ?? "",
     excerpt: summary?.excerpt ?? "",

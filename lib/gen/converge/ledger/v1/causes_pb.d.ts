@@ -175,6 +175,12 @@ export type LinkedEntry = Message<"converge.ledger.v1.LinkedEntry"> & {
      * @generated from field: string text = 16;
      */
     text: string;
+    /**
+     * With a role: when the message was said, which may be long before its entry was appended. 0 if it is not known.
+     *
+     * @generated from field: uint64 message_time_ns = 17;
+     */
+    messageTimeNs: bigint;
 };
 /**
  * Describes the message converge.ledger.v1.LinkedEntry.
