@@ -84,7 +84,8 @@ export class LedgerPort implements ConversationPort, Disposable {
         this.#memory.add(page.bytes);
         for (const entry of page.entries) {
           yield entry;
-          await this.#call.pause();
+          const paused = this.#call.pause();
+          if (paused !== undefined) await paused;
         }
       } finally {
         this.#memory.add(-page.bytes);

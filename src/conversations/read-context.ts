@@ -85,10 +85,13 @@ export class ContextReads implements ConversationPort {
     const before = { ...this.#kept };
     await this.#count(0, contextBytes);
     for await (const entry of this.#isCut ? [] : this.#port.entries(contextId, 0n)) {
-      await this.#options.pause?.();
+      // An await for each of many small entries adds up.
+      const paused = this.#options.pause?.();
+      if (paused !== undefined) await paused;
       const { keptBytes, keptEntries } = reader;
       reader.add(entry);
       onEntry?.(entry);
+      if (reader.keptBytes === keptBytes) continue;
       await this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
       if (this.#isCut) break;
     }

@@ -1,19 +1,19 @@
 import { afterAll, expect, test } from "bun:test";
-import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { firstRecordsLimit } from "../../src/conversations/evidence/extract/newest-first.ts";
-import { fileLimits } from "../../src/conversations/evidence/file.ts";
-import { proveConversation } from "../../src/conversations/evidence/make.ts";
-import { refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
-import { unpackedLimit } from "../../src/conversations/formats/otel/shared-contents.ts";
-import { largeReads } from "../../src/conversations/large-reads.ts";
-import { shares } from "../../src/core/memory-shares.ts";
-import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { send } from "../console/recorded-traces.ts";
-import { startInProcessServer } from "../support/in-process-server.ts";
-import { withValues } from "../support/with-values.ts";
-import { conversationIdOf, type LongChat, tokensPerTurn, turnsOfChat } from "./long-chat.ts";
+import { createLedgerClient } from "../../../src/client/ledger-client.ts";
+import { firstRecordsLimit } from "../../../src/conversations/evidence/extract/newest-first.ts";
+import { fileLimits } from "../../../src/conversations/evidence/file.ts";
+import { proveConversation } from "../../../src/conversations/evidence/make.ts";
+import { refusalOf, verifyConversation } from "../../../src/conversations/evidence/verify.ts";
+import { unpackedLimit } from "../../../src/conversations/formats/otel/shared-contents.ts";
+import { largeReads } from "../../../src/conversations/large-reads.ts";
+import { shares } from "../../../src/core/memory-shares.ts";
+import { loadHasher } from "../../../src/hash/load-hasher.ts";
+import { send } from "../../console/recorded-traces.ts";
+import { startInProcessServer } from "../../support/in-process-server.ts";
+import { withValues } from "../../support/with-values.ts";
+import { conversationIdOf, type LongChat, tokensPerTurn, turnsOfChat } from "../long-chat.ts";
 
-const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url));
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
 const hasher = await loadHasher();
@@ -51,9 +51,7 @@ test("large reads wait for their turn and all succeed, and a small one does not 
   const [shown, listed, counted] = await reads;
   const summary = { turns: size.turns, problem: "" };
   expect([shown, ...listed.conversations]).toMatchObject([summary, summary, summary, summary]);
-  expect(Number(counted.groups[0]?.sums["step.output_tokens"])).toBe(
-    chats.length * size.turns * tokensPerTurn.output,
-  );
+  expect(Number(counted.sums["step.output_tokens"])).toBe(chats.length * size.turns * tokensPerTurn.output);
 });
 
 test("a conversation past the limit is found by its last user, and leaves no gap for others", async () => {
