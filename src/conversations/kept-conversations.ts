@@ -42,6 +42,8 @@ export class KeptConversations<Value> {
   readonly #owners = new Map<string, string | undefined>();
   readonly #kept = new Map<string, Kept<Value>>();
   #bytes = 0;
+  /** `derive` may ask for owners, while its conversation is still in memory. */
+  #isDeriving = false;
   /** The reads that have found the last owner. Its conversation is usually read next. */
   #begun: { readonly owner: string | undefined; readonly reads: ContextReads } | undefined;
 
@@ -101,9 +103,18 @@ export class KeptConversations<Value> {
     const { members } = conversation;
     if (members.every(({ role, sharedWith }) => role !== "service" && sharedWith.length === 0))
       for (const { contextId } of members) this.#owners.set(contextId, id);
-    const [value, bytes] = await this.#call.derive(conversation, reads.keptBytes);
+    const [value, bytes] = await this.#derive(conversation, reads.keptBytes);
     const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
     return { value, bytes: bytes + members.length * memberBytes, sharers };
+  }
+
+  async #derive(conversation: Conversation, keptBytes: number): Promise<Sized<Value>> {
+    this.#isDeriving = true;
+    try {
+      return await this.#call.derive(conversation, keptBytes);
+    } finally {
+      this.#isDeriving = false;
+    }
   }
 
   async #orGap<Result>(contextId: string, read: Promise<Result>): Promise<Result | undefined> {
@@ -119,7 +130,7 @@ export class KeptConversations<Value> {
 
   #release(): void {
     this.#begun = undefined;
-    this.#port.release();
+    if (!this.#isDeriving) this.#port.release();
   }
 
   #hold(bytes: number): void {
