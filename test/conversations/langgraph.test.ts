@@ -176,6 +176,34 @@ test("a node speaks for the person only until the run has its question, or after
   expect(outline(thread.entries)).toEqual(["user: prepare", "prompt: reflect", "notice", "user: ask"]);
 });
 
+test.each([
+  ["a critique", human("Too long", "h"), "prompt"],
+  ["the reply under its own name", { ...human("Shorter", "h"), name: "humanize" }, "user"],
+])("a resumed run has got an answer, and then a node adds %s", (_, message, role) => {
+  const thread = answered();
+  thread.write("approve", [{ wish: "Shorter" }], "__resume__");
+  thread.checkpoint({});
+  thread.write("model", [answer("Refunded", "b")]);
+  thread.checkpoint({});
+  thread.write("humanize", [message]);
+  expect(messagesOf(thread.entries).at(-1)?.role).toBe(role);
+});
+
+test("a message of update_state is the person's, also with the name of a node", () => {
+  const thread = answered();
+  const messages = [{ ...human("No", "h"), name: "reviewer" }];
+  thread.checkpoint({ messages }, { source: "update", seen: { reviewer: {} } });
+  expect(outline(thread.entries).at(-1)).toBe("user: No");
+});
+
+test("an entrypoint's input of two questions may begin with an earlier one", () => {
+  const thread = new ThreadWriter();
+  const saved = [question, answer("Hi", "a")];
+  thread.checkpoint({ __previous__: saved });
+  thread.checkpoint({ __previous__: saved, __start__: [human("Hello"), human("Help")] }, { source: "input" });
+  expect(outline(thread.entries).slice(2)).toEqual(["user: Hello", "user: Help"]);
+});
+
 describe("calls", () => {
   const asking = { ...answer("", "a"), tool_calls: [{ id: "c", name: "refund", args: {} }] };
   const result = { type: "tool", tool_call_id: "c", content: "Not today", status: "error" };
@@ -227,6 +255,14 @@ describe("caveats", () => {
   test.each(["pickle", "msgpack+aes"])("values of the type %s are named", (type) => {
     const entries = answered().entries.map((entry) => ({ ...entry, metadata: { ...entry.metadata, type } }));
     expect(conversationOf(entries).caveats).toMatchObject([{ kind: "encrypted", affectsSums: true }]);
+  });
+
+  test("questions that never become messages are named", () => {
+    const thread = new ThreadWriter();
+    thread.checkpoint({}, { source: "input" });
+    thread.write("__start__", "Hello", "question");
+    thread.checkpoint({ messages: [answer("Hi", "a")] });
+    expect(conversationOf(thread.entries).caveats).toMatchObject([{ kind: "missing" }]);
   });
 
   test("a chat has none while only its first checkpoint is stored", () => {

@@ -9,6 +9,8 @@ import type { Message } from "../../message.ts";
 import type { Replay } from "./replay.ts";
 import type { Step } from "./steps.ts";
 import type { Thread } from "./thread.ts";
+import { type Event, isInput } from "./timeline.ts";
+import { mainChannel } from "./values.ts";
 
 const caveats = {
   encrypted: {
@@ -24,6 +26,11 @@ const caveats = {
   withoutMessages: {
     kind: "unknown",
     text: "the graph's state has no chat, so its first 4 MiB of values are shown raw: keep questions and answers in a list of messages",
+    affectsSums: true,
+  },
+  withoutQuestions: {
+    kind: "missing",
+    text: "the graph's input is not among its messages, so the chat has no questions: add each question to the list of messages",
     affectsSums: true,
   },
   unknownMessages: {
@@ -58,11 +65,22 @@ export function caveatOfType(type: string): Caveat {
 export function* caveatsOf(thread: Thread, replay: Replay, messages: readonly Message[]): Generator<Caveat> {
   const { events, isRaw, lacksBeginning } = replay;
   if (isRaw) yield caveats.withoutMessages;
+  else if (!lacksBeginning && hasOnlyAnswers(messages) && events.some(mayHaveOtherInput))
+    yield caveats.withoutQuestions;
   if (thread.lists.hasUnknownItems) yield caveats.unknownMessages;
   if (messages.some(({ role, tokens }) => role === "summary" && tokens === undefined))
     yield caveats.summarised;
   if (!lacksBeginning && events.some(({ step }) => isLeftByPrune(step))) yield caveats.pruned;
   if (events.some(({ step }) => skipsSteps(step)) && messages.some(delegates)) yield caveats.withoutSubagents;
+}
+
+function hasOnlyAnswers(messages: readonly Message[]): boolean {
+  return messages.every(({ role }) => role !== "user") && messages.some(({ role }) => role === "assistant");
+}
+
+function mayHaveOtherInput(event: Event): boolean {
+  const { step, write } = event;
+  return skipsSteps(step) || (isInput(event) && write?.list === undefined && write?.channel !== mainChannel);
 }
 
 /** A prune keeps the last checkpoint of each run of a subgraph. */

@@ -96,6 +96,9 @@ export class Recogniser {
       (wording) => (open.has(wording) ? undefined : wording.id) ?? wordingKeyOf(wording.message),
     );
     if (relation === "unsure" && [0, next.length].includes(overlapOf(known, next))) return matches;
+    // Questions alone repeat only those that have no answer yet.
+    const hasOnlyQuestions = relation === "asked" && repeats.every(({ message }) => message.role === "user");
+    if (hasOnlyQuestions && overlapOf(known, next) === 0) return matches;
     const positions = aligned(known, next);
     const taken = new Set(positions);
     // A reducer may change a message as it takes it in.

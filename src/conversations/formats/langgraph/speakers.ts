@@ -7,7 +7,7 @@
 
 import type { Message } from "../../message.ts";
 import type { Slot, Wording } from "./slots.ts";
-import { nodeOf, signals, subgraphOf } from "./steps.ts";
+import { graphTask, nodeOf, signals, subgraphOf } from "./steps.ts";
 import { type Event, isInput } from "./timeline.ts";
 import { functional } from "./values.ts";
 
@@ -17,7 +17,7 @@ export type Speaker = Pick<Message, "role" | "agent" | "isSideCall">;
 const summaryText =
   /^(?:Summary of the conversation so far:|Here is a summary of the conversation to date:|## Previous conversation summary:)/;
 /** A node that asks a person may give the answer its own name. */
-const personNode = /^(?:user|human)/i;
+const personNode = /^(?:[Uu]ser|[Hh]uman|USER|HUMAN)(?![a-z])/;
 
 /** `nodes` are those of the root graph. */
 export function speakersOf(
@@ -28,8 +28,8 @@ export function speakersOf(
   const requests = requestsOf(events);
   const subagents = subagentsOf(slots);
   const answered = new Set(slots.filter(isChatAnswer).map(({ first }) => requests.get(first.event)));
-  /** The event that has the question of each request. */
-  const questions = new Map<Event | undefined, Event>();
+  /** For each request, the event after which nodes no longer speak for the person: its question, or an answer in a resumed run. */
+  const closings = new Map<Event | undefined, Event>();
 
   function speakerOf({ first, isInChat = false }: Slot): Speaker {
     const { event, message, name } = first;
@@ -41,15 +41,23 @@ export function speakersOf(
     // A subgraph can ask the person too, with an interrupt.
     const isReply = request?.write?.channel === signals.resume && request.step === event.step;
     if (!isInChat && !isReply) return { role: "task", agent: subagent };
-    return humanSpeakerOf(first, (questions.get(request) ?? event) !== event, nodes);
+    if (isFromCaller(event) || repeatsReply(message, request)) return { role: "user" };
+    return humanSpeakerOf(first, (closings.get(request) ?? event) !== event, nodes);
   }
 
   const speakers = new Map<Slot, Speaker>();
+  let hasQuestion = false;
   for (const slot of slots) {
     const speaker = speakerOf(slot);
-    const request = requests.get(slot.first.event);
-    if (speaker.role === "user" && request !== undefined) questions.set(request, slot.first.event);
     speakers.set(slot, speaker);
+    const { event } = slot.first;
+    const request = requests.get(event);
+    if (request === undefined) continue;
+    const isResumed = resumesRun(request);
+    if (speaker.role === "user") closings.set(request, event);
+    if (!isResumed) hasQuestion = closings.has(request);
+    else if (closings.has(request)) hasQuestion = true;
+    else if (hasQuestion && isChatAnswer(slot) && (request.write === undefined || event.step !== request.step)) closings.set(request, event);
   }
   const main = mainAgentOf(speakers);
   for (const [slot, speaker] of speakers)
@@ -76,6 +84,25 @@ function beginsRun(event: Event): boolean {
   return (
     checkpoint.cause !== "loop" || (event.next?.checkpoint ?? checkpoint).resumption !== checkpoint.resumption
   );
+}
+
+function resumesRun({ step: { checkpoint }, write }: Event): boolean {
+  return write?.channel === signals.resume || checkpoint?.cause === "loop" || checkpoint?.cause === "fork";
+}
+
+/** Tells whether an event has the input of a run, the update of a `Command`, or that of `update_state`. */
+function isFromCaller(event: Event): boolean {
+  const { step, write, next } = event;
+  if (step.namespace !== "") return false;
+  if (write === undefined)
+    return step.checkpoint?.cause === "update" && step.checkpoint.parent?.checkpoint !== undefined;
+  return isInput(event) || write.task === graphTask || (!write.path.includes("__pregel_") && next?.checkpoint?.cause === "update");
+}
+
+/** Tells whether the text of a message is a string in the answer to an interrupt. */
+function repeatsReply({ parts: [part] }: Message, request: Event | undefined): boolean {
+  const reply = request?.write?.signal;
+  return reply !== undefined && part?.kind === "text" && JSON.stringify(reply).includes(JSON.stringify(part.text));
 }
 
 /** Returns by namespace the name of the only agent in a run of a subgraph. Its node may be just `tools`. */
@@ -106,7 +133,6 @@ function isSummary({
 /** A node may put the person's question into the chat. Once that is there, a further message of a node is the application's. */
 function humanSpeakerOf({ event, name }: Wording, isAsked: boolean, nodes: ReadonlySet<string>): Speaker {
   const { step, write, next } = event;
-  if (step.namespace === "" && isInput(event)) return { role: "user" };
   const node = write && nodeOf(write);
   if (personNode.test(name ?? node ?? "")) return { role: "user" };
   const isByNode =
