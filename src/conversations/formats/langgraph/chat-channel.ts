@@ -21,6 +21,11 @@ export class ChatChannel {
   #hasMainChannel = false;
   readonly #candidates = new Map<string, Candidate>();
 
+  /** A graph with the channel `messages` also stores its input as writes. */
+  needs(channel: string): boolean {
+    return channel !== functional.input || !this.#hasMainChannel;
+  }
+
   see(channel: string, list: List): void {
     if (channel === mainChannel) this.isFound = this.#hasMainChannel = true;
     if (this.#hasMainChannel || (channel.startsWith("_") && channel !== functional.saved)) return;

@@ -14,8 +14,10 @@ export interface Known {
   readonly wording: Wording;
 }
 
-/** A list whose messages are recognised. */
-export interface Chain {
+export type Mark = "isInChat" | "isSaved" | "isOnCurrentBranch";
+
+/** A list whose messages are recognised. It has a mark once all its slots have that. */
+export interface Chain extends Record<Mark, boolean> {
   readonly list: List;
   /** Undefined for a removal, and for a copy that is not shown. */
   readonly last: Known | undefined;

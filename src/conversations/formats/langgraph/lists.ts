@@ -47,6 +47,7 @@ export class Lists {
   readonly #firsts = new Map<string, Element>();
   /** By their last item, and then by their rest. */
   readonly #lists = new Map<Item, Map<List | undefined, List>>();
+  #newest: Element | undefined;
 
   /** Decodes only the new elements. Returns undefined unless the JSON is a list of messages as objects, without blanks between them. */
   ofJson(channel: string, json: Uint8Array): List | undefined {
@@ -58,7 +59,7 @@ export class Lists {
     let at = 0;
     while (text.startsWith(elements.length === 0 ? "[{" : ",{", at)) {
       const previous = elements.at(-1);
-      const expected = previous?.follower;
+      const expected = previous === undefined ? this.#newest : previous.follower;
       const isExpected = expected !== undefined && text.startsWith(expected.json, at + 1);
       const element = isExpected ? expected : this.#elementAt(channel, text, at + 1);
       if (element === undefined) return undefined;
@@ -107,6 +108,8 @@ export class Lists {
     const element = { json, item: known ?? unknownItemOf(value) };
     this.hasUnknownItems ||= element.item !== known;
     this.#elements.set(json, element);
+    if (this.#newest !== undefined) this.#newest.follower ??= element;
+    this.#newest = element;
     this.keptBytes += json.length;
     return element;
   }

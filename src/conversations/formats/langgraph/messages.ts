@@ -25,12 +25,14 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMe
   for (const [slot, speaker] of speakersOf(slots, events, nodes)) {
     const { first } = slot;
     const shown = current?.get(slot) ?? slot.latest;
-    const others = [...(slot.wordings?.values() ?? [])].filter((wording) => wording !== shown);
+    const others = slot.wordings && [...slot.wordings.values()].filter((wording) => wording !== shown);
     const nth = (counts.get(first.event) ?? 0) + 1;
     counts.set(first.event, nth);
     const message: StoredMessage = {
       ...first.message,
-      ...speaker,
+      role: speaker.role,
+      agent: speaker.agent,
+      isSideCall: speaker.isSideCall,
       parts: partsOf(shown),
       sequence: shown.source.sequence,
       alsoIn: shown.source.alsoIn,
@@ -38,7 +40,7 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMe
       durationMs: byWritingStep.get(first.event.step)?.length === 1 ? callDurationOf(first) : undefined,
       originId: originOf(first, nth),
       dropped: droppedOf(slot, replay),
-      earlier: others.length === 0 ? undefined : others.map((wording) => storedWording(wording, speaker)),
+      earlier: others?.map((wording) => storedWording(wording, speaker)),
     };
     messages.push(message);
     for (const rewrite of rewritingCallsOf(slot)) messages.push(rewrite);
@@ -68,7 +70,9 @@ function callDurationOf({ message, event, isFromModel }: Wording): number | unde
 /** Only LangChain's own ids are random for certain. A copy of a thread keeps them, and the ids of checkpoints and writes. */
 function originOf({ id = "", event: { step, write }, channel }: Wording, nth: number): string | undefined {
   if (runId.test(id)) return id;
-  return uuid.test(step.id) ? [step.id, write?.call, write?.task, channel, nth].join(" ") : undefined;
+  return uuid.test(step.id)
+    ? `${step.id} ${write?.call ?? ""} ${write?.task ?? ""} ${channel} ${nth}`
+    : undefined;
 }
 
 function droppedOf(slot: Slot, { current, lacksBeginning }: Replay): Message["dropped"] {

@@ -43,6 +43,7 @@ export class Recogniser {
     relation: Relation,
     state: ChatState,
   ): Chain | undefined {
+    if (relation === "whole" && list === state.value?.list) return state.value;
     const chains = relation === "aside" ? this.#asideChains : this.#chains;
     const tail: List[] = [];
     let chain: Chain | undefined;
@@ -53,6 +54,10 @@ export class Recogniser {
     }
     if (tail.length === 0) return chain;
     tail.reverse();
+    if (tail.every(({ last }) => this.#identified.has(last))) {
+      for (const link of tail) chain = this.#linked(link, this.#identified.get(link.last), chain, relation);
+      return chain;
+    }
     const isInList = list?.rest !== undefined;
     const wordings = new Map<List, Wording>();
     for (const link of tail) {
@@ -71,10 +76,16 @@ export class Recogniser {
         wording && (this.#identified.get(link.last) ?? this.#known(wording, matches.get(wording), relation));
       if (last !== undefined) slots.push(last.slot);
       if (last !== undefined && link.last.id !== undefined) this.#identified.set(link.last, last);
-      chain = { list: link, last, rest: chain };
-      if (link.hasIds || relation === "aside") chains.set(link, chain);
+      chain = this.#linked(link, last, chain, relation);
     }
     if (relation !== "aside") placeBeforeAnswers(slots, firstNewRank);
+    return chain;
+  }
+
+  #linked(list: List, last: Known | undefined, rest: Chain | undefined, relation: Relation): Chain {
+    const chain = { list, last, rest, isInChat: false, isSaved: false, isOnCurrentBranch: false };
+    if (relation === "aside") this.#asideChains.set(list, chain);
+    else if (list.hasIds) this.#chains.set(list, chain);
     return chain;
   }
 

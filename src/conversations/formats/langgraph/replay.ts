@@ -7,7 +7,7 @@
 import type { Json } from "../../../core/json-view.ts";
 import { sameBytes } from "../../../core/same-bytes.ts";
 import type { Message } from "../../message.ts";
-import { type Chain, type ChatState, reduced } from "./chat-state.ts";
+import { type Chain, type ChatState, type Mark, reduced } from "./chat-state.ts";
 import { Recogniser, type Relation } from "./recogniser.ts";
 import { Signals } from "./signals.ts";
 import type { Slot, Wording } from "./slots.ts";
@@ -15,8 +15,6 @@ import type { Content, Step, Write } from "./steps.ts";
 import type { Thread } from "./thread.ts";
 import { type Event, isInput, Timeline } from "./timeline.ts";
 import { functional, functionalChannels, mainChannel } from "./values.ts";
-
-type Mark = "isInChat" | "isSaved" | "isOnCurrentBranch";
 
 export class Replay {
   readonly events: readonly Event[];
@@ -37,11 +35,6 @@ export class Replay {
   readonly #latest = new Map<string, Step>();
   /** The steps that take over their parent's writes. */
   readonly #heirs = new Set<Step | undefined>();
-  readonly #marked: Record<Mark, Set<Chain>> = {
-    isInChat: new Set(),
-    isSaved: new Set(),
-    isOnCurrentBranch: new Set(),
-  };
   readonly #rawSlots = new Set<Slot>();
   readonly #lastRaw = new Map<string, Json>();
 
@@ -54,9 +47,10 @@ export class Replay {
       else this.#write(event, event.write);
     }
     const { all } = this.#recogniser.slots;
-    const roles = new Set(all.filter(({ isInChat }) => isInChat).map(({ first }) => first.message.role));
+    const hasRole = (role: string): boolean =>
+      all.some(({ isInChat, first }) => isInChat === true && first.message.role === role);
     this.isRaw =
-      !thread.chat.isFound && this.#rawSlots.size > 0 && !(roles.has("user") && roles.has("assistant"));
+      !thread.chat.isFound && this.#rawSlots.size > 0 && !(hasRole("user") && hasRole("assistant"));
     const shown = all.filter((slot) => this.isRaw || !this.#rawSlots.has(slot));
     this.slots = this.#signals.settled(shown.toSorted((a, b) => a.rank - b.rank));
     // Writes may be stored before their checkpoint.
@@ -158,9 +152,8 @@ export class Replay {
   }
 
   #mark(chain: Chain | undefined, mark: Mark): void {
-    const marked = this.#marked[mark];
-    for (let link = chain; link !== undefined && !marked.has(link); link = link.rest) {
-      marked.add(link);
+    for (let link = chain; link !== undefined && !link[mark]; link = link.rest) {
+      link[mark] = true;
       if (link.last !== undefined) link.last.slot[mark] = true;
     }
   }

@@ -57,7 +57,12 @@ export function speakersOf(
     if (speaker.role === "user") closings.set(request, event);
     if (!isResumed) hasQuestion = closings.has(request);
     else if (closings.has(request)) hasQuestion = true;
-    else if (hasQuestion && isChatAnswer(slot) && (request.write === undefined || event.step !== request.step)) closings.set(request, event);
+    else if (
+      hasQuestion &&
+      isChatAnswer(slot) &&
+      (request.write === undefined || event.step !== request.step)
+    )
+      closings.set(request, event);
   }
   const main = mainAgentOf(speakers);
   for (const [slot, speaker] of speakers)
@@ -96,13 +101,19 @@ function isFromCaller(event: Event): boolean {
   if (step.namespace !== "") return false;
   if (write === undefined)
     return step.checkpoint?.cause === "update" && step.checkpoint.parent?.checkpoint !== undefined;
-  return isInput(event) || write.task === graphTask || (!write.path.includes("__pregel_") && next?.checkpoint?.cause === "update");
+  return (
+    isInput(event) ||
+    write.task === graphTask ||
+    (!write.path.includes("__pregel_") && next?.checkpoint?.cause === "update")
+  );
 }
 
 /** Tells whether the text of a message is a string in the answer to an interrupt. */
 function repeatsReply({ parts: [part] }: Message, request: Event | undefined): boolean {
   const reply = request?.write?.signal;
-  return reply !== undefined && part?.kind === "text" && JSON.stringify(reply).includes(JSON.stringify(part.text));
+  return (
+    reply !== undefined && part?.kind === "text" && JSON.stringify(reply).includes(JSON.stringify(part.text))
+  );
 }
 
 /** Returns by namespace the name of the only agent in a run of a subgraph. Its node may be just `tools`. */

@@ -54,7 +54,7 @@ export class Thread {
 
   addPiece(name: string, channelName: string, value: StoredValue): boolean {
     const [namespace, channel] = [this.#decodedName(name), this.#decodedName(channelName)];
-    if (isBookkeeping(namespace, channel)) return true;
+    if (!this.#needs(namespace, channel)) return true;
     const piece = this.#storedContent(namespace, channel, value);
     if (piece === undefined) return false;
     this.#pieces.set(value.key, piece);
@@ -74,14 +74,15 @@ export class Thread {
       this.#ownBytes += bytesPerEntry + value.payload.length;
       return true;
     }
-    if (isBookkeeping(step.namespace, channel)) return true;
+    if (!this.#needs(step.namespace, channel)) return true;
     // Of two writes in one place, checkpointers keep the first. The next checkpoint has the messages of the second.
     const place = `${step.id} ${task} ${idx}`;
     if (this.#written.has(place)) return true;
     const content = this.#storedContent(step.namespace, channel, value);
     if (content === undefined) return false;
     this.#written.add(place);
-    step.writes.push({ ...content, task, path, call });
+    const { source, list, raw } = content;
+    step.writes.push({ channel, source, list, raw, task, path, call });
     this.#ownBytes += bytesPerEntry;
     return true;
   }
@@ -101,8 +102,11 @@ export class Thread {
     const seen = asObject(checkpoint["versions_seen"]);
     if (namespace === "") for (const node in seen) this.nodes.add(node);
     const { id = "", parent } = value.metadata;
-    const callers = Object.entries(asObject(metadata["parents"])).toSorted(([a], [b]) => b.length - a.length);
-    const [caller] = namespace === "" ? [] : callers;
+    const callers =
+      namespace === ""
+        ? []
+        : Object.entries(asObject(metadata["parents"])).toSorted(([a], [b]) => b.length - a.length);
+    const [caller] = callers;
     const values = this.#valuesOf(namespace, small, asObject(stored["values"]), sourceOf(value));
     const resumption = signals.interrupt in seen ? JSON.stringify(seen[signals.interrupt]) : undefined;
     this.#step(namespace, id).checkpoint = {
@@ -120,17 +124,22 @@ export class Thread {
     return true;
   }
 
+  #needs(namespace: string, channel: string): boolean {
+    return !isBookkeeping(namespace, channel) && this.chat.needs(channel);
+  }
+
   #valuesOf(namespace: string, small: JsonObject, large: JsonObject, source: Source): Value[] {
     const values: Value[] = [];
-    for (const [channel, value] of Object.entries(small)) {
-      if (isBookkeeping(namespace, channel)) continue;
+    for (const channel in small) {
+      if (!this.#needs(namespace, channel)) continue;
+      const value = small[channel];
       const content = this.#content(namespace, channel, value, source);
       if ((content.list ?? content.raw) !== undefined || Array.isArray(unwrapped(value)))
         values.push({ channel, list: content.list, pieces: [content], lacksPieces: false });
     }
-    for (const [channel, keys] of Object.entries(large))
-      if (!isBookkeeping(namespace, channel))
-        values.push(this.#joined(channel, asList(keys).slice(0, piecesMax)));
+    for (const channel in large)
+      if (this.#needs(namespace, channel))
+        values.push(this.#joined(channel, asList(large[channel]).slice(0, piecesMax)));
     return values;
   }
 
@@ -142,8 +151,14 @@ export class Thread {
         value = { ...value, lacksPieces: true };
         continue;
       }
-      value = this.#values.get(piece) ?? {
-        ...value,
+      const known = this.#values.get(piece);
+      if (known !== undefined) {
+        value = known;
+        continue;
+      }
+      value = {
+        channel,
+        lacksPieces: value.lacksPieces,
         list: this.lists.joined(value.list, piece.list),
         pieces: [...value.pieces, piece],
       };
