@@ -82,3 +82,13 @@ describe.each([...agentNames])("the transcripts of %s", (name) => {
     },
   );
 });
+
+test("a review of Codex that is stored apart from its thread stays there, also once it is erased", async () => {
+  const [path, context] = [`${folder}/review.jsonl`, "codex/shop/b"];
+  const line = { type: "session_meta", payload: { id: "b", parent_thread_id: "a", cwd: "shop" } };
+  await Bun.write(path, `${JSON.stringify(line)}\n`);
+  await cli("import", "--shape", "agent", "--context", context, path);
+  expect(await cli("import", path)).toContain("0 entries added");
+  await client.erase(context, 1);
+  expect(await cli("import", path)).toContain("0 entries added");
+});

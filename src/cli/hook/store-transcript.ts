@@ -61,7 +61,13 @@ export async function storeTranscript(
 ): Promise<boolean> {
   using file = new TranscriptFile(path);
   const source = await describeSource(path, undefined);
-  const recognized = await recognize(file.records(), source, storing.shape, async () => new Map());
+  const recognized = await recognize(file.records(), source, storing.shape, {
+    findFolders: async () => new Map(),
+    async hasContext(prefix, context) {
+      const { hasEntries } = await import("../import/is-stored.ts");
+      return await hasEntries({ client: await run.loadClient(), signal: run.signal }, prefix + context);
+    },
+  });
   const [draft] = recognized?.shape((await file.slice(0, 1024)).records[0]?.json ?? "{}") ?? [];
   // Without a context, the transcript has no turn yet.
   if (recognized === undefined || draft?.context === undefined) return true;

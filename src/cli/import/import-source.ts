@@ -17,7 +17,7 @@ import { BatchSender, type FailedBatch } from "./batch-sender.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
 import { EntryMaker, placeKey, unreadableTimeText } from "./entry-maker.ts";
-import { isStored } from "./is-stored.ts";
+import { hasEntries, isStored } from "./is-stored.ts";
 import { peek } from "./read/peek.ts";
 import { readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
@@ -29,7 +29,7 @@ import {
   isExportedChat,
 } from "../../conversations/formats/plain/import.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
-import { type Recognized, recognize } from "./shapes/recognize.ts";
+import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { Source } from "./source.ts";
 
 /** How far an input is read for a first chat that has messages. */
@@ -120,9 +120,11 @@ async function recognizeWithChats(
   input: AsyncIterable<SourceRecord>,
 ): Promise<Recognized | undefined> {
   const { session, options } = run;
-  const findFolders = (): Promise<Map<string, string>> =>
-    earlierFolders(session, options.prefix ?? chatsPrefix);
-  const usual = await recognize(input, source, options.shape, findFolders);
+  const earlier: EarlierImports = {
+    findFolders: () => earlierFolders(session, options.prefix ?? chatsPrefix),
+    hasContext: (prefix, context) => hasEntries(session, (options.prefix ?? prefix) + context),
+  };
+  const usual = await recognize(input, source, options.shape, earlier);
   if (usual === undefined || options.shape !== undefined) return usual;
   if (usual.formerShape !== undefined)
     return (await staysPlain(run, source, usual)) ? { ...usual, shape: usual.formerShape } : usual;
@@ -135,7 +137,7 @@ async function recognizeWithChats(
   if (isConversation(first)) return { ...usual, records: all };
   const [isChat, listName] = [isExportedChat(last) === true, chatListNameOf(first)];
   if (isChat && !(await staysPlain(run, source, usual)))
-    return await recognize(all, source, "conversations", findFolders);
+    return await recognize(all, source, "conversations", earlier);
   const notice = isChat
     ? "each chat is one entry, because of the flags or an earlier import; for an entry per message give --shape conversations"
     : `the chats in the field ${quote(listName ?? "")} are stored in one entry; for an entry per message import that list alone`;

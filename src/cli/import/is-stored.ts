@@ -1,21 +1,30 @@
 import { readFailure } from "../../client/failure.ts";
+import type { LedgerEntry } from "../../client/index.ts";
 import { idempotentId } from "../../core/entry-id.ts";
 import { erasedId } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import type { Session } from "../session.ts";
 import { hasher } from "./context-index.ts";
 
+type Reading = Pick<Session, "client" | "signal">;
+
 /** Tells if a context has an entry with the idempotency key; false if the caller may not read it. */
-export async function isStored(
-  { client, signal }: Session,
-  contextId: string,
-  idempotencyKey: string,
-): Promise<boolean> {
+export function isStored(reading: Reading, contextId: string, idempotencyKey: string): Promise<boolean> {
   const id = idempotentId(contextId, idempotencyKey, hasher);
   const ids = [id, erasedId(id, hasher)];
+  return hasEntries(reading, contextId, (entry) =>
+    ids.includes(entry.erased === undefined ? entry.id : hex(entry.erased.retryHash)),
+  );
+}
+
+/** Erased entries count. Returns false if the caller may not read the context. */
+export async function hasEntries(
+  { client, signal }: Reading,
+  contextId: string,
+  matches: (entry: LedgerEntry) => boolean = () => true,
+): Promise<boolean> {
   try {
-    for await (const entry of client.get(contextId, { signal }))
-      if (ids.includes(entry.erased === undefined ? entry.id : hex(entry.erased.retryHash))) return true;
+    for await (const entry of client.get(contextId, { signal })) if (matches(entry)) return true;
   } catch (error) {
     if (!["PERMISSION_DENIED", "INVALID_ARGUMENT"].includes(readFailure(error).code)) throw error;
   }

@@ -13,15 +13,29 @@ import { Fields } from "../../../conversations/formats/record-fields.ts";
 const codexOwners = ["session_id", "parent_thread_id", "source.subagent.thread_spawn.parent_thread_id"];
 const geminiPath = /^(.+)[/\\]chats[/\\](?:([\w-]+)[/\\])?[^/\\]+$/;
 
+/** Tells if a context has entries, erased or not. The user may have replaced `prefix`. */
+export type HasContext = (prefix: string, context: string) => Promise<boolean>;
+
 /** Returns undefined unless `firstLine` begins such a transcript. */
-export async function agentShape(path: string, firstLine: string): Promise<Shape | undefined> {
+export async function agentShape(
+  path: string,
+  firstLine: string,
+  hasContext?: HasContext,
+): Promise<Shape | undefined> {
   const first = new Fields(firstLine);
   const thread = first.text("type") === "session_meta" ? first.text("payload.id") : undefined;
   if (thread !== undefined) {
     const root = codexOwners
       .map((name) => first.text(`payload.${name}`))
       .find((id) => id !== undefined && id !== thread);
-    return linesShape("codex", first.text("payload.cwd") ?? "-", root ?? thread, thread);
+    const contextBelow = (owner: string = thread): string =>
+      contextOf(first.text("payload.cwd") ?? "-", owner, thread);
+    // Version 0.4.0 stored a review apart from its thread. In another context, its lines would be stored again.
+    const formerRoot =
+      first.text("payload.session_id") ?? first.text("payload.source.subagent.thread_spawn.parent_thread_id");
+    const [context, former] = [contextBelow(root), contextBelow(formerRoot)];
+    const stays = former !== context && (await hasContext?.("codex/", former)) === true;
+    return linesShape("codex", stays ? former : context);
   }
   const [session, projectHash] = [first.text("sessionId"), first.text("projectHash")];
   if (session === undefined || projectHash === undefined || first.members.has("messages")) return undefined;
@@ -29,12 +43,15 @@ export async function agentShape(path: string, firstLine: string): Promise<Shape
   const [, folder, parent = session] = geminiPath.exec(path) ?? [];
   const project = folder && (await readFile(`${folder}/.project_root`, "utf8").catch(() => ""));
   const root = first.text("kind") === "subagent" ? parent : session;
-  return linesShape("gemini", project?.trim() || projectHash, root, session);
+  return linesShape("gemini", contextOf(project?.trim() || projectHash, root, session));
 }
 
-function linesShape(agent: string, project: string, root: string, own: string): Shape {
+function contextOf(project: string, root: string, own: string): string {
   const names = [project.replaceAll(/[^a-zA-Z\d]/g, "-"), root];
-  const context = [...names, ...(own === root ? [] : [`subagents/agent-${own}`])].map(encodeName).join("/");
+  return [...names, ...(own === root ? [] : [`subagents/agent-${own}`])].map(encodeName).join("/");
+}
+
+function linesShape(agent: string, context: string): Shape {
   return (json) => {
     // Gemini CLI writes a message again under its id whenever it grows, so that id is not the line's.
     const fields = new Fields(new Fields(json).without("id"));

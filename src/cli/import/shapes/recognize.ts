@@ -23,7 +23,7 @@ import {
   isTranscriptPath,
   isTurn,
 } from "../../../conversations/formats/claude/import.ts";
-import { agentShape } from "./coding-agents.ts";
+import { agentShape, type HasContext } from "./coding-agents.ts";
 import { entriesShape } from "./entries.ts";
 import { Fields } from "../../../conversations/formats/record-fields.ts";
 import { jsonContents, type Shape, type ShapeName } from "../../../conversations/formats/import-shape.ts";
@@ -37,6 +37,12 @@ export interface Recognized {
   readonly records: AsyncIterable<SourceRecord>;
 }
 
+/** The places where earlier versions may have stored an input. */
+export interface EarlierImports {
+  readonly findFolders: () => Promise<ReadonlyMap<string, string>>;
+  readonly hasContext: HasContext;
+}
+
 const headRecordsMax = 1000;
 const headLengthMax = 16 * 1024 * 1024;
 
@@ -45,7 +51,7 @@ export async function recognize(
   input: AsyncIterable<SourceRecord>,
   source: Source,
   forced: ShapeName | undefined,
-  findFolders: () => Promise<ReadonlyMap<string, string>>,
+  { findFolders, hasContext }: EarlierImports,
 ): Promise<Recognized | undefined> {
   let [count, length] = [0, 0];
   const { head, all } = await peek(input, ({ json }) => {
@@ -59,7 +65,8 @@ export async function recognize(
   const isClaude = firstTurn !== undefined || isTranscriptPath(source.realPath);
   const name = forced ?? (isClaude ? "claude" : shapeNameOf(first));
   const sourceId = sourceIdOf(source, head[0]?.formerJson ?? first, name);
-  const shape = (forced ?? "agent") === "agent" ? await agentShape(source.realPath, first) : undefined;
+  const shape =
+    (forced ?? "agent") === "agent" ? await agentShape(source.realPath, first, hasContext) : undefined;
   if (shape !== undefined) return { shape, formerShape: recordsShape(source.stem), sourceId, records: all };
   if (name === "agent") throw new Error("it does not begin like a transcript of Codex or Gemini CLI");
   const folders =
