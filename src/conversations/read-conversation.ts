@@ -8,6 +8,7 @@ import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
 import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
+import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworks } from "./formats/formats.ts";
@@ -63,11 +64,15 @@ export async function readConversation(
 
 function toldByStore(id: string, format: Format, read: readonly MemberContents[]): Told {
   const named = [...new Set(read.flatMap(({ users }) => users))];
+  const contextIds = read.map(({ member }) => member.contextId);
   const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
     messages: withToolDurations(merged(read), read),
-    caveats: distinctCaveats(read.flatMap(caveatsOfMember)),
+    caveats: distinctCaveats([
+      ...read.flatMap(caveatsOfMember),
+      ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),
+    ]),
     title: read[0]?.title,
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
   };

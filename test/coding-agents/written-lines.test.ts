@@ -136,6 +136,11 @@ describe("Codex", () => {
     expect(conversation.title).toBe("Ferries");
   });
 
+  test("keeps a prompt that begins with an element of the person's own", async () => {
+    const text = "<task_instructions>Be brief</task_instructions>\nWhen?";
+    expect(said(await read(message("user", text)))).toEqual([`user: ${text}`]);
+  });
+
   test("tells the status of a call by its output", async () => {
     const outputs = [
       "exec command rejected by user",
@@ -214,4 +219,12 @@ describe("Gemini CLI", () => {
     );
     expect(said(conversation).slice(2)).toEqual(["summary: So far", "system: The history was compacted."]);
   });
+});
+
+test.each([
+  ["line", { type: "user", toolUseResult: { agentId: "1" } }],
+  ["gemini-line", { id: "a", type: "gemini", toolCalls: [{ agentId: "1" }] }],
+])("a subagent that a %s names is missed until its transcript is stored", async (key, line) => {
+  expect((await readLines(key, [line])).caveats).toMatchObject([{ kind: "missing", affectsSums: true }]);
+  expect((await readLines(key, [line], [{ type: "user" }])).caveats).toEqual([]);
 });

@@ -28,6 +28,11 @@ const unknownLines: Caveat = {
   text: "some lines of the transcript are not understood, and are shown as they are stored: try a newer Converge Ledger",
   affectsSums: true,
 };
+const missingSubagents: Caveat = {
+  kind: "missing",
+  text: "the transcript of a subagent is not stored with this conversation: import its file too",
+  affectsSums: true,
+};
 /** A shorter id may be a counter, which unrelated conversations share. */
 const globalIdLengthMin = 20;
 
@@ -80,6 +85,12 @@ export function caveatsOf(messages: readonly Message[]): Caveat[] {
   return messages.some(({ parts: [part] }) => part?.kind === "data" && part.label === unknownLabel)
     ? [unknownLines]
     : [];
+}
+
+/** `contextIds` are those of the conversation. */
+export function caveatsOfSubagents(subagents: readonly string[], contextIds: readonly string[]): Caveat[] {
+  const stored = new Set(contextIds.map((contextId) => contextId.split("%2Fagent-").at(-1)));
+  return subagents.every((id) => stored.has(id)) ? [] : [missingSubagents];
 }
 
 /** Returns the first id that is fit to be an `originId`. */

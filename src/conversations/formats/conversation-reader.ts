@@ -30,6 +30,7 @@ export interface Conversation {
   readonly users: readonly string[];
   readonly owner?: string | undefined;
   readonly title?: string | undefined;
+  readonly subagents?: History["subagents"];
   readonly toolDurations?: History["toolDurations"];
   readonly caveats: readonly Caveat[];
   /** The last sequence that was added. */
@@ -126,6 +127,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       users: [...users].filter((user) => user !== undefined),
       owner,
       title,
+      subagents: history.subagents,
       toolDurations: history.toolDurations,
       caveats: distinctCaveats(caveats),
       size: this.#latest,

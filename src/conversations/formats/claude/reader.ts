@@ -14,7 +14,7 @@ import { marked } from "../history-order.ts";
 import { costOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Calls, type LineMessages } from "./calls.ts";
-import { messagesOf } from "./messages.ts";
+import { isCopy, messagesOf } from "./messages.ts";
 import { PromptQueue } from "./prompt-queue.ts";
 import { claudeEntry, summaryKey } from "./words.ts";
 import { codingAgentGuide } from "../sender-guide.ts";
@@ -43,6 +43,9 @@ class ClaudeReader implements FormatReader {
   /** By uuid. */
   readonly #lines = new Map<unknown, Line>();
   readonly #subagents = new Map<unknown, Subagent>();
+  /** The ids that the results of tools name, but for those that a fork has copied. */
+  readonly #started = new Set<string>();
+  #isInCopy = false;
   readonly #calls = new Calls();
   readonly #queue = new PromptQueue();
   /** By the type of the line. */
@@ -61,6 +64,7 @@ class ClaudeReader implements FormatReader {
     const uuid = firstText(json["uuid"]) ?? value.sequence;
     if (this.#lines.has(uuid)) return "read";
     const hasName = this.#noteNames(json);
+    this.#noteSubagent(json);
     const isOfQueue = json["type"] === "queue-operation";
     const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
@@ -85,7 +89,12 @@ class ClaudeReader implements FormatReader {
         if ((message.parts.length > 0 || message.tokens !== undefined) && !this.#queue.repeated.has(message))
           messages.push(marked(message, forked.has(line) ? "branch" : undefined));
     }
-    return { messages, title: this.#title(), caveats: [...caveatsOf(messages), ...this.#calls.caveats] };
+    return {
+      messages,
+      subagents: [...this.#started].filter((id) => !this.#subagents.has(id)),
+      title: this.#title(),
+      caveats: [...caveatsOf(messages), ...this.#calls.caveats],
+    };
   }
 
   #line(json: JsonObject, { sequence, alsoIn, timeNs: storedAtNs }: Source): Line {
@@ -111,6 +120,12 @@ class ClaudeReader implements FormatReader {
     this.#calls.add(json, line, timeNs);
     for (const message of said) this.#queue.see(message);
     return line;
+  }
+
+  #noteSubagent(json: JsonObject): void {
+    if (json["type"] === "assistant") this.#isInCopy = isCopy(json);
+    const id = subagentIdIn(json);
+    if (id !== undefined && !this.#isInCopy) this.#started.add(id);
   }
 
   #subagentOf({ agentId, attributionAgent }: JsonObject): Subagent {
@@ -166,13 +181,16 @@ export const claude: FrameworkFormat = {
     candidatesOf: (contextId) => [{ contextId: contextId + subagents, role: "subagent", isPrefix: true }],
     // A list leaves out the transcripts that the caller may not read.
     pointerIn(contextId, { key, payload }) {
-      const { toolUseResult } = asObject(key === "line:user" ? parseJson(payload) : undefined);
-      const id = firstText(asObject(toolUseResult)["agentId"]) ?? "";
-      if (!/^[\w-]{1,64}$/.test(id) || contextId.includes(subagents)) return undefined;
+      const id = key === "line:user" ? subagentIdIn(asObject(parseJson(payload))) : undefined;
+      if (id === undefined || contextId.includes(subagents)) return undefined;
       return { contextId: `${contextId}${subagents}agent-${id}`, role: "subagent" };
     },
   },
 };
+
+function subagentIdIn({ toolUseResult }: JsonObject): string | undefined {
+  return firstText(asObject(toolUseResult)["agentId"])?.match(/^[\w-]{1,64}$/)?.[0];
+}
 
 /** Some forks give a line a new uuid, and name only the one before. The ids of the provider and of a prompt last through all. */
 function originOf({ responseId, parts: [part] }: Message, line: JsonObject): string | undefined {

@@ -12,7 +12,7 @@ import { partsOf, resultParts } from "../parts.ts";
 
 /** The instructions and settings that every conversation has, the frame of an image, and the copy of an event. */
 const needlessText =
-  /^(?:# AGENTS\.md instructions|<(?:environment_context|\w+_instructions|recommended_plugins|turn_aborted)>|<\/?image\b[^>]*>$)/;
+  /^(?:# AGENTS\.md instructions|<(?:environment_context|(?:user|skills|apps|plugins)_instructions|recommended_plugins|turn_aborted)>|<\/?image\b[^>]*>$)/;
 const programTags =
   /^(?:subagent_notification|user_action|user_shell_command|skill|hook_prompt|goal_context|codex_\w+)$/;
 const programText = /^Warning: (?:apply_patch was requested|The maximum number of unified exec)/;

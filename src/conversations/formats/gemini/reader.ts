@@ -29,6 +29,7 @@ class GeminiReader implements FormatReader {
   #latest: unknown[] = [];
   /** From a compaction to the next answer: the ids that may be copies. */
   #kept: unknown[] | undefined;
+  readonly #subagents = new Set<string>();
   #hasAnswer = false;
   #agent: string | undefined;
   #title: string | undefined;
@@ -62,12 +63,14 @@ class GeminiReader implements FormatReader {
     const messages = [...this.#messages].flatMap(([id, own]) =>
       own.map((message) => marked(message, this.#removed.has(id) ? "removed" : undefined)),
     );
-    return { messages, title: this.#title, caveats: caveatsOf(messages) };
+    return { messages, subagents: [...this.#subagents], title: this.#title, caveats: caveatsOf(messages) };
   }
 
   #addRecord(record: JsonObject, source: Source): void {
     const { id, type, timestamp } = record;
     if (typeof id !== "string") return;
+    for (const { agentId } of objectsIn(record["toolCalls"]))
+      if (typeof agentId === "string") this.#subagents.add(agentId);
     const before = this.#messages.get(id);
     const facts = { agent: this.#agent, timeNs: timeNsOf(timestamp), originId: globalId(id) };
     const followsSummary = isAcknowledgement(record);
