@@ -9,6 +9,7 @@ import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.
 interface Node {
   readonly attributes?: Record<string, unknown>;
   readonly error?: string;
+  readonly delayMs?: number;
   readonly children?: readonly Node[];
 }
 
@@ -57,8 +58,12 @@ const ofKind = (kind: string, attributes: object, ...children: Node[]): Node => 
 async function read(...roots: Node[]): Promise<Conversation> {
   const spans: WrittenSpan[] = [];
   let clock = 0;
-  const add = ({ children = [], attributes, ...rest }: Node, trace: number, parent?: number): void => {
-    const id = (clock += 1);
+  const add = (
+    { children = [], delayMs = 0, attributes, ...rest }: Node,
+    trace: number,
+    parent?: number,
+  ): void => {
+    const id = (clock += 1 + delayMs);
     for (const child of children) add(child, trace, id);
     spans.push({
       ...rest,
@@ -208,6 +213,40 @@ describe("turns", () => {
       ),
     ],
     [
+      "in one trace, with documents in their instructions",
+      [
+        request(
+          ...turns.map(([question, answer], at) =>
+            model(`Use: ${answer}`, [...turns.slice(0, at).flat(), question], answer),
+          ),
+        ),
+      ],
+    ],
+    [
+      "with the history in their instructions",
+      turns.map(([question, answer], at) =>
+        model(`So far: ${turns.slice(0, at).join()}`, [question], answer),
+      ),
+    ],
+    [
+      "in a template with a label, without a history",
+      turns.map(([question, answer], at) =>
+        model("", [`Context: page ${at}\nQuestion: ${question}\nAnswer:`], answer),
+      ),
+    ],
+    [
+      "with a reminder after each question",
+      turns.map(([question, answer], at) =>
+        model(rules, [...turns.slice(0, at).flat(), [question, "Be brief."]], answer),
+      ),
+    ],
+    [
+      "of which one goes to an agent with a history of its own",
+      [first, model("You know pets.", [dog], forDog), model(rules, [bike, forBike, cat], forCat)].map(
+        (call) => request(call),
+      ),
+    ],
+    [
       "after examples",
       turns.map(([question, answer]) => model(rules, ["A horse?", "No.", question], answer)),
     ],
@@ -246,6 +285,58 @@ describe("turns", () => {
   test("may have two messages of the user", async () => {
     const conversation = await read(first, model(rules, [bike, forBike, ["Thanks.", dog]], forDog));
     expect(chatOf(conversation).slice(2)).toEqual(["Thanks.", dog, forDog]);
+  });
+
+  test.each(["Observation: it is late.", "For context: [1] is my ticket."])(
+    "may begin with %p",
+    async (text) => {
+      expect(chatOf(await read(first, model(rules, [bike, forBike, text], forDog)))[2]).toBe(text);
+    },
+  );
+
+  test("that only a history has may repeat earlier words", async () => {
+    const history = [bike, forBike, bike, "As I said.", dog, forBike, cat];
+    for (const traced of [[], [first]])
+      expect(chatOf(await read(...traced, model(rules, history, forCat)))).toEqual([...history, forCat]);
+  });
+
+  test("may be two within the span of an agent", async () => {
+    expect(chatOf(await read(ofKind("AGENT", {}, first, second)))).toEqual([bike, forBike, dog, forDog]);
+  });
+
+  test("within a span that has only the first question come with a caveat", async () => {
+    expect((await read(run(bike, forDog, first, second))).caveats).toHaveLength(0);
+    expect((await read(run(bike, forDog, first, { ...second, delayMs: 9000 }))).caveats).toHaveLength(1);
+  });
+
+  test("that run at the same time abandon nothing", async () => {
+    const conversation = await read(
+      first,
+      { ...second, delayMs: 9, children: [{}] },
+      { ...model(rules, [bike, forBike, cat], forCat), delayMs: -2 },
+    );
+    expect(chatOf(conversation)).toEqual(turns.flat());
+  });
+
+  test("are not begun by the agents of a team, who get each other's answers", async () => {
+    const conversation = await read(
+      first,
+      model("You object.", [[bike, forBike]], forDog),
+      model(rules, [bike, forBike, forDog], forCat),
+      model("You object.", [[bike, forBike], forDog, [forCat, "Go on."]], "Agreed."),
+    );
+    expect(chatOf(conversation)).toEqual([bike, forBike, forDog, forCat, "Go on.", "Agreed."]);
+  });
+
+  test("that the history has rewritten count once, and a branch may begin there", async () => {
+    const past = [bike, forBike, "[question]", "[answer]"];
+    const conversation = await read(
+      first,
+      second,
+      model(rules, [...past, "Hm?"], "No."),
+      model(rules, [...past, cat], forCat),
+    );
+    expect(chatOf(conversation).slice(2)).toEqual([dog, forDog, "(Hm?)", "(No.)", cat, forCat]);
   });
 
   test("keep an answer that the history has rewritten", async () => {
@@ -317,7 +408,10 @@ describe("gaps", () => {
   });
   const gapsOf = ({ caveats }: Conversation): string =>
     caveats.flatMap(({ text, affectsSums }) => (affectsSums ? text : [])).join();
-  const call = { role: "assistant", parts: [{ type: "tool_call", id: "c1", name: "price" }] };
+  const call = {
+    role: "assistant",
+    parts: [{ type: "tool_call", id: "c1", name: "price", arguments: { of: "bike" } }],
+  };
   const asking = withAttributes(model(rules, [bike]), { "gen_ai.output.messages": JSON.stringify([call]) });
   const goingOn = withAttributes(model(rules, [], forBike), {
     "gen_ai.input.messages": JSON.stringify([said("user", bike), call, { role: "tool" }]),
@@ -335,6 +429,19 @@ describe("gaps", () => {
       "system user assistant tool assistant",
       "",
     ]);
+  });
+
+  test("a tool that ran with other arguments shows them", async () => {
+    const kindsAfter = async (given: object): Promise<string[] | undefined> => {
+      const tool = ofKind("TOOL", {
+        "tool.name": "price",
+        "input.value": JSON.stringify(given),
+        "output.value": "3",
+      });
+      return (await read(request(asking, tool))).messages.at(-1)?.parts.map(({ kind }) => kind);
+    };
+    expect(await kindsAfter({ of: "bike", currency: "EUR" })).toEqual(["result"]);
+    expect(await kindsAfter({ of: "car" })).toEqual(["result", "data"]);
   });
 
   test("a call without tokens has a caveat if others have some, or if it is not understood", async () => {

@@ -18,12 +18,13 @@ const summaryStarts = [
 ];
 
 const refusalStarts = [
-  // LangChain, OpenAI Agents, Pydantic AI, Microsoft Agent Framework, ADK and the AI SDK
+  // LangChain, OpenAI Agents, Pydantic AI, Microsoft Agent Framework, ADK, Agno and the AI SDK
   "User rejected the tool call",
   "Tool execution was not approved.",
   "The tool call was denied.",
   "Error: Tool call invocation was rejected by user.",
   "This tool call is rejected.",
+  "Function call was rejected by the user",
   "Tool execution denied.",
   "Tool call execution denied.",
 ];
@@ -36,7 +37,7 @@ const printedObject =
   /^\[?(?:[A-Z][\w.]*[([](?:\s*\w+=|\)|<)|<[\w.]+ object\b|<(?:async_)?generator|\{'|\w+=(?:'|None|\[|\w+\())|^(?:None|null|\[object \w+])$/;
 
 /** ADK passes on the messages of other agents in the role of the user. */
-const relayStart = /^For context:(?:$| \[| below is a transcript)/;
+const relayStart = /^For context:(?:$| \[[^\]]+] (?:said|thought|called tool|`)| below is a transcript)/;
 /** Mastra writes these in place of the reasoning, the calls and the results of a history. */
 const placeholder = /\[tool(?:-result)?: [\w.-]{1,200}]|^\[reasoning]/;
 /** Mastra ends a shortened text or list with these. */

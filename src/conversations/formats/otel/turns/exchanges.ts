@@ -36,11 +36,15 @@ interface Link {
 
 /** Instructions often end with documents or the time, so only their beginning tells their purpose. */
 const instructionsLength = 48;
+const dateOrTime = /\d+(?:[-:./]\d+)+/g;
 
 const decoder = new TextDecoder();
 
 export function instructionsOf({ instructions }: ModelCall): string {
-  return wordsOf(instructions).slice(0, instructionsLength);
+  return wordsOf(instructions)
+    .slice(0, 2 * instructionsLength)
+    .replaceAll(dateOrTime, "0")
+    .slice(0, instructionsLength);
 }
 
 /** Is equal for the exchanges that one place in a program makes, unless it sends nothing but the user's words. */
@@ -109,22 +113,21 @@ export class Exchanges {
   }
 
   /** After a crash, the same request under a new root is the user's own second attempt. */
-  #retriedBy({ span, request, instructions }: ModelCall): Exchange | undefined {
+  #retriedBy({ span, request, otherRequests, instructions }: ModelCall): Exchange | undefined {
     return this.#recent().findLast(
       ({ last }) =>
         last.error !== undefined &&
         (last.span.traceId === span.traceId || span.parentId === "") &&
         wordsOf(last.request) === wordsOf(request) &&
+        (last.span.traceId === span.traceId || last.otherRequests.length === otherRequests.length) &&
         wordsOf(last.instructions) === wordsOf(instructions),
     );
   }
 
   #resumedBy(call: ModelCall, link: Link | undefined): Exchange | undefined {
     const { request, lastInput, span } = call;
-    // ReAct agents pass the result of a tool as a text in the user's role.
-    const isObservation = wordsOf(request).startsWith("Observation:");
     // The next agent of a team gets a history that ends with the answer of the one before.
-    if (request !== undefined && !isObservation && link?.messagesAfter !== 0) return undefined;
+    if (request !== undefined && !isObservation(call, link) && link?.messagesAfter !== 0) return undefined;
     const inTrace = this.#recent().filter(({ last }) => last.span.traceId === span.traceId);
     const waitsForTool = ({ last }: Exchange): boolean => hasPart(last.answer, "call");
     if (lastInput === undefined || call.isCut) return inTrace.findLast(waitsForTool);
@@ -158,6 +161,13 @@ export class Exchanges {
   #recent(): Exchange[] {
     return this.all.slice(-neighboursMax);
   }
+}
+
+/** ReAct agents pass the result of a tool as a text in the user's role. After a plain answer, such a text is the person's. */
+function isObservation({ request }: ModelCall, link: Link | undefined): boolean {
+  if (!wordsOf(request).startsWith("Observation:")) return false;
+  if (link?.messagesAfter !== 1 || link.hasToolCall) return true;
+  return /action|thought|[({[<`]/i.test(wordsOf(link.exchange.last.answer));
 }
 
 /** True if two exchanges have the same instructions, history and request. */

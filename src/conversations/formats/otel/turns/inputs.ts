@@ -13,6 +13,8 @@ import type { Transcript } from "./transcript.ts";
 import {
   callKeyOf,
   contains,
+  copies,
+  firstWordOf,
   hasPart,
   hasSameWords,
   isRequest,
@@ -74,8 +76,12 @@ export class Inputs {
     const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
     const input = { history, transcript: this.#chat, place };
     const hasTemplate = fillsTemplate(turn, history);
+    const untracedFrom = hasTemplate ? history.length : this.#untracedFrom(history);
+    // A person may say the same again.
+    const isNewByPlace = (message: Message, at: number): boolean =>
+      at >= untracedFrom && isSpoken(message) && (at <= lastAnswer || turn.preface.has(wordsOf(message)));
     let isInUntracedTurn = false;
-    for (const [at, message] of this.#newMessages(input)) {
+    for (const [at, message] of this.#newMessages(input, isNewByPlace)) {
       if (at > lastAnswer && hasSameWords(message, turn.question?.message)) continue;
       const isPreface = turn.preface.has(wordsOf(message));
       // Between the last answer and the question, a program puts its context.
@@ -83,6 +89,7 @@ export class Inputs {
       if ((isContext && !isImmediate) || helpers.some(({ answer }) => quotes(message, answer))) continue;
       if (isContext || this.#isSummary(message, history) || this.#isExample(message))
         this.#addContext(message, input);
+      else if (isNewByPlace(message, at)) this.#addUntraced(message, place);
       else if (!isInUntracedTurn && this.#isVariant(message)) this.#chat.remember(message);
       else if (hasTemplate) this.#addPrompt(message, input);
       else {
@@ -90,9 +97,8 @@ export class Inputs {
         const isUntraced: boolean =
           isInUntracedTurn ||
           isPreface ||
-          this.#said.length === 0 ||
           hasPart(message, "call") ||
-          (message.role === "user" && goesOn);
+          (message.role === "user" && goesOn && !this.#replacesQuestion(history, at));
         if (isUntraced) this.#addUntraced(message, place);
         else this.#addReplacement(message, input);
         isInUntracedTurn = isUntraced && goesOn;
@@ -111,6 +117,40 @@ export class Inputs {
       else this.#addContext(message, input);
     }
     if (transcript === this.#chat) this.#lastHistory = history;
+  }
+
+  /** True for an answer of the chat that another agent gets in the user's role. */
+  isRelayed(message: Message): boolean {
+    return (
+      message.role === "user" && this.#said.some((said) => said.role === "assistant" && copies(message, said))
+    );
+  }
+
+  /** Returns the index after the last traced turn; the history's length if that turn is not in it, or nothing new follows. */
+  #untracedFrom(history: readonly Message[]): number {
+    const [before, last] = [this.#said.at(-2), this.#said.at(-1)];
+    if (last === undefined) return 0;
+    const isLast = (message: Message): boolean => message.role === "assistant" && hasSameWords(message, last);
+    const ofPair = history.findLastIndex(
+      (message, at) => isLast(message) && hasSameWords(history[at - 1], before),
+    );
+    const from = 1 + (ofPair < 0 ? history.findLastIndex(isLast) : ofPair);
+    if (from === 0 || history[from]?.role !== "user") return history.length;
+    const rest = history.slice(from).filter(isSpoken);
+    const isNew = rest.every(isRequest) || rest.some((message) => !this.#isKnown(message, this.#chat));
+    return isNew ? from : history.length;
+  }
+
+  /** True if the traced question that came after the message before `at` is gone from the history. */
+  #replacesQuestion(history: readonly Message[], at: number): boolean {
+    const before = history[at - 1];
+    const replaced =
+      before !== undefined && isSpoken(before)
+        ? this.#said.findLast((_, nth) => hasSameWords(this.#said[nth - 1], before))
+        : this.#said.find(
+            (said) => said === this.#firstQuestion && firstWordOf(said) === firstWordOf(history[at]),
+          );
+    return replaced?.role === "user" && !history.some((message) => contains(message, replaced));
   }
 
   #addUntraced(message: Message, place: Place): void {
@@ -142,15 +182,22 @@ export class Inputs {
   }
 
   /** Yields the messages that no span has brought yet, with their indexes. On the way it gives each result to its call. */
-  *#newMessages(input: Input): Generator<[number, Message]> {
+  *#newMessages(
+    input: Input,
+    isNew?: (message: Message, at: number) => boolean,
+  ): Generator<[number, Message]> {
     const { history, transcript } = input;
     const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
     for (let at = 0; at < history.length; at += 1) {
       const message = history[at];
       if (message === undefined || (at <= lastAnswer && message === this.#lastHistory[at])) continue;
-      const isKnown = this.#isKnown(message, transcript);
+      const isKnown = isNew?.(message, at) !== true && this.#isKnown(message, transcript);
       // A tool may give the same result again.
       if (isKnown && at <= lastAnswer) continue;
+      if (!isKnown && transcript === this.#chat && this.isRelayed(message)) {
+        transcript.remember(message);
+        continue;
+      }
       const rest = hasPart(message, "result") ? this.#takeResults(message, isKnown, input) : message;
       if (!isKnown && rest.parts.some(({ kind }) => kind !== "reasoning")) yield [at, rest];
     }
@@ -239,6 +286,9 @@ export function examplesOf([first, second]: readonly ModelCall[]): Set<string> {
   };
   const [one, other] = [pastOf(first), pastOf(second)];
   const isFixed =
-    first?.error === undefined && one.length === other.length && one.every((key, at) => key === other[at]);
+    first?.error === undefined &&
+    !hasSameWords(first?.request, second?.request) &&
+    one.length === other.length &&
+    one.every((key, at) => key === other[at]);
   return new Set(isFixed ? one : []);
 }

@@ -91,11 +91,16 @@ function withTheirSteps({ exchanges, question }: Run, given: readonly Exchange[]
   if (final === undefined) return main;
   const instructions = new Set(given.map(({ last }) => wordsOf(last.instructions)));
   const asked = question?.message ?? final.first.request;
+  const own = new Set(exchanges);
   for (const exchange of exchanges.toReversed()) {
-    const { first, last, next } = exchange;
+    const { first, last, previous, next } = exchange;
     const isSameAgent = instructionsOf(first) !== "" && instructions.has(wordsOf(first.instructions));
     const isStep = isSameAgent && (first.agent !== undefined || first.startNs < final.first.startNs);
     const isActing = usesTools(exchange) || (hasPart(last.answer, "call") && first.agent !== undefined);
+    const resumesOwnHistory =
+      previous !== undefined &&
+      !own.has(previous) &&
+      hasSameWords(first.instructions, previous.last.instructions);
     // Nothing says that a call without contents is a side call.
     const isUnknown =
       wordsOf(first.request) === "" &&
@@ -103,6 +108,7 @@ function withTheirSteps({ exchanges, question }: Run, given: readonly Exchange[]
       first.span.agentName === final.first.span.agentName;
     if (
       isStep ||
+      resumesOwnHistory ||
       isUnknown ||
       isRepetition(exchange, final) ||
       next.some((later) => main.has(later)) ||

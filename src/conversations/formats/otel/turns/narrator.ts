@@ -12,7 +12,15 @@ import { examplesOf, Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Request } from "./open-calls.ts";
 import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
-import { embeddingOf, failureOf, modelFactsOf, retrievalOf, type ToolRun, toolRunOf } from "./outcomes.ts";
+import {
+  changedArgumentsOf,
+  embeddingOf,
+  failureOf,
+  modelFactsOf,
+  retrievalOf,
+  type ToolRun,
+  toolRunOf,
+} from "./outcomes.ts";
 import type { Outline, Purpose } from "./outline.ts";
 import { RunResults } from "./run-results.ts";
 import type { Event, TurnStart } from "./timeline.ts";
@@ -135,6 +143,7 @@ export class Narrator {
       transcript.add(shownRequest(request), place, isTask ? "task" : "prompt");
     } else if (
       turn.question !== undefined &&
+      !this.#inputs.isRelayed(request) &&
       ![wordsOf(turn.question.message), ""].includes(wordsOf(request))
     )
       transcript.add(shownRequest(request), { ...place, ...(turn.abandoned && onBranch) }, "prompt");
@@ -194,10 +203,16 @@ export class Narrator {
   #endTool(operation: Operation): void {
     const running = this.#running.get(operation);
     if (running === undefined) return;
-    const { transcript, request, result } = running;
+    const { transcript, request, call, result } = running;
     this.#running.delete(operation);
     if (result === undefined) transcript.reopen(request);
-    else transcript.addResultOfSpan(request, result, outcomePlaceOf(operation));
+    else
+      transcript.addResultOfSpan(
+        request,
+        result,
+        outcomePlaceOf(operation),
+        changedArgumentsOf(request.call, call),
+      );
   }
 
   /** A tool without a subagent searches for its caller. */

@@ -14,6 +14,7 @@ import {
   type ToolCall,
   type ToolResult,
 } from "../../../message.ts";
+import { parseJson } from "../../values.ts";
 import { idOf } from "../calls.ts";
 import { answerOf } from "./model-calls.ts";
 import { endOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
@@ -73,6 +74,16 @@ export function toolRunOf(operation: Operation): ToolRun {
   return { call, result, hasValue: value !== undefined };
 }
 
+/** A reviewer or a hook may change an argument. A framework only adds defaults and converts types. */
+export function changedArgumentsOf(asked: ToolCall, ran: ToolCall): Part[] {
+  const given = asObject(parseJson(ran.arguments));
+  const isChanged = Object.entries(asObject(parseJson(asked.arguments))).some(
+    ([name, value]) =>
+      typeof value !== "object" && typeof value === typeof given[name] && value !== given[name],
+  );
+  return isChanged ? [{ kind: "data", label: "arguments that ran", value: ran.arguments }] : [];
+}
+
 /** The outermost layer has the query and the documents as the application saw them. */
 export function retrievalOf(operation: Operation): Message {
   const outermostFirst = operation.layers.toReversed();
@@ -94,7 +105,7 @@ function documentParts(document: unknown): Part[] {
   return [
     dataPart("document", content),
     ...Object.entries(details)
-      .filter(([, value]) => !isBlank(value))
+      .filter(([, value]) => !isBlank(value) && value !== "Document")
       .map(([name, value]) => dataPart(name, value)),
   ];
 }

@@ -7,10 +7,10 @@
 
 import type { Message } from "../../../message.ts";
 import type { Span } from "../trace.ts";
-import type { Exchange } from "./exchanges.ts";
+import { type Exchange, instructionsOf } from "./exchanges.ts";
 import { answerOf, type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
 import { firstOf, type SpanTree } from "./operations.ts";
-import { contains, hasSameWords, openRequestOf, startOf, textOf, wordsOf } from "./wording.ts";
+import { contains, hasPart, hasSameWords, openRequestOf, startOf, textOf, wordsOf } from "./wording.ts";
 
 /** A message with the span that has it. */
 export interface Stated {
@@ -27,6 +27,7 @@ export interface Run {
 }
 
 const runKinds: ReadonlySet<string> = new Set(["agent", "chain", "other"]);
+const personsPauseNs = 3_000_000_000n;
 
 /** Returns the run of each span that is within one. */
 export function runsBySpan(tree: SpanTree, below: ReadonlyMap<Span, CallsBelow>): Map<Span, Run> {
@@ -137,9 +138,30 @@ export function runsOf(exchanges: readonly Exchange[], bySpan: ReadonlyMap<Span,
   );
 }
 
-/** The span of an agent may also last for a whole chat. Unlike a user, a framework asks again in the same words. */
-function isSession({ question, exchanges }: Run): boolean {
+/** The span of an agent may also last for a whole chat. A framework asks again in the same words, to get the run's outcome. */
+function isSession(run: Run): boolean {
+  if (run.question !== undefined) return false;
+  const followUps = followUpsIn(run);
+  const hasOutcome = run.answer !== undefined || run.span?.isError === true;
+  if (!hasOutcome && followUps.some(followsOwnWords)) return true;
+  return new Set(followUps.map(({ first }) => startOf(first.request))).size > 1;
+}
+
+/** True if a further request comes after a pause, as a person's does. The span may have only the first question of a chat. */
+export function mayBeSession(run: Run): boolean {
+  return followUpsIn(run)
+    .filter(followsOwnWords)
+    .some(({ first, previous }) => previous && first.startNs - previous.last.span.endNs > personsPauseNs);
+}
+
+/** True if the exchange goes on from a sentence of the same agent. Code or JSON would be an answer to a program. */
+function followsOwnWords({ first, previous }: Exchange): boolean {
+  if (previous === undefined || instructionsOf(first) !== instructionsOf(previous.last)) return false;
+  const { answer } = previous.last;
+  return !hasPart(answer, "call") && /[.!?。！？]/.test(wordsOf(answer).slice(-1));
+}
+
+function followUpsIn({ exchanges }: Run): Exchange[] {
   const own = new Set<Exchange | undefined>(exchanges);
-  const followUps = exchanges.filter(({ previous, followsDirectly }) => followsDirectly && own.has(previous));
-  return question === undefined && new Set(followUps.map(({ first }) => startOf(first.request))).size > 1;
+  return exchanges.filter(({ previous, followsDirectly }) => followsDirectly && own.has(previous));
 }

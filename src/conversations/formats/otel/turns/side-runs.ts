@@ -6,8 +6,8 @@
 
 import { instructionsOf, isRepetition, templateOf, usesTools } from "./exchanges.ts";
 import { likeliestFirst, type MainLine } from "./main-line.ts";
-import { neighboursMax } from "./model-calls.ts";
-import { hasSameWords, quotes, wordsOf } from "./wording.ts";
+import { type ModelCall, neighboursMax } from "./model-calls.ts";
+import { hasSameWords, quotes, textOf, wordsOf } from "./wording.ts";
 
 export interface SideRuns {
   readonly lines: ReadonlySet<MainLine>;
@@ -18,9 +18,7 @@ export interface SideRuns {
 export function sideRunsOf(all: readonly MainLine[]): SideRuns {
   const lines = all.filter((line) => line.exchanges.length > 0 && templateOf(line.opening) !== "");
   const continued = new Set(lines.filter(isContinued));
-  return continued.size > 0
-    ? { lines: besideHistory(lines, continued), isGuess: false }
-    : besideEachOther(lines);
+  return continued.size > 0 ? besideHistory(lines, continued) : besideEachOther(lines);
 }
 
 function isContinued({ run, exchanges }: MainLine): boolean {
@@ -29,34 +27,50 @@ function isContinued({ run, exchanges }: MainLine): boolean {
 }
 
 /** The chat is what later histories repeat, and what resembles that. */
-function besideHistory(lines: readonly MainLine[], continued: ReadonlySet<MainLine>): Set<MainLine> {
+function besideHistory(lines: readonly MainLine[], continued: ReadonlySet<MainLine>): SideRuns {
   const chat = chatOf(lines, continued);
-  const chatTraces = new Set([...chat].map(traceOf));
+  const chatByTrace = Map.groupBy(chat, traceOf);
   const chatRoots = new Set([...chat].map(rootNameOf));
+  const chatEntries = new Set([...chat].map(entryNameOf));
   const side = new Set<MainLine>();
   const open: MainLine[] = [];
+  /** Only the history, which goes on without them, speaks against these. */
+  const unrelated: MainLine[] = [];
   let later: MainLine | undefined;
   for (const [at, line] of [...lines.entries()].toReversed()) {
     if (chat.has(line)) {
       later = line;
       continue;
     }
-    const sharesTrace = chatTraces.has(traceOf(line));
+    const inTrace = chatByTrace.get(traceOf(line));
     // The application's own function for a turn may also answer without the history.
-    if (!sharesTrace && rootNameOf(line) !== undefined && chatRoots.has(rootNameOf(line))) continue;
+    if (inTrace === undefined && rootNameOf(line) !== undefined && chatRoots.has(rootNameOf(line))) continue;
     const { first, last, previous } = line.opening;
     const isSkipped = (later?.opening.previous?.first.startNs ?? first.startNs) < first.startNs;
     const isCrashedTurn = last.error !== undefined && previous !== undefined;
     const isAboutChat = neighboursOf(lines, at).some(
       (other) => chat.has(other) && (isAbout(line, other) || isDuring(line, other)),
     );
-    if (sharesTrace || (isSkipped && !isCrashedTurn) || (previous === undefined && isAboutChat))
-      side.add(line);
-    else open.push(line);
+    const isWithinTurn = inTrace !== undefined && !isNextTurn(line, inTrace);
+    if (isWithinTurn || (previous === undefined && isAboutChat)) side.add(line);
+    else if (!isSkipped || isCrashedTurn) open.push(line);
+    else if (previous !== undefined) side.add(line);
+    else if (entryNameOf(line) !== undefined && chatEntries.has(entryNameOf(line))) open.push(line);
+    else unrelated.push(line);
   }
   const templates = new Set([...side].map(({ opening }) => templateOf(opening)));
-  for (const line of open) if (templates.has(templateOf(line.opening))) side.add(line);
-  return side;
+  const isGuess = unrelated.some(
+    ({ opening }) => !templates.has(templateOf(opening)) && wordsOf(opening.first.request).endsWith("?"),
+  );
+  for (const { opening } of unrelated) templates.add(templateOf(opening));
+  for (const line of [...open, ...unrelated]) if (templates.has(templateOf(line.opening))) side.add(line);
+  return { lines: side, isGuess };
+}
+
+/** Where one trace has several turns whose instructions change, as with documents in them, only the history tells the next. */
+function isNextTurn({ opening }: MainLine, turns: readonly MainLine[]): boolean {
+  const latest = turns.slice(-2).map((turn) => instructionsOf(turn.opening.first));
+  return new Set(latest).size > 1 && opening.followsDirectly && opening.previous === turns.at(-1)?.closing;
 }
 
 function chatOf(lines: readonly MainLine[], continued: ReadonlySet<MainLine>): Set<MainLine> {
@@ -128,12 +142,17 @@ function isPeer(one: MainLine, other: MainLine): boolean {
 /** True if the prompt of a run has the question or the answer of another. */
 function isAbout({ opening: { first } }: MainLine, { run, opening, closing }: MainLine): boolean {
   const said = [run.question?.message ?? opening.keptRequest ?? opening.first.request, closing.last.answer];
+  // The instructions of a later turn may have the history, or the document of an earlier answer.
+  const instructions = headingOf(first) === headingOf(opening.first) ? undefined : first.instructions;
   return said.some(
     (message) =>
-      hasSameWords(first.request, message) ||
-      quotes(first.request, message) ||
-      quotes(first.instructions, message),
+      hasSameWords(first.request, message) || quotes(first.request, message) || quotes(instructions, message),
   );
+}
+
+/** Returns the instructions up to the first place where a template may have a value. */
+function headingOf({ instructions }: ModelCall): string | undefined {
+  return instructions && /^[^\d:\n]*/.exec(textOf(instructions).trimStart())?.[0];
 }
 
 /** True if a run begins while another waits for its tools. */
@@ -152,4 +171,11 @@ function traceOf({ run, opening }: MainLine): string {
 /** Frameworks give the spans of all their agents one name, so only that of a trace's own function counts. */
 function rootNameOf({ run: { span } }: MainLine): string | undefined {
   return span?.kind === "agent" || span?.parent !== undefined ? undefined : span?.name;
+}
+
+/** Returns the name of the root around a run, such as a web request, with that of its agent. */
+function entryNameOf({ run, opening }: MainLine): string | undefined {
+  const root = run.span?.parent ?? run.span ?? opening.first.span.parent;
+  if (root?.parentId !== "" || (root.kind === "agent" && root.agentName === undefined)) return undefined;
+  return `${root.name} ${root.agentName}`;
 }

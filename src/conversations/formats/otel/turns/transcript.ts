@@ -76,7 +76,7 @@ export class Transcript {
     this.#withoutSpan.restore(request);
   }
 
-  addResultOfSpan(request: Request, result: ToolResult, place: Place): void {
+  addResultOfSpan(request: Request, result: ToolResult, place: Place, details: readonly Part[] = []): void {
     const { id: callId, name } = request.call;
     const { dropped } = this.#messages[request.askedAt] ?? {};
     request.resultAt ??= this.#messages.length;
@@ -85,7 +85,7 @@ export class Transcript {
       ...this.speaker,
       dropped,
       role: "tool",
-      parts: [{ ...result, callId, name }],
+      parts: [{ ...result, callId, name }, ...details],
     };
   }
 
@@ -94,7 +94,7 @@ export class Transcript {
     const request = this.#withoutValue.take(callKeysOf(result.callId, result.name));
     if (request === undefined) return false;
     const ofSpan = this.#messages[request.resultAt ?? -1];
-    const [told] = ofSpan?.parts ?? [];
+    const [told, ...details] = ofSpan?.parts ?? [];
     if (ofSpan === undefined || told?.kind !== "result") {
       this.addResultOfSpan(request, result, place);
       return true;
@@ -104,7 +104,7 @@ export class Transcript {
         ? [...(ofSpan.alsoIn ?? []), place.sequence, ...(place.alsoIn ?? [])]
         : ofSpan.alsoIn;
     const status = told.isError || told.isRejected ? told : result;
-    this.addResultOfSpan(request, { ...status, value: result.value }, { ...ofSpan, alsoIn });
+    this.addResultOfSpan(request, { ...status, value: result.value }, { ...ofSpan, alsoIn }, details);
     return true;
   }
 }

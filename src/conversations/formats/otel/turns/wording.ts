@@ -36,6 +36,10 @@ export function startOf(message: Message | undefined): string {
   return wordsOf(message).slice(0, startLength);
 }
 
+export function firstWordOf(message: Message | undefined): string | undefined {
+  return message && /\S+/.exec(textOf(message))?.[0];
+}
+
 export function hasSameWords(one: Message | undefined, other: Message | undefined): boolean {
   return wordsOf(one) !== "" && wordsOf(one) === wordsOf(other);
 }
@@ -47,6 +51,11 @@ export function contains(whole: Message | undefined, piece: Message | undefined)
 /** Like {@link contains}, for messages that nothing else connects. */
 export function quotes(whole: Message | undefined, piece: Message | undefined): boolean {
   return wordsOf(piece).length >= quoteLengthMin && contains(whole, piece);
+}
+
+/** Like {@link hasSameWords}, for messages that nothing else connects. */
+export function copies(copy: Message | undefined, original: Message | undefined): boolean {
+  return wordsOf(original).length >= quoteLengthMin && hasSameWords(copy, original);
 }
 
 export function hasPart(message: Message | undefined, kind: Part["kind"]): boolean {
