@@ -38,7 +38,8 @@ function wordsOfPart(part: Part, tool: string | undefined, room: number): string
   const name = part.name ?? tool ?? "The tool";
   const recalled = recalledIn(part.value).map(referenceText);
   if (recalled.length > 0) return `${name} found ${recalled.join(", ")}`;
-  return `${name} ${part.isError ? "failed:" : "returned"} ${wordsOfValue(part.value, room)}`;
+  const outcome = part.isError ? "failed:" : part.isRejected === true ? "was rejected:" : "returned";
+  return `${name} ${outcome} ${wordsOfValue(part.value, room)}`;
 }
 
 function wordsOfValue(value: Json, room: number): string {

@@ -33,7 +33,8 @@ const aspects: readonly (readonly [name: string, of: (message: ReadingMessage) =
   ["model", ({ model }) => model],
   ["time", ({ timeS }) => (timeS === 0 ? "" : timeOf(BigInt(timeS) * 1_000_000_000n))],
   ["remark", ({ marks }) => marks.join(", ")],
-  ["contents", ({ parts }) => parts.map(partText).join("; ")],
+  ["record", placeText],
+  ["contents", contentsText],
 ];
 
 /** For a complete file: everything on the page counts. */
@@ -150,13 +151,22 @@ function messageDifferences(listed: readonly ReadingMessage[], today: readonly R
   const equal = Map.groupBy(today.toReversed(), keyOf);
   const matches = listed.map((message) => equal.get(keyOf(message))?.pop());
   const matched = new Set(matches);
-  const others = Map.groupBy(today.filter((message) => !matched.has(message)).toReversed(), placeText);
+  const unmatched = new Set(today.filter((message) => !matched.has(message)));
+  const others = [...matches];
+  // Readers may take the same message from different entries that repeat it.
+  for (const likenessOf of [contentsText, placeText]) {
+    const alike = Map.groupBy([...unmatched].toReversed(), likenessOf);
+    for (const [at, message] of listed.entries()) {
+      const other = (others[at] ??= alike.get(likenessOf(message))?.pop());
+      if (other !== undefined) unmatched.delete(other);
+    }
+  }
   const positions = new Map(today.map((message, at) => [message, at]));
   const sentences: string[] = [];
   let [number, reached] = [0, -1];
   for (const [at, message] of listed.entries()) {
     const name = isGap(message) ? `The gap at ${placeText(message)}` : `Message ${(number += 1)} of the page`;
-    const other = matches[at] ?? others.get(placeText(message))?.pop();
+    const other = others[at];
     if (other === undefined) {
       sentences.push(`${name} is not in this version's reading: ${messageText(message)}`);
       continue;
@@ -166,10 +176,9 @@ function messageDifferences(listed: readonly ReadingMessage[], today: readonly R
     if (position < reached) sentences.push(`${name} stands earlier in this version's reading.`);
     reached = position;
   }
-  const added = [...others.values()].flatMap((messages) => messages.toReversed());
   return [
     ...sentences,
-    ...added.map((each) => `Not on the page, in ${placeText(each)}: ${messageText(each)}`),
+    ...Array.from(unmatched, (each) => `Not on the page, in ${placeText(each)}: ${messageText(each)}`),
   ];
 }
 
@@ -189,8 +198,12 @@ function contrast(listed: string, today: string): string {
   return `${shown(listed)} on the page, ${shown(today)} in this version`;
 }
 
-function messageText({ role, parts }: ReadingMessage): string {
-  return shortened(`${role}: ${parts.map(partText).join("; ")}`);
+function messageText(message: ReadingMessage): string {
+  return shortened(`${message.role}: ${contentsText(message)}`);
+}
+
+function contentsText({ parts }: ReadingMessage): string {
+  return parts.map(partText).join("; ");
 }
 
 function partText({ kind, name, failed, rejected, text, result }: ReadingPart): string {
