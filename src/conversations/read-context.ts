@@ -29,6 +29,8 @@ export interface ContextReadOptions extends Partial<ReadLimits> {
   readonly cutsAtLimit?: boolean;
   /** True if only members and users are wanted. Spans then have no contents, and each trace has the limits to itself. */
   readonly isOutline?: boolean;
+  /** The last part of a traced conversation's id. Its spans stay its own, even below a turn of another conversation. */
+  readonly apart?: string | undefined;
   /** Awaited before the work on each entry, so that a server can do other work in between. */
   readonly pause?: () => Promise<void> | undefined;
   /** Awaited with each change of the bytes that the readers keep. */
@@ -117,7 +119,7 @@ export class ContextReads implements ConversationPort {
       const service = serviceSegmentOf(await segmentOf(record.serviceName));
       records.push({ ...record, contextId, named, service });
     }
-    const trace = { ...reader.conversation(), ...traceOf(contextId, records) };
+    const trace = { ...reader.conversation(), ...traceOf(contextId, records, this.#options.apart) };
     this.#traces.set(contextId, trace);
     return trace;
   }
@@ -141,8 +143,8 @@ export function readTrace(port: ConversationPort, contextId: string): Promise<Re
 }
 
 /** Returns a port for the members and users of conversations of any size. */
-export function outlinePort(port: ConversationPort): ConversationPort {
-  return new ContextReads(port, "", { isOutline: true, entries: Infinity, bytes: Infinity });
+export function outlinePort(port: ConversationPort, apart?: string): ConversationPort {
+  return new ContextReads(port, "", { isOutline: true, apart, entries: Infinity, bytes: Infinity });
 }
 
 async function segmentOf(name: unknown): Promise<string | undefined> {

@@ -68,3 +68,21 @@ test("records are erased once each, large ones with their parts first, and the n
   for (const sequences of large) expect(singles.filter((at) => sequences.includes(at))).toEqual(sequences);
   expect(out).not.toContain("already erased");
 });
+
+test.each([false, true])(
+  "a chat's turn below a job is erased with the chat; own turn too: %p",
+  async (hasOwnTurn) => {
+    const [chat, job] = [`chat-${hasOwnTurn}`, `job-${hasOwnTurn}`];
+    if (hasOwnTurn) await send(url, turnOf({ trace: chat, conversation: chat, word: "numbatword" }));
+    const trace = traceContext(job);
+    const common = { traceId: trace.slice(-32), resource: { attributes: { "service.name": "shop" } } };
+    const inner = { "gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": chat };
+    await send(url, [
+      { ...common, spanId: spanIdOf(1), name: "bilbyword", attributes: { "session.id": job } },
+      { ...common, spanId: spanIdOf(2), parentSpanId: spanIdOf(1), name: "numbatword", attributes: inner },
+      { ...common, spanId: spanIdOf(3), parentSpanId: spanIdOf(2), name: "numbatword", attributes: {} },
+    ]);
+    expect((await cli(url, ["erase", "--conversation", `otel/shop/${chat}`])).code).toBe(0);
+    expect((await cli(url, ["dump", trace])).out.match(/\w+word/g)).toEqual(["bilbyword"]);
+  },
+);

@@ -44,7 +44,7 @@ describe("a file of 0.4.0", () => {
       code: 0,
       out: expect.stringMatching(/^Verified\. [^]*reads the same records differently/),
     });
-    expect(out).toMatch(/^- Message \d of the page: remark none on the page, “rewritten” in this version/m);
+    expect(out).toMatch(/^- Message \d of the page: .*remark none on the page, “rewritten” in this version/m);
   });
 
   test.each([1, 2, 3])("is refused with another amount if it claims page %d", async (version) => {

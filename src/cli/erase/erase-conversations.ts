@@ -6,6 +6,7 @@
 
 import { covers, onAll, onContext, parseScopes, type Scopes } from "../../access/scopes.ts";
 import { usersOf } from "../../conversations/conversation-users.ts";
+import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import { identify, noConversation } from "../../conversations/members.ts";
 import { outlinePort } from "../../conversations/read-context.ts";
 import { refused } from "../../core/reasons.ts";
@@ -82,7 +83,8 @@ export async function eraseConversations(session: Session, options: EraseOptions
 }
 
 async function planOfGiven(reader: Reader, id: string): Promise<Plan> {
-  const { id: main = id, source } = (await identify(outlinePort(reader.port), id)) ?? {};
+  const port = outlinePort(reader.port, conversationSegmentOf(id));
+  const { id: main = id, source } = (await identify(port, id)) ?? {};
   const given = JSON.stringify(id);
   if (main !== id)
     throw new UsageError(

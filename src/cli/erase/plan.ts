@@ -59,7 +59,7 @@ export async function planOf(reader: Reader, start: Start): Promise<Plan> {
   };
 }
 
-/** Also finds the traces whose pointers are erased, or were never written. */
+/** Also finds the traces whose pointers are erased, or were never written, and its spans below the turns of others. */
 async function membersOf(reader: Reader, { id, source, trace }: Start): Promise<Part[]> {
   const states = new Map([[id, await stateOf(reader, id)]]);
   const portFor = (layout: ConversationSource): ConversationPort => ({
@@ -85,7 +85,7 @@ async function membersOf(reader: Reader, { id, source, trace }: Start): Promise<
   const members = new Map<string, Part>();
   for (const layout of layoutsOf(source))
     for (const member of await membersOfKnown(
-      outlinePort(portFor(layout)),
+      outlinePort(portFor(layout), segment),
       { id, source: layout },
       { marksWithheld: true },
       onTrace,

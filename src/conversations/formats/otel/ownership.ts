@@ -30,15 +30,16 @@ interface Setting {
 
 /**
  * Sets the conversation of each span. Frameworks give inner agents ids of their own: it replaces these in all records, and returns
- * the outer id for each. Parents come first.
+ * the outer id for each. Parents come first. The id `apart` stays a conversation of its own.
  */
 export function assignConversations(
   spans: readonly Span[],
   logs: readonly PlacedRecord[],
+  apart?: string,
 ): Map<string, string> {
   dropDerivedUsers(spans);
   const namings = namingsOf(spans);
-  const outerIds = outerIdsOf(namings);
+  const outerIds = outerIdsOf(namings, apart);
   const resolved = (name: string | undefined): string | undefined => outerIds.get(name ?? "") ?? name;
   const records = [...spans, ...logs];
   for (const record of records) record.named = resolved(record.named);
@@ -94,13 +95,13 @@ function namingsOf(spans: readonly Span[]): Map<string, Naming> {
   return namings;
 }
 
-function outerIdsOf(namings: ReadonlyMap<string, Naming>): Map<string, string> {
+function outerIdsOf(namings: ReadonlyMap<string, Naming>, apart: string | undefined): Map<string, string> {
   const outerIds = new Map<string, string>();
   // A batch job runs the same code for many chats.
   const jobOf = ({ outer, top }: Naming): string => `${outer}/${top.agentName ?? top.kind}`;
   const jobs = Map.groupBy(namings.values(), jobOf);
   for (const [name, inner] of namings) {
-    if (inner.outer === undefined) continue;
+    if (inner.outer === undefined || name === apart) continue;
     const outerId = outerIds.get(inner.outer) ?? inner.outer;
     const [around, owner] = [namings.get(inner.outer), namings.get(outerId)];
     if (around === undefined || owner === undefined) continue;

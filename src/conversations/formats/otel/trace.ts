@@ -44,7 +44,7 @@ export interface Trace {
   readonly innerIds: ReadonlyMap<string, string>;
 }
 
-export function traceOf(contextId: string, stored: readonly PlacedRecord[]): Trace {
+export function traceOf(contextId: string, stored: readonly PlacedRecord[], apart?: string): Trace {
   const records = withLoggedCalls(stored);
   const logs = records.filter(({ facts }) => facts === undefined);
   const bySpan = Map.groupBy(logs, ({ spanId }) => spanId);
@@ -60,7 +60,7 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[]): Tra
   const listed = new Map<string, string>();
   for (const { service, named } of prefix === undefined ? [] : [...spans, ...logs])
     if (named !== undefined) listed.set(`${prefix}${service}/${named}`, named);
-  const outerIds = assignConversations(spans, logs);
+  const outerIds = assignConversations(spans, logs, apart);
   const outermost = new Map([...listed].toReversed().map(([context, name]) => [name, context]));
   const innerIds = new Map<string, string>();
   for (const [context, name] of listed) {
