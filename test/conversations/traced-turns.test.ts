@@ -402,7 +402,7 @@ describe("usage", () => {
   });
 });
 
-describe("gaps", () => {
+describe("tools and tokens", () => {
   const withAttributes = (node: Node, more: object): Node => ({
     attributes: { ...node.attributes, ...more },
   });
@@ -442,6 +442,13 @@ describe("gaps", () => {
     };
     expect(await kindsAfter({ of: "bike", currency: "EUR" })).toEqual(["result"]);
     expect(await kindsAfter({ of: "car" })).toEqual(["result", "data"]);
+  });
+
+  test("a subagent beside the span of its tool comes before the result", async () => {
+    const tool = ofKind("TOOL", { "tool.name": "price", "output.value": "3" }, { delayMs: 20 });
+    const subagent = { ...ofKind("AGENT", {}, model("", ["bike"], "3")), delayMs: -15 };
+    const conversation = await read(request(asking, tool, subagent, { ...goingOn, delayMs: 30 }));
+    expect(rolesOf(conversation)).toBe("system user assistant task assistant tool assistant");
   });
 
   test("a call without tokens has a caveat if others have some, or if it is not understood", async () => {

@@ -24,7 +24,7 @@ export const onlyLogs: Lack = {
 const capture = "OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT";
 
 const general: Remedies = {
-  text: `record gen_ai.input.messages and gen_ai.output.messages; many instrumentations do with ${capture}=true or SPAN_ONLY`,
+  text: `record gen_ai.input.messages and gen_ai.output.messages; many instrumentations do with ${capture}=true or SPAN_ONLY, and some need you to export logs too`,
   user: "set the attribute user.id on a span around the turn",
   "conversation-id": "set the attribute gen_ai.conversation.id on a span around the turn",
   tokens:

@@ -37,15 +37,21 @@ export function markAbandoned(turns: readonly Turn[], hasCrashed: (line: MainLin
       if (isAskedAgain) after.question = undefined;
     } else if (at <= forkAt) {
       kept = turn;
-      if (opening.followsDirectly) forkAt = previousAt;
-      else forkAt = hasSamePast(opening, turns[at - 1]?.opening) ? at - 2 : at;
+      forkAt = opening.followsDirectly ? previousAt : forkBefore(turns, at);
     }
   }
 }
 
+/** Returns the position before all turns that have the same past as the one at `at`. */
+function forkBefore(turns: readonly Turn[], at: number): number {
+  let before = at - 1;
+  while (hasSamePast(turns[at]?.opening, turns[before]?.opening)) before -= 1;
+  return before;
+}
+
 /** True if two exchanges go on from the same answer, of which no trace has these words. */
-function hasSamePast(one: Exchange, other: Exchange | undefined): boolean {
-  if (one.previous === undefined || one.previous !== other?.previous || one.first.isCut) return false;
+function hasSamePast(one: Exchange | undefined, other: Exchange | undefined): boolean {
+  if (one?.previous === undefined || one.previous !== other?.previous || one.first.isCut) return false;
   const [history, others] = [one.first.readInput(), other.first.readInput()];
   const answer = history.at(-2);
   return (

@@ -39,12 +39,16 @@ const instructionsLength = 48;
 const dateOrTime = /\d+(?:[-:./]\d+)+/g;
 
 const decoder = new TextDecoder();
+const keptInstructions = new WeakMap<Message, string>();
 
 export function instructionsOf({ instructions }: ModelCall): string {
-  return wordsOf(instructions)
-    .slice(0, 2 * instructionsLength)
-    .replaceAll(dateOrTime, "0")
-    .slice(0, instructionsLength);
+  if (instructions === undefined) return "";
+  const known = keptInstructions.get(instructions);
+  if (known !== undefined) return known;
+  const start = wordsOf(instructions).slice(0, 2 * instructionsLength);
+  const timeless = start.replaceAll(dateOrTime, "0").slice(0, instructionsLength);
+  keptInstructions.set(instructions, timeless);
+  return timeless;
 }
 
 /** Is equal for the exchanges that one place in a program makes, unless it sends nothing but the user's words. */

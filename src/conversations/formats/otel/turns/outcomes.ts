@@ -5,6 +5,7 @@
  */
 
 import { asObject } from "../../../../core/json-values.ts";
+import { sameBytes } from "../../../../core/same-bytes.ts";
 import {
   dataPart,
   jsonOf,
@@ -15,6 +16,7 @@ import {
   type ToolResult,
 } from "../../../message.ts";
 import { parseJson } from "../../values.ts";
+import { decoded } from "../attributes.ts";
 import { idOf } from "../calls.ts";
 import { answerOf } from "./model-calls.ts";
 import { endOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
@@ -27,6 +29,9 @@ export interface ToolRun {
   /** If false, a later input may have the value of the result. */
   readonly hasValue: boolean;
 }
+
+/** LangChain gives each document its class as the type. */
+const blankDetails: ReadonlySet<string> = new Set(["", "{}", "[]", "null", "Document"]);
 
 export function failureOf({ error }: Operation): readonly Part[] {
   return error === undefined ? [] : noticeOf(error, true).parts;
@@ -76,11 +81,15 @@ export function toolRunOf(operation: Operation): ToolRun {
 
 /** A reviewer or a hook may change an argument. A framework only adds defaults and converts types. */
 export function changedArgumentsOf(asked: ToolCall, ran: ToolCall): Part[] {
-  const given = asObject(parseJson(ran.arguments));
-  const isChanged = Object.entries(asObject(parseJson(asked.arguments))).some(
-    ([name, value]) =>
-      typeof value !== "object" && typeof value === typeof given[name] && value !== given[name],
-  );
+  if (sameBytes(asked.arguments, ran.arguments)) return [];
+  const wanted = Object.entries(asObject(parseJson(asked.arguments)));
+  const given = parseJson(ran.arguments);
+  // OpenInference records an only argument without its name. A text with brackets may be all arguments, printed.
+  const isBare = wanted.length === 1 && typeof given === "string" && !/[([{=]/.test(given);
+  const isChanged = wanted.some(([name, value]) => {
+    const used = isBare ? given : asObject(given)[name];
+    return typeof value !== "object" && typeof value === typeof used && value !== used;
+  });
   return isChanged ? [{ kind: "data", label: "arguments that ran", value: ran.arguments }] : [];
 }
 
@@ -102,16 +111,12 @@ export function retrievalOf(operation: Operation): Message {
 function documentParts(document: unknown): Part[] {
   const { page_content, pageContent, content = page_content ?? pageContent, ...details } = asObject(document);
   if (content === undefined) return [dataPart("document", document)];
-  return [
-    dataPart("document", content),
-    ...Object.entries(details)
-      .filter(([, value]) => !isBlank(value) && value !== "Document")
-      .map(([name, value]) => dataPart(name, value)),
-  ];
+  const telling = Object.entries(details).filter(([, value]) => !isBlank(value));
+  return [dataPart("document", content), ...telling.map(([name, value]) => dataPart(name, decoded(value)))];
 }
 
-function isBlank(value: unknown): boolean {
-  return ["", "{}", "[]", "null"].includes(typeof value === "string" ? value : JSON.stringify(value));
+function isBlank(detail: unknown): boolean {
+  return blankDetails.has(typeof detail === "string" ? detail : JSON.stringify(detail));
 }
 
 export function queryOf({ layers }: Operation): unknown {
