@@ -301,13 +301,13 @@ describe("repeated history", () => {
       other: 1,
     });
     const property = fc.property(
-      fc.array(fc.array(element, { maxLength: 5 }), { minLength: 20 }),
+      fc.array(fc.array(element, { maxLength: 5 }), { minLength: 40 }),
       (values) => {
         const lists = new Lists();
         for (const value of values)
           expect(lists.ofJson("messages", jsonOf(value))).toBe(lists.ofValue("messages", value));
       },
     );
-    fc.assert(property, { numRuns: 20 });
+    fc.assert(property, { numRuns: 10 });
   });
 });

@@ -165,9 +165,10 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       this.#ownBytes += payload.length;
       return "read";
     }
-    const whole = metadata[typeName] === partListType ? this.#joined(payload) : { payload };
+    const whole: Pick<StoredValue, "payload" | "alsoIn"> | undefined =
+      metadata[typeName] === partListType ? this.#joined(payload) : { payload };
     if (whole === undefined) return "unreadable";
-    const value = { key, metadata, ...whole, sequence, timeNs };
+    const value = { key, metadata, payload: whole.payload, alsoIn: whole.alsoIn, sequence, timeNs };
     if (this.format.keptBytes === undefined) this.#ownBytes += sizeOf(value);
     return this.format.add(value);
   }

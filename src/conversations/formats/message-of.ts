@@ -70,8 +70,16 @@ export function costOf(...holders: unknown[]): number | undefined {
 
 /** Returns the first id of a person that one of the objects has. */
 export function userIn(...holders: unknown[]): string | undefined {
-  const ids = holders.map(asObject).flatMap(({ user_id, userId, user }) => [user_id, userId, user]);
-  return firstText(...ids.map((id) => (typeof id === "number" ? String(id) : (digitsOf(id) ?? id))));
+  for (const holder of holders) {
+    const { user_id, userId, user } = asObject(holder);
+    const id = idText(user_id) ?? idText(userId) ?? idText(user);
+    if (id !== undefined) return id;
+  }
+  return undefined;
+}
+
+function idText(id: unknown): string | undefined {
+  return typeof id === "number" ? String(id) : (digitsOf(id) ?? firstText(id));
 }
 
 /** LangChain, a choice of OpenAI and a line of Claude each wrap the fields of a message. */
@@ -87,12 +95,12 @@ function speakerOf(role: string, parts: readonly Part[], fields: JsonObject): st
 
 function partsOfMessage(role: string, fields: JsonObject): Part[] {
   const contents = [
-    "parts",
-    "content",
-    "content_blocks",
-    "refusal",
-    ...("sender" in fields ? ["text"] : []),
-  ].map((name) => fields[name]);
+    fields["parts"],
+    fields["content"],
+    fields["content_blocks"],
+    fields["refusal"],
+    "sender" in fields && fields["text"],
+  ];
   const content =
     contents.find((each) => (Array.isArray(each) ? each.length > 0 : Boolean(each))) ?? fields["content"];
   const said = partsOf(content);
@@ -103,10 +111,14 @@ function partsOfMessage(role: string, fields: JsonObject): Part[] {
   }
   const extra = asObject(fields["additional_kwargs"]);
   const reasoning = firstText(fields["reasoning_content"], fields["reasoning"], extra["reasoning_content"]);
-  const listed = [fields["tool_calls"], fields["toolCalls"], fields["invalid_tool_calls"]].flatMap(asList);
+  const listed = asList(fields["tool_calls"]).concat(
+    asList(fields["toolCalls"]),
+    asList(fields["invalid_tool_calls"]),
+  );
   const calls = (fields["function_call"] ? [fields["function_call"]] : listed).map((call) =>
     callOf(asObject(call)),
   );
+  if (calls.length === 0 && reasoning === undefined) return said;
   // LangChain has a call both in the provider's content and in `tool_calls`.
   const ids = new Set(calls.map(({ id }) => id));
   return [

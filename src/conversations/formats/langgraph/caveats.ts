@@ -85,9 +85,11 @@ function mayHaveOtherInput(event: Event): boolean {
 
 /** A prune keeps the last checkpoint of each run of a subgraph. */
 function isLeftByPrune({ checkpoint }: Step): boolean {
-  return [checkpoint?.caller, checkpoint?.parent].every(
-    (step) => step !== undefined && step.checkpoint === undefined,
-  );
+  return lacksCheckpoint(checkpoint?.caller) && lacksCheckpoint(checkpoint?.parent);
+}
+
+function lacksCheckpoint(step: Step | undefined): boolean {
+  return step !== undefined && step.checkpoint === undefined;
 }
 
 function skipsSteps({ checkpoint }: Step): boolean {

@@ -6,8 +6,8 @@
  */
 
 import { documentLimits } from "../../../core/document-limits.ts";
-import { parseExactJson } from "../../../core/exact-json.ts";
 import { scanValue } from "../../../core/json-scan.ts";
+import { parsed } from "../../../core/payload.ts";
 import { utf8Of } from "../../../core/readable-payload.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { type Item, itemOf, unknownItemOf } from "./items.ts";
@@ -34,6 +34,8 @@ interface Element {
 
 const bytesPerLink = 32;
 const longListBytes = 32 * 1024;
+/** With fewer repeats, the encoding of elements costs more than the comparison of bytes saves. */
+const repeatsMin = 8;
 const openingBytes = 1024;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 const [openBracket, openBrace, comma] = encoder.encode("[{,");
@@ -47,12 +49,13 @@ export class Lists {
   readonly #firsts = new Map<string, Element>();
   /** By their last item, and then by their rest. */
   readonly #lists = new Map<Item, Map<List | undefined, List>>();
+  #longListsBytes = 0;
   #newest: Element | undefined;
 
   /** Decodes only the new elements. Returns undefined unless the JSON is a list of messages as objects, without blanks between them. */
   ofJson(channel: string, json: Uint8Array): List | undefined {
     if (json[0] !== openBracket || json[1] !== openBrace) return undefined;
-    const opening = json.length < longListBytes ? undefined : decoder.decode(json.subarray(0, openingBytes));
+    const opening = this.#openingOf(json);
     const repeated = repeatedIn(json, opening === undefined ? undefined : this.#firsts.get(opening));
     const { elements } = repeated;
     const text = utf8Of(repeated.end === 0 ? json : json.subarray(repeated.end)) ?? "";
@@ -89,6 +92,15 @@ export class Lists {
     return items.reduceRight<List | undefined>((list, item) => this.#appended(list, item), first);
   }
 
+  /** Returns undefined unless the list is long, and the thread has many such. */
+  #openingOf(json: Uint8Array): string | undefined {
+    if (json.length < longListBytes) return undefined;
+    this.#longListsBytes += json.length;
+    return this.#longListsBytes > repeatsMin * this.keptBytes
+      ? decoder.decode(json.subarray(0, openingBytes))
+      : undefined;
+  }
+
   #elementAt(channel: string, text: string, start: number): Element | undefined {
     const extent = unlessThrown(() => scanValue(text, start, documentLimits.parsedDepthMax));
     if (extent === undefined || extent.values > documentLimits.parsedValuesMax) return undefined;
@@ -97,7 +109,7 @@ export class Lists {
     if (known !== undefined) return known;
     // A slice keeps the whole text alive.
     const json = text.length > 2 * slice.length ? structuredClone(slice) : slice;
-    const value = unlessThrown(() => parseExactJson(json));
+    const value = parsed(json);
     return value === undefined ? undefined : this.#added(channel, json, value);
   }
 

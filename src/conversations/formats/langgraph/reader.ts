@@ -47,7 +47,7 @@ class LangGraphReader implements FormatReader {
 
   add(value: StoredValue): Outcome {
     if (markKey.test(value.key)) return "read";
-    const [kind = "", name = "", subject = ""] = value.key.split(":");
+    const [kind = "", name = "", subject = ""] = value.key.split(":", 3);
     if (!(kind === "value" && subject !== "") && !isCheckpointOrWrite(value)) return "foreign";
     if (hasReadableType(value) && this.#read(kind, name, subject, value)) return "read";
     this.#caveats.add(caveatOfType(typeOf(value)));

@@ -191,5 +191,8 @@ function placeBeforeAnswers(slots: readonly Slot[], firstNewRank: number): void 
 }
 
 function callIdsOf({ parts }: Message): string[] {
-  return parts.flatMap((part) => (part.kind === "call" && part.id !== "" ? part.id : []));
+  return parts
+    .filter((part) => part.kind === "call")
+    .map(({ id }) => id)
+    .filter(Boolean);
 }

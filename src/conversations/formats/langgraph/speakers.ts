@@ -65,8 +65,9 @@ export function speakersOf(
       closings.set(request, event);
   }
   const main = mainAgentOf(speakers);
+  if (main === undefined) return speakers;
   for (const [slot, speaker] of speakers)
-    if (main !== undefined && speaker.agent === main) speakers.set(slot, { ...speaker, agent: undefined });
+    if (speaker.agent === main) speakers.set(slot, { ...speaker, agent: undefined });
   return speakers;
 }
 
@@ -187,7 +188,7 @@ function mainAgentOf(speakers: ReadonlyMap<Slot, Speaker>): string | undefined {
   }
   // The application's own answers have no name.
   const names = [...inChat].filter((name) => name !== undefined);
-  if (isRootOnly && names.length === 1) return names[0];
+  if (names.length === 0 || (isRootOnly && names.length === 1)) return names[0];
   const openers = new Set(turns.flatMap((agents) => agents.slice(0, 1)));
   const [opener] = openers;
   const getsTurnBack = turns.some((agents) => agents.at(-1) === opener && new Set(agents).size > 1);

@@ -42,6 +42,7 @@ export function decoded(value: StoredValue): unknown {
 
 /** LangGraph's own channels have triggers, and copies of the state for tasks and subgraphs. */
 export function isBookkeeping(namespace: string, channel: string): boolean {
+  if (channel === mainChannel) return false;
   if (channel === functional.input) return namespace !== "";
   return /^(?:__|branch:|join:|start:)/.test(channel) && !functionalChannels.has(channel);
 }
