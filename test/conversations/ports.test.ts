@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { clientPort } from "../../src/conversations/client-port.ts";
 import { type ConversationPort, sampleEntries } from "../../src/conversations/conversation.ts";
+import { KeptConversations } from "../../src/conversations/kept-conversations.ts";
 import { LedgerPort } from "../../src/conversations/ledger-port.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
@@ -31,6 +32,25 @@ test("the server's port yields each entry once", async () => {
   const { ledger } = ledgerWorld();
   for (const { id, batch } of contexts) await appendBatch(ledger, id, batch);
   await expectAllEntries(new LedgerPort({ ledger, pause: () => undefined, hold() {} }));
+});
+
+test("a conversation stays counted while its derivation asks for an owner", async () => {
+  const { ledger } = ledgerWorld();
+  const payload = JSON.stringify({ role: "user", content: "Hello" });
+  await appendBatch(ledger, "chat", [{ key: "message", payload }]);
+  let held = 0;
+  const kept: KeptConversations<boolean> = new KeptConversations({
+    ledger,
+    bytesMax: Infinity,
+    pause: () => undefined,
+    hold: (bytes) => void (held += bytes),
+    onFailure() {},
+    async derive(_, bytes) {
+      await kept.ownerOf("other");
+      return [held >= bytes, 0];
+    },
+  });
+  expect(await Array.fromAsync(kept.in("chat"))).toEqual([true]);
 });
 
 test("the client's port yields each entry once", async () => {
