@@ -142,6 +142,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
         id,
         readRecording(name).entries.map(({ key, payload, metadata }) => ({ key, payload, metadata })),
       );
+    // The subagent's missing file alone does not make the session a failed one.
+    const message = { role: "assistant", content: [{ type: "text", text: "API Error: 529" }] };
+    await client.append(session, "line:assistant", { type: "assistant", isApiErrorMessage: true, message });
     await Promise.all(
       Array.from({ length: 24 }, (_, at) => client.append(`listed/chat/${at}`, said("Hello?"))),
     );

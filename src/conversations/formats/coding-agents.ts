@@ -77,6 +77,11 @@ export function withStatus(part: Part, status: ToolStatus): Part {
   return status === "error" || part.isError ? { ...part, isError: true, isRoutine: true } : part;
 }
 
+/** An application on a coding agent's SDK adds its own tools through MCP. Their errors are never routine. */
+export function isAddedTool(name: string | undefined): boolean {
+  return name?.startsWith("mcp_") === true;
+}
+
 export function unknownMessage(value: unknown): Message {
   return { role: "notice", parts: [dataPart(unknownLabel, value)] };
 }
