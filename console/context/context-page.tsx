@@ -58,7 +58,9 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   );
   // A graph may keep a state without messages.
   const isSilent =
-    wanted.view === "" && format !== "otel" && transcript.state?.conversation.messages.length === 0;
+    wanted.view === "" &&
+    format !== "otel" &&
+    transcript.state?.conversation.messages.every(({ role }) => role === "notice") === true;
   const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
   useLayoutEffect(() => (known === "trace" ? onSpans() : undefined), [known, feed]);
   const isChat = (showsChat.current = shape === "conversation");

@@ -15,7 +15,8 @@ const valuesMax = 1_000_000;
 const utcTime = /^(\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3])):([0-5]\d):([0-5]\d(?:\.\d{1,9})?)(?:Z|\+00:00)$/;
 
 const hourNsOf = lastResult((hour: string): bigint | undefined => {
-  const date = new Date(`${hour}:00Z`);
+  const start = `${hour}:00Z`;
+  const date = new Date(start);
   // Engines read 31 February as a day in March.
   return date.getUTCDate() === Number(hour.slice(8, 10)) ? BigInt(date.getTime()) * 1_000_000n : undefined;
 });

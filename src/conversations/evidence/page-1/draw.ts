@@ -23,6 +23,9 @@ export async function drawPage1(
   const ids = new Set(contexts.map(({ contextId }) => contextId));
   const members = conversation.members.filter(({ contextId }) => ids.has(contextId));
   const messages = proven.messages.map((message) => readingMessageOf(message));
-  const reading = readingOf({ ...conversation, members, caveats: [] }, { messages, missing, withEarlierWordings: false });
+  const reading = readingOf(
+    { ...conversation, members, caveats: [] },
+    { messages, missing, withEarlierWordings: false },
+  );
   return { page: pageOf(proven), reading };
 }
