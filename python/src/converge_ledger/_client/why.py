@@ -63,7 +63,7 @@ def _read_linked(message: Message) -> LinkedEntry:
         links=tuple(message.get("links", ())),
         more=message.get("more", False),
         key=message.get("key", ""),
-        time=time_of(message.get("messageTimeNs", message["appendedAtNs"])) if "appendedAtNs" in message else None,
+        time=time_of(message.get("messageTimeNs") or message["appendedAtNs"]) if "appendedAtNs" in message else None,
         lamport=int(message.get("lamport", 0)),
         by=message.get("by", ""),
         excerpt=message.get("excerpt", ""),
