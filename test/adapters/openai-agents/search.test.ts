@@ -54,9 +54,14 @@ test("a search shows each message and tool call once, without bookkeeping", asyn
     "Your fern is fine",
     "water · plant: fern",
     "water · the fern is wet",
-    "web_search_call · fern care",
+    "web_search_call · search · query: fern care",
   ]);
   const bookkeeping =
     "item message javascript role user assistant status completed opaque 77 name marker replace";
   expect(await excerpts(bookkeeping)).toEqual([]);
+
+  const annotations = [{ type: "url_citation", title: "Almanac", url: "https://example.com" }];
+  const cited = { role: "assistant", content: [{ type: "output_text", text: "Rain", annotations }] };
+  await ledger.append("openai/cited", "item:message", cited, { metadata: { sdk: "python" } });
+  expect(await excerpts("almanac")).toEqual([expect.stringContaining("Almanac")]);
 }, 60_000);

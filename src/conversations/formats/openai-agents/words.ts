@@ -13,6 +13,7 @@ import {
   hasMembers,
   hasOnlyMetadata,
   metadataValue,
+  objectsIn,
 } from "../words.ts";
 import { itemMessage } from "./items.ts";
 
@@ -28,10 +29,18 @@ function entryContents(entry: Entry, json: JsonObject): Content[] | undefined {
   if (entry.key === "marker")
     return hasMembers(json, "kind start through removes adds id") && hasOnlyMetadata(entry) ? [] : undefined;
   if (!entry.key.startsWith("item:") || !isItem(entry, json)) return undefined;
-  const message = itemMessage(json);
+  // The status stands in for the result of a hosted tool, and is no word of the conversation.
+  const message = itemMessage({ ...json, status: undefined });
   // A compaction stages copies of the messages that it keeps.
   const messageId = metadataValue(entry, "staged") === undefined ? String(entry.sequence) : "";
-  return contentsOf(message === undefined ? [] : [message], messageId);
+  return [...contentsOf(message === undefined ? [] : [message], messageId), ...citedSources(json, messageId)];
+}
+
+/** The pages and files that an answer cites. */
+function citedSources(item: JsonObject, messageId: string): Content[] {
+  return objectsIn(item["content"])
+    .flatMap(({ annotations }) => objectsIn(annotations))
+    .map(({ title, url, filename }) => ({ value: [title, url, filename], messageId }));
 }
 
 function isItem(entry: Entry, json: JsonObject): boolean {
