@@ -6,7 +6,7 @@
  */
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
-import { isAddedTool } from "./formats/coding-agents.ts";
+import { isWorkspaceTool } from "./formats/coding-agents.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
 import { type Part, type Tokens, type ToolCall, toolDurationOf, type ToolResult } from "./message.ts";
 import { pairsOf } from "./pairs.ts";
@@ -114,7 +114,7 @@ function resultStep(result: ToolResult, message: PlacedMessage, called: Step | u
     kind: "tool",
     status: result.isError ? "error" : result.isRejected === true ? "rejected" : "ok",
     durationMs: toolDurationOf(message),
-    isRoutine: result.isRoutine && !isAddedTool(called?.tool),
+    isRoutine: result.isRoutine && (called?.tool === undefined || isWorkspaceTool(called.tool)),
     message,
     tool: called?.tool ?? result.name,
     id: result.callId || called?.id,

@@ -5,6 +5,8 @@ import { conversationIn } from "./written-traces.ts";
 
 test.each([
   ["Read", false],
+  ["Bash", false],
+  ["refund", true],
   ["mcp__shop__refund", true],
 ])("a coding agent whose tool %s fails is a failed conversation: %p", async (tool, failed) => {
   const entries = readRecording("claude-python-subagent").entries.map((entry) => ({
