@@ -44,6 +44,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "groups/journal-port.ts",
       "consumers/consumer-table.ts",
       "derived/index-store.ts",
+      "catalog/catalog-store.ts",
       "hash/tree-hasher.ts",
       "proofs/merkle/frontier.ts",
       "proofs/merkle/grow-trees.ts",
@@ -99,8 +100,16 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: none,
   },
+  catalog: {
+    mayUse: [
+      ...["core", "access", "conversations", "derived", "gen", "ledger", "search", "tasks"],
+      ...["adapters/names.ts", "erasure/derived-data.ts", "store/end-of-prefix.ts", "system/in-lanes.ts"],
+    ],
+    packages: ["@bufbuild/protobuf", "node:"],
+  },
   search: {
     mayUse: [
+      "catalog",
       "core",
       "access",
       "derived",
@@ -139,6 +148,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "client",
       "proofs",
       "adapters",
+      "catalog",
       "search/documents",
       "search/scan",
     ],
@@ -196,6 +206,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "tasks/within.ts",
       "mcp/http.ts",
       "client/conversations.ts",
+      "catalog",
       "causes",
       "conversations",
       "consumers",

@@ -7,6 +7,7 @@
  * @module
  */
 
+import type { CallerCatalog } from "../../catalog/catalog-port.ts";
 import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
@@ -27,6 +28,7 @@ export interface ScanCall {
   readonly pool: ScanPool;
   /** As far as the caller may use it. */
   readonly ledger: ScannedLedger;
+  readonly catalog?: CallerCatalog | undefined;
   readonly holder: Holder | undefined;
   readonly signal: AbortSignal;
 }

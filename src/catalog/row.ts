@@ -1,0 +1,59 @@
+/**
+ * The reader's result for one conversation, without its messages. A chat that is stored and traced has a row for each half.
+ *
+ * @module
+ */
+
+import type { ConversationSource } from "../conversations/conversation.ts";
+import type { ConversationSummary } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import type { StepRow } from "../search/steps/step-rows.ts";
+
+/** The conversations of the same name on the other side: traced ones for a stored one, and the reverse. The ids ascend. */
+export interface Relatives {
+  /** The other halves of the same chat. */
+  readonly twins: readonly string[];
+  /** Not known to be the same chat, nor to be another. A count compares their steps too. */
+  readonly doubtful: readonly string[];
+}
+
+export const noRelatives: Relatives = { twins: [], doubtful: [] };
+
+/** The reason why a row lacks steps. */
+export interface RowGap {
+  readonly cause: "damaged" | "too-large" | "undecodable";
+  readonly text: string;
+}
+
+export interface Row extends Relatives {
+  /**
+   * `part`: the context belongs to another conversation, and the row only notes the contexts that this depends on. `emptied`: an
+   * erasure has left only the ids. Questions get neither.
+   */
+  readonly kind: "conversation" | "part" | "emptied";
+  /** The main context. */
+  readonly id: string;
+  /** Undefined if a gap hides it, and for the other kinds. */
+  readonly source: ConversationSource | undefined;
+  readonly users: readonly string[];
+  /** The main context is the first. */
+  readonly members: readonly string[];
+  /** The other contexts that the reader has looked at, whether they exist or not. */
+  readonly probed: readonly string[];
+  /** The prefixes whose contexts the reader has listed. */
+  readonly listed: readonly string[];
+  readonly steps: readonly StepRow[];
+  /** Why steps or their tokens may be lacking. */
+  readonly notices: readonly string[];
+  readonly gap?: RowGap | undefined;
+}
+
+/** The fields that only a list needs, of this half alone. */
+export interface Line {
+  readonly summary: ConversationSummary;
+  /** False if it has only instructions or embeddings. */
+  readonly hasTalk: boolean;
+}
+
+export interface ListedRow extends Row {
+  readonly line: Line;
+}
