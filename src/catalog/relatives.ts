@@ -4,14 +4,10 @@
  * @module
  */
 
-import { conversationSegmentOf } from "../conversations/formats/otel/pointers.ts";
-import { tracedCopies } from "../search/steps/step-rows.ts";
+import { tracedCopies } from "../conversations/twins/step-pairs.ts";
 import type { Relatives, Row } from "./row.ts";
 
-/** Is equal for the main contexts of both halves of a chat, and for the last part of either id. */
-export function chatNameOf(id: string): string {
-  return conversationSegmentOf(id);
-}
+export { chatNameOf } from "../conversations/twins/chat-name.ts";
 
 /** Takes the rows of one name. The result does not depend on their order, nor on their present relatives. */
 export function relativesAmong(rows: readonly Row[]): Map<string, Relatives> {

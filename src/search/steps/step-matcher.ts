@@ -8,6 +8,7 @@ import { readEntry } from "../../ledger/read-entry.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
+import { tracedCopies } from "../../conversations/twins/step-pairs.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
@@ -19,7 +20,7 @@ import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { isNegated, valueTest } from "../documents/value-test.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import { type FieldFilter, isInPart, type Selection } from "../selection.ts";
-import { type ConversationSteps, conversationSteps, type StepRow, tracedCopies } from "./step-rows.ts";
+import { type ConversationSteps, conversationSteps, type StepRow } from "./step-rows.ts";
 import { TracedThreads } from "./traced-threads.ts";
 
 export interface StepCall extends ReadingCall {

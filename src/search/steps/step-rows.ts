@@ -8,6 +8,7 @@ import type { Conversation } from "../../conversations/conversation.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import type { KeptConversations } from "../../conversations/kept-conversations.ts";
 import { type Step, stepsOf } from "../../conversations/steps.ts";
+import { marksOf, type StepMarks } from "../../conversations/twins/step-marks.ts";
 import { timeText } from "../../json-lines/readable-line.ts";
 import type { StepFields, stepFieldNames } from "../documents/step-fields.ts";
 
@@ -16,8 +17,7 @@ export interface StepRow {
   readonly sequence: number;
   readonly timeNs: bigint;
   readonly fields: StepFields;
-  /** Hashes that are equal for a stored step and its traced copy: of the response id, of a tool call's id, and of the text. */
-  readonly marks: readonly (bigint | number | undefined)[];
+  readonly marks: StepMarks;
   /** A hash that is equal for the copies of the step in forked conversations. */
   readonly origin: bigint | undefined;
 }
@@ -58,7 +58,7 @@ export async function conversationSteps(
     // Each service of a trace has a context for the conversation. The trace counts for one of them.
     const owner = (hasServices ? await owners.ownerOf(contextId) : undefined) ?? id;
     if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;
-    const marks = marksOf(step).map((mark) => (mark ? Bun.hash(mark) : undefined));
+    const marks = marksOf(step);
     const row = {
       contextId,
       sequence: Number(sequence),
@@ -129,30 +129,4 @@ function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {
   );
   // A value may be a slice that keeps its whole payload in memory.
   return JSON.parse(text) as StepFields;
-}
-
-/** A framework stores the failure of a model as that of its run, and in other words. */
-function marksOf({ kind, id, error, message: { parts } }: Step): (string | undefined)[] {
-  if (kind === "tool") return [undefined, id && `tool ${id}`, undefined];
-  const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
-  const last = error === undefined ? text && `${kind} ${text}` : "failure";
-  return [id, parts.find((part) => part.kind === "call")?.id, last];
-}
-
-/** Returns the traced copy of each stored step that has one. A traced step is the copy of one stored step at most. */
-export function tracedCopies(stored: readonly StepRow[], traced: readonly StepRow[]): Map<StepRow, StepRow> {
-  const copies = new Map<StepRow, StepRow>();
-  for (const mark of stored[0]?.marks.keys() ?? []) {
-    const taken = new Set(copies.values());
-    const free = Map.groupBy(
-      traced.filter((row) => !taken.has(row)).toReversed(),
-      ({ marks }) => marks[mark],
-    );
-    free.delete(undefined);
-    for (const row of stored) {
-      const copy = copies.has(row) ? undefined : free.get(row.marks[mark])?.pop();
-      if (copy !== undefined) copies.set(row, copy);
-    }
-  }
-  return copies;
 }

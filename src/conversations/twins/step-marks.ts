@@ -1,0 +1,60 @@
+/**
+ * The hashes that are equal for a stored step and its traced copy. The catalog stores them.
+ *
+ * @module
+ */
+
+import { hashOfData } from "../formats/otel/plain-data.ts";
+import { notRecorded } from "../formats/otel/turns/wording.ts";
+import type { Step } from "../steps.ts";
+
+/** Three unsigned numbers of 32 bits, at the positions of `markAt`. The lowest bit is that of `isDistinctive`. */
+export type StepMarks = readonly (number | undefined)[];
+
+export const markAt = { responseId: 0, callId: 1, text: 2 } as const;
+
+/** A framework stores the failure of a model as that of its run, and in other words. So all failures have one mark. */
+export const failureMark = 0;
+
+/** Greetings and words of consent are shorter. */
+const distinctiveTextLengthMin = 12;
+/** Of a longer text, half of this is hashed at either end. */
+const hashedLengthMax = 8192;
+
+export function marksOf({ kind, id, error, message: { parts } }: Step): StepMarks {
+  if (kind === "tool") return [undefined, idMarkOf(kind, id), undefined];
+  const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
+  return [
+    idMarkOf(kind, id),
+    idMarkOf(kind, parts.find((part) => part.kind === "call")?.id),
+    error === undefined ? textMarkOf(kind, text.trim()) : failureMark,
+  ];
+}
+
+/** False for the mark of a text like `hi` or of an id like `call_1`, which many chats have. */
+export function isDistinctive(mark: number): boolean {
+  return mark % 2 === 1;
+}
+
+/** Tells a drawn id from a counter, a name or a placeholder: it changes often between digits, small letters and capitals. */
+export function looksRandom(id: string): boolean {
+  const words = id.slice(0, 256).split(/[^\da-z]+/i);
+  const runs = words.map((word) => word.match(/\d+|[A-Z]?[a-z]+|[A-Z]+/g)?.length ?? 1);
+  return id.length >= 8 && runs.reduce((changes, count) => changes + count - 1, 0) >= 4;
+}
+
+function idMarkOf(kind: Step["kind"], id = ""): number | undefined {
+  return id === "" ? undefined : markOf(kind, id, looksRandom(id));
+}
+
+function textMarkOf(kind: Step["kind"], text: string): number | undefined {
+  if (text === "" || text === notRecorded) return undefined;
+  return markOf(kind, text, text.length >= distinctiveTextLengthMin);
+}
+
+function markOf(kind: Step["kind"], value: string, isRare: boolean): number {
+  const half = hashedLengthMax / 2;
+  const hashed =
+    value.length > hashedLengthMax ? `${value.slice(0, half)}${value.length}${value.slice(-half)}` : value;
+  return ((hashOfData([kind, hashed]) & ~1) | Number(isRare)) >>> 0;
+}
