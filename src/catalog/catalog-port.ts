@@ -70,4 +70,6 @@ export interface CallerCatalog {
    * name, and none whose name is its own alone.
    */
   relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined>;
+  /** Returns the rows that have one of the contexts as a member, as far as they are stored, fresh and whole. It reads no entry. */
+  rowsWith(call: ReadingCall, contextIds: readonly string[]): Promise<ListedRow[]>;
 }

@@ -22,6 +22,11 @@ export interface StaleMark {
   readonly last: number;
 }
 
+export interface WrittenMark extends StaleMark {
+  /** Always the same for an id, and in the range of a row's keys. */
+  readonly key: number;
+}
+
 /** The bits of `RowColumns.flags`. A row without `conversation` only has keys. */
 export const rowFlags = { conversation: 1, failed: 2, waiting: 4 } as const;
 
@@ -102,7 +107,7 @@ export interface CatalogWrite {
   /** Marks to delete. They need not exist. */
   readonly unmarked?: readonly string[];
   /** An existing mark keeps the lower `first`, and the higher `last`. */
-  readonly marks?: readonly StaleMark[];
+  readonly marks?: readonly WrittenMark[];
   /** The rows with one of these keys are marked likewise, with the new version as `first` and `last`. */
   readonly staleKeys?: readonly number[];
   /** True to use the disk's reserve. Other writes leave room for entries. */
@@ -128,5 +133,7 @@ export interface CatalogStore {
   /** Returns marks in the order of their ids; fewer than `limit` only at the end of the range. */
   marks(range: IdRange, limit: number): Promise<StaleMark[]>;
   marksOf(ids: readonly string[]): Promise<StaleMark[]>;
+  /** Returns at most `limit` marks that were written with the key. Those that began by `staleKeys` may be lacking. */
+  marksWith(key: number, limit: number): Promise<StaleMark[]>;
   countMarks(): Promise<number>;
 }
