@@ -66,9 +66,9 @@ export class ErasureWriter {
   /** `isOfContext` if a head names the log. */
   erase({ log, tombstones, done, hiddenAt = 0, wronglyHiddenAt }: ErasureStep, isOfContext: boolean): void {
     const bytes = this.#entries.erase(log, tombstones);
-    if (done !== undefined) this.#sql.done.run(log, done);
+    if (done !== undefined) this.#keepingCatalog("done", log, done);
     if (wronglyHiddenAt !== undefined) this.#sql.unhide.run(log, wronglyHiddenAt);
-    if (bytes > 0 || (hiddenAt > 0 && isOfContext)) this.#sql.add.run(log, bytes, hiddenAt);
+    if (bytes > 0 || (hiddenAt > 0 && isOfContext)) this.#keepingCatalog("add", log, bytes, hiddenAt);
     if (bytes > 0 && isOfContext) this.#sql.count.run(bytes);
   }
 
@@ -80,19 +80,28 @@ export class ErasureWriter {
       const hiddenAt = Number(row[1]) > (left?.latest ?? 0) ? 0 : Number(row[1]);
       this.#sql.count.run(bytes - Number(row[0]));
       this.#sql.deleteErased.run(log);
-      if (bytes > 0 || hiddenAt > 0) this.#sql.add.run(log, bytes, hiddenAt);
+      if (bytes > 0 || hiddenAt > 0) this.#keepingCatalog("add", log, bytes, hiddenAt);
     }
     this.forget(log, left?.latest ?? 0);
   }
 
   /** The rows of `log` after `keep`, which no head covers, are being deleted. */
   forget(log: number, keep: number): void {
-    this.#sql.deletePending.run(log, keep);
+    if (this.#sql.anyPending.values(log, keep).length > 0) this.#keepingCatalog("deletePending", log, keep);
     if (keep === 0) this.#sql.deleteErased.run(log);
+  }
+
+  /** Runs a statement that empties the catalog if an older program runs it: see the triggers of `migrations/0011-catalog.sql`. */
+  #keepingCatalog(statement: "add" | "done" | "deletePending", ...values: number[]): void {
+    this.#sql.keepCatalog.run(1);
+    this.#sql[statement].run(...values);
+    this.#sql.keepCatalog.run(0);
   }
 }
 
 const texts = {
+  keepCatalog: "UPDATE erasure_state SET keeps_catalog = ? WHERE one = 1",
+  anyPending: "SELECT 1 FROM pending_erasure WHERE log = ? AND sequence > ? LIMIT 1",
   pend: "INSERT OR IGNORE INTO pending_erasure (log, sequence) VALUES (?, ?)",
   done: "DELETE FROM pending_erasure WHERE log = ? AND sequence = ?",
   deletePending: "DELETE FROM pending_erasure WHERE log = ? AND sequence > ?",

@@ -16,6 +16,7 @@ import blocksSql from "./migrations/0007-blocks.sql" with { type: "text" };
 import heapSql from "./migrations/0008-heap.sql" with { type: "text" };
 import consumersSql from "./migrations/0009-consumers.sql" with { type: "text" };
 import indexesSql from "./migrations/0010-indexes.sql" with { type: "text" };
+import catalogSql from "./migrations/0011-catalog.sql" with { type: "text" };
 import { queryOnce, StoreOpenError } from "./sqlite-failure.ts";
 
 export interface Migration {
@@ -23,8 +24,11 @@ export interface Migration {
   readonly version: number;
   readonly name: string;
   readonly sql: string;
+  /** True if programs that do not know the step can use the file. It is recorded where they do not look. */
+  readonly isCompatible?: boolean;
 }
 
+/** The steps that a program must know to open the file. */
 export const migrations: readonly Migration[] = [
   { version: 1, name: "ledger", sql: ledgerSql },
   { version: 2, name: "integrity", sql: integritySql },
@@ -37,6 +41,13 @@ export const migrations: readonly Migration[] = [
   { version: 9, name: "consumers", sql: consumersSql },
   { version: 10, name: "indexes", sql: indexesSql },
 ];
+
+export const allMigrations: readonly Migration[] = [
+  ...migrations,
+  { version: 11, name: "catalog", sql: catalogSql, isCompatible: true },
+];
+
+type MigrationTable = "migration" | "compatible_migration";
 
 /** Marks the file as a ledger: "CLgr". */
 export const applicationId = 0x434c6772;
@@ -52,9 +63,9 @@ export interface AppliedMigration {
  * Brings the schema of an open ledger, or of an empty file, to the newest of `steps`. Throws
  * StoreOpenError if the file is further than that, or had other steps. `path` is for the messages.
  */
-export function migrate(db: Database, path: string, steps: readonly Migration[] = migrations): void {
+export function migrate(db: Database, path: string, steps: readonly Migration[] = allMigrations): void {
   const applied = appliedMigrations(db);
-  const known = steps.at(-1)?.version ?? 0;
+  const known = steps.findLast(({ isCompatible }) => !isCompatible)?.version ?? 0;
   const newest = applied.at(-1)?.version ?? 0;
   if (newest > known) {
     throw new StoreOpenError(
@@ -63,6 +74,7 @@ export function migrate(db: Database, path: string, steps: readonly Migration[] 
         "open it with the newer program that wrote it",
     );
   }
+  applied.push(...appliedMigrations(db, "compatible_migration"));
   for (const step of steps) {
     const was = applied.find(({ version }) => version === step.version);
     if (was === undefined) apply(db, step);
@@ -77,10 +89,10 @@ export function migrate(db: Database, path: string, steps: readonly Migration[] 
 }
 
 /** Returns the migrations a file has had, oldest first; none for an empty file. */
-export function appliedMigrations(db: Database): AppliedMigration[] {
-  const present = queryOnce(db, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = 'migration'");
+export function appliedMigrations(db: Database, table: MigrationTable = "migration"): AppliedMigration[] {
+  const present = queryOnce(db, `SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = '${table}'`);
   if (present.length === 0) return [];
-  const rows = queryOnce(db, "SELECT version, name, checksum FROM migration ORDER BY version");
+  const rows = queryOnce(db, `SELECT version, name, checksum FROM ${table} ORDER BY version`);
   return rows.map(([version, name, checksum]) => ({
     version: Number(version),
     name: String(name),
@@ -89,13 +101,14 @@ export function appliedMigrations(db: Database): AppliedMigration[] {
 }
 
 function apply(db: Database, step: Migration): void {
+  const table: MigrationTable = step.isCompatible ? "compatible_migration" : "migration";
   db.run("BEGIN IMMEDIATE");
   try {
     db.run(`PRAGMA application_id = ${applicationId}`);
-    db.run(migrationTable);
+    db.run(`CREATE TABLE IF NOT EXISTS ${table} ${migrationColumns}`);
     db.run(step.sql);
     db.run(
-      `INSERT INTO migration (version, name, checksum, applied_at_ms)
+      `INSERT INTO ${table} (version, name, checksum, applied_at_ms)
        VALUES (?, ?, ?, ?)`,
       [step.version, step.name, checksumOf(step), Date.now()],
     );
@@ -106,7 +119,7 @@ function apply(db: Database, step: Migration): void {
   }
 }
 
-const migrationTable = `CREATE TABLE IF NOT EXISTS migration (
+const migrationColumns = `(
   version       INTEGER NOT NULL PRIMARY KEY,
   name          TEXT    NOT NULL,
   checksum      TEXT    NOT NULL,

@@ -1,12 +1,12 @@
 import { type Store, StoreError } from "../ledger/store-port.ts";
-import type { IndexFile, TablesReader } from "./sqlite-store.ts";
+import type { CatalogFile, IndexFile, TablesReader } from "./sqlite-store.ts";
 
 /** What of a store outlives its restarts. */
 export type LastingStore = Store & TablesReader;
 
 /** The store of a ledger that outlives its storage: while none is attached every call fails with `closed`. */
 export class ReplaceableStore {
-  readonly store: LastingStore & IndexFile;
+  readonly store: LastingStore & IndexFile & CatalogFile;
   #attached: LastingStore | undefined;
 
   constructor() {
@@ -19,7 +19,7 @@ export class ReplaceableStore {
       return Promise.reject(closed);
     };
     const calls = new Map<string | symbol, unknown>();
-    this.store = new Proxy({} as LastingStore & IndexFile, {
+    this.store = new Proxy({} as LastingStore & IndexFile & CatalogFile, {
       get(_, name) {
         // Else whoever awaits the store itself would wait for ever.
         if (name === "then") return undefined;
@@ -31,7 +31,7 @@ export class ReplaceableStore {
     });
   }
 
-  /** `query` and `writeIndex` are called only on a server with a file. */
+  /** `query`, `writeIndex` and `changeCatalog` are called only on a server with a file. */
   attach(store: Store): void {
     this.#attached = store as LastingStore;
   }

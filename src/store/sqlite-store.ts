@@ -8,6 +8,7 @@ import type { SQLQueryBindings } from "bun:sqlite";
 import type { Notices } from "../core/log.ts";
 import type { OpenStore, Store, Totals } from "../ledger/store-port.ts";
 import { singleFlight } from "../tasks/serial.ts";
+import type { CatalogChange, CatalogOutcome } from "./catalog/catalog-writer.ts";
 import { requireServable } from "./copy-marks.ts";
 import { dataPaths, fileBytes } from "./data-directory.ts";
 import { unpacking } from "./heap/packed-entries.ts";
@@ -47,8 +48,13 @@ export interface IndexFile extends TablesReader {
   writeIndex(write: IndexWrite): Promise<boolean>;
 }
 
+export interface CatalogFile extends TablesReader {
+  /** Runs one unsynced transaction on the tables of the catalog. May be called while commits are under way. */
+  changeCatalog(change: CatalogChange): Promise<CatalogOutcome>;
+}
+
 /** It has crashed if its writer dies: commits and `head` then fail, other reads go on. Closing empties the write-ahead log. */
-export type SqliteStore = OpenStore & IndexFile;
+export type SqliteStore = OpenStore & IndexFile & CatalogFile;
 
 /**
  * Opens the ledger of a directory, or creates it. One that exists and cannot be written for want of space, or because its
@@ -99,6 +105,7 @@ function sqliteStore(access: StoreAccess, wal: string): SqliteStore {
       return erased.finally(() => steps.forEach(({ log }) => filters.forget(log)));
     },
     writeIndex: (write) => access.write((writer) => writer.writeIndex(write)),
+    changeCatalog: (change) => access.write((writer) => writer.changeCatalog(change)),
     wipe: singleFlight(() => access.wipe()),
     compact: singleFlight(() => access.write((writer) => writer.compact())),
     close: () => (ended ??= access.end("close")),

@@ -14,6 +14,7 @@ import {
   NoRoomError,
   StoreError,
 } from "../ledger/store-port.ts";
+import type { CatalogChange, CatalogOutcome } from "./catalog/catalog-writer.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { DamagedPointer } from "./heap/pointers.ts";
 import type { IndexWrite } from "./indexes/index-writer.ts";
@@ -139,6 +140,10 @@ export class WriterClient {
       { kind: "write-index", write },
       write.kind === "stage" ? [write.rows.bytes.buffer] : [],
     );
+  }
+
+  changeCatalog(change: CatalogChange): Promise<CatalogOutcome> {
+    return this.#call({ kind: "change-catalog", change });
   }
 
   /** Has damaged pointers made anew, in the background. */

@@ -5,6 +5,7 @@
  */
 
 import type { CommitExtras, ErasureStep, StoreFailure } from "../ledger/store-port.ts";
+import type { CatalogChange } from "./catalog/catalog-writer.ts";
 import type { DataPaths } from "./data-directory.ts";
 import type { DamagedPointer } from "./heap/pointers.ts";
 import type { IndexWrite } from "./indexes/index-writer.ts";
@@ -33,6 +34,7 @@ export type WriterTask =
   | { readonly kind: "wipe"; readonly descriptors: Descriptors }
   | { readonly kind: "compact" }
   | { readonly kind: "write-index"; readonly write: IndexWrite }
+  | { readonly kind: "change-catalog"; readonly change: CatalogChange }
   /** Ends the Worker's work: nothing may follow. */
   | { readonly kind: "close" };
 

@@ -9,6 +9,7 @@ import type { Database } from "bun:sqlite";
 import { statSync } from "node:fs";
 import { gauge } from "../core/memory-gauge.ts";
 import { NoRoomError, type StoreError } from "../ledger/store-port.ts";
+import { CatalogWriter } from "./catalog/catalog-writer.ts";
 import { CommitWriter, type TablesWriter } from "./commit-writer.ts";
 import { nodesMerged } from "./heap/log-merger.ts";
 import { IndexWriter } from "./indexes/index-writer.ts";
@@ -38,6 +39,7 @@ interface OpenWriter {
   readonly upkeep: Upkeep;
   readonly wiper: Wiper;
   readonly indexes: IndexWriter;
+  readonly catalog: CatalogWriter;
   readonly jobs: StepQueue;
   readonly fileWatch: ReturnType<typeof setInterval>;
   readonly packed: SharedArrayBuffer;
@@ -93,6 +95,7 @@ function open(
       upkeep,
       wiper: new Wiper({ db, writer, wal }),
       indexes: new IndexWriter(db, wal),
+      catalog: new CatalogWriter(db, wal),
       jobs,
       fileWatch,
       packed: shared.packed,
@@ -151,6 +154,12 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       write(request.call, () => {
         room.admitIndexWrite(request.write);
         return parts.indexes.write(request.write);
+      });
+      break;
+    case "change-catalog":
+      write(request.call, () => {
+        if (request.change.kind === "write") room.admitCatalogWrite(request.change.write);
+        return parts.catalog.change(request.change);
       });
       break;
     case "wipe":

@@ -4,7 +4,7 @@ import { kept } from "../cluster/store/cluster-commit.ts";
 import { Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
 import { join } from "node:path";
-import { migrations } from "../../src/store/migrations.ts";
+import { allMigrations } from "../../src/store/migrations.ts";
 import { openOfflineStore } from "../../src/store/offline-store.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { requireSqlite } from "../../src/store/open-ledger.ts";
@@ -27,14 +27,14 @@ describe("an older SQLite", () => {
     // What came with 3.38 to 3.51, by https://www.sqlite.org/changes.html. Where one is used, the code asks for the version.
     const newer =
       /\bunixepoch\b|\bsubsec|->|\b(right|full)\s+(outer\s+)?join\b|\bdistinct\s+from\b|\b(format|if|concat|concat_ws|string_agg|octet_length|timediff|median|percentile|unistr|jsonb?_\w+)\s*\(|\bnoop\b/i;
-    const all = [...migrations.map(({ sql }) => sql), ...statements];
+    const all = [...allMigrations.map(({ sql }) => sql), ...statements];
     expect(all.filter((text) => newer.test(text))).toEqual(["PRAGMA wal_checkpoint(NOOP)"]);
   });
 
   const python = ["/usr/bin/python3", "python3"].map((name) => Bun.which(name)).find((path) => path !== null);
   test.skipIf(python === undefined)("prepares every statement (needs python3)", () => {
     const tables = statements.filter((text) => text.startsWith("CREATE"));
-    const schema = [...tables, ...migrations.map(({ sql }) => sql)];
+    const schema = [...tables, ...allMigrations.map(({ sql }) => sql)];
     const others = statements.filter((text) => !/^(PRAGMA|BEGIN|COMMIT|ROLLBACK|CREATE)\b/.test(text));
     expect(others.length).toBeGreaterThan(60);
     const command = [python ?? "", join(import.meta.dir, "older-sqlite.py")];
@@ -49,7 +49,7 @@ async function recordStatements(): Promise<readonly string[]> {
   using run = spyOn(Database.prototype, "run");
   await useLedger();
   const seen = new Set([...prepared.mock.calls, ...run.mock.calls].map(([text]) => text));
-  return [...seen].filter((text) => !migrations.some(({ sql }) => sql === text));
+  return [...seen].filter((text) => !allMigrations.some(({ sql }) => sql === text));
 }
 
 async function useLedger(): Promise<void> {

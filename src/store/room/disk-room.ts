@@ -6,6 +6,7 @@
  */
 
 import type { Database } from "bun:sqlite";
+import type { CatalogWrite } from "../../catalog/catalog-store.ts";
 import { limits } from "../../core/limits.ts";
 import { type ErasureStep, NoRoomError, type StoreError } from "../../ledger/store-port.ts";
 import type { WritableHeap } from "../heap/writable-heap.ts";
@@ -13,6 +14,7 @@ import type { IndexWrite } from "../indexes/index-writer.ts";
 import type { PackedCommit } from "../packed-commit.ts";
 import { isFull, queryOnce, sqliteCode, unlessDamaged } from "../sqlite-failure.ts";
 import type { WriteAheadLog } from "../write-ahead-log.ts";
+import { catalogWriteBytes } from "./catalog-claim.ts";
 import { claimKind, commitSize } from "./commit-claim.ts";
 import {
   ableToDelete,
@@ -26,7 +28,7 @@ import {
 import { erasurePieces, growthOf } from "./erasure-pieces.ts";
 import { SegmentHold } from "./segment-hold.ts";
 
-/** New rows of an index leave this much to entries: a full write-ahead log, and the largest commit in it and in the file. */
+/** New rows of an index or the catalog leave this much to entries: a full write-ahead log, and the largest commit in it and in the file. */
 const leftByIndexBytes = limits.walBytesMax + 2 * limits.commitBytesMax;
 /** One transaction discards up to this much of a load that has failed. */
 const discardedBytesMax = 2 * 1024 * 1024;
@@ -89,19 +91,18 @@ export class DiskRoom {
     if (write.kind !== "stage") return;
     const [bytes, purpose] = [write.rows.bytes.length, write.purpose ?? "new"];
     const space = this.#measure();
-    const left = space.outside + space.freePages - 2 * bytes;
-    const leavesRoom = purpose === "new" || purpose === "patched";
-    if (leavesRoom && (left < leftByIndexBytes || spare(space) < bytes + limits.walBytesMax)) {
-      const kept = Math.max(leftByIndexBytes, space.forGrowth + space.forLog + limits.walBytesMax);
-      throw new NoRoomError(
-        "add to the index",
-        `the last ${Math.ceil(kept / 2 ** 20)} MiB of the disk are kept for entries; free space on the file system of the data directory`,
-      );
-    }
+    if (purpose === "new" || purpose === "patched") requireRoomForEntries("add to the index", space, bytes);
     if ((purpose === "rewritten" && growable(space) < 2 * bytes) || !this.#fits(space, bytes)) {
       if (purpose === "rewritten") this.#hold.begin();
       throw new NoRoomError("write the index", shortageText(space, bytes));
     }
+  }
+
+  admitCatalogWrite(write: CatalogWrite): void {
+    const bytes = catalogWriteBytes(write);
+    const space = this.#measure();
+    if (write.isErasure !== true) requireRoomForEntries("add to the catalog", space, bytes);
+    if (!this.#fits(space, bytes)) throw new NoRoomError("write the catalog", shortageText(space, bytes));
   }
 
   /** Calls `write` with all steps, or with one piece after the other if the write-ahead log has no room for them all. */
@@ -243,4 +244,15 @@ export class DiskRoom {
       if (!isFull(sqliteCode(error))) throw error;
     }
   }
+}
+
+/** Throws NoRoomError if `bytes` of derived data would take the room that is kept for entries. */
+function requireRoomForEntries(action: string, space: DiskSpace, bytes: number): void {
+  const left = space.outside + space.freePages - 2 * bytes;
+  if (left >= leftByIndexBytes && spare(space) >= bytes + limits.walBytesMax) return;
+  const kept = Math.max(leftByIndexBytes, space.forGrowth + space.forLog + limits.walBytesMax);
+  throw new NoRoomError(
+    action,
+    `the last ${Math.ceil(kept / 2 ** 20)} MiB of the disk are kept for entries; free space on the file system of the data directory`,
+  );
 }

@@ -1,0 +1,48 @@
+/**
+ * Statements of SQLite that are put together from parts.
+ *
+ * @module
+ */
+
+type Value = number | bigint | Uint8Array | null;
+
+export class Sql {
+  readonly text: string;
+  readonly values: readonly Value[];
+
+  constructor(text: string, values: readonly Value[] = []) {
+    this.text = text;
+    this.values = values;
+  }
+}
+
+/** Returns the rows of a statement. */
+export type RunSql = (statement: Sql) => Promise<unknown[][]>;
+
+/** A template tag. Parts are inserted, and values become parameters. */
+export function sql(texts: TemplateStringsArray, ...parts: readonly (Sql | Value)[]): Sql {
+  let text = texts[0] ?? "";
+  const values: Value[] = [];
+  for (const [at, part] of parts.entries()) {
+    if (part instanceof Sql) values.push(...part.values);
+    else values.push(part);
+    text += (part instanceof Sql ? part.text : "?") + texts[at + 1];
+  }
+  return new Sql(text, values);
+}
+
+/** An id or a bound of ids. SQLite compares texts by their bytes, valid or not, but takes a byte order mark off a string. */
+export function idSql(id: string | Uint8Array): Sql {
+  return sql`CAST(${typeof id === "string" ? Buffer.from(id) : id} AS TEXT)`;
+}
+
+export const listLengthMax = 64;
+
+/** The operand of IN, for 1 to `listLengthMax` keys or ids. It is filled up with nulls, so that few statements are prepared. */
+export function listSql(items: readonly number[] | readonly string[]): Sql {
+  const length = items.length <= 4 ? 4 : listLengthMax;
+  const values = items.map((item): Value => (typeof item === "string" ? Buffer.from(item) : item));
+  while (values.length < length) values.push(null);
+  const parameter = typeof items[0] === "string" ? "CAST(? AS TEXT)" : "?";
+  return new Sql(`(${parameter}${`,${parameter}`.repeat(length - 1)})`, values);
+}

@@ -1,0 +1,141 @@
+/**
+ * The CatalogStore in the ledger file: this thread reads, and hands the writer one transaction at a time.
+ *
+ * @module
+ */
+
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type {
+  CatalogState,
+  CatalogStore,
+  CatalogWrite,
+  IdRange,
+  RowPage,
+  RowQuery,
+  StaleMark,
+} from "../../catalog/catalog-store.ts";
+import { StoreError } from "../../ledger/store-port.ts";
+import { SerialQueue } from "../../tasks/serial.ts";
+import { damagedCatalogError } from "../indexes/index-damage.ts";
+import { sqliteCode } from "../sqlite-failure.ts";
+import type { CatalogFile } from "../sqlite-store.ts";
+import { listsOf, readPage } from "./row-pages.ts";
+import { CatalogRowReader } from "./row-reader.ts";
+import { idSql, listLengthMax, listSql, type Sql, sql } from "./sql-text.ts";
+
+/** Reads let the event loop turn after so much work. */
+const turnMs = 2;
+
+export class SqliteCatalog implements CatalogStore {
+  readonly #file: CatalogFile;
+  readonly #rows: CatalogRowReader;
+  readonly #writes = new SerialQueue();
+  #busyMs = 0;
+
+  /** `windowRows` is the most rows that one statement looks at. */
+  constructor(file: CatalogFile, windowRows = 1024) {
+    this.#file = file;
+    this.#rows = new CatalogRowReader((statement) => this.#read(statement), windowRows);
+  }
+
+  async state(): Promise<CatalogState> {
+    const [row] = await this.#read(sql`SELECT version, manifest FROM catalog_state WHERE one = 1`);
+    if (row === undefined) return { version: 0, manifest: new Uint8Array(0), isUsable: false };
+    return { version: Number(row[0]), manifest: row[1] as Uint8Array, isUsable: true };
+  }
+
+  write(write: CatalogWrite): Promise<boolean> {
+    const owned = withOwnBuffers(write);
+    return this.#writes.run(async () => {
+      for (;;) {
+        const outcome = await this.#file.changeCatalog({ kind: "write", write: owned });
+        if (outcome !== "leftovers") return outcome === "done";
+        await this.#sweep();
+      }
+    });
+  }
+
+  clear(version: number): Promise<boolean> {
+    return this.#writes.run(async () => {
+      if ((await this.#file.changeCatalog({ kind: "clear", version })) === "other-version") return false;
+      await this.#sweep();
+      return true;
+    });
+  }
+
+  rows(query: RowQuery): Promise<RowPage> {
+    return readPage(query, this.#rows);
+  }
+
+  async usedKeys(keys: readonly number[]): Promise<number[]> {
+    const used: number[] = [];
+    for (const key of keys) {
+      const found = await this.#read(sql`SELECT 1 FROM catalog_key WHERE key = ${key} LIMIT 1`);
+      if (found.length > 0) used.push(key);
+    }
+    return used;
+  }
+
+  marks({ from, to }: IdRange, limit: number): Promise<StaleMark[]> {
+    return this.#marks(sql`id >= ${idSql(from)} AND id < ${idSql(to)} ORDER BY id LIMIT ${limit}`);
+  }
+
+  async marksOf(ids: readonly string[]): Promise<StaleMark[]> {
+    const marks: StaleMark[] = [];
+    for (const list of listsOf(ids, listLengthMax))
+      marks.push(...(await this.#marks(sql`id IN ${listSql(list)}`)));
+    return marks;
+  }
+
+  marksWith(key: number, limit: number): Promise<StaleMark[]> {
+    return this.#marks(sql`key = ${key} LIMIT ${limit}`);
+  }
+
+  async countMarks(): Promise<number> {
+    const [row] = await this.#read(sql`SELECT count(*) FROM catalog_mark`);
+    return Number(row?.[0] ?? 0);
+  }
+
+  async #marks(condition: Sql): Promise<StaleMark[]> {
+    const rows = await this.#read(sql`SELECT id, first, last FROM catalog_mark WHERE ${condition}`);
+    return rows.map(([id, first, last]) => ({ id: id as string, first: Number(first), last: Number(last) }));
+  }
+
+  async #sweep(): Promise<void> {
+    while ((await this.#file.changeCatalog({ kind: "sweep" })) === "leftovers");
+  }
+
+  async #read({ text, values }: Sql): Promise<unknown[][]> {
+    if (this.#busyMs >= turnMs) {
+      await nextTurn();
+      this.#busyMs = 0;
+    }
+    const action = "read the catalog";
+    const startMs = performance.now();
+    try {
+      return await this.#file.query(action, text, ...values);
+    } catch (error) {
+      const cause = error instanceof StoreError ? error.cause : undefined;
+      if (sqliteCode(cause).startsWith("SQLITE_CORRUPT")) throw damagedCatalogError(action, cause);
+      // A file on a full or read-only disk is served without its missing steps.
+      if (cause instanceof Error && cause.message.startsWith("no such table")) return [];
+      throw error;
+    } finally {
+      this.#busyMs += performance.now() - startMs;
+    }
+  }
+}
+
+/** A message to the writer copies the whole buffer behind each view. */
+function withOwnBuffers(write: CatalogWrite): CatalogWrite {
+  const rows = (write.rows ?? []).map((row) => ({
+    ...row,
+    body: trimmed(row.body),
+    line: trimmed(row.line),
+  }));
+  return { ...write, manifest: trimmed(write.manifest), rows };
+}
+
+function trimmed(view: Uint8Array): Uint8Array {
+  return view.length === view.buffer.byteLength ? view : new Uint8Array(view);
+}

@@ -1,0 +1,19 @@
+import { afterAll, beforeAll, describe } from "bun:test";
+import { SqliteCatalog } from "../../src/store/catalog/sqlite-catalog.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { testCatalogStoreContract } from "./catalog-store-contract.ts";
+import { workerUrl } from "./sample-rows.ts";
+import { temporaryDirectory } from "./temporary-directory.ts";
+
+describe("the catalog in the file", () => {
+  const resources = new AsyncDisposableStack();
+  let store: SqliteStore;
+  beforeAll(async () => {
+    store = await openSqliteStore({ directory: resources.use(temporaryDirectory()).path, workerUrl });
+    resources.defer(() => store.close());
+  });
+  afterAll(() => resources.disposeAsync());
+  describe.each([12, 1024])("with windows of %d rows", (windowRows) => {
+    testCatalogStoreContract(() => new SqliteCatalog(store, windowRows));
+  });
+});
