@@ -20,7 +20,7 @@ export function lineOf(conversation: Conversation): Line {
 /** Takes a row with its twins, in any order. */
 export function columnsOf(halves: readonly ListedRow[]): RowColumns {
   const summaries = halves.map(({ line }) => line.summary);
-  const times = halves.flatMap(({ steps }) => steps.map(({ timeNs }) => Number(timeNs / 1_000_000n)));
+  const times = halves.flatMap(({ steps }) => steps.map(({ timeMs }) => timeMs));
   const lastMs = times.reduce((a, b) => Math.max(a, b), 0);
   const firstMs = times.reduce((a, b) => Math.min(a, b), lastMs);
   return {

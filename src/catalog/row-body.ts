@@ -1,17 +1,155 @@
 /**
- * The stored form of a row, without its line.
+ * The stored form of a row, without its line: a short head, and then users, contexts, steps and marks. Each of these is decoded at
+ * its first use.
  *
  * @module
  */
 
-import { deserialize, serialize } from "node:v8";
-import type { Row } from "./row.ts";
+import type { StepRow } from "../search/steps/step-rows.ts";
+import {
+  copyOfStep,
+  packMarks,
+  packSteps,
+  type StepDetails,
+  unpackMarks,
+  unpackSteps,
+} from "./packed-steps.ts";
+import { Packer, Unpacker } from "./packing.ts";
+import type { Row, RowGap } from "./row.ts";
 
-export function encodeBody(row: Row): Uint8Array {
-  return new Uint8Array(serialize({ ...row, line: undefined }));
+interface Contexts extends Pick<Row, "members" | "probed" | "listed"> {
+  /** The contexts of steps that are no members. */
+  readonly others: readonly string[];
 }
 
-/** The bytes have passed their checksum. Further bytes may follow the body. */
+const kinds: readonly Row["kind"][] = ["conversation", "part", "emptied"];
+const kindMask = 3;
+const hasSource = 1 << 2;
+const hasGap = 1 << 3;
+const hasRelatives = 1 << 4;
+const hasNotices = 1 << 5;
+const none: readonly string[] = [];
+
+export function encodeBody(row: Row): Uint8Array {
+  const { id, source, gap, twins, doubtful, notices, members, steps } = row;
+  const isRelated = twins.length + doubtful.length > 0;
+  const packer = new Packer();
+  packer.varint(
+    kinds.indexOf(row.kind) |
+      (source === undefined ? 0 : hasSource) |
+      (gap === undefined ? 0 : hasGap) |
+      (isRelated ? hasRelatives : 0) |
+      (notices.length === 0 ? 0 : hasNotices),
+  );
+  if (source !== undefined) packer.text(source);
+  if (gap !== undefined) for (const text of [gap.cause, gap.text]) packer.text(text);
+  if (isRelated) for (const ids of [twins, doubtful]) packer.ids(ids, id);
+  if (notices.length > 0) packer.texts(notices);
+  const others = [...new Set(steps.map(({ contextId }) => contextId)).difference(new Set(members))];
+  packer.section((section) => section.texts(row.users));
+  packer.section((section) => {
+    for (const ids of [members, row.probed, row.listed, others]) section.ids(ids, id);
+  });
+  packer.section((section) => packSteps(section, steps, [...members, ...others]));
+  packMarks(packer, steps);
+  return packer.take();
+}
+
+/**
+ * The bytes have passed their checksum, and do not change. Further bytes may follow the body. The row and its steps have getters,
+ * which a spread leaves out: use `copyOf`.
+ */
 export function decodeBody(id: string, bytes: Uint8Array): Row {
-  return { ...(deserialize(bytes) as Row), id };
+  return new PackedRow(id, bytes);
+}
+
+/** Returns the row as plain objects, with any further fields that it was given. */
+export function copyOf<Copied extends Row>(row: Copied): Copied {
+  const { users, members, probed, listed, steps } = row;
+  return { ...row, users, members, probed, listed, steps: steps.map(copyOfStep) };
+}
+
+class PackedRow implements Row, StepDetails {
+  readonly kind: Row["kind"];
+  readonly id: string;
+  readonly source: Row["source"];
+  readonly gap: RowGap | undefined;
+  readonly twins: readonly string[];
+  readonly doubtful: readonly string[];
+  readonly notices: readonly string[];
+  readonly #unpacker: Unpacker;
+  readonly #usersAt: number;
+  readonly #contextsAt: number;
+  readonly #stepsAt: number;
+  readonly #marksAt: number;
+  #users: readonly string[] | undefined;
+  #contexts: Contexts | undefined;
+  #steps: readonly StepRow[] | undefined;
+  #marks: readonly StepRow["marks"][] | undefined;
+
+  constructor(id: string, bytes: Uint8Array) {
+    const unpacker = new Unpacker(bytes);
+    const bits = unpacker.varint();
+    this.kind = kinds[bits & kindMask] ?? "emptied";
+    this.id = id;
+    this.source = bits & hasSource ? (unpacker.name() as Row["source"]) : undefined;
+    this.gap =
+      bits & hasGap ? { cause: unpacker.name() as RowGap["cause"], text: unpacker.text() } : undefined;
+    this.twins = bits & hasRelatives ? unpacker.ids(id) : none;
+    this.doubtful = bits & hasRelatives ? unpacker.ids(id) : none;
+    this.notices = bits & hasNotices ? unpacker.texts() : none;
+    this.#unpacker = unpacker;
+    this.#usersAt = unpacker.skipSection();
+    this.#contextsAt = unpacker.skipSection();
+    this.#stepsAt = unpacker.skipSection();
+    this.#marksAt = unpacker.at;
+  }
+
+  get users(): readonly string[] {
+    return (this.#users ??= this.#from(this.#usersAt).texts());
+  }
+
+  get members(): readonly string[] {
+    return this.#allContexts().members;
+  }
+
+  get probed(): readonly string[] {
+    return this.#allContexts().probed;
+  }
+
+  get listed(): readonly string[] {
+    return this.#allContexts().listed;
+  }
+
+  get steps(): readonly StepRow[] {
+    return (this.#steps ??= unpackSteps(this.#from(this.#stepsAt), this));
+  }
+
+  contextAt(index: number): string {
+    const { members, others } = this.#allContexts();
+    return members[index] ?? others[index - members.length] ?? this.id;
+  }
+
+  marksAt(position: number): StepRow["marks"] {
+    if (this.#marks === undefined) {
+      const { steps } = this;
+      const unpacker = this.#from(this.#marksAt);
+      this.#marks = steps.map(() => unpackMarks(unpacker));
+    }
+    return this.#marks[position] ?? [];
+  }
+
+  #allContexts(): Contexts {
+    if (this.#contexts === undefined) {
+      const unpacker = this.#from(this.#contextsAt);
+      const next = (): string[] => unpacker.ids(this.id);
+      this.#contexts = { members: next(), probed: next(), listed: next(), others: next() };
+    }
+    return this.#contexts;
+  }
+
+  #from(offset: number): Unpacker {
+    this.#unpacker.at = offset;
+    return this.#unpacker;
+  }
 }

@@ -58,13 +58,13 @@ test("a part at another server says that copies may count twice", async () => {
 test("origins stay within their memory, and a count says when they are lacking", () => {
   const kept = new KeptOrigins(16);
   const [older, newer] = [new CountedOrigins(kept, undefined), new CountedOrigins(kept, undefined)];
-  expect([9n, 3n, 9n, 5n, 5n].map((origin) => older.add(origin))).toEqual([true, true, false, true, true]);
+  expect([9, 3, 9, 5, 5].map((origin) => older.add(origin))).toEqual([true, true, false, true, true]);
   expect(older.notice).toContain("no memory");
   const key = older.suspend();
-  expect(new CountedOrigins(kept, key).add(3n)).toBe(false);
-  newer.add(1n);
+  expect(new CountedOrigins(kept, key).add(3)).toBe(false);
+  newer.add(1);
   newer.suspend();
-  expect(new CountedOrigins(kept, key).add(3n)).toBe(true);
+  expect(new CountedOrigins(kept, key).add(3)).toBe(true);
 });
 
 test("entries that cannot be decoded give a notice to the counts that select their conversation", async () => {

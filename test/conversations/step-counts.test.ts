@@ -77,9 +77,9 @@ test("the reading of steps pauses for each entry that it parses, and holds only 
     hold: (bytes: number) => void (held += bytes),
     onGap() {},
   };
-  const [steps] = await Array.fromAsync(new StepMatcher(call, selection()).conversations.in("langgraph"));
+  const [steps] = await Array.fromAsync(new StepMatcher(call, selection()).conversationsIn("langgraph"));
   expect(pauses).toBeGreaterThan(2 * readRecording("langgraph").entries.length);
-  expect(Math.floor(held / 1024)).toBe(steps?.rows.length ?? -1);
+  expect(Math.floor(held / 1024)).toBe(steps?.steps.length ?? -1);
 });
 
 /** Their layers write separate traces, and sums of spans compare only those of one trace. */

@@ -4,16 +4,13 @@
  * @module
  */
 
-import type { StepFields } from "../../search/documents/step-fields.ts";
 import type { ConversationSource } from "../conversation.ts";
+import type { Step } from "../steps.ts";
 import { markAt, type StepMarks } from "./step-marks.ts";
 
-export interface MarkedStep {
+export interface MarkedStep extends Pick<Step, "kind" | "tool" | "tokens"> {
   readonly marks: StepMarks;
-  /** Only whole milliseconds are compared. */
-  readonly timeNs: bigint;
-  /** Only the kind, the tool, and the input and output tokens are compared. */
-  readonly fields: StepFields;
+  readonly timeMs: number;
 }
 
 export interface HalfSteps<Step extends MarkedStep = MarkedStep> {
@@ -44,7 +41,9 @@ export function tracedCopies<Step extends MarkedStep>(
 }
 
 /** Returns the stored halves, then the traced ones, each by id. The first gives a chat its id. */
-export function orderedHalves<Half extends Pick<HalfSteps, "id" | "source">>(halves: readonly Half[]): Half[] {
+export function orderedHalves<Half extends Pick<HalfSteps, "id" | "source">>(
+  halves: readonly Half[],
+): Half[] {
   const rankOf = ({ source }: Half): number => Number(source === "otel");
   return halves.toSorted((a, b) => rankOf(a) - rankOf(b) || (a.id < b.id ? -1 : 1));
 }

@@ -98,6 +98,7 @@ class Count {
   readonly #joiner: ValueJoiner;
   readonly #groupsOf: GroupsOf;
   readonly #readsPayloads: boolean;
+  readonly #ledger: ScannedLedger;
   #entries = 0;
   #bytes = 0;
 
@@ -105,6 +106,7 @@ class Count {
     const { groupBy, sums } = request;
     this.tally = new Tally(sums.length);
     this.#request = request;
+    this.#ledger = ledger;
     this.#bounds = bounds;
     const onRead = (bytes: number): void => this.#onRead(bytes);
     this.reader = new SelectionReader({ ledger, onRead }, slot, request, [...groupBy, ...sums]);
@@ -157,7 +159,7 @@ class Count {
         last = { contextId, after: head.latest, through: head.latest };
         this.#entries += 1;
         if (head.appendedAtNs < this.reader.times.fromNs) continue;
-        for await (const step of countedSteps(matcher, this.#request, this.reader, contextId, {
+        for await (const step of countedSteps(matcher, this.#request, this.reader, this.#ledger, contextId, {
           origins,
           notices: this.notices,
         })) {

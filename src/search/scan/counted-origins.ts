@@ -21,7 +21,7 @@ const tracedNotice =
 
 interface Kept {
   /** Ascending. */
-  readonly origins: BigUint64Array;
+  readonly origins: Float64Array;
   /** The key of the part before, which stays for a client that asks for this part again. */
   readonly previous: string | undefined;
 }
@@ -36,7 +36,7 @@ export class KeptOrigins {
   }
 
   /** Drops the part before, whose answer the client has shown by its key. */
-  resume(key: string): BigUint64Array | undefined {
+  resume(key: string): Float64Array | undefined {
     const kept = this.#kept.get(key);
     this.#kept.delete(kept?.previous);
     return kept?.origins;
@@ -60,30 +60,30 @@ export class CountedOrigins {
   readonly #store: KeptOrigins;
   readonly #key: Uint8Array | undefined;
   /** Undefined if the server does not have them. */
-  readonly #earlier: BigUint64Array | undefined;
-  readonly #added = new Set<bigint>();
+  readonly #earlier: Float64Array | undefined;
+  readonly #added = new Set<number>();
 
   /** `key` is the result of `suspend` in the part before. */
   constructor(store: KeptOrigins, key: Uint8Array | undefined) {
     this.#store = store;
     this.#key = key;
-    this.#earlier = key === undefined ? new BigUint64Array(0) : store.resume(hex(key));
+    this.#earlier = key === undefined ? new Float64Array(0) : store.resume(hex(key));
   }
 
   /** Returns false if the origin is counted already. */
-  add(origin: bigint): boolean {
+  add(origin: number): boolean {
     const earlier = this.#earlier ?? [];
-    const at = firstIndexWhere(earlier.length, (index) => (earlier[index] ?? 0n) >= origin);
+    const at = firstIndexWhere(earlier.length, (index) => (earlier[index] ?? 0) >= origin);
     if (earlier[at] === origin || this.#added.has(origin)) return false;
     if (this.#earlier === undefined) this.notice = lostNotice;
-    const bytes = (earlier.length + this.#added.size + 1) * BigUint64Array.BYTES_PER_ELEMENT;
+    const bytes = (earlier.length + this.#added.size + 1) * Float64Array.BYTES_PER_ELEMENT;
     if (bytes > this.#store.bytesMax) this.notice = fullNotice;
     else this.#added.add(origin);
     return true;
   }
 
   /** Takes the origin of a stored step that counts as its traced copy. */
-  addTraced(origin: bigint): void {
+  addTraced(origin: number): void {
     if (!this.add(origin)) this.notice = tracedNotice;
   }
 
@@ -91,7 +91,7 @@ export class CountedOrigins {
   suspend(): Uint8Array | undefined {
     if (this.#added.size === 0) return this.#key;
     const earlier = this.#earlier ?? [];
-    const origins = new BigUint64Array(earlier.length + this.#added.size);
+    const origins = new Float64Array(earlier.length + this.#added.size);
     origins.set(earlier);
     origins.set([...this.#added], earlier.length);
     const key = crypto.getRandomValues(new Uint8Array(keyBytes));

@@ -4,151 +4,231 @@
  * @module
  */
 
-import { readEntry } from "../../ledger/read-entry.ts";
-import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
-import type { ReadingCall } from "../../conversations/ledger-port.ts";
+import type { CallerCatalog } from "../../catalog/catalog-port.ts";
+import { readRow } from "../../catalog/read-row.ts";
+import { RelatedRows } from "../../catalog/related-rows.ts";
+import { noRelatives } from "../../catalog/row.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
+import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { tracedCopies } from "../../conversations/twins/step-pairs.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { refused } from "../../core/reasons.ts";
-import type { ContextInfo } from "../../ledger/ledger-api.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { readEntry } from "../../ledger/read-entry.ts";
 import { Matcher } from "../documents/matcher.ts";
-import { canonicalNumber } from "../documents/numbers.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
-import { isNegated, valueTest } from "../documents/value-test.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
-import { type FieldFilter, isInPart, type Selection } from "../selection.ts";
-import { type ConversationSteps, conversationSteps, type StepRow } from "./step-rows.ts";
-import { TracedThreads } from "./traced-threads.ts";
+import type { Selection } from "../selection.ts";
+import { StepFilter } from "./step-filter.ts";
+import { conversationSteps, keptText, type StepRow } from "./step-rows.ts";
+import { type Chat, chatOf, type Half, stepFieldsOf } from "./step-values.ts";
 
 export interface StepCall extends ReadingCall {
+  readonly catalog?: CallerCatalog | undefined;
   /** Is told of steps that are missing from the answer. */
   readonly onGap: (text: string, cause: LedgerError) => void;
+  /** Is told of steps that may be missing. Without it, they are a gap. */
+  readonly onNotice?: ((text: string) => void) | undefined;
+}
+
+/** The result of comparing a conversation with its relatives. */
+export interface Comparison {
+  readonly chat: Chat;
+  /** The stored steps whose traced copy stands in their place, with that copy. */
+  readonly copies?: ReadonlyMap<StepRow, StepRow>;
+  /** The kinds of the selected traced steps that have no stored copy. */
+  readonly tracedKinds?: ReadonlySet<StepRow["kind"]>;
+}
+
+/** A conversation that was read from its entries. Its relatives are looked up by `comparisonOf`. */
+export interface ReadHalf extends Half {
+  comparison?: Comparison;
+  /** By `CONTEXT@SEQUENCE`. A tool call is also at the entry of its request. */
+  byPlace?: ReadonlyMap<string, readonly StepRow[]>;
 }
 
 /** A step is stored after it happened, unless its writer's clock is ahead. */
 const clockLeadNsMax = 3_600_000_000_000n;
 const rowBytes = 1024;
 const keptBytesMax = 30_000 * rowBytes;
+const unknownUserNotice =
+  "steps of the selected users may be lacking, since the user of a conversation that cannot be read is unknown: count without step.user to see which";
 
 export class StepMatcher {
   /** The entries that can bring a selected step. */
   readonly entries: Selection;
   readonly entryMatcher: Matcher;
-  readonly conversations: KeptConversations<ConversationSteps>;
+  readonly filter: StepFilter;
   /** True if a step is selected only together with its entry. */
   readonly needsEntry: boolean;
-  /** False if the selection takes its times from a field of the entries. */
-  readonly usesStepTime: boolean;
   readonly #call: StepCall;
-  readonly #selection: Selection;
-  readonly #wordMatcher: Matcher;
-  readonly #tests: readonly ((fields: StepFields) => boolean)[];
-  readonly #threads = new TracedThreads(this);
+  /** Set if the selection has words. */
+  readonly #wordMatcher: Matcher | undefined;
+  readonly #conversations: KeptConversations<ReadHalf>;
+  readonly #related: RelatedRows;
+  /** By context: the reads that have failed, and are not yet told. */
+  readonly #failures = new Map<string, LedgerError>();
 
   constructor(call: StepCall, selection: Selection) {
-    const { text, timeField, sinceNs = 0n } = selection;
+    const { text, sinceNs = 0n } = selection;
+    this.filter = new StepFilter(selection);
+    const { usesStepTime } = this.filter;
     const filters = selection.filters.filter(({ field }) => !isStepField(field));
-    this.usesStepTime = timeField === "" || isStepField(timeField);
-    const times = { timeField: "", untilNs: undefined };
     const fromNs = sinceNs > clockLeadNsMax ? sinceNs - clockLeadNsMax : undefined;
-    this.entries = { ...selection, filters, ...(this.usesStepTime && { ...times, sinceNs: fromNs }) };
-    this.needsEntry = text !== "" || filters.length > 0 || !this.usesStepTime;
-    this.#call = call;
-    this.#selection = selection;
-    this.#tests = selection.filters.filter(({ field }) => isStepField(field)).map(stepTest);
+    const times = { timeField: "", sinceNs: fromNs, untilNs: undefined };
+    this.entries = { ...selection, filters, ...(usesStepTime && times) };
+    this.needsEntry = text !== "" || filters.length > 0 || !usesStepTime;
     this.entryMatcher = new Matcher(this.entries);
-    this.#wordMatcher = new Matcher({ ...selection, filters: [], sinceNs: undefined, untilNs: undefined });
-    this.conversations = new KeptConversations({
+    if (text !== "")
+      this.#wordMatcher = new Matcher({ ...selection, filters: [], sinceNs: undefined, untilNs: undefined });
+    this.#call = {
       ...call,
-      bytesMax: Math.min(keptBytesMax, shares.scansBytes / 4),
-      derive: async (conversation) => {
-        const steps = await conversationSteps(conversation, this.conversations, call.pause);
-        return [steps, steps.rows.length * rowBytes];
-      },
       onUnanswered(nodes) {
         const text = `node ${nodes.join(", ")} did not answer, so parts of conversations may be missing`;
         call.onGap(text, refused("SCAN_INCOMPLETE", text));
       },
-      onFailure(id, error) {
+    };
+    this.#related = new RelatedRows(this.#call, call.catalog);
+    this.#conversations = new KeptConversations<ReadHalf>({
+      ...this.#call,
+      bytesMax: Math.min(keptBytesMax, shares.scansBytes / 4),
+      derive: async (conversation) => {
+        const { rows: steps, notices } = await conversationSteps(
+          conversation,
+          this.#conversations,
+          call.pause,
+        );
+        const { id, source, users } = conversation;
+        return [
+          { id, source, users: users.map(keptText), steps, notices, ...noRelatives },
+          steps.length * rowBytes,
+        ];
+      },
+      onFailure: (id, error) => {
         if (error.code !== "DATA_LOSS" && error.facts.reason !== "CONVERSATION_TOO_LARGE") throw error;
-        call.onGap(`the steps of ${quote(id)} are missing: ${error.message}`, error);
+        this.#failures.set(id, error);
       },
     });
   }
 
+  /** Returns the id of the conversation that a context belongs to. */
+  async ownerOf(contextId: string): Promise<string | undefined> {
+    const owner = await this.#conversations.ownerOf(contextId);
+    await this.#tellFailures();
+    return owner;
+  }
+
+  /** Yields the conversation of a context, and then the others that share it. */
+  async *conversationsIn(contextId: string): AsyncGenerator<ReadHalf, void> {
+    yield* this.#conversations.in(contextId);
+    await this.#tellFailures();
+  }
+
   /** Returns the selected steps that an entry brings. The caller checks the entry against `entries`. */
   async stepsAt(contextId: string, sequence: number, withRequests = false): Promise<StepFields[]> {
+    const { filter } = this;
     const found: StepFields[] = [];
-    for await (const steps of this.conversations.in(contextId))
-      for (const row of steps.byPlace.get(`${contextId}@${sequence}`) ?? [])
-        if ((withRequests || row.sequence === sequence) && (await this.selects(steps, row)))
-          found.push(row.fields);
+    for await (const half of this.conversationsIn(contextId)) {
+      half.byPlace ??= byPlace(half.steps);
+      for (const step of half.byPlace.get(`${contextId}@${sequence}`) ?? []) {
+        if (step.sequence !== sequence && !withRequests) continue;
+        if (!filter.isInPeriod(step) || !filter.passesStep(step, half)) continue;
+        const { chat, copies } = await this.comparisonOf(half);
+        if (filter.passesChat(chat) && copies?.has(step) !== true) found.push(stepFieldsOf(step, chat));
+      }
+    }
     return found;
   }
 
-  /** It does not look at the step's entry. */
-  async selects(steps: ConversationSteps, row: StepRow): Promise<boolean> {
-    const { sinceNs = row.timeNs, untilNs = row.timeNs + 1n } = this.usesStepTime ? this.#selection : {};
-    if (row.timeNs < sinceNs || row.timeNs >= untilNs || !this.#passes(row)) return false;
-    return !(steps.overlap ??= await this.#overlapOf(steps)).copied.has(row);
-  }
-
-  /** Tells if the filters on the conversation's own fields hold, whatever steps could not be read. */
-  mayHaveSteps({ fields }: ConversationSteps): boolean {
-    return this.#selection.filters.every((filter) => !(filter.field in fields) || stepTest(filter)(fields));
-  }
-
   /** Returns the entry of a step if it matches. */
-  async matchingEntry(row: StepRow, matcher = this.entryMatcher): Promise<Entry | undefined> {
-    const { entry } = (await readEntry(this.#call.ledger, row, { holder: this.#call.holder })) ?? {};
+  async matchingEntry(
+    { contextId, sequence }: StepRow,
+    matcher = this.entryMatcher,
+  ): Promise<Entry | undefined> {
+    const { ledger, holder, onRead } = this.#call;
+    const { entry } = (await readEntry(ledger, { contextId, sequence }, { holder })) ?? {};
+    onRead?.(entry?.payload.length ?? 0);
     await this.#call.pause();
     if (entry !== undefined && needsSteps(matcher, entry)) await findInSteps(matcher, entry, this.#call);
     return entry !== undefined && matcher.matches(entry) ? entry : undefined;
   }
 
-  /** Returns the first selected context with a prefix that the caller may read. */
-  async firstContext(prefix: string, startAfter = ""): Promise<ContextInfo | undefined> {
-    if (!isInPart(this.#selection.contexts, prefix)) return undefined;
-    await this.#call.pause();
-    this.#call.onRead?.(0);
-    return (await this.#call.ledger.list({ prefix, startAfter, limit: 1 })).contexts[0];
+  async comparisonOf(half: ReadHalf): Promise<Comparison> {
+    if (half.comparison !== undefined) return half.comparison;
+    const relatives = await this.#related.of(tracePrefixOf(half.id) === undefined ? [half.id] : []);
+    const { twins, doubtful } = relatives.get(half.id) ?? noRelatives;
+    half.comparison = await this.compare({ ...half, twins, doubtful }, relatives);
+    return half.comparison;
   }
 
   /**
-   * Compares a stored thread with its traces. Filters do not decide which step of a pair counts, or a filter and its
+   * Compares a stored conversation with its traces. Filters do not decide which step of a pair counts, or a filter and its
    * negation would each find one. Words do, because a trace may lack the text.
    */
-  async #overlapOf(steps: ConversationSteps): Promise<NonNullable<ConversationSteps["overlap"]>> {
-    const traced = await this.#threads.stepsOf(steps);
-    const unpaired = new Set(traced);
-    const [copied, tracedKinds] = [new Set<StepRow>(), new Set<string | undefined>()];
-    for (const [row, copy] of tracedCopies(steps.rows, traced)) {
-      unpaired.delete(copy);
-      if (!isInPart(this.#selection.contexts, copy.contextId)) continue;
-      if (this.#selection.text === "" || (await this.matchingEntry(copy, this.#wordMatcher))) copied.add(row);
+  async compare(half: Half, relatives: ReadonlyMap<string, Half>): Promise<Comparison> {
+    const { filter } = this;
+    const chat = chatOf(half, relatives);
+    if (half.source === "otel" || !filter.passesChat(chat)) return { chat };
+    const traces: Half[] = [];
+    let traced: readonly StepRow[] = [];
+    for (const id of half.twins.concat(half.doubtful)) {
+      const trace = relatives.get(id);
+      if (trace === undefined) continue;
+      traces.push(trace);
+      traced = traced.concat(trace.steps);
     }
-    for (const row of unpaired)
-      if (this.#passes(row) && (!this.needsEntry || (await this.matchingEntry(row))))
-        tracedKinds.add(row.fields["step.kind"]);
-    return { copied, tracedKinds };
+    if (traced.length === 0) return { chat };
+    const copies = tracedCopies(half.steps, traced);
+    const tracedKinds = new Set<StepRow["kind"]>();
+    if (copies.size < traced.length) {
+      const paired = new Set(copies.values());
+      for (const trace of traces) await this.#addKinds(tracedKinds, trace, chatOf(trace, relatives), paired);
+    }
+    for (const [step, copy] of copies) {
+      const words = this.#wordMatcher;
+      if (!filter.hasContextOf(copy) || (words && !(await this.matchingEntry(copy, words))))
+        copies.delete(step);
+    }
+    return { chat, copies, tracedKinds };
   }
 
-  #passes({ contextId, fields }: StepRow): boolean {
-    return isInPart(this.#selection.contexts, contextId) && this.#tests.every((test) => test(fields));
+  /** Tells of a conversation that cannot be read, unless the selection is not about it. */
+  tellGap(id: string, chat: Chat, cause: LedgerError): void {
+    const { onGap, onNotice } = this.#call;
+    const verdict = this.filter.verdictOnPartial(chat);
+    if (verdict === "unknown-user" && onNotice !== undefined) onNotice(unknownUserNotice);
+    else if (verdict !== "excluded") onGap(`the steps of ${quote(id)} are missing: ${cause.message}`, cause);
+  }
+
+  /** Adds the kinds of the selected steps of `trace` that are not `paired`. */
+  async #addKinds(
+    kinds: Set<StepRow["kind"]>,
+    trace: Half,
+    chat: Chat,
+    paired: ReadonlySet<StepRow>,
+  ): Promise<void> {
+    if (!this.filter.passesChat(chat)) return;
+    for (const step of trace.steps) {
+      if (paired.has(step) || kinds.has(step.kind) || !this.filter.passesStep(step, chat)) continue;
+      if (!this.needsEntry || (await this.matchingEntry(step))) kinds.add(step.kind);
+    }
+  }
+
+  /** The row of such a conversation has what can still be known of it. */
+  async #tellFailures(): Promise<void> {
+    for (const [id, error] of this.#failures) {
+      this.#failures.delete(id);
+      this.tellGap(id, (await readRow(this.#call, id)).row, error);
+    }
   }
 }
 
-/** Numbers match by value, and a conversation also by the last part of its id. */
-function stepTest(filter: FieldFilter): (fields: StepFields) => boolean {
-  const [{ field }, test] = [filter, valueTest(filter)];
-  const isNumeric = /(?:_tokens|_ms|cost)$/.test(field);
-  const passes = (value: string): boolean =>
-    isNumeric
-      ? test(canonicalNumber(value) ?? value, "number")
-      : test(value, "string") ||
-        (field === "step.conversation" && test(conversationSegmentOf(value), "string"));
-  return ({ [field]: value }) => (value !== undefined && passes(value)) !== isNegated(filter);
+function byPlace(steps: readonly StepRow[]): Map<string, StepRow[]> {
+  const places = new Map<string, StepRow[]>();
+  for (const step of steps)
+    for (const sequence of [step.sequence, step.requestSequence])
+      if (sequence !== undefined) places.getOrInsert(`${step.contextId}@${sequence}`, []).push(step);
+  return places;
 }

@@ -9,88 +9,104 @@ import { conversationSegmentOf } from "../../conversations/formats/otel/pointers
 import type { KeptConversations } from "../../conversations/kept-conversations.ts";
 import { type Step, stepsOf } from "../../conversations/steps.ts";
 import { marksOf, type StepMarks } from "../../conversations/twins/step-marks.ts";
-import { timeText } from "../../json-lines/readable-line.ts";
-import type { StepFields, stepFieldNames } from "../documents/step-fields.ts";
+import type { Tokens } from "../../conversations/message.ts";
+import { stepTimeOf, valueLengthMax } from "./step-values.ts";
 
+/** The values are as in `Step`. Those of a stored row may be getters, which a spread leaves out. */
 export interface StepRow {
   readonly contextId: string;
   readonly sequence: number;
-  readonly timeNs: bigint;
-  readonly fields: StepFields;
+  /** Of a tool call: the entry of its request, if that is another one of the same context. */
+  readonly requestSequence: number | undefined;
+  readonly timeMs: number;
+  /** The nanoseconds after `timeMs`. */
+  readonly restNs: number;
+  readonly kind: Step["kind"];
+  readonly status: Step["status"];
+  readonly isRoutine: boolean;
+  readonly tool: string | undefined;
+  readonly model: string | undefined;
+  readonly agent: string | undefined;
+  readonly error: string | undefined;
+  readonly tokens: Tokens | undefined;
+  readonly cost: number | undefined;
+  readonly durationMs: number | undefined;
   readonly marks: StepMarks;
-  /** A hash that is equal for the copies of the step in forked conversations. */
-  readonly origin: bigint | undefined;
+  /** Equal for the copies of the step in forked conversations: a finite number other than 0, whose bits are a hash. */
+  readonly origin: number | undefined;
 }
 
-export interface ConversationSteps extends Pick<Conversation, "id" | "source"> {
+export interface ConversationSteps {
   readonly rows: readonly StepRow[];
-  /** The fields that all its steps share. */
-  readonly fields: StepFields;
   /** Why steps or their tokens may be lacking. */
   readonly notices: readonly string[];
-  /** By `CONTEXT@SEQUENCE`. A tool call is also at the entry of its request. */
-  readonly byPlace: ReadonlyMap<string, readonly StepRow[]>;
-  /** Set once a stored thread has been compared with its traces. */
-  overlap?: {
-    /** The stored steps whose traced copy stands in their place. */
-    readonly copied: ReadonlySet<StepRow>;
-    /** The kinds of the selected traced steps that have no stored copy. */
-    readonly tracedKinds: ReadonlySet<string | undefined>;
-  };
 }
 
-const valueLengthMax = 1000;
-const timeNsMax = BigInt(Date.UTC(9999, 0)) * 1_000_000n;
+const originBits = new DataView(new ArrayBuffer(8));
 
 export async function conversationSteps(
   conversation: Conversation,
   owners: Pick<KeptConversations<unknown>, "ownerOf">,
   pause: () => Promise<void> | undefined,
 ): Promise<ConversationSteps> {
-  const { id, source, user, members } = conversation;
+  const { id, members } = conversation;
   const hasServices = members.some(({ role }) => role === "service");
   const rows: StepRow[] = [];
-  const byPlace = new Map<string, StepRow[]>();
   const occurrences = new Map<string, number>();
   for (const step of stepsOf(conversation)) {
     await pause();
-    const { contextId, sequence, timeNs = 0n } = step.message;
     // Each service of a trace has a context for the conversation. The trace counts for one of them.
-    const owner = (hasServices ? await owners.ownerOf(contextId) : undefined) ?? id;
+    const owner = (hasServices ? await owners.ownerOf(step.message.contextId) : undefined) ?? id;
     if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;
-    const marks = marksOf(step);
-    const row = {
-      contextId,
-      sequence: Number(sequence),
-      timeNs,
-      fields: fieldsOf(conversation, step),
-      marks,
-      origin: originOf(step, marks, occurrences),
-    };
-    rows.push(row);
-    const requested = step.request?.contextId === contextId ? step.request.sequence : sequence;
-    for (const place of new Set([sequence, requested].map((each) => `${contextId}@${each}`)))
-      byPlace.getOrInsert(place, []).push(row);
+    rows.push(rowOf(step, occurrences));
   }
-  const fields = {
-    "step.conversation": id,
-    "step.source": source,
-    "step.user": user ?? "",
+  return { rows, notices: noticesOf(conversation) };
+}
+
+function rowOf(step: Step, occurrences: Map<string, number>): StepRow {
+  const { message, request = message } = step;
+  const { contextId, sequence, timeNs = 0n } = message;
+  const isRequestApart = request.contextId === contextId && request.sequence !== sequence;
+  const marks = marksOf(step);
+  return {
+    contextId,
+    sequence: Number(sequence),
+    requestSequence: isRequestApart ? Number(request.sequence) : undefined,
+    ...stepTimeOf(timeNs),
+    kind: step.kind,
+    status: step.status,
+    isRoutine: step.isRoutine === true,
+    tool: keptText(step.tool),
+    model: keptText(step.model),
+    agent: keptText(request.agent),
+    error: keptText(step.error),
+    tokens: step.tokens,
+    // The difference of two reported totals has the noise of binary fractions.
+    cost: step.cost && Number(step.cost.toPrecision(12)),
+    durationMs: step.durationMs,
+    marks,
+    origin: originOf(step, marks, occurrences),
   };
-  return { id, source, rows, byPlace, fields, notices: noticesOf(conversation) };
+}
+
+/** Returns a copy, because a text may be a slice that keeps its whole payload in memory. */
+export function keptText<Text extends string | undefined>(text: Text): Text {
+  return text && (JSON.parse(JSON.stringify(text.slice(0, valueLengthMax).toWellFormed())) as Text);
 }
 
 /** Steps of one conversation never have the same origin, even if they look alike. */
 function originOf(
   { kind, tool, tokens, message: { originId } }: Step,
-  marks: StepRow["marks"],
+  marks: StepMarks,
   occurrences: Map<string, number>,
-): bigint | undefined {
+): number | undefined {
   if (originId === undefined) return undefined;
   const key = [originId, kind, tool, tokens?.input, tokens?.output, ...marks].join();
   const nth = (occurrences.get(key) ?? 0) + 1;
   occurrences.set(key, nth);
-  return Bun.hash.wyhash(`${nth} ${key}`);
+  // An exponent that begins with the bits 01 belongs neither to 0 nor to NaN.
+  originBits.setBigUint64(0, (Bun.hash.wyhash(`${nth} ${key}`) & ~(1n << 62n)) | (1n << 61n));
+  return originBits.getFloat64(0);
 }
 
 function noticesOf({ caveats, members }: Conversation): string[] {
@@ -98,35 +114,4 @@ function noticesOf({ caveats, members }: Conversation): string[] {
   if (causes.length === 0 && members.some(({ unreadable }) => unreadable.length > 0))
     causes.push("entries cannot be decoded: the list of conversations names their number");
   return causes.map((cause) => `steps or tokens of some conversations may be lacking; ${cause}`);
-}
-
-function fieldsOf({ id, user, source }: Conversation, step: Step): StepFields {
-  const { tokens, message } = step;
-  const { timeNs = 0n } = message;
-  const values: Record<(typeof stepFieldNames)[number], string | number | undefined> = {
-    "step.conversation": id,
-    "step.user": user?.slice(0, valueLengthMax),
-    "step.source": source,
-    "step.kind": step.kind,
-    "step.status": step.status,
-    "step.tool": step.tool?.slice(0, valueLengthMax),
-    "step.model": step.model?.slice(0, valueLengthMax),
-    "step.agent": (step.request ?? message).agent?.slice(0, valueLengthMax),
-    "step.input_tokens": tokens?.input,
-    "step.output_tokens": tokens?.output,
-    "step.cached_tokens": tokens?.cached,
-    "step.cache_write_tokens": tokens?.cacheWritten,
-    "step.reasoning_tokens": tokens?.reasoning,
-    "step.total_tokens": tokens && tokens.input + tokens.output,
-    // The difference of two reported totals has the noise of binary fractions.
-    "step.cost": step.cost && Number(step.cost.toPrecision(12)),
-    "step.time": timeNs < timeNsMax ? timeText(timeNs) : undefined,
-    "step.duration_ms": step.durationMs,
-    "step.error": step.error,
-  };
-  const text = JSON.stringify(values, (_, value: unknown) =>
-    typeof value === "object" || value === undefined ? value : `${value as string | number}`.toWellFormed(),
-  );
-  // A value may be a slice that keeps its whole payload in memory.
-  return JSON.parse(text) as StepFields;
 }

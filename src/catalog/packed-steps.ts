@@ -1,0 +1,208 @@
+/**
+ * The stored form of the steps of a row. Each step begins with bits that tell which values follow. Its sequence and time are the
+ * differences from the step before.
+ *
+ * @module
+ */
+
+import type { Tokens } from "../conversations/message.ts";
+import type { StepRow } from "../search/steps/step-rows.ts";
+import type { Packer, Unpacker } from "./packing.ts";
+
+/** The parts of steps that most questions do not use. The row decodes them on demand. */
+export interface StepDetails {
+  contextAt(index: number): string;
+  marksAt(position: number): StepRow["marks"];
+}
+
+const kinds: readonly StepRow["kind"][] = ["user", "model", "tool", "retrieval", "run"];
+const statuses: readonly StepRow["status"][] = ["ok", "error", "pending", "rejected"];
+
+/** The kind takes the lowest three bits. Frequent values come first, so that most steps need one or two bytes. */
+const kindMask = 7;
+const hasOrigin = 1 << 3;
+const hasRestNs = 1 << 4;
+const hasTool = 1 << 5;
+const hasRequest = 1 << 6;
+const hasDuration = 1 << 7;
+const hasOtherContext = 1 << 8;
+const hasModel = 1 << 9;
+const hasTokens = 1 << 10;
+const hasAgent = 1 << 11;
+const hasCached = 1 << 12;
+const hasReasoning = 1 << 13;
+const hasCacheWritten = 1 << 14;
+const hasCost = 1 << 15;
+const hasError = 1 << 16;
+const isRoutine = 1 << 17;
+const statusShift = 18;
+
+/** `contexts` has the context of every step. */
+export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
+  const contextIndexes = new Map(contexts.map((id, index) => [id, index]));
+  const names = new Map<string, number>();
+  /** The first use of a name is followed by its text. */
+  const packName = (name: string): void => {
+    const isNew = !names.has(name);
+    packer.varint(names.getOrInsert(name, names.size));
+    if (isNew) packer.text(name);
+  };
+  packer.varint(steps.length);
+  let previous: StepRow | undefined;
+  for (const step of steps) {
+    const { tokens } = step;
+    const isElsewhere = step.contextId !== (previous?.contextId ?? contexts[0]);
+    packer.varint(bitsOf(step) | (isElsewhere ? hasOtherContext : 0));
+    if (isElsewhere) packer.varint(contextIndexes.get(step.contextId) ?? 0);
+    packer.number(step.sequence - (previous?.sequence ?? 0));
+    if (step.requestSequence !== undefined) packer.number(step.sequence - step.requestSequence);
+    packer.number(step.timeMs - (previous?.timeMs ?? 0));
+    if (step.restNs !== 0) packer.varint(step.restNs);
+    for (const name of [step.tool, step.model, step.agent]) if (name !== undefined) packName(name);
+    if (step.error !== undefined) packer.text(step.error);
+    const counts = [tokens?.input, tokens?.output, tokens?.cached, tokens?.cacheWritten, tokens?.reasoning];
+    for (const value of [...counts, step.cost, step.durationMs])
+      if (value !== undefined) packer.number(value);
+    if (step.origin !== undefined) packer.double(step.origin);
+    previous = step;
+  }
+}
+
+function bitsOf(step: StepRow): number {
+  const bitFor = (value: unknown, bit: number): number => (value === undefined ? 0 : bit);
+  return (
+    kinds.indexOf(step.kind) |
+    (statuses.indexOf(step.status) << statusShift) |
+    (step.isRoutine ? isRoutine : 0) |
+    (step.restNs === 0 ? 0 : hasRestNs) |
+    bitFor(step.requestSequence, hasRequest) |
+    bitFor(step.tool, hasTool) |
+    bitFor(step.model, hasModel) |
+    bitFor(step.agent, hasAgent) |
+    bitFor(step.error, hasError) |
+    bitFor(step.tokens, hasTokens) |
+    bitFor(step.tokens?.cached, hasCached) |
+    bitFor(step.tokens?.cacheWritten, hasCacheWritten) |
+    bitFor(step.tokens?.reasoning, hasReasoning) |
+    bitFor(step.cost, hasCost) |
+    bitFor(step.durationMs, hasDuration) |
+    bitFor(step.origin, hasOrigin)
+  );
+}
+
+export function unpackSteps(unpacker: Unpacker, details: StepDetails): StepRow[] {
+  const steps: StepRow[] = [];
+  const names: string[] = [];
+  let previous: PackedStep | undefined;
+  for (let left = unpacker.varint(); left > 0; left -= 1) {
+    previous = new PackedStep(unpacker, names, details, previous);
+    steps.push(previous);
+  }
+  return steps;
+}
+
+/** The fields are only declared: defining them first would write each twice. */
+class PackedStep implements StepRow {
+  declare readonly sequence: number;
+  declare readonly requestSequence: number | undefined;
+  declare readonly timeMs: number;
+  declare readonly restNs: number;
+  declare readonly kind: StepRow["kind"];
+  declare readonly status: StepRow["status"];
+  declare readonly isRoutine: boolean;
+  declare readonly tool: string | undefined;
+  declare readonly model: string | undefined;
+  declare readonly agent: string | undefined;
+  declare readonly error: string | undefined;
+  declare readonly tokens: Tokens | undefined;
+  declare readonly cost: number | undefined;
+  declare readonly durationMs: number | undefined;
+  declare readonly origin: number | undefined;
+  declare private readonly details: StepDetails;
+  declare private readonly position: number;
+  declare private readonly contextIndex: number;
+
+  constructor(unpacker: Unpacker, names: string[], details: StepDetails, previous: PackedStep | undefined) {
+    const bits = unpacker.varint();
+    this.details = details;
+    this.position = (previous?.position ?? -1) + 1;
+    this.contextIndex = bits & hasOtherContext ? unpacker.varint() : (previous?.contextIndex ?? 0);
+    this.sequence = (previous?.sequence ?? 0) + unpacker.number();
+    this.requestSequence = bits & hasRequest ? this.sequence - unpacker.number() : undefined;
+    this.timeMs = (previous?.timeMs ?? 0) + unpacker.number();
+    this.restNs = bits & hasRestNs ? unpacker.varint() : 0;
+    this.kind = kinds[bits & kindMask] ?? "run";
+    this.status = statuses[bits >> statusShift] ?? "ok";
+    this.isRoutine = (bits & isRoutine) !== 0;
+    this.tool = bits & hasTool ? unpackName(unpacker, names) : undefined;
+    this.model = bits & hasModel ? unpackName(unpacker, names) : undefined;
+    this.agent = bits & hasAgent ? unpackName(unpacker, names) : undefined;
+    this.error = bits & hasError ? unpacker.text() : undefined;
+    this.tokens = bits & hasTokens ? unpackTokens(unpacker, bits) : undefined;
+    this.cost = bits & hasCost ? unpacker.number() : undefined;
+    this.durationMs = bits & hasDuration ? unpacker.number() : undefined;
+    this.origin = bits & hasOrigin ? unpacker.double() : undefined;
+  }
+
+  get contextId(): string {
+    return this.details.contextAt(this.contextIndex);
+  }
+
+  get marks(): StepRow["marks"] {
+    return this.details.marksAt(this.position);
+  }
+}
+
+function unpackName(unpacker: Unpacker, names: string[]): string | undefined {
+  const index = unpacker.varint();
+  if (index === names.length) names.push(unpacker.name());
+  return names[index];
+}
+
+function unpackTokens(unpacker: Unpacker, bits: number): Tokens {
+  return {
+    input: unpacker.number(),
+    output: unpacker.number(),
+    cached: bits & hasCached ? unpacker.number() : undefined,
+    cacheWritten: bits & hasCacheWritten ? unpacker.number() : undefined,
+    reasoning: bits & hasReasoning ? unpacker.number() : undefined,
+  };
+}
+
+/** Each step has a bit for each mark that is set, and above them one that ends the list. */
+export function packMarks(packer: Packer, steps: readonly StepRow[]): void {
+  for (const { marks } of steps) {
+    packer.varint(marks.reduceRight<number>((bits, mark) => 2 * bits + Number(mark !== undefined), 1));
+    for (const mark of marks) if (mark !== undefined) packer.fixed(mark, 4);
+  }
+}
+
+/** Returns the marks of the next step. */
+export function unpackMarks(unpacker: Unpacker): StepRow["marks"] {
+  const marks: (number | undefined)[] = [];
+  for (let bits = unpacker.varint(); bits > 1; bits >>= 1)
+    marks.push(bits & 1 ? unpacker.uint32() : undefined);
+  return marks;
+}
+
+export function copyOfStep(step: StepRow): StepRow {
+  return {
+    contextId: step.contextId,
+    sequence: step.sequence,
+    requestSequence: step.requestSequence,
+    timeMs: step.timeMs,
+    restNs: step.restNs,
+    kind: step.kind,
+    status: step.status,
+    isRoutine: step.isRoutine,
+    tool: step.tool,
+    model: step.model,
+    agent: step.agent,
+    error: step.error,
+    tokens: step.tokens,
+    cost: step.cost,
+    durationMs: step.durationMs,
+    marks: step.marks,
+    origin: step.origin,
+  };
+}
