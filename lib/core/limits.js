@@ -50,6 +50,7 @@ export const limits = {
     scanBufferBytesMax: 32 * MiB,
     scanValueBytesMax: 16 * MiB,
     scanGapsMax: 100,
+    scanCandidatesMax: 10_000,
     scanColumnsMax: 64,
     countGroupByMax: 4,
     countSumsMax: 8,

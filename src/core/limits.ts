@@ -93,6 +93,8 @@ export const limits = {
   scanValueBytesMax: 16 * MiB,
   /** Gaps that one call lists. */
   scanGapsMax: 100,
+  /** With more candidates, a scan reads all entries of its selection. */
+  scanCandidatesMax: 10_000,
   /** Of CSV. */
   scanColumnsMax: 64,
   countGroupByMax: 4,

@@ -64,7 +64,8 @@ export async function readBatch(
     if (read.isWhole) {
       const erased = await recordedErasures(source, read);
       const entries = withoutRanges(read.entries, erased);
-      return { entries, logs: read.logs, bytes: read.bytes, position, removed, erased };
+      const { logs, bytes, lacksDamaged } = read;
+      return { entries, logs, bytes, lacksDamaged, position, removed, erased };
     }
     entriesMax = Math.ceil(Math.min(entriesMax, read.entries.length) / 2);
   }

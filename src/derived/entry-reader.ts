@@ -7,7 +7,7 @@
 import { isTombstone } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import { isBadPage } from "../ledger/order/order-pages.ts";
-import type { StoredEntry } from "../ledger/store-port.ts";
+import type { Head, StoredEntry } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import type { IndexSource } from "./index-parts.ts";
 import type { SequenceRange, SourceEntry } from "./segments.ts";
@@ -25,6 +25,8 @@ export interface ReadEntries {
   readonly bytes: number;
   /** False if the limit of bytes was reached. Later ranges, and the older entries of a range, are left out first. */
   readonly isWhole: boolean;
+  /** True if a damaged entry was left out. */
+  readonly lacksDamaged: boolean;
 }
 
 /** Reads at once from a database elsewhere. Reads of the file gain nothing from that. */
@@ -45,16 +47,24 @@ export async function readEntries(
   const entries: LedgerEntry[] = [];
   const logs = new Map<string, number>();
   let [bytes, isWhole] = [0, true];
+  let lacksDamaged = false;
   const damage = ranges.length === 0 ? [] : await orDamaged(store.damaged(limits.damagedEntriesMax), []);
   const damaged = new Map<number, Set<number>>();
   for (const { log, sequence } of damage) damaged.getOrInsertComputed(log, () => new Set()).add(sequence);
   await inContextLanes(source, ranges, readRange);
-  return { entries, logs, bytes, isWhole };
+  return { entries, logs, bytes, isWhole, lacksDamaged };
+
+  async function headOf(contextId: string): Promise<Head | undefined> {
+    const head = await orDamaged<Head | undefined | "damaged">(store.head(contextId), "damaged");
+    if (head !== "damaged") return head;
+    lacksDamaged = true;
+    return undefined;
+  }
 
   async function readRange({ contextId, from, through: last }: SequenceRange): Promise<void> {
     if (!isWhole) return;
     await pause();
-    let head = await orDamaged(store.head(contextId), undefined);
+    let head = await headOf(contextId);
     let entriesMax = pageEntriesMax;
     for (let through = last; head !== undefined && Math.min(through, head.latest) >= from; await pause()) {
       signal?.throwIfAborted();
@@ -73,9 +83,12 @@ export async function readEntries(
         continue;
       }
       // A load has replaced the log, a removal has cut it, or a row is damaged. The store does not say which row.
-      head = await orDamaged(store.head(contextId), undefined);
+      head = await headOf(contextId);
       if (head?.log !== log) continue;
-      if (entriesMax === 1) through -= 1;
+      if (entriesMax === 1) {
+        lacksDamaged ||= through <= head.latest;
+        through -= 1;
+      }
       entriesMax = 1;
     }
   }
@@ -88,7 +101,9 @@ export async function readEntries(
     for (const [index, row] of rows.entries()) {
       const { sequence, wire } = row;
       if (sequence !== newest - index) return index;
-      if (!(wire instanceof Uint8Array) || isTombstone(row) || skipped?.has(sequence) === true) continue;
+      const isDamaged = !(wire instanceof Uint8Array) || skipped?.has(sequence) === true;
+      lacksDamaged ||= isDamaged;
+      if (isDamaged || isTombstone(row)) continue;
       entries.push({ contextId, sequence, wire });
       bytes += wire.length;
     }

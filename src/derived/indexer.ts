@@ -88,6 +88,7 @@ export class Indexer<Entry extends LedgerEntry> {
         ...manifest,
         position: batch.position,
         mark,
+        ...((batch.lacksDamaged || built?.lacksDamaged === true) && { lacksDamaged: true }),
         segments: [...manifest.segments, ...staged],
       });
       isStored = true;
@@ -113,8 +114,10 @@ export class Indexer<Entry extends LedgerEntry> {
     const set = { index: parts.name, seed, segments: [source] };
     const built = await this.#builder.renewal?.rebuild(parts, set, signal);
     await writer.edit(async (edit) => {
-      if (edit.manifest?.segments.some((segment) => editionOf(segment) === editionOf(source)) === true)
-        await edit.replace([source], built && (await edit.stage(built, source.after)));
+      if (edit.manifest?.segments.some((segment) => editionOf(segment) === editionOf(source)) !== true)
+        return;
+      if (built?.lacksDamaged === true) await edit.publish({ ...edit.manifest, lacksDamaged: true });
+      await edit.replace([source], built && (await edit.stage(built, source.after)));
     });
   }
 

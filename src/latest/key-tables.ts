@@ -18,9 +18,13 @@ export class KeyTables {
   readonly #memory = new SharedPool(shares.keyTablesBytes);
   readonly #kept = new Map<string, { table: KeyTable; share: Share }>();
 
+  has({ contextId }: ContextInfo, among: string): boolean {
+    return this.#kept.has(nameOf(contextId, among));
+  }
+
   /** Returns the table of a context, no older than its head. `among` is the same text for the same versions. */
   async tableOf(source: VersionSource, { contextId, head }: ContextInfo, among: string): Promise<KeyTable> {
-    const name = `${contextId}\n${among}`;
+    const name = nameOf(contextId, among);
     const kept = this.#kept.get(name);
     if (kept !== undefined) {
       this.#markUsed(name, kept.share);
@@ -48,6 +52,10 @@ export class KeyTables {
     this.#memory.cutToCapacity();
     return this.#kept.get(name)?.share === share;
   }
+}
+
+function nameOf(contextId: string, among: string): string {
+  return `${contextId}\n${among}`;
 }
 
 function unlessReplaced(error: unknown): false {

@@ -1,5 +1,5 @@
 /**
- * One page of the newest entries of keys. It reads only through the caller's ledger, and without the search index.
+ * One page of the newest entries of keys. It reads only through the caller's ledger.
  *
  * @module
  */
@@ -19,6 +19,7 @@ import { lanes, pageEntriesMax, SelectionReader, type Unread } from "../search/s
 import { formatLatestToken, parseLatestToken, type Position } from "../search/scan/tokens.ts";
 import type { FieldFilter, Selection } from "../search/selection.ts";
 import { FairQueue } from "../tasks/fair-queue.ts";
+import { candidateKeys } from "./candidate-keys.ts";
 import { keptTest, type KeyRow, KeyTable } from "./key-table.ts";
 import { KeyTables } from "./key-tables.ts";
 import { byContext, byTime, orderedRows, type RowSource } from "./ordered-rows.ts";
@@ -74,19 +75,22 @@ class LatestRun implements RowSource, VersionSource {
   readonly after;
   readonly #request;
   readonly #tables;
+  /** Names the versions among the kept tables. */
+  readonly #among;
   readonly #tests;
   /** The keys that the selection names; undefined for all. */
   readonly #keys;
 
-  constructor({ ledger, pool }: ScanCall, slot: ScanSlot, request: LatestRequest) {
+  constructor({ ledger, index, pool }: ScanCall, slot: ScanSlot, request: LatestRequest) {
     const { selection, pageToken, newestFirst } = request;
     this.ledger = ledger;
-    this.reader = new SelectionReader({ ledger }, slot, request);
+    this.reader = new SelectionReader({ ledger, index }, slot, request);
     this.isVersion = versionTest(request.among);
     this.newestFirst = newestFirst;
     this.after = pageToken === "" ? undefined : parseLatestToken(pageToken, newestFirst, selection.contexts);
     this.#request = request;
     this.#tables = keyTables.getOrInsertComputed(pool, () => new KeyTables());
+    this.#among = JSON.stringify(request.among);
     this.#tests = selection.filters.map((filter) => ({ field: filter.field, test: keptTest(filter) }));
     const named = selection.filters.find(({ field, operator = "=" }) => field === "key" && operator === "=");
     this.#keys = named && [...new Set(named.values)].filter((key) => key !== "");
@@ -123,8 +127,9 @@ class LatestRun implements RowSource, VersionSource {
 
   async open(context: ContextInfo): Promise<KeyTable | undefined> {
     try {
-      if (this.#keys !== undefined) return await KeyTable.ofKeys(this, context, this.#keys);
-      return await this.#tables.tableOf(this, context, JSON.stringify(this.#request.among));
+      const keys = await this.#keysToRead(context);
+      if (keys === undefined) return await this.#tables.tableOf(this, context, this.#among);
+      return await KeyTable.ofKeys(this, context, keys);
     } catch (error) {
       if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
       this.reader.gaps.onGap(`context ${quote(context.contextId)} has a damaged entry`, error);
@@ -146,6 +151,14 @@ class LatestRun implements RowSource, VersionSource {
       }
     }
     return appendedAtNs >= times.fromNs && appendedAtNs < times.untilNs && (isKnown || undefined);
+  }
+
+  /** Returns undefined for the table of all keys. */
+  async #keysToRead(context: ContextInfo): Promise<readonly string[] | undefined> {
+    if (this.#keys === undefined)
+      return this.#tables.has(context, this.#among) ? undefined : await candidateKeys(this, context);
+    const candidates = await this.reader.candidatesBefore(this.#keys.length);
+    return candidates?.hasAnyIn(context.contextId) === false ? [] : this.#keys;
   }
 
   /** Returns the entries that match. One that was erased or replaced by another history meanwhile does not. */

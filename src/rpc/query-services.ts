@@ -24,7 +24,7 @@ import {
   TotalsSchema,
 } from "../gen/converge/ledger/v1/search_pb.ts";
 import type { ScanPool } from "../search/scan/scan-pool.ts";
-import type { ScannedEntry } from "../search/scan/scan.ts";
+import type { ScanCall, ScannedEntry } from "../search/scan/scan.ts";
 import type { FoundEntry } from "../search/search-port.ts";
 import type { Searcher } from "../search/searcher.ts";
 import type { ByteBudget } from "./byte-budget.ts";
@@ -46,6 +46,10 @@ export function queryMethods(
   { searcher, walker, scans, answers }: QueryParts,
   draining: AbortSignal,
 ): Pick<ServiceImpl<typeof LedgerService>, QueryMethod> {
+  const scanCallOf = (context: HandlerContext, signal?: AbortSignal): ScanCall => ({
+    ...callOf(scans, context, signal),
+    index: searcher.indexOf(passOf(context)),
+  });
   return {
     async search(message, context) {
       const { limit, around, newest, current, withoutMeaning, vector, vectorModel, pageToken } = message;
@@ -108,7 +112,7 @@ export function queryMethods(
 
     async *scanEntries(request, context) {
       const { scanEntries } = await import("../search/scan/scan.ts");
-      const call = callOf(scans, context, AbortSignal.any([context.signal, draining]));
+      const call = scanCallOf(context, AbortSignal.any([context.signal, draining]));
       for await (const { entries, gaps, resumeToken } of scanEntries(call, {
         ...request,
         selection: selectionOf(request.selection),
@@ -119,7 +123,7 @@ export function queryMethods(
     async countEntries(request, context) {
       const { countEntries } = await import("../search/scan/count.ts");
       const selection = selectionOf(request.selection);
-      const { tally, gaps, notices, nextPageToken } = await countEntries(callOf(scans, context), {
+      const { tally, gaps, notices, nextPageToken } = await countEntries(scanCallOf(context), {
         ...request,
         selection,
       });
@@ -138,7 +142,7 @@ export function queryMethods(
 
     async getLatest(request, context) {
       const { latestEntries } = await import("../latest/latest.ts");
-      const page = await latestEntries(callOf(scans, context), {
+      const page = await latestEntries(scanCallOf(context), {
         ...request,
         selection: selectionOf(request.selection),
         among: request.among.map(filterOf),

@@ -7,6 +7,7 @@
 
 import { compareCodePoints } from "../core/entry.ts";
 import type { Holder } from "../core/shared-pool.ts";
+import type { SequenceRange } from "../derived/segments.ts";
 import type { ContextPart } from "./selection.ts";
 import type { Vector } from "../core/vector.ts";
 
@@ -66,12 +67,25 @@ export type Ranking =
   | { readonly kind: "vector"; readonly vector: Vector }
   | { readonly kind: "newest"; /** Exclusive. */ readonly before: EntryPlace | undefined };
 
-export interface IndexQuery extends IndexScope {
+export interface IndexConditions {
   /** A candidate has a word or field term of each group. */
   readonly required: readonly (readonly string[])[];
   /** Both inclusive. */
   readonly fromMs: number | undefined;
   readonly throughMs: number | undefined;
+}
+
+export interface FilterQuery extends IndexScope, IndexConditions {}
+
+/** The entries that may pass a filter. None that was acknowledged before the call is missing. */
+export interface Located {
+  /** In any order. They may overlap, and name entries that do not exist. */
+  readonly ranges: readonly SequenceRange[];
+  /** The contexts that `ranges` is about, as by `normalPatterns`. In all others, any entry may pass. */
+  readonly patterns: readonly string[];
+}
+
+export interface IndexQuery extends FilterQuery {
   readonly ranking: Ranking;
   /** True to ask the index of the operator's embeddings, which has field terms but no words. */
   readonly inEmbeddings?: boolean | undefined;
@@ -106,6 +120,20 @@ export interface EntryIndex {
   statistics(scope: IndexScope, words: readonly string[], signal: AbortSignal): Promise<WordStatistics>;
   find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer>;
   histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram>;
+  /** Returns undefined if too many entries pass, or if the index might miss one. */
+  locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined>;
+}
+
+/** The index as the scans of one caller use it. */
+export interface CallerIndex {
+  /** A call takes about as long as reading this many entries. */
+  readonly costEntries: number;
+  /** As in `EntryIndex`, for those of the contexts that the caller may read. */
+  locate(
+    contexts: ContextPart,
+    conditions: IndexConditions,
+    signal: AbortSignal,
+  ): Promise<Located | undefined>;
 }
 
 /** Puts the best first, and of equal ones the newest. */

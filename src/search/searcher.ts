@@ -12,12 +12,14 @@ import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
 import { Turns } from "../tasks/turns.ts";
 import { checkSelection } from "./documents/check-selection.ts";
-import type { Histogram, Periods } from "./index-port.ts";
+import type { CallerIndex, Histogram, Periods } from "./index-port.ts";
 import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
 
 export type SearcherParts = Pick<RunParts, "index" | "questions" | "reranker" | "clock">;
+
+const locateCostEntries = 1000;
 
 export class Searcher {
   readonly #parts: SearcherParts;
@@ -44,6 +46,17 @@ export class Searcher {
     return await this.#running.run(pass.caller, signal, (ended) =>
       new SearchRun(parts, request, ended).answer(),
     );
+  }
+
+  indexOf(pass: Pass): CallerIndex {
+    return {
+      costEntries: locateCostEntries,
+      locate: (part, conditions, signal) =>
+        this.#parts.index.locate(
+          { ...conditions, contexts: readableParts(pass, part), holder: pass.caller },
+          signal,
+        ),
+    };
   }
 
   /** Counts the entries below a prefix that the caller may read, by the times in the index. Rejects with LedgerError. */

@@ -16,6 +16,7 @@ function indexOf(references: readonly string[], gaps: readonly string[] = []): E
   return {
     find: () => Promise.resolve({ candidates, gaps }),
     statistics: () => Promise.reject(new Error("a walk ranks nothing")),
+    locate: async () => undefined,
     histogram: () => Promise.reject(new Error("a walk counts nothing")),
   };
 }

@@ -25,6 +25,7 @@ async function stored(contextId: string, key: string, records: readonly object[]
 function search(candidates: readonly Candidate[], limit: number, pageToken = ""): Promise<SearchResult> {
   const index: EntryIndex = {
     statistics: () => Promise.reject(new Error("one index needs no statistics")),
+    locate: async () => undefined,
     histogram: () => Promise.reject(new Error("a search counts nothing")),
     find: async (query) => ({ candidates: candidates.slice(0, query.limit), gaps: [] }),
   };

@@ -46,6 +46,7 @@ function search(
   const candidates = sequences.map((sequence) => ({ contextId, sequence, timeMs: 1, score: 1 }));
   const index: EntryIndex = {
     statistics: () => Promise.reject(new Error("one index needs no statistics")),
+    locate: async () => undefined,
     histogram: () => Promise.reject(new Error("a search counts nothing")),
     find: async () => ({ candidates, gaps: [] }),
   };

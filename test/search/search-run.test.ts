@@ -40,6 +40,7 @@ function indexOf(places: readonly (readonly [string, number])[]): EntryIndex {
   }));
   return {
     statistics: () => Promise.reject(new Error("one index needs no statistics")),
+    locate: async () => undefined,
     histogram: () => Promise.reject(new Error("a search counts nothing")),
     find: async ({ limit }) => ({ candidates: candidates.slice(0, limit), gaps: [] }),
   };

@@ -114,7 +114,10 @@ export async function startListeners(
   const discovery = { groups, clock: world.clock, random: new SeededRandom(seed + 1), draining };
   const log = quietLog(failures);
   const noIndex = (): Promise<never> => Promise.reject(new Error("these listeners have no index"));
-  const indexed = { index: { find: noIndex, statistics: noIndex, histogram: noIndex }, clock: world.clock };
+  const indexed = {
+    index: { find: noIndex, statistics: noIndex, histogram: noIndex, locate: async () => undefined },
+    clock: world.clock,
+  };
   const [searcher, walker] = [new Searcher(indexed), new Walker(indexed)];
   const scans = new ScanPool(world.clock);
   const parts = {

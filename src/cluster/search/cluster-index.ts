@@ -8,11 +8,13 @@
 import { LedgerError } from "../../core/errors.ts";
 import type {
   EntryIndex,
+  FilterQuery,
   Histogram,
   HistogramQuery,
   IndexAnswer,
   IndexQuery,
   IndexScope,
+  Located,
   Ranking,
   WordStatistics,
 } from "../../search/index-port.ts";
@@ -23,8 +25,16 @@ import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import { type CopyRules, othersAlive } from "../rules/view.ts";
-import { type CountAnswer, countCall, type FindAnswer, findCall, histogramCall } from "./index-calls.ts";
-import { bestCandidates, sumOfStatistics } from "./joined-answers.ts";
+import {
+  type CountAnswer,
+  countCall,
+  type FindAnswer,
+  findCall,
+  histogramCall,
+  type LocateAnswer,
+  locateCall,
+} from "./index-calls.ts";
+import { bestCandidates, joinedRanges, sumOfStatistics } from "./joined-answers.ts";
 import type { NodeIndex } from "./node-index.ts";
 
 type IndexParts = Pick<ClusterParts, "view" | "relays" | "routing" | "timing">;
@@ -42,6 +52,7 @@ export class ClusterIndex implements EntryIndex {
     on(countCall, (question, { signal }) => this.#here.count(question, signal)),
     on(findCall, (question, { signal }) => this.#here.find(question, signal)),
     on(histogramCall, (question, { signal }) => this.#here.histogram(question, signal)),
+    on(locateCall, (query, { signal }) => this.#here.locate(query, signal)),
   ];
   readonly #parts: IndexParts;
   readonly #here: NodeIndex;
@@ -102,6 +113,26 @@ export class ClusterIndex implements EntryIndex {
       ),
       gaps: [...new Set(parts.flatMap(({ gaps }) => gaps)), ...this.#gapsWithout(answers, search, "counted")],
     };
+  }
+
+  /** Needs every node: one that is silent is a gap, which the scan then reports, and one of an older version may have other fields. */
+  async locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined> {
+    const { view } = this.#parts;
+    const search: Search = { signal, failed: new Map() };
+    const before = await this.#count(query, [], search);
+    if (view.roster().some((nodeId) => !before.has(nodeId))) return undefined;
+    const locateEverywhere = (): Promise<Map<string, LocateAnswer> | undefined> =>
+      this.#askAll([...before.keys()], search, (nodeId) => this.#at(nodeId).locate(query, signal));
+    const first = await locateEverywhere();
+    if (first === undefined) return undefined;
+    const located = joinedRanges([...first.values()]);
+    const hasMoved = [...first].some(
+      ([nodeId, { assignment }]) => assignment !== before.get(nodeId)?.assignment,
+    );
+    if (located === undefined || !hasMoved) return located;
+    // A context that has moved between two nodes while they answered is found the second time.
+    const second = await locateEverywhere();
+    return second && joinedRanges([...first.values(), ...second.values()]);
   }
 
   /** Returns undefined unless the query is about one context, and its leader answers. */
@@ -186,7 +217,7 @@ export class ClusterIndex implements EntryIndex {
   }
 
   /** Returns the index of a node, this one or another. */
-  #at(nodeId: string): Pick<NodeIndex, "count" | "find" | "histogram"> {
+  #at(nodeId: string): Pick<NodeIndex, "count" | "find" | "histogram" | "locate"> {
     if (nodeId === this.#parts.view.selfId) return this.#here;
     const asking =
       <Input, Output>(call: ForwardedCall<Input, Output>) =>
@@ -195,7 +226,12 @@ export class ClusterIndex implements EntryIndex {
           timeoutMs: this.#parts.timing.listMs,
           signal,
         });
-    return { count: asking(countCall), find: asking(findCall), histogram: asking(histogramCall) };
+    return {
+      count: asking(countCall),
+      find: asking(findCall),
+      histogram: asking(histogramCall),
+      locate: asking(locateCall),
+    };
   }
 
   #gapsWithout(

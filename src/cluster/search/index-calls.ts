@@ -13,13 +13,17 @@ import {
   IndexFindQuestionSchema,
   IndexHistogramAnswerSchema,
   IndexHistogramQuestionSchema,
+  IndexLocateAnswerSchema,
+  IndexLocateQuestionSchema,
 } from "../../gen/converge/peer/v1/search_pb.ts";
 import type {
+  FilterQuery,
   Histogram,
   HistogramQuery,
   IndexAnswer,
   IndexQuery,
   IndexScope,
+  Located,
   Ranking,
   WordStatistics,
 } from "../../search/index-port.ts";
@@ -49,6 +53,10 @@ export interface CountAnswer extends WordStatistics {
 export interface FindAnswer extends IndexAnswer {
   /** That version after it has ended. */
   readonly assignment: string;
+}
+
+export interface LocateAnswer extends Pick<FindAnswer, "assignment"> {
+  readonly located: Located | undefined;
 }
 
 export const countCall: ForwardedCall<CountQuestion, CountAnswer> = {
@@ -83,6 +91,19 @@ export const histogramCall: ForwardedCall<HistogramQuestion, Histogram> = {
   method: "index-histogram",
   question: mapped(IndexHistogramQuestionSchema, withArea, withoutArea),
   answer: plain(IndexHistogramAnswerSchema),
+};
+
+export const locateCall: ForwardedCall<FilterQuery, LocateAnswer> = {
+  method: "index-locate",
+  question: mapped(
+    IndexLocateQuestionSchema,
+    (query) => ({
+      ...withArea({ ...query, nodes: [] }),
+      required: query.required.map((terms) => ({ terms })),
+    }),
+    (question) => ({ ...withoutArea(question), required: question.required.map(({ terms }) => terms) }),
+  ),
+  answer: plain(IndexLocateAnswerSchema),
 };
 
 /** A message has the contexts and nodes of its question in a field of their own. */

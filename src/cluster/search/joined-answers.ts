@@ -4,7 +4,13 @@
  * @module
  */
 
-import { type Candidate, compareCandidates, type WordStatistics } from "../../search/index-port.ts";
+import {
+  type Candidate,
+  compareCandidates,
+  type Located,
+  type WordStatistics,
+} from "../../search/index-port.ts";
+import type { LocateAnswer } from "./index-calls.ts";
 
 export function sumOfStatistics(parts: readonly WordStatistics[], words: readonly string[]): WordStatistics {
   const sum = (valueOf: (part: WordStatistics) => number): number =>
@@ -24,4 +30,11 @@ export function bestCandidates(candidates: readonly Candidate[], limit: number):
     best.getOrInsert(`${candidate.sequence} ${candidate.contextId}`, candidate);
   }
   return [...best.values()];
+}
+
+/** Returns undefined unless all nodes have located entries, and index the same contexts. */
+export function joinedRanges(answers: readonly LocateAnswer[]): Located | undefined {
+  const patterns = answers[0]?.located?.patterns ?? [];
+  if (answers.some(({ located }) => located?.patterns.join("\n") !== patterns.join("\n"))) return undefined;
+  return { ranges: answers.flatMap(({ located }) => located?.ranges ?? []), patterns };
 }

@@ -5,7 +5,7 @@
  */
 
 import { refused } from "../../core/reasons.ts";
-import type { ContextShare, EntryIndex, Histogram } from "../../search/index-port.ts";
+import type { ContextShare, EntryIndex, FilterQuery, Histogram } from "../../search/index-port.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import type { Replicas } from "../replication/replicas.ts";
 import { notHome } from "../replication/refusals.ts";
@@ -17,6 +17,7 @@ import type {
   FindAnswer,
   FindQuestion,
   HistogramQuestion,
+  LocateAnswer,
 } from "./index-calls.ts";
 
 type NodeParts = Pick<ClusterParts, "view" | "routing" | "clock">;
@@ -51,6 +52,12 @@ export class NodeIndex {
 
   async histogram({ nodes, ...query }: HistogramQuestion, signal: AbortSignal): Promise<Histogram> {
     return await this.#index.histogram({ ...query, share: this.#shareAmong(nodes, "statistics") }, signal);
+  }
+
+  /** Answers for all replicas of this node. */
+  async locate(query: FilterQuery, signal: AbortSignal): Promise<LocateAnswer> {
+    const located = await this.#index.locate(query, signal);
+    return { located, assignment: this.#shares.version };
   }
 
   async #requireLead(contextId: string): Promise<void> {

@@ -25,17 +25,27 @@ export function fieldTermsOf(fields: readonly Field[]): string[] {
 }
 
 /** Returns groups of terms. Every matching entry has a term of each; there is none if the index cannot narrow by the filter. */
-export function filterGroups({ field, operator = "=", values }: FieldFilter): readonly (readonly string[])[] {
-  if (operator !== "=") return [];
-  const isJson = field.startsWith("json");
-  const mayBeNumber = isJson || isNumericSpanField(field);
-  const spellings = [...new Set(mayBeNumber ? [...values, ...values.flatMap(indexedSpellings)] : values)];
-  if (!spellings.every((value) => isIndexed(field, value))) return [];
-  const terms = spellings.map((value) => fieldTerm(field, value));
-  if (!isJson) return [terms];
+export function filterGroups(filter: FieldFilter): readonly (readonly string[])[] {
+  const terms = equalityTerms(filter);
+  if (terms === undefined) return [];
+  if (!filter.field.startsWith("json")) return [terms];
   // Version 0.3.0 indexes only the words of JSON with NaN or Infinity. Such an entry has one of these, and the words of its value.
-  const groups = [nonFiniteWords, firstWords(spellings)].filter((words) => words !== undefined);
-  return groups.map((words) => [...terms, overflowTerm, ...words]);
+  const groups = [nonFiniteWords, firstWords(spellingsOf(filter))].filter((words) => words !== undefined);
+  return groups.map((words) => [...terms, ...words]);
+}
+
+/** In a segment of the current revision, every matching entry has one of these terms. Undefined if the index has no such terms. */
+export function equalityTerms(filter: FieldFilter): readonly string[] | undefined {
+  const { field, operator = "=" } = filter;
+  const spellings = spellingsOf(filter);
+  if (operator !== "=" || !spellings.every((value) => isIndexed(field, value))) return undefined;
+  const terms = spellings.map((value) => fieldTerm(field, value));
+  return field.startsWith("json") ? [...terms, overflowTerm] : terms;
+}
+
+function spellingsOf({ field, values }: FieldFilter): string[] {
+  const mayBeNumber = field.startsWith("json") || isNumericSpanField(field);
+  return [...new Set(mayBeNumber ? [...values, ...values.flatMap(indexedSpellings)] : values)];
 }
 
 /** Returns the first term of each value, also as Python writes a float; undefined if a value has no word. */

@@ -6,13 +6,21 @@
 
 import type { RowAddress } from "../../derived/index-store.ts";
 import type {
+  BuiltSegment,
   SegmentEngine,
   SegmentInfo,
   SegmentSet,
   SequenceRange,
   SourceEntry as StoredEntry,
 } from "../../derived/segments.ts";
-import type { Candidate, HistogramQuery, IndexQuery, IndexScope, WordStatistics } from "../index-port.ts";
+import type {
+  Candidate,
+  FilterQuery,
+  HistogramQuery,
+  IndexQuery,
+  IndexScope,
+  WordStatistics,
+} from "../index-port.ts";
 import type { Vector } from "../../core/vector.ts";
 
 export interface SourceEntry extends StoredEntry {
@@ -34,7 +42,10 @@ export interface SegmentHistogram {
 /** Long work lets other calls in between. Methods reject with SegmentError, or with the error of `ReadRows`. */
 export interface IndexEngine extends Required<SegmentEngine<SourceEntry>> {
   /** Like `build`, but the segment stays in the engine's memory until `release`, and can be part of sets. */
-  buildUnstored(seed: number, entries: readonly SourceEntry[]): Promise<SegmentInfo | undefined>;
+  buildUnstored(
+    seed: number,
+    entries: readonly SourceEntry[],
+  ): Promise<(SegmentInfo & Pick<BuiltSegment, "lacksDamaged">) | undefined>;
   /** Returns a range for each context of each segment, from its first entry to its last. */
   contents(set: SegmentSet): Promise<readonly SequenceRange[]>;
   /** Returns the highest sequence of a context in the set; 0 if there is none. */
@@ -42,6 +53,8 @@ export interface IndexEngine extends Required<SegmentEngine<SourceEntry>> {
   statistics(set: SegmentSet, scope: IndexScope, words: readonly string[]): Promise<WordStatistics>;
   /** The result does not depend on how entries are divided into segments. */
   find(set: SegmentSet, query: IndexQuery): Promise<readonly Candidate[]>;
+  /** Returns all entries that pass, in any order; undefined if they are so many that a scan gains little. */
+  ranges(set: SegmentSet, query: FilterQuery): Promise<readonly SequenceRange[] | undefined>;
   /** Begins no further segment once it has counted `pagesMax` pages of entries. */
   histogram(set: SegmentSet, query: HistogramQuery, pagesMax: number): Promise<SegmentHistogram>;
 }

@@ -176,7 +176,7 @@ function newest(ranges: readonly SequenceRange[]): Pick<FreshPlan, "added" | "is
   return { added, isCut: room < 0 };
 }
 
-function commonPrefix(scope: readonly ContextPart[]): string {
+export function commonPrefix(scope: readonly ContextPart[]): string {
   const [first = "", ...others] = scope.map(({ id }) => id);
   let { length } = first;
   for (const id of others) while (!id.startsWith(first.slice(0, length))) length -= 1;

@@ -17,17 +17,20 @@ import { FairQueue } from "../../tasks/fair-queue.ts";
 import type {
   Candidate,
   EntryIndex,
+  FilterQuery,
   Histogram,
   HistogramQuery,
   IndexAnswer,
   IndexQuery,
   IndexScope,
+  Located,
   WordStatistics,
 } from "../index-port.ts";
 import { outOfTime } from "../segments/pace.ts";
 import type { IndexEngine } from "./engine-port.ts";
 import { type FreshParts, type FreshPlan, planFresh, type StoredView } from "./fresh-plan.ts";
 import { FreshSegments } from "./fresh-segments.ts";
+import { locateInStore } from "./locate.ts";
 
 /** Each merge or erasure that drops a segment during a search costs one attempt. */
 const attemptsMax = 12;
@@ -98,6 +101,14 @@ export class StoreIndex implements EntryIndex {
     };
   }
 
+  async locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined> {
+    const parts = { ...this.#index.parts, engine: this.#parts.engine };
+    const { located } = await this.#withRetries(query, signal, async () => ({
+      located: await locateInStore(parts, await this.#index.snapshot(), query, signal),
+    }));
+    return located;
+  }
+
   /** Searches the stored segments alone. `lags` is true if they lack entries of the scope that the patterns cover. */
   findStored(
     query: IndexQuery,
@@ -141,12 +152,19 @@ export class StoreIndex implements EntryIndex {
     signal: AbortSignal,
     answerFrom: (view: StoredView, plan: FreshPlan) => Promise<Answer>,
   ): Promise<Answer> {
-    /** Returns undefined if the stored segments had to change first. */
-    const tryOnce = async (): Promise<Answer | undefined> => {
+    return this.#withRetries(scope, signal, async () => {
       const view = this.#viewOf(await this.#index.snapshot());
       const plan = await planFresh(this.#parts, view, scope.contexts, signal);
       return (await this.#appliesRemovals(view, plan)) ? undefined : await answerFrom(view, plan);
-    };
+    });
+  }
+
+  /** `tryOnce` returns undefined if the stored segments had to change first. */
+  #withRetries<Answer>(
+    scope: IndexScope,
+    signal: AbortSignal,
+    tryOnce: () => Promise<Answer | undefined>,
+  ): Promise<Answer> {
     return this.#queue.run(scope.holder, signal, async () => {
       try {
         for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {

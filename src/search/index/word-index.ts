@@ -40,18 +40,22 @@ async function rebuild(
   signal: AbortSignal,
 ): Promise<BuiltSegment | undefined> {
   const pieces: SegmentInfo[] = [];
+  let lacksDamaged = false;
   try {
     for (let ranges = await engine.contents(set); ranges.length > 0;) {
-      const { entries, isWhole } = await readEntries(source, ranges, pieceBytes, signal);
+      const read = await readEntries(source, ranges, pieceBytes, signal);
+      const { entries, isWhole } = read;
       const piece = await engine.buildUnstored(set.seed, entries);
       if (piece !== undefined) pieces.push(piece);
+      lacksDamaged ||= read.lacksDamaged || piece?.lacksDamaged === true;
       // A context is read from its newest entry backwards.
       const oldest = new Map(entries.map(({ contextId, sequence }) => [contextId, sequence]));
       ranges = ranges
         .map((range) => ({ ...range, through: (oldest.get(range.contextId) ?? range.through + 1) - 1 }))
         .filter(({ from, through }) => !isWhole && from <= through);
     }
-    return await engine.merge({ ...set, segments: pieces }, []);
+    const merged = await engine.merge({ ...set, segments: pieces }, []);
+    return merged && { ...merged, lacksDamaged };
   } finally {
     await engine.release(pieces.map(({ id }) => id));
   }

@@ -78,6 +78,7 @@ export function withEmbeddings(
   return {
     statistics: (scope, terms, signal) => words.statistics(scope, terms, signal),
     histogram: (query, signal) => words.histogram(query, signal),
+    locate: (query, signal) => words.locate(query, signal),
     async find(query, signal) {
       if (query.inEmbeddings !== true) return await words.find(query, signal);
       if (query.ranking.kind !== "vector" || query.ranking.vector.model !== embedders?.model)

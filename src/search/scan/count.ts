@@ -1,5 +1,5 @@
 /**
- * Counts the entries of a selection and sums their fields, context by context, without the index. Work is counted in the
+ * Counts the entries of a selection and sums their fields, context by context. Work is counted in the
  * caller's own contexts, entries and bytes, so other tenants do not change where an answer is cut.
  *
  * @module
@@ -28,7 +28,6 @@ import {
   type Page,
   pageBytesMax,
   pageEntriesMax,
-  type ScannedLedger,
   SelectionReader,
   type Unread,
 } from "./selection-reader.ts";
@@ -77,7 +76,7 @@ export async function countEntries(
   const { sinceNs, untilNs } = token ?? request.selection;
   const selection = { ...request.selection, sinceNs, untilNs };
   using slot = call.pool.open(call.holder, call.signal);
-  const count = new Count(call.ledger, slot, { ...request, selection }, bounds);
+  const count = new Count(call, slot, { ...request, selection }, bounds);
   const unread = await count.run(token?.unread, call.pool.origins);
   const nextPageToken = unread === undefined ? "" : formatCountToken({ sinceNs, untilNs, unread });
   return { tally: count.tally, gaps: count.reader.gaps.take(), notices: [...count.notices], nextPageToken };
@@ -102,14 +101,14 @@ class Count {
   #entries = 0;
   #bytes = 0;
 
-  constructor(ledger: ScannedLedger, slot: ScanSlot, request: CountRequest, bounds: CountBounds) {
+  constructor({ ledger, index }: ScanCall, slot: ScanSlot, request: CountRequest, bounds: CountBounds) {
     const { groupBy, sums } = request;
     this.tally = new Tally(sums.length);
     this.#request = request;
     this.#ledger = ledger;
     this.#bounds = bounds;
     const onRead = (bytes: number): void => this.#onRead(bytes);
-    this.reader = new SelectionReader({ ledger, onRead }, slot, request, [...groupBy, ...sums]);
+    this.reader = new SelectionReader({ ledger, index, onRead }, slot, request, [...groupBy, ...sums]);
     this.#joiner = new ValueJoiner(this.reader);
     this.#groupsOf = groupingBy(groupBy, request.timeZone);
     const { selection } = this.reader;

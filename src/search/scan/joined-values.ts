@@ -9,10 +9,9 @@ import { limits } from "../../core/limits.ts";
 import { typeName, typeOf, utf8Of } from "../../core/readable-payload.ts";
 import { jsonIfValid } from "../../core/unless-thrown.ts";
 import { Matcher } from "../documents/matcher.ts";
-import { isPart } from "../../core/split-values.ts";
+import { isPart, partListType } from "../../core/split-values.ts";
 import type { SelectionReader, Unread } from "./selection-reader.ts";
 
-const partListType = "application/vnd.converge-ledger.parts+json";
 /** Every part but the last is a mebibyte, less the bytes of a cut character. */
 const fullPartBytesMin = 1024 * 1024 - 3;
 const partListBytesMax = 32 * 1024;

@@ -21,6 +21,8 @@ type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 /** One running scan or count. */
 export interface ScanSlot extends Disposable {
   readonly holder: Holder | undefined;
+  /** Fires when the scan ends. */
+  readonly signal: AbortSignal;
   /** The processor time of the thread during its time slices so far. */
   readonly workMs: number;
   /** The time since it was opened. */
@@ -36,7 +38,7 @@ export interface ScanSlot extends Disposable {
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
-  hold(use: "contexts" | "value" | "steps", bytes: number): void;
+  hold(use: "contexts" | "value" | "steps" | "candidates", bytes: number): void;
   /** Notes that it waits for its client, until the next `pause`. */
   waitForClient(): void;
   /** Calls `release` if the scan is ended while it waits, since its client may never ask again. */
@@ -95,7 +97,7 @@ export class ScanPool {
     signal.addEventListener("abort", abort);
     take(this.#places, place, 1);
     for (const share of [place, memory]) share.onCut(() => end(displaced()));
-    const held = { contexts: 0, value: 0, steps: 0 };
+    const held = { contexts: 0, value: 0, steps: 0, candidates: 0 };
     const openedMs = clock.monotonicMs();
     let sentMs = openedMs;
     let sliceEndMs = sentMs + sliceMs;
@@ -103,6 +105,7 @@ export class ScanPool {
     let workStartMs = threadTime.nowMs();
     const slot: ScanSlot = {
       holder,
+      signal: ended.signal,
       reading: {
         holder,
         signal: ended.signal,
@@ -138,7 +141,7 @@ export class ScanPool {
       },
       hold: (use, bytes) => {
         held[use] = bytes;
-        take(this.#memory, memory, held.contexts + held.value + held.steps - memory.amount);
+        take(this.#memory, memory, held.contexts + held.value + held.steps + held.candidates - memory.amount);
       },
       waitForClient() {
         ended.signal.throwIfAborted();

@@ -1,5 +1,5 @@
 /**
- * Reads all entries of a selection, oldest first, without the index.
+ * Reads all entries of a selection, oldest first.
  *
  * A *pass* lists the contexts, finds the first wanted entry of each, and merges them by time. If their cursors outgrow the table,
  * the pass keeps the contexts that come first and ends at the first that it has left out. The next pass begins there.
@@ -14,6 +14,7 @@ import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
 import { checkSelection } from "../documents/check-selection.ts";
 import type { StepFields } from "../documents/step-fields.ts";
+import type { CallerIndex } from "../index-port.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
 import { CursorTable } from "./cursor-table.ts";
@@ -29,6 +30,7 @@ export interface ScanCall {
   /** As far as the caller may use it. */
   readonly ledger: ScannedLedger;
   readonly catalog?: CallerCatalog | undefined;
+  readonly index?: CallerIndex | undefined;
   readonly holder: Holder | undefined;
   readonly signal: AbortSignal;
 }
@@ -76,7 +78,7 @@ export async function* scanEntries(
   checkSelection(request.selection);
   const token = request.resumeToken === "" ? undefined : parseScanToken(request.resumeToken);
   using slot = call.pool.open(call.holder, call.signal);
-  const scan = new Scan(call.ledger, slot, request, bounds);
+  const scan = new Scan(call, slot, request, bounds);
   for await (const batch of scan.batches(token?.horizonNs, token?.last)) {
     slot.waitForClient();
     yield batch;
@@ -98,10 +100,10 @@ class Scan {
   #bytes = 0;
   #last: Position | undefined;
 
-  constructor(ledger: ScannedLedger, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
+  constructor({ ledger, index }: ScanCall, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
     this.#bounds = bounds;
     this.#request = request;
-    this.#reader = new SelectionReader({ ledger }, slot, request);
+    this.#reader = new SelectionReader({ ledger, index }, slot, request);
     slot.onEndWhileWaiting(() => {
       this.#table.clear();
       this.#merge?.clear();

@@ -1,5 +1,5 @@
 /**
- * The reads of one scan or count, all through the caller's ledger.
+ * The reads of one scan or count, all through the caller's ledger. Contexts and entries that are known not to match are left out.
  *
  * @module
  */
@@ -16,12 +16,16 @@ import type { ContextInfo, LedgerApi } from "../../ledger/ledger-api.ts";
 import type { GetResult } from "../../ledger/reader.ts";
 import { Matcher } from "../documents/matcher.ts";
 import { isAboutSteps } from "../documents/step-fields.ts";
+import type { CallerIndex } from "../index-port.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { ReadEntry } from "../search-port.ts";
 import type { Selection } from "../selection.ts";
 import { StepMatcher } from "../steps/step-matcher.ts";
+import type { CandidateSet } from "./candidate-set.ts";
 import { changedContexts } from "./changed-contexts.ts";
 import { Gaps, gapsRemedy } from "./gaps.ts";
+import { indexCandidates } from "./index-candidates.ts";
+import { type CandidateLookUp, Narrowing } from "./narrowing.ts";
 import type { ScanSlot } from "./scan-pool.ts";
 
 export type ScannedLedger = Pick<LedgerApi, "get" | "list" | "listRecent" | "describe">;
@@ -49,6 +53,14 @@ export const lanes = 16;
 export const pageEntriesMax = 512;
 export const pageBytesMax = 256 * 1024;
 const listedContexts = 500;
+/** A page of the list costs as much as describing this many contexts one by one. */
+const listCostContexts = 32;
+/** Where candidates are sparse, so many are described before the list is tried again. */
+const describedContexts = 256;
+/** A read costs as much as this many further entries in it. */
+const readCostEntries = 4;
+/** A read by key may find the next candidates too, however far apart they are. */
+const keyedEntriesMin = 32;
 const contextInfoBytes = 400;
 const noToken = new Uint8Array(0);
 
@@ -65,10 +77,14 @@ export class SelectionReader {
   readonly #ledger: ScannedLedger;
   /** The one key that the selection asks for, which the store has an index of; otherwise empty. */
   readonly #key: string;
+  #narrowing: Narrowing | undefined;
 
   /** `fields` are those that the call uses besides its selection. */
   constructor(
-    call: Pick<ReadingCall, "onRead"> & { readonly ledger: ScannedLedger },
+    call: Pick<ReadingCall, "onRead"> & {
+      readonly ledger: ScannedLedger;
+      readonly index?: CallerIndex | undefined;
+    },
     slot: ScanSlot,
     request: { readonly selection: Selection; readonly allowGaps: boolean },
     fields: readonly string[] = [],
@@ -87,6 +103,24 @@ export class SelectionReader {
       ({ field, operator = "=", values }) => field === "key" && operator === "=" && values.length === 1,
     );
     this.#key = keyToRead(filter?.values[0] ?? "");
+    const { index } = call;
+    // A count of steps finds a conversation by any of its contexts, also by one without a matching entry.
+    if (index !== undefined && this.steps === undefined)
+      this.narrowBy({
+        costEntries: index.costEntries,
+        locate: () => indexCandidates(index, selection, slot.signal),
+      });
+  }
+
+  /** Sets the source of the candidates, before the first read. None knows the server's own contexts. */
+  narrowBy(lookUp: CandidateLookUp): void {
+    if (!this.selection.contexts.id.startsWith(reservedPrefix))
+      this.#narrowing = new Narrowing(lookUp, this.slot);
+  }
+
+  /** Takes the number of entries that the caller is about to read from one context. Returns undefined if any may match. */
+  async candidatesBefore(entries: number): Promise<CandidateSet | undefined> {
+    return await this.#narrowing?.before(readCostEntries + entries);
   }
 
   /** As `matcher.matches`, within the time slices of the scan. */
@@ -95,7 +129,7 @@ export class SelectionReader {
     return matcher.matches(entry);
   }
 
-  /** Yields the selected contexts after `startAfter`, in pages and in the byte order of their ids. Those that end before `times` may be missing. */
+  /** Yields the selected contexts after `startAfter`, in pages and in the byte order of their ids. Those without a match may be missing. */
   async *contexts(startAfter: string = ""): AsyncGenerator<readonly ContextInfo[], void> {
     const { id, isPrefix } = this.selection.contexts;
     if (!isPrefix) return yield startAfter === "" ? await this.#described(id) : [];
@@ -115,14 +149,26 @@ export class SelectionReader {
         const text = `node ${node} did not answer, so contexts stored only there are missing`;
         this.gaps.add(text, refused("SCAN_INCOMPLETE", text, { remedy: `retry later, or ${gapsRemedy}` }));
       }
-      yield page.contexts.filter(isSelected);
+      const known = await this.#narrowing?.before(0);
+      yield page.contexts.filter((each) => isSelected(each) && known?.hasAnyIn(each.contextId) !== false);
       last = page.more ? page.contexts.at(-1)?.contextId : undefined;
+      if (last === undefined) return;
+      const candidates = await this.#narrowing?.before(listedContexts * readCostEntries);
+      // Only the list tells which contexts are missing with a silent node.
+      if (candidates?.namesAllBelow(id) !== true || page.unanswered?.length) continue;
+      if (page.contexts.filter(({ contextId }) => candidates.hasAnyIn(contextId)).length >= listCostContexts)
+        continue;
+      const ids = candidates.contextsAfter(last, describedContexts);
+      for await (const described of this.#describedInRounds(ids)) yield described.filter(isSelected);
+      last = ids.length === describedContexts ? ids.at(-1) : undefined;
     }
   }
 
-  /** Reads the next entries of a context that can match. A damaged entry is a gap. */
-  async page(unread: Unread, entriesMax: number, key: string = this.#key): Promise<Page> {
-    const page = await this.read(unread, key, entriesMax);
+  /** Reads the next entries of a context that can match, or with `key` as `read` does. A damaged entry is a gap. */
+  async page(unread: Unread, entriesMax: number, key?: string): Promise<Page> {
+    const page = await (key === undefined
+      ? this.#readCandidates(unread, entriesMax)
+      : this.read(unread, key, entriesMax));
     if (page.damage === undefined) return page;
     const text = `entry ${page.damage.facts.sequence} of context ${quote(unread.contextId)} is damaged in the server's storage`;
     this.gaps.onGap(text, page.damage, `tell the operator, and ${gapsRemedy}`);
@@ -158,6 +204,23 @@ export class SelectionReader {
     };
   }
 
+  async #readCandidates(unread: Unread, entriesMax: number): Promise<Page> {
+    const { contextId, after, afterHash, through } = unread;
+    const candidates = await this.candidatesBefore(Math.min(through - after, entriesMax));
+    if (candidates === undefined) return await this.read(unread, this.#key, entriesMax);
+    const next = candidates.next(contextId, after, through);
+    if (next === undefined) return { entries: [], rest: undefined };
+    const skips = next.from > after + 1;
+    const wanted = Math.max(next.through - next.from + 1, this.#key === "" ? 1 : keyedEntriesMin);
+    const start = skips ? { contextId, after: next.from - 1, through } : unread;
+    const page = await this.read(start, this.#key, Math.min(wanted, entriesMax));
+    // Throws if the page is of another history than the earlier ones.
+    if (skips && afterHash !== undefined) await this.read(unread, "", 1);
+    const hasMore =
+      page.rest !== undefined && candidates.next(contextId, page.rest.after, through) !== undefined;
+    return hasMore ? page : { ...page, rest: undefined };
+  }
+
   /**
    * Checks the history on the way. A resume token costs the store a read of its own, so the last entry is read again with the
    * next ones instead, unless it may have lost its key or fills the page.
@@ -191,6 +254,14 @@ export class SelectionReader {
     return await this.#ledger.get({ ...request, resumeToken: encodeResumeToken(after, afterHash) });
   }
 
+  async *#describedInRounds(contextIds: readonly string[]): AsyncGenerator<ContextInfo[], void> {
+    for (let first = 0; first < contextIds.length; first += lanes) {
+      if (this.slot.mustPause) await this.slot.pause();
+      const round = contextIds.slice(first, first + lanes);
+      yield (await Promise.all(round.map((contextId) => this.#described(contextId)))).flat();
+    }
+  }
+
   async #described(contextId: string): Promise<readonly ContextInfo[]> {
     try {
       return [await this.#ledger.describe(contextId)];
@@ -202,7 +273,7 @@ export class SelectionReader {
 }
 
 /** A text that no key can be is left to the matcher, because a read would refuse it. */
-function keyToRead(key: string): string {
+export function keyToRead(key: string): string {
   try {
     checkKeyFilter(key);
     return key;

@@ -21,6 +21,7 @@ import { countPeriods } from "./query/histogram.ts";
 import { rankNewest } from "./query/newest.ts";
 import { PostingTable } from "./query/posting-table.ts";
 import { defaultPreselection, type Preselection } from "./query/preselection.ts";
+import { passingRanges } from "./query/ranges.ts";
 import { entriesInScope } from "./query/scope.ts";
 import { countScope } from "./query/statistics.ts";
 import { VectorKernel } from "./query/vector-kernel.ts";
@@ -160,6 +161,14 @@ export function createEngine(
         await rankVectors(set.seed, scope, filters, ranking.vector, best, parts, pace);
       }
       return best.candidates(pace);
+    },
+
+    async ranges(set, query) {
+      const filters = new Filters(set.seed, query);
+      const pace = new Pace(limits.searchIndexMsMax);
+      const segments = set.segments.filter(({ firstMs, lastMs }) => filters.overlaps(firstMs, lastMs));
+      const scope = await entriesInScope(await open({ ...set, segments }, pace), query, pace);
+      return passingRanges(scope, filters, pace);
     },
 
     async histogram(set, query, pagesMax) {

@@ -37,6 +37,8 @@ async function entriesAt({ local }: ReplicatedNode, { share }: IndexScope): Prom
 
 class SearchedWorld extends ReplicatedWorld {
   readonly older = new Set<string>();
+  /** Of the nodes that do not index all contexts. */
+  readonly patterns = new Map<string, string[]>();
   /** Nodes whose indexes have named candidates. */
   readonly answering: string[] = [];
   readonly rankings: IndexQuery["ranking"][] = [];
@@ -63,6 +65,13 @@ class SearchedWorld extends ReplicatedWorld {
         async statistics(scope) {
           const { length } = await entriesAt(node, scope);
           return { entries: length, length, frequencies: [length] };
+        },
+        locate: async (query) => {
+          const through = (await entriesAt(node, query)).length;
+          return {
+            ranges: [{ contextId: "c", from: 1, through }],
+            patterns: this.patterns.get(nodeId) ?? ["*"],
+          };
         },
         histogram: async (query) => ({ counts: [(await entriesAt(node, query)).length], gaps: [] }),
         find: async (query) => {
@@ -216,4 +225,19 @@ test("a histogram counts an entry once, and names the older nodes that it cannot
   world.older.add(second.nodeId);
   const gap = expect.stringContaining("is of an older version, and may have entries that were not counted");
   expect(await world.at(third).histogram(query, signal)).toEqual({ counts: [1], gaps: [gap, gap] });
+});
+
+test("a scan gets the candidates of all replicas, and none beside an older node or one with another --index", async () => {
+  using world = new SearchedWorld("majority");
+  const [, second, third] = await world.begin();
+  const range = { contextId: "c", from: 1, through: 1 };
+  expect(await world.at(third).locate(everything, signal)).toEqual({
+    ranges: [range, range, range],
+    patterns: ["*"],
+  });
+  world.patterns.set(second.nodeId, ["a/*"]);
+  expect(await world.at(third).locate(everything, signal)).toBeUndefined();
+  world.patterns.clear();
+  world.older.add(second.nodeId);
+  expect(await world.at(third).locate(everything, signal)).toBeUndefined();
 });

@@ -40,6 +40,7 @@ serveEngine((readRows: ReadRows): IndexEngine => {
       return { entries: Number(share?.version), length: 0, frequencies: selected.map(Number) };
     },
     find: () => Promise.reject(new RangeError("too far")),
+    ranges: async () => undefined,
     histogram: async () => ({ counts: [], isCut: false }),
     release: async () => {},
   };

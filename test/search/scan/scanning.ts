@@ -40,8 +40,9 @@ export async function appendSplit(
   contextId: string,
   key: string,
   value: object,
+  metadata: Record<string, string> = {},
 ): Promise<void> {
-  for await (const part of splitValue({ key, payload: value }))
+  for await (const part of splitValue({ key, payload: value, metadata }))
     await append(ledger, contextId, {
       key: part.key,
       payload: part.payload,

@@ -250,7 +250,13 @@ export function createRest(parts: RestParts): Rest {
         sequence: Number(sequence),
         consumerName: isOfConsumer ? unescaped("name", id) : "",
         query,
-        scanCall: (signal = request.signal) => ({ pool: scans, ledger, holder, signal }),
+        scanCall: (signal = request.signal) => ({
+          pool: scans,
+          ledger,
+          index: parts.searcher.indexOf(pass),
+          holder,
+          signal,
+        }),
       });
     }
   }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { IndexQuery } from "../../index-port.ts";
+import type { IndexConditions } from "../../index-port.ts";
 import type { EntryPage } from "../format/entry-pages.ts";
 import { termHash } from "../format/hashes.ts";
 import { Postings } from "../format/term-pages.ts";
@@ -22,7 +22,7 @@ export class Filters {
   readonly #groups: readonly (readonly number[])[];
   readonly #postings = new Postings();
 
-  constructor(seed: number, { required, fromMs, throughMs }: IndexQuery) {
+  constructor(seed: number, { required, fromMs, throughMs }: IndexConditions) {
     this.fromMs = fromMs ?? -Infinity;
     this.throughMs = throughMs ?? Infinity;
     this.#groups = required.map((group) => group.map((term) => termHash(seed, term)));

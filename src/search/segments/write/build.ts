@@ -58,7 +58,9 @@ export async function buildSegment(
   }
   await occurrences.writeTo(writer.terms, pace);
   await writer.addVectors(vectors, pace);
-  return writer.finish(wordsRevision);
+  const built = writer.finish(wordsRevision);
+  const intact = contexts.values().reduce((sum, { length }) => sum + length, 0);
+  return built !== undefined && intact < sources.length ? { ...built, lacksDamaged: true } : built;
 }
 
 async function decodedByContext(

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/search.proto.
  */
 export const file_converge_peer_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch1jb252ZXJnZS9wZWVyL3YxL3NlYXJjaC5wcm90bxIQY29udmVyZ2UucGVlci52MSJ1CglJbmRleEFyZWESMgoIY29udGV4dHMYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYS5QYXJ0Eg0KBW5vZGVzGAIgAygJGiUKBFBhcnQSCgoCaWQYASABKAkSEQoJaXNfcHJlZml4GAIgASgIIkMKC0luZGV4Q291bnRzEg8KB2VudHJpZXMYASABKAESDgoGbGVuZ3RoGAIgASgBEhMKC2ZyZXF1ZW5jaWVzGAMgAygBIk4KEkluZGV4Q291bnRRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESDQoFd29yZHMYAiADKAkiVQoQSW5kZXhDb3VudEFuc3dlchItCgZjb3VudHMYASABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzEhIKCmFzc2lnbm1lbnQYAiABKAkiQwoKSW5kZXhQbGFjZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAEilwUKEUluZGV4RmluZFF1ZXN0aW9uEikKBGFyZWEYASABKAsyGy5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYRI7CghyZXF1aXJlZBgCIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uVGVybXMSFAoHZnJvbV9tcxgDIAEoAUgBiAEBEhcKCnRocm91Z2hfbXMYBCABKAFIAogBARINCgVsaW1pdBgFIAEoDRIRCglhc19sZWFkZXIYBiABKAgSPAoFd29yZHMYByABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLkJ5V29yZHNIABI8CgZuZXdlc3QYCCABKAsyKi5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLk5ld2VzdEgAEj4KBnZlY3RvchgJIAEoCzIsLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uQnlWZWN0b3JIABIVCg1pbl9lbWJlZGRpbmdzGAogASgIGhYKBVRlcm1zEg0KBXRlcm1zGAEgAygJGlUKB0J5V29yZHMSDQoFd29yZHMYASADKAkSDAoEbmVhchgCIAEoCBItCgZjb3VudHMYAyABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzGikKCEJ5VmVjdG9yEg0KBW1vZGVsGAEgASgJEg4KBnZhbHVlcxgCIAEoDBo2CgZOZXdlc3QSLAoGYmVmb3JlGAEgASgLMhwuY29udmVyZ2UucGVlci52MS5JbmRleFBsYWNlQgkKB3JhbmtpbmdCCgoIX2Zyb21fbXNCDQoLX3Rocm91Z2hfbXMixwEKD0luZGV4RmluZEFuc3dlchI/CgpjYW5kaWRhdGVzGAEgAygLMisuY29udmVyZ2UucGVlci52MS5JbmRleEZpbmRBbnN3ZXIuQ2FuZGlkYXRlEgwKBGdhcHMYAiADKAkSEgoKYXNzaWdubWVudBgDIAEoCRpRCglDYW5kaWRhdGUSDwoHdGltZV9tcxgBIAEoARISCgpjb250ZXh0X2lkGAIgASgJEhAKCHNlcXVlbmNlGAMgASgBEg0KBXNjb3JlGAQgASgBInQKFkluZGV4SGlzdG9ncmFtUXVlc3Rpb24SKQoEYXJlYRgBIAEoCzIbLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhBcmVhEg8KB2Zyb21fbXMYAiABKAESDwoHc3RlcF9tcxgDIAEoARINCgVzdGVwcxgEIAEoDSI0ChRJbmRleEhpc3RvZ3JhbUFuc3dlchIOCgZjb3VudHMYASADKAESDAoEZ2FwcxgCIAMoCWIGcHJvdG8z");
+  fileDesc("Ch1jb252ZXJnZS9wZWVyL3YxL3NlYXJjaC5wcm90bxIQY29udmVyZ2UucGVlci52MSJ1CglJbmRleEFyZWESMgoIY29udGV4dHMYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYS5QYXJ0Eg0KBW5vZGVzGAIgAygJGiUKBFBhcnQSCgoCaWQYASABKAkSEQoJaXNfcHJlZml4GAIgASgIIkMKC0luZGV4Q291bnRzEg8KB2VudHJpZXMYASABKAESDgoGbGVuZ3RoGAIgASgBEhMKC2ZyZXF1ZW5jaWVzGAMgAygBIk4KEkluZGV4Q291bnRRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESDQoFd29yZHMYAiADKAkiVQoQSW5kZXhDb3VudEFuc3dlchItCgZjb3VudHMYASABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzEhIKCmFzc2lnbm1lbnQYAiABKAkiQwoKSW5kZXhQbGFjZRIPCgd0aW1lX21zGAEgASgBEhIKCmNvbnRleHRfaWQYAiABKAkSEAoIc2VxdWVuY2UYAyABKAEilwUKEUluZGV4RmluZFF1ZXN0aW9uEikKBGFyZWEYASABKAsyGy5jb252ZXJnZS5wZWVyLnYxLkluZGV4QXJlYRI7CghyZXF1aXJlZBgCIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uVGVybXMSFAoHZnJvbV9tcxgDIAEoAUgBiAEBEhcKCnRocm91Z2hfbXMYBCABKAFIAogBARINCgVsaW1pdBgFIAEoDRIRCglhc19sZWFkZXIYBiABKAgSPAoFd29yZHMYByABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLkJ5V29yZHNIABI8CgZuZXdlc3QYCCABKAsyKi5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLk5ld2VzdEgAEj4KBnZlY3RvchgJIAEoCzIsLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhGaW5kUXVlc3Rpb24uQnlWZWN0b3JIABIVCg1pbl9lbWJlZGRpbmdzGAogASgIGhYKBVRlcm1zEg0KBXRlcm1zGAEgAygJGlUKB0J5V29yZHMSDQoFd29yZHMYASADKAkSDAoEbmVhchgCIAEoCBItCgZjb3VudHMYAyABKAsyHS5jb252ZXJnZS5wZWVyLnYxLkluZGV4Q291bnRzGikKCEJ5VmVjdG9yEg0KBW1vZGVsGAEgASgJEg4KBnZhbHVlcxgCIAEoDBo2CgZOZXdlc3QSLAoGYmVmb3JlGAEgASgLMhwuY29udmVyZ2UucGVlci52MS5JbmRleFBsYWNlQgkKB3JhbmtpbmdCCgoIX2Zyb21fbXNCDQoLX3Rocm91Z2hfbXMixwEKD0luZGV4RmluZEFuc3dlchI/CgpjYW5kaWRhdGVzGAEgAygLMisuY29udmVyZ2UucGVlci52MS5JbmRleEZpbmRBbnN3ZXIuQ2FuZGlkYXRlEgwKBGdhcHMYAiADKAkSEgoKYXNzaWdubWVudBgDIAEoCRpRCglDYW5kaWRhdGUSDwoHdGltZV9tcxgBIAEoARISCgpjb250ZXh0X2lkGAIgASgJEhAKCHNlcXVlbmNlGAMgASgBEg0KBXNjb3JlGAQgASgBInQKFkluZGV4SGlzdG9ncmFtUXVlc3Rpb24SKQoEYXJlYRgBIAEoCzIbLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhBcmVhEg8KB2Zyb21fbXMYAiABKAESDwoHc3RlcF9tcxgDIAEoARINCgVzdGVwcxgEIAEoDSI0ChRJbmRleEhpc3RvZ3JhbUFuc3dlchIOCgZjb3VudHMYASADKAESDAoEZ2FwcxgCIAMoCSLHAQoTSW5kZXhMb2NhdGVRdWVzdGlvbhIpCgRhcmVhGAEgASgLMhsuY29udmVyZ2UucGVlci52MS5JbmRleEFyZWESOwoIcmVxdWlyZWQYAiADKAsyKS5jb252ZXJnZS5wZWVyLnYxLkluZGV4RmluZFF1ZXN0aW9uLlRlcm1zEhQKB2Zyb21fbXMYAyABKAFIAIgBARIXCgp0aHJvdWdoX21zGAQgASgBSAGIAQFCCgoIX2Zyb21fbXNCDQoLX3Rocm91Z2hfbXMi+QEKEUluZGV4TG9jYXRlQW5zd2VyEjwKB2xvY2F0ZWQYASABKAsyKy5jb252ZXJnZS5wZWVyLnYxLkluZGV4TG9jYXRlQW5zd2VyLkxvY2F0ZWQSEgoKYXNzaWdubWVudBgCIAEoCRo6CgVSYW5nZRISCgpjb250ZXh0X2lkGAEgASgJEgwKBGZyb20YAiABKAESDwoHdGhyb3VnaBgDIAEoARpWCgdMb2NhdGVkEjkKBnJhbmdlcxgBIAMoCzIpLmNvbnZlcmdlLnBlZXIudjEuSW5kZXhMb2NhdGVBbnN3ZXIuUmFuZ2USEAoIcGF0dGVybnMYAiADKAliBnByb3RvMw");
 
 /**
  * The contexts that a node answers for.
@@ -438,4 +438,111 @@ export type IndexHistogramAnswer = Message<"converge.peer.v1.IndexHistogramAnswe
  */
 export const IndexHistogramAnswerSchema: GenMessage<IndexHistogramAnswer> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_search, 8);
+
+/**
+ * Asks for all entries that a scan must read. The node answers for all its replicas.
+ *
+ * @generated from message converge.peer.v1.IndexLocateQuestion
+ */
+export type IndexLocateQuestion = Message<"converge.peer.v1.IndexLocateQuestion"> & {
+  /**
+   * @generated from field: converge.peer.v1.IndexArea area = 1;
+   */
+  area?: IndexArea | undefined;
+
+  /**
+   * @generated from field: repeated converge.peer.v1.IndexFindQuestion.Terms required = 2;
+   */
+  required: IndexFindQuestion_Terms[];
+
+  /**
+   * @generated from field: optional double from_ms = 3;
+   */
+  fromMs?: number | undefined;
+
+  /**
+   * @generated from field: optional double through_ms = 4;
+   */
+  throughMs?: number | undefined;
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexLocateQuestion.
+ * Use `create(IndexLocateQuestionSchema)` to create a new message.
+ */
+export const IndexLocateQuestionSchema: GenMessage<IndexLocateQuestion> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 9);
+
+/**
+ * @generated from message converge.peer.v1.IndexLocateAnswer
+ */
+export type IndexLocateAnswer = Message<"converge.peer.v1.IndexLocateAnswer"> & {
+  /**
+   * Unset if the node's index cannot narrow the scan.
+   *
+   * @generated from field: converge.peer.v1.IndexLocateAnswer.Located located = 1;
+   */
+  located?: IndexLocateAnswer_Located | undefined;
+
+  /**
+   * @generated from field: string assignment = 2;
+   */
+  assignment: string;
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexLocateAnswer.
+ * Use `create(IndexLocateAnswerSchema)` to create a new message.
+ */
+export const IndexLocateAnswerSchema: GenMessage<IndexLocateAnswer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 10);
+
+/**
+ * @generated from message converge.peer.v1.IndexLocateAnswer.Range
+ */
+export type IndexLocateAnswer_Range = Message<"converge.peer.v1.IndexLocateAnswer.Range"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: double from = 2;
+   */
+  from: number;
+
+  /**
+   * @generated from field: double through = 3;
+   */
+  through: number;
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexLocateAnswer.Range.
+ * Use `create(IndexLocateAnswer_RangeSchema)` to create a new message.
+ */
+export const IndexLocateAnswer_RangeSchema: GenMessage<IndexLocateAnswer_Range> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 10, 0);
+
+/**
+ * @generated from message converge.peer.v1.IndexLocateAnswer.Located
+ */
+export type IndexLocateAnswer_Located = Message<"converge.peer.v1.IndexLocateAnswer.Located"> & {
+  /**
+   * @generated from field: repeated converge.peer.v1.IndexLocateAnswer.Range ranges = 1;
+   */
+  ranges: IndexLocateAnswer_Range[];
+
+  /**
+   * @generated from field: repeated string patterns = 2;
+   */
+  patterns: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.IndexLocateAnswer.Located.
+ * Use `create(IndexLocateAnswer_LocatedSchema)` to create a new message.
+ */
+export const IndexLocateAnswer_LocatedSchema: GenMessage<IndexLocateAnswer_Located> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_search, 10, 1);
 

@@ -1,0 +1,41 @@
+/**
+ * Asks the search index for the entries that may pass a selection's filters with `=`.
+ *
+ * @module
+ */
+
+import { LedgerError } from "../../core/errors.ts";
+import { typeName } from "../../core/readable-payload.ts";
+import { partListType } from "../../core/split-values.ts";
+import { equalityTerms } from "../documents/terms.ts";
+import type { CallerIndex, Located } from "../index-port.ts";
+import type { FieldFilter, Selection } from "../selection.ts";
+
+const typeField = `meta.${typeName}`;
+
+/** Returns undefined if all entries must be read. A failure of the index is none of the scan. */
+export async function indexCandidates(
+  index: CallerIndex,
+  { contexts, filters, timeField, sinceNs, untilNs }: Selection,
+  signal: AbortSignal,
+): Promise<Located | undefined> {
+  const required = filters.map(termsOf).filter((terms) => terms !== undefined);
+  if (required.length === 0) return undefined;
+  const appendMs = (timeNs: bigint | undefined): number | undefined =>
+    timeField === "" && timeNs !== undefined ? Number(timeNs / 1_000_000n) : undefined;
+  try {
+    const conditions = { required, fromMs: appendMs(sinceNs), throughMs: appendMs(untilNs) };
+    return await index.locate(contexts, conditions, signal);
+  } catch (error) {
+    if (signal.aborted || !(error instanceof LedgerError)) throw error;
+    return undefined;
+  }
+}
+
+/** The index has a split value only as its list of parts, so that list may have any payload and type. */
+function termsOf(filter: FieldFilter): readonly string[] | undefined {
+  const terms = equalityTerms(filter);
+  const isOfValue = filter.field === typeField || /^(?:json|span)\./.test(filter.field);
+  if (terms === undefined || !isOfValue) return terms;
+  return [...terms, ...(equalityTerms({ field: typeField, values: [partListType] }) ?? [])];
+}
