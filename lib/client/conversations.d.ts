@@ -4,7 +4,7 @@
  * @module
  */
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
-import type { Client } from "@connectrpc/connect";
+import { type Client } from "@connectrpc/connect";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
 import type { SendCall } from "./integrity-calls.js";
 import { type PointInTime } from "./selection.js";
@@ -12,6 +12,7 @@ declare const renamed: {
     readonly contextId: "context";
     readonly timeNs: "time";
     readonly startedAtNs: "started";
+    readonly endedAtNs: "ended";
     readonly updatedAtNs: "updated";
     readonly lastSeenNs: "lastSeen";
 };
@@ -29,6 +30,16 @@ export interface ConversationsOptions {
     /** Bounds of `updated`: inclusive and exclusive. */
     readonly since?: PointInTime | undefined;
     readonly until?: PointInTime | undefined;
+    /** Something was said or failed in this period: `7d`, `1w`, `yesterday`, `2026-03`, a day, or `A..B`, which ends before B. */
+    readonly during?: string | undefined;
+    /** Of `during`, such as `Europe/Berlin`. UTC unless given. */
+    readonly timeZone?: string | undefined;
+    /** Only conversations with an open approval or interrupt. */
+    readonly waiting?: boolean | undefined;
+    /** The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`. */
+    readonly sort?: string | undefined;
+    /** False lists each half of a chat that is stored and traced by itself. */
+    readonly joinTwins?: boolean | undefined;
     /** Only conversations with a failure. */
     readonly failed?: boolean | undefined;
     /** Lists in the order of ids, which misses no conversation that grows meanwhile. */
@@ -43,7 +54,7 @@ export interface ConversationsOptions {
     readonly onProgress?: ((examined: number) => unknown) | undefined;
     readonly signal?: AbortSignal | undefined;
 }
-export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined">;
+export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined" | "revision">;
 export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;

@@ -1,3 +1,4 @@
+import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
@@ -7,6 +8,7 @@ const renamed = {
     contextId: "context",
     timeNs: "time",
     startedAtNs: "started",
+    endedAtNs: "ended",
     updatedAtNs: "updated",
     lastSeenNs: "lastSeen",
 };
@@ -15,11 +17,8 @@ export function conversationCalls(service, call) {
         async conversations({ limit = limits.conversationsDefault, pageToken = "", ...options } = {}) {
             if (!(limit >= 1 && Math.floor(limit) === limit))
                 throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
-            const { prefix = "", user = "", source = "", failed = false, byId = false, signal } = options;
-            if (options.user === "")
-                throw new RangeError("user is empty: give a user's id, or leave it out");
-            const [sinceNs, untilNs] = [boundOf("since", options.since), boundOf("until", options.until)];
-            const filters = { prefix, user, source, failed, byId, sinceNs, untilNs };
+            const { signal } = options;
+            const filters = listFiltersOf(options);
             const conversations = [];
             const gaps = new Set();
             let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
@@ -27,6 +26,8 @@ export function conversationCalls(service, call) {
                 const size = Math.min(limit - conversations.length, limits.conversationsMax);
                 const request = { ...filters, limit: size, pageToken };
                 const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
+                if (page.revision === 0)
+                    refuseIgnored(filters);
                 conversations.push(...readable(page.conversations));
                 for (const gap of page.gaps)
                     gaps.add(gap);
@@ -53,6 +54,32 @@ export function conversationCalls(service, call) {
             return sealed;
         }).catch(explainNoExtracts),
     };
+}
+function listFiltersOf(options) {
+    if (options.user === "")
+        throw new RangeError("user is empty: give a user's id, or leave it out");
+    if (options.during === "")
+        throw new RangeError("during is empty: give a period such as 7d, or leave it out");
+    return {
+        prefix: options.prefix ?? "",
+        user: options.user ?? "",
+        source: options.source ?? "",
+        sinceNs: boundOf("since", options.since),
+        untilNs: boundOf("until", options.until),
+        during: options.during ?? "",
+        timeZone: options.timeZone ?? "",
+        failed: options.failed ?? false,
+        waiting: options.waiting ?? false,
+        sort: options.sort ?? "",
+        byId: options.byId ?? false,
+        joinTwins: options.joinTwins ?? true,
+    };
+}
+function refuseIgnored({ during, waiting, sort }) {
+    const uses = { during: during !== "", waiting, sort: sort !== "" && sort !== "changed" };
+    for (const [name, isUsed] of Object.entries(uses))
+        if (isUsed)
+            throw new ConnectError(`"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`, Code.Unimplemented);
 }
 export function readableTranscript(responses) {
     const [first] = responses;

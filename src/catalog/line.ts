@@ -1,49 +1,80 @@
 /**
- * The line of a conversation in a list, and the columns that select and order it.
+ * The stored form of a conversation's line, and the columns that select and order its row.
  *
  * @module
  */
 
-import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import type { Conversation } from "../conversations/conversation.ts";
-import { isSaid } from "../conversations/list-candidate.ts";
-import { summaryOf } from "../conversations/summary.ts";
-import { ConversationSummarySchema } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { joinedSummary, latestOf, ownTimesOf } from "../conversations/summary.ts";
+import { joinedSteps, orderedHalves } from "../conversations/twins/step-pairs.ts";
+import { type ConversationSummary, ConversationSummarySchema } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { type RowColumns, rowFlags } from "./catalog-store.ts";
 import type { Line, ListedRow } from "./row.ts";
 
-export function lineOf(conversation: Conversation): Line {
-  const updatedAtNs = latest(conversation.members.map((member) => member.updatedAtNs));
-  return { summary: summaryOf(conversation, updatedAtNs), hasTalk: conversation.messages.some(isSaid) };
+export { lineOf } from "../conversations/summary.ts";
+
+export function emptyLine(id: string): Line {
+  return { summary: create(ConversationSummarySchema, { id }), hasTalk: false, unread: "", otherTimesMs: [] };
 }
 
-/** Takes a row with its twins, in any order. */
+/** Takes a row with its twins, in any order. The summary has the id of the stored half. */
+export function summaryOfRows(halves: readonly ListedRow[]): ConversationSummary {
+  const lines = orderedHalves(halves).map(({ line }) => line);
+  return joinedSummary(lines, halves.length > 1 ? joinedSteps(halves) : []);
+}
+
+/**
+ * Takes a row with its twins, in any order. The columns cover the whole chat and each half alone, because a caller may be allowed
+ * to read only one. A chat with unread parts has all flags, so that a filter can report it.
+ */
 export function columnsOf(halves: readonly ListedRow[]): RowColumns {
-  const summaries = halves.map(({ line }) => line.summary);
-  const times = halves.flatMap(({ steps }) => steps.map(({ timeMs }) => timeMs));
-  const lastMs = times.reduce((a, b) => Math.max(a, b), 0);
-  const firstMs = times.reduce((a, b) => Math.min(a, b), lastMs);
+  const summaries = [summaryOfRows(halves), ...halves.map(({ line }) => line.summary)];
+  const timesMs = halves.flatMap(({ line, steps }) => ownTimesOf([line], steps));
+  const hasGap = halves.some(({ gap }) => gap !== undefined);
+  const isUncertain = hasGap || halves.some(({ line }) => line.unread !== "");
+  const mayHaveFailed = isUncertain || summaries.some(({ failed }) => failed);
+  const mayWait = isUncertain || summaries.some(({ waitsFor }) => waitsFor !== "");
+  const endsMs = summaries.map(({ endedAtNs }) => Number(endedAtNs / 1_000_000n));
+  const lastMs = hasGap ? Number.MAX_SAFE_INTEGER : Math.max(...endsMs);
   return {
-    flags: rowFlags.conversation | (summaries.some(({ failed }) => failed) ? rowFlags.failed : 0),
-    updatedAtNs: latest(summaries.map(({ updatedAtNs }) => updatedAtNs)),
-    firstMs,
+    flags: rowFlags.conversation | (mayHaveFailed ? rowFlags.failed : 0) | (mayWait ? rowFlags.waiting : 0),
+    updatedAtNs: latestOf(summaries.map(({ updatedAtNs }) => updatedAtNs)),
+    firstMs: hasGap ? 0 : timesMs.reduce((a, b) => Math.min(a, b), lastMs),
     lastMs,
-    durationMs: lastMs - firstMs,
-    tokens: Math.max(...summaries.map(({ inputTokens, outputTokens }) => Number(inputTokens + outputTokens))),
+    durationMs: Math.max(...summaries.map(({ durationMs = 0 }) => durationMs)),
+    tokens: Math.max(...summaries.map(totalTokensOf)),
   };
 }
 
-export function encodeLine({ summary, hasTalk }: Line): Uint8Array {
-  return Uint8Array.of(Number(hasTalk), ...toBinary(ConversationSummarySchema, { ...summary, id: "" }));
+export function totalTokensOf({ inputTokens, outputTokens }: ConversationSummary): number {
+  return Math.min(Number(inputTokens + outputTokens), Number.MAX_SAFE_INTEGER);
 }
 
+/** Each time is stored as its distance from the one before, and the first from the start. */
+export function encodeLine({ summary, hasTalk, unread, otherTimesMs }: Line): Uint8Array {
+  const writer = new BinaryWriter().bytes(toBinary(ConversationSummarySchema, { ...summary, id: "" }));
+  writer.bool(hasTalk).string(unread).uint32(otherTimesMs.length);
+  let previousMs = startMsOf(summary);
+  for (const timeMs of otherTimesMs) {
+    writer.sint64(timeMs - previousMs);
+    previousMs = timeMs;
+  }
+  return writer.finish();
+}
+
+/** Further bytes may follow the line. */
 export function decodeLine(id: string, bytes: Uint8Array): Line {
-  return {
-    summary: { ...fromBinary(ConversationSummarySchema, bytes.subarray(1)), id },
-    hasTalk: bytes[0] === 1,
-  };
+  const reader = new BinaryReader(bytes);
+  const summary = fromBinary(ConversationSummarySchema, reader.bytes());
+  summary.id = id;
+  const hasTalk = reader.bool();
+  const unread = reader.string();
+  let timeMs = startMsOf(summary);
+  const otherTimesMs = Array.from({ length: reader.uint32() }, () => (timeMs += Number(reader.sint64())));
+  return { summary, hasTalk, unread, otherTimesMs };
 }
 
-function latest(times: readonly bigint[]): bigint {
-  return times.reduce((a, b) => (a > b ? a : b), 0n);
+function startMsOf({ startedAtNs }: ConversationSummary): number {
+  return Number(startedAtNs / 1_000_000n);
 }

@@ -4,15 +4,13 @@
  * @module
  */
 
-import { create } from "@bufbuild/protobuf";
 import { LedgerPort, type ReadingCall } from "../conversations/ledger-port.ts";
 import { conversationIdOf } from "../conversations/members.ts";
 import { readConversation } from "../conversations/read-conversation.ts";
 import { LedgerError } from "../core/errors.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import { ConversationSummarySchema } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { conversationSteps } from "../search/steps/step-rows.ts";
-import { lineOf } from "./line.ts";
+import { emptyLine, lineOf } from "./line.ts";
 import { type ListedRow, noRelatives, type Row, type RowGap } from "./row.ts";
 
 export interface RowReading {
@@ -44,7 +42,7 @@ export async function readRow(call: ReadingCall, id: string): Promise<RowReading
 }
 
 export function emptyRow(kind: Row["kind"], id: string): ListedRow {
-  const line = { summary: create(ConversationSummarySchema, { id }), hasTalk: false };
+  const line = emptyLine(id);
   const lists = { users: [], members: [id], probed: [], listed: [], steps: [], notices: [] };
   return { kind, id, source: undefined, ...lists, ...noRelatives, line };
 }

@@ -52,6 +52,10 @@ export interface Line {
   readonly summary: ConversationSummary;
   /** False if it has only instructions or embeddings. */
   readonly hasTalk: boolean;
+  /** Names the entries that the reader could not look into. Empty if there are none. */
+  readonly unread: string;
+  /** The times of messages at which it has no step. */
+  readonly otherTimesMs: readonly number[];
 }
 
 export interface ListedRow extends Row {

@@ -5,7 +5,7 @@
  */
 
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
-import type { Client } from "@connectrpc/connect";
+import { type Client, Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
@@ -18,6 +18,7 @@ const renamed = {
   contextId: "context",
   timeNs: "time",
   startedAtNs: "started",
+  endedAtNs: "ended",
   updatedAtNs: "updated",
   lastSeenNs: "lastSeen",
 } as const;
@@ -50,6 +51,16 @@ export interface ConversationsOptions {
   /** Bounds of `updated`: inclusive and exclusive. */
   readonly since?: PointInTime | undefined;
   readonly until?: PointInTime | undefined;
+  /** Something was said or failed in this period: `7d`, `1w`, `yesterday`, `2026-03`, a day, or `A..B`, which ends before B. */
+  readonly during?: string | undefined;
+  /** Of `during`, such as `Europe/Berlin`. UTC unless given. */
+  readonly timeZone?: string | undefined;
+  /** Only conversations with an open approval or interrupt. */
+  readonly waiting?: boolean | undefined;
+  /** The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`. */
+  readonly sort?: string | undefined;
+  /** False lists each half of a chat that is stored and traced by itself. */
+  readonly joinTwins?: boolean | undefined;
   /** Only conversations with a failure. */
   readonly failed?: boolean | undefined;
   /** Lists in the order of ids, which misses no conversation that grows meanwhile. */
@@ -65,7 +76,7 @@ export interface ConversationsOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined">;
+export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined" | "revision">;
 export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
@@ -101,10 +112,8 @@ export function conversationCalls(
     async conversations({ limit = limits.conversationsDefault, pageToken = "", ...options } = {}) {
       if (!(limit >= 1 && Math.floor(limit) === limit))
         throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
-      const { prefix = "", user = "", source = "", failed = false, byId = false, signal } = options;
-      if (options.user === "") throw new RangeError("user is empty: give a user's id, or leave it out");
-      const [sinceNs, untilNs] = [boundOf("since", options.since), boundOf("until", options.until)];
-      const filters = { prefix, user, source, failed, byId, sinceNs, untilNs };
+      const { signal } = options;
+      const filters = listFiltersOf(options);
       const conversations: ConversationSummary[] = [];
       const gaps = new Set<string>();
       let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
@@ -112,6 +121,7 @@ export function conversationCalls(
         const size = Math.min(limit - conversations.length, limits.conversationsMax);
         const request = { ...filters, limit: size, pageToken };
         const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
+        if (page.revision === 0) refuseIgnored(filters);
         conversations.push(...readable(page.conversations));
         for (const gap of page.gaps) gaps.add(gap);
         pageToken = page.nextPageToken;
@@ -138,6 +148,34 @@ export function conversationCalls(
         return sealed;
       }).catch(explainNoExtracts),
   };
+}
+
+type ListFilters = Omit<wire.ListConversationsRequest, keyof Message | "limit" | "pageToken">;
+
+function listFiltersOf(options: ConversationsOptions): ListFilters {
+  if (options.user === "") throw new RangeError("user is empty: give a user's id, or leave it out");
+  if (options.during === "") throw new RangeError("during is empty: give a period such as 7d, or leave it out");
+  return {
+    prefix: options.prefix ?? "",
+    user: options.user ?? "",
+    source: options.source ?? "",
+    sinceNs: boundOf("since", options.since),
+    untilNs: boundOf("until", options.until),
+    during: options.during ?? "",
+    timeZone: options.timeZone ?? "",
+    failed: options.failed ?? false,
+    waiting: options.waiting ?? false,
+    sort: options.sort ?? "",
+    byId: options.byId ?? false,
+    joinTwins: options.joinTwins ?? true,
+  };
+}
+
+function refuseIgnored({ during, waiting, sort }: ListFilters): void {
+  const uses = { during: during !== "", waiting, sort: sort !== "" && sort !== "changed" };
+  for (const [name, isUsed] of Object.entries(uses))
+    if (isUsed)
+      throw new ConnectError(`"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`, Code.Unimplemented);
 }
 
 export function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript {

@@ -48,7 +48,7 @@ export async function examineAll(
 
 async function examine(
   port: LedgerPort,
-  { contextId: id, head }: ContextInfo,
+  { contextId: id }: ContextInfo,
   filters: Filters,
 ): Promise<Verdict> {
   const { user, source, failed } = filters;
@@ -61,7 +61,7 @@ async function examine(
   const cut = reads.isCut ? "it is large, and only its beginning was read" : "";
   if (conversation === undefined) return undecided(id, cut);
   if (source !== "" && conversation.source !== source) return {};
-  const summary = summaryOf(conversation, head.appendedAtNs);
+  const summary = summaryOf(conversation);
   summary.problem = [cut, summary.problem].filter(Boolean).join("; ");
   // A caveat is about what was read, and leaves no filter undecided.
   const unread = unreadPartsOf(conversation);

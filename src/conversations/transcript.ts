@@ -38,7 +38,7 @@ export async function readResponses(
 ): Promise<Generator<ReadConversationResponse, void> | undefined> {
   const conversation = await readConversation(port, id, options);
   if (conversation === undefined) return undefined;
-  return responsesOf(conversation, conversation.members[0]?.updatedAtNs ?? 0n, transcriptItems(conversation));
+  return responsesOf(conversation, transcriptItems(conversation));
 }
 
 export function transcriptItems(conversation: Conversation): Iterable<TranscriptItem> {
@@ -53,11 +53,10 @@ export function transcriptItems(conversation: Conversation): Iterable<Transcript
 
 function* responsesOf(
   conversation: Conversation,
-  updatedAtNs: bigint,
   items: Iterable<TranscriptItem>,
 ): Generator<ReadConversationResponse, void> {
   let response = create(ReadConversationResponseSchema, {
-    summary: summaryOf(conversation, updatedAtNs),
+    summary: summaryOf(conversation),
     members: conversation.members.map((member) => ({ ...member, sharedWith: [...member.sharedWith] })),
   });
   let length = 0;

@@ -58,7 +58,7 @@ export function expectConversation(
 ): void {
   if (found === undefined) throw new Error("there is no conversation");
   expect(found.members.map(({ role }) => role)).toEqual(["main", "subagent"]);
-  expect(summaryOf(found, 0n)).toMatchObject({
+  expect(summaryOf(found)).toMatchObject({
     source: name,
     firstQuestion: prompts[0],
     turns: prompts.length,

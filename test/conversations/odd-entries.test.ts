@@ -98,7 +98,7 @@ test("no reader throws when entries are changed, lost, reordered or of another f
       const port = portOf(new Map(Array.from(lists, ([id, drafts]) => [id, numbered(drafts)])));
       const conversation = await readConversation(port, context);
       if (conversation === undefined) return;
-      const { inputTokens, cost = 0 } = summaryOf(conversation, 0n);
+      const { inputTokens, cost = 0 } = summaryOf(conversation);
       expect(inputTokens >= 0n && Number.isFinite(cost)).toBe(true);
       const misplaced = conversation.messages.filter(
         ({ contextId, sequence }) => lists.get(contextId)?.[Number(sequence) - 1] === undefined,

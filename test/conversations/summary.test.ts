@@ -14,5 +14,5 @@ test.each([
     payload: Buffer.from(Buffer.from(entry.payload).toString().replaceAll('"Read"', `"${tool}"`)),
   }));
   const conversation = await conversationIn(new Map([["chat", entries]]), "chat");
-  expect(summaryOf(conversation, 0n)).toMatchObject({ failures: 1, failed });
+  expect(summaryOf(conversation)).toMatchObject({ failures: 1, failed });
 });

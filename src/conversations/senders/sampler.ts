@@ -14,11 +14,10 @@ import type { ConversationPort } from "../conversation.ts";
 import { traceOfService } from "../formats/otel/pointers.ts";
 import { sharingFrameworkOf } from "../formats/recognise.ts";
 import { entryMessageOf } from "../ledger-port.ts";
-import { isSaid } from "../list-candidate.ts";
 import { conversationIdOf, sampleOf, unlessDenied } from "../members.ts";
 import { type ContextReads, readTrace } from "../read-context.ts";
 import { readConversation } from "../read-conversation.ts";
-import { summaryOf } from "../summary.ts";
+import { isSaid, summaryOf } from "../summary.ts";
 import type { Survey } from "./census.ts";
 import type { ListedContext } from "./folder.ts";
 import type { Tally } from "./tally.ts";
@@ -116,7 +115,7 @@ export class Sampler {
     const conversation = await readConversation(port, main.id, this.#survey.reader.options);
     if (conversation === undefined) return false;
     const isListed =
-      conversation.messages.some(isSaid) || port.isCut || summaryOf(conversation, 0n).problem !== "";
+      conversation.messages.some(isSaid) || port.isCut || summaryOf(conversation).problem !== "";
     this.#isListed.set(main.id, isListed);
     if (port.isCut) this.#survey.gaps.add("of large conversations, only the beginning was read");
     this.#tally.addConversation(conversation, { changedNs: main.changedNs, isListed, isCut: port.isCut });

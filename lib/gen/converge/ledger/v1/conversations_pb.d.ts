@@ -60,6 +60,37 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: bool by_id = 9;
      */
     byId: boolean;
+    /**
+     * Only those in which something was said or failed in this period: 7d, 1w, today, yesterday, 2026-03, 2026-03-14, or A..B, which
+     * ends before B and may lack one end. Later pages keep the period of the first.
+     *
+     * @generated from field: string during = 10;
+     */
+    during: string;
+    /**
+     * Of the days and times in during, such as Europe/Berlin or +05:30; empty means UTC.
+     *
+     * @generated from field: string time_zone = 11;
+     */
+    timeZone: string;
+    /**
+     * Only those with waits_for.
+     *
+     * @generated from field: bool waiting = 12;
+     */
+    waiting: boolean;
+    /**
+     * The highest first: changed (updated_at_ns), time (ended_at_ns), duration or tokens; empty means changed. Not with by_id.
+     *
+     * @generated from field: string sort = 13;
+     */
+    sort: string;
+    /**
+     * List a chat that is stored and traced once, and name its other ids in twins. Otherwise each half is listed by itself.
+     *
+     * @generated from field: bool join_twins = 14;
+     */
+    joinTwins: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.
@@ -94,6 +125,12 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
      * @generated from field: uint32 examined = 4;
      */
     examined: number;
+    /**
+     * 1. Servers up to version 0.4.0 send 0, and ignore during, waiting, sort and join_twins.
+     *
+     * @generated from field: uint32 revision = 5;
+     */
+    revision: number;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsResponse.
@@ -165,7 +202,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      */
     startedAtNs: bigint;
     /**
-     * The time of the newest entry of its main context.
+     * The time of the newest entry of any of its contexts.
      *
      * @generated from field: uint64 updated_at_ns = 12;
      */
@@ -208,6 +245,42 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      * @generated from field: uint64 reasoning_tokens = 19;
      */
     reasoningTokens: bigint;
+    /**
+     * The other ids of a chat that is stored and traced.
+     *
+     * @generated from field: repeated string twins = 20;
+     */
+    twins: string[];
+    /**
+     * The time of its last message or failure so far, in whole milliseconds; 0 if it has none.
+     *
+     * @generated from field: uint64 ended_at_ns = 21;
+     */
+    endedAtNs: bigint;
+    /**
+     * From its first to its last message, with the pauses between turns.
+     *
+     * @generated from field: optional double duration_ms = 22;
+     */
+    durationMs?: number | undefined;
+    /**
+     * The beginning of the last answer to the user.
+     *
+     * @generated from field: string last_answer = 23;
+     */
+    lastAnswer: string;
+    /**
+     * If it has failed: the beginning of the last error, after the name of the tool.
+     *
+     * @generated from field: string last_error = 24;
+     */
+    lastError: string;
+    /**
+     * Its open approvals and interrupts, such as "approval of refund"; empty if it does not wait for a person.
+     *
+     * @generated from field: string waits_for = 25;
+     */
+    waitsFor: string;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationSummary.
@@ -750,7 +823,7 @@ export declare const SenderLackSchema: GenMessage<SenderLack>;
  */
 export declare const ConversationService: GenService<{
     /**
-     * Lists conversations by the time of the newest entry of their main context, the newest first.
+     * Lists conversations by their last change, the newest first, unless another order is asked for.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.ListConversations
      */

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIq4BChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIIpQBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDSKYAwoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBEIHCgVfY29zdCItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSKlAwoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZ0IOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMiNgoSTGlzdFNlbmRlcnNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBCJzChNMaXN0U2VuZGVyc1Jlc3BvbnNlEisKB3NlbmRlcnMYASADKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyEg8KB3NhbXBsZWQYAiABKAgSEAoIY29udGV4dHMYAyABKA0SDAoEZ2FwcxgEIAMoCSL1AQoGU2VuZGVyEg4KBnNvdXJjZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSDwoHc2VydmljZRgDIAEoCRI9ChBpbnN0cnVtZW50YXRpb25zGAQgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkluc3RydW1lbnRhdGlvbhIUCgxsYXN0X3NlZW5fbnMYBSABKAQSFQoNY29udmVyc2F0aW9ucxgGIAEoDRIOCgZvdGhlcnMYByABKA0SDwoHc2FtcGxlZBgIIAEoCBItCgVsYWNrcxgJIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXJMYWNrIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBDLEAwoTQ29udmVyc2F0aW9uU2VydmljZRJ1ChFMaXN0Q29udmVyc2F0aW9ucxIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QaLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEm8KEFJlYWRDb252ZXJzYXRpb24SKy5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlcXVlc3QaLC5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlMAESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwARJjCgtMaXN0U2VuZGVycxImLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1JlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXNwb25zZSIDkAIBYgZwcm90bzM");
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIoQCChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgipgEKGUxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2USPgoNY29udmVyc2F0aW9ucxgBIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIMCgRnYXBzGAMgAygJEhAKCGV4YW1pbmVkGAQgASgNEhAKCHJldmlzaW9uGAUgASgNIqIEChNDb252ZXJzYXRpb25TdW1tYXJ5EgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIMCgR1c2VyGAMgASgJEhYKDmZpcnN0X3F1ZXN0aW9uGAQgASgJEg0KBXR1cm5zGAUgASgNEhIKCnRvb2xfY2FsbHMYBiABKA0SEAoIZmFpbHVyZXMYByABKA0SFAoMaW5wdXRfdG9rZW5zGAggASgEEhUKDW91dHB1dF90b2tlbnMYCSABKAQSEQoEY29zdBgKIAEoAUgAiAEBEhUKDXN0YXJ0ZWRfYXRfbnMYCyABKAQSFQoNdXBkYXRlZF9hdF9ucxgMIAEoBBIWCg5lcmFzZWRfZW50cmllcxgNIAEoDRIPCgdwcm9ibGVtGA4gASgJEg0KBXRpdGxlGA8gASgJEg4KBmZhaWxlZBgQIAEoCBIVCg1jYWNoZWRfdG9rZW5zGBEgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgSIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGBMgASgEEg0KBXR3aW5zGBQgAygJEhMKC2VuZGVkX2F0X25zGBUgASgEEhgKC2R1cmF0aW9uX21zGBYgASgBSAGIAQESEwoLbGFzdF9hbnN3ZXIYFyABKAkSEgoKbGFzdF9lcnJvchgYIAEoCRIRCgl3YWl0c19mb3IYGSABKAlCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zIi0KF1JlYWRDb252ZXJzYXRpb25SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiyAEKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZSKzAQoSU2VhbEV4dHJhY3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSNgoMbGFzdF9lbnRyaWVzGAIgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIyCgh3aXRoaG9sZBgDIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSHQoVd2l0aF9lYXJsaWVyX3dvcmRpbmdzGAQgASgIIjQKDEV4dHJhY3RFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEIksKE1NlYWxFeHRyYWN0UmVzcG9uc2USDwoHcmVhZGluZxgBIAEoCRIMCgRzZWFsGAIgASgJEhUKDXZlcmlmaWVyX2tleXMYAyADKAkiWQoSQ29udmVyc2F0aW9uTWVtYmVyEhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIMCgRzaXplGAMgASgEEhMKC3NoYXJlZF93aXRoGAQgAygJIqUDChNDb252ZXJzYXRpb25NZXNzYWdlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIuCgVwYXJ0cxgEIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydBIPCgd0aW1lX25zGAUgASgEEg0KBW1vZGVsGAYgASgJEg0KBWFnZW50GAcgASgJEg8KB2Ryb3BwZWQYCCABKAkSFAoMaW5wdXRfdG9rZW5zGAkgASgEEhUKDW91dHB1dF90b2tlbnMYCiABKAQSFQoNY2FjaGVkX3Rva2VucxgLIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYDCABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgNIAEoBBIYCgtkdXJhdGlvbl9tcxgOIAEoAUgAiAEBEhEKCXNpZGVfY2FsbBgPIAEoCBIzCgdlYXJsaWVyGBAgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVhcmxpZXJXb3JkaW5nQg4KDF9kdXJhdGlvbl9tcyJmCg5FYXJsaWVyV29yZGluZxISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEi4KBXBhcnRzGAMgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IpoBCgtNZXNzYWdlUGFydBIMCgRraW5kGAEgASgJEgwKBHRleHQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdjYWxsX2lkGAQgASgJEg4KBmZhaWxlZBgFIAEoCBIuCgZyZXN1bHQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuVG9vbFJlc3VsdBIQCghyZWplY3RlZBgHIAEoCCJqCgpUb29sUmVzdWx0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEdGV4dBgDIAEoCRIYCgtkdXJhdGlvbl9tcxgEIAEoAUgAiAEBQg4KDF9kdXJhdGlvbl9tcyI2ChJMaXN0U2VuZGVyc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhAKCHNpbmNlX25zGAIgASgEInMKE0xpc3RTZW5kZXJzUmVzcG9uc2USKwoHc2VuZGVycxgBIAMoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXISDwoHc2FtcGxlZBgCIAEoCBIQCghjb250ZXh0cxgDIAEoDRIMCgRnYXBzGAQgAygJIvUBCgZTZW5kZXISDgoGc291cmNlGAEgASgJEg4KBnByZWZpeBgCIAEoCRIPCgdzZXJ2aWNlGAMgASgJEj0KEGluc3RydW1lbnRhdGlvbnMYBCADKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuSW5zdHJ1bWVudGF0aW9uEhQKDGxhc3Rfc2Vlbl9ucxgFIAEoBBIVCg1jb252ZXJzYXRpb25zGAYgASgNEg4KBm90aGVycxgHIAEoDRIPCgdzYW1wbGVkGAggASgIEi0KBWxhY2tzGAkgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlckxhY2siMAoPSW5zdHJ1bWVudGF0aW9uEgwKBG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoCSJvCgpTZW5kZXJMYWNrEgwKBGtpbmQYASABKAkSDQoFY291bnQYAiABKA0SDQoFY2F1c2UYAyABKAkSDgoGcmVtZWR5GAQgASgJEg8KB2V4YW1wbGUYBSABKAkSFAoMbGFzdF9zZWVuX25zGAYgASgEMsQDChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESbwoQUmVhZENvbnZlcnNhdGlvbhIrLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVxdWVzdBosLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVzcG9uc2UwARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw");
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -78,6 +78,42 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
    * @generated from field: bool by_id = 9;
    */
   byId: boolean;
+
+  /**
+   * Only those in which something was said or failed in this period: 7d, 1w, today, yesterday, 2026-03, 2026-03-14, or A..B, which
+   * ends before B and may lack one end. Later pages keep the period of the first.
+   *
+   * @generated from field: string during = 10;
+   */
+  during: string;
+
+  /**
+   * Of the days and times in during, such as Europe/Berlin or +05:30; empty means UTC.
+   *
+   * @generated from field: string time_zone = 11;
+   */
+  timeZone: string;
+
+  /**
+   * Only those with waits_for.
+   *
+   * @generated from field: bool waiting = 12;
+   */
+  waiting: boolean;
+
+  /**
+   * The highest first: changed (updated_at_ns), time (ended_at_ns), duration or tokens; empty means changed. Not with by_id.
+   *
+   * @generated from field: string sort = 13;
+   */
+  sort: string;
+
+  /**
+   * List a chat that is stored and traced once, and name its other ids in twins. Otherwise each half is listed by itself.
+   *
+   * @generated from field: bool join_twins = 14;
+   */
+  joinTwins: boolean;
 };
 
 /**
@@ -118,6 +154,13 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
    * @generated from field: uint32 examined = 4;
    */
   examined: number;
+
+  /**
+   * 1. Servers up to version 0.4.0 send 0, and ignore during, waiting, sort and join_twins.
+   *
+   * @generated from field: uint32 revision = 5;
+   */
+  revision: number;
 };
 
 /**
@@ -203,7 +246,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
   startedAtNs: bigint;
 
   /**
-   * The time of the newest entry of its main context.
+   * The time of the newest entry of any of its contexts.
    *
    * @generated from field: uint64 updated_at_ns = 12;
    */
@@ -253,6 +296,48 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
    * @generated from field: uint64 reasoning_tokens = 19;
    */
   reasoningTokens: bigint;
+
+  /**
+   * The other ids of a chat that is stored and traced.
+   *
+   * @generated from field: repeated string twins = 20;
+   */
+  twins: string[];
+
+  /**
+   * The time of its last message or failure so far, in whole milliseconds; 0 if it has none.
+   *
+   * @generated from field: uint64 ended_at_ns = 21;
+   */
+  endedAtNs: bigint;
+
+  /**
+   * From its first to its last message, with the pauses between turns.
+   *
+   * @generated from field: optional double duration_ms = 22;
+   */
+  durationMs?: number | undefined;
+
+  /**
+   * The beginning of the last answer to the user.
+   *
+   * @generated from field: string last_answer = 23;
+   */
+  lastAnswer: string;
+
+  /**
+   * If it has failed: the beginning of the last error, after the name of the tool.
+   *
+   * @generated from field: string last_error = 24;
+   */
+  lastError: string;
+
+  /**
+   * Its open approvals and interrupts, such as "approval of refund"; empty if it does not wait for a person.
+   *
+   * @generated from field: string waits_for = 25;
+   */
+  waitsFor: string;
 };
 
 /**
@@ -898,7 +983,7 @@ export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
  */
 export const ConversationService: GenService<{
   /**
-   * Lists conversations by the time of the newest entry of their main context, the newest first.
+   * Lists conversations by their last change, the newest first, unless another order is asked for.
    *
    * @generated from rpc converge.ledger.v1.ConversationService.ListConversations
    */
