@@ -70,6 +70,9 @@ export interface CallerCatalog {
    * name, and none whose name is its own alone.
    */
   relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined>;
-  /** Returns the rows that have one of the contexts as a member, as far as they are stored, fresh and whole. It reads no entry. */
-  rowsWith(call: ReadingCall, contextIds: readonly string[]): Promise<ListedRow[]>;
+  /**
+   * Returns the rows that have each context as a member, without reading entries. A context is left out unless the answer for it is
+   * fresh and whole.
+   */
+  rowsWith(call: ReadingCall, contextIds: readonly string[]): Promise<Map<string, ListedRow[]> | undefined>;
 }

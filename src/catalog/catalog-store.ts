@@ -65,7 +65,7 @@ export interface IdRange {
   readonly to: Uint8Array;
 }
 
-/** `id` ascends. The columns descend, and rows of equal rank descend by id. */
+/** `id` ascends. The columns descend, and rows of equal rank descend by id. By a column, only conversations are found. */
 export type RowOrder = "id" | "updatedAtNs" | "lastMs" | "durationMs" | "tokens";
 
 export type RowPosition = Pick<StoredRow, "id" | "rank">;
@@ -91,7 +91,10 @@ export interface RowQuery {
 
 export interface RowPage {
   readonly rows: readonly StoredRow[];
-  /** The `after` of the next page; undefined on the last. Work and bytes are bounded, so an earlier page may be short or empty. */
+  /**
+   * The `after` of the next page; undefined on the last. Work and bytes are bounded, so an earlier page may be short or empty. It
+   * need not be the position of a matching row, and its id may be empty.
+   */
   readonly next: RowPosition | undefined;
 }
 

@@ -121,6 +121,6 @@ export class DerivedIndex implements DerivedData {
 }
 
 /** The erasure itself cannot go on either, and is repeated. */
-function isOutage(error: unknown): boolean {
+export function isOutage(error: unknown): boolean {
   return error instanceof DatabaseError || (error instanceof StoreError && error.failure !== "io");
 }

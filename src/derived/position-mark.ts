@@ -12,6 +12,8 @@ import { orDamaged } from "./entry-reader.ts";
 import type { IndexSource } from "./index-parts.ts";
 import type { Manifest, PositionMark } from "./manifest.ts";
 
+export type OrderPlace = Pick<Manifest, "orderId" | "position" | "mark">;
+
 const hashPrefixBytes = 4;
 const pageChanges = 256;
 
@@ -29,14 +31,14 @@ export async function markAt({ store }: IndexSource, position: number): Promise<
 }
 
 /** The part of {@link followsOrder} that needs no read. `order` must have been read after the manifest. */
-export function fitsOrder({ orderId, position }: Manifest, order: CommitOrder): boolean {
+export function fitsOrder({ orderId, position }: OrderPlace, order: CommitOrder): boolean {
   return orderId === hex(order.id) && position <= order.end;
 }
 
 /** Rejects with StoreError. */
 export async function followsOrder(
   source: IndexSource,
-  manifest: Manifest,
+  manifest: OrderPlace,
   order: CommitOrder,
 ): Promise<boolean> {
   const { position, mark } = manifest;

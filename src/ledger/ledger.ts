@@ -419,6 +419,12 @@ export class Ledger implements LedgerApi {
     return this.inside.watches.counts();
   }
 
+  /** Returns the number of entries that a read of this node's copy sees now; undefined if it would ask the store. */
+  readableSizeOf(contextId: string): number | undefined {
+    const state = this.inside.contexts.peek(contextId);
+    return state && (state.head?.latest ?? 0);
+  }
+
   /** How many watch one context on this node, alone or with others below a prefix. */
   watchersOf(contextId: string): number {
     const { contexts, watches } = this.inside;

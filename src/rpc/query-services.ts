@@ -6,6 +6,7 @@
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { HandlerContext, ServiceImpl } from "@connectrpc/connect";
+import type { Catalog } from "../catalog/catalog.ts";
 import type { LinkState } from "../causes/walk-port.ts";
 import type { Walker } from "../causes/walker.ts";
 import type { ConversationCall } from "../conversations/scan-reader.ts";
@@ -24,7 +25,7 @@ import {
   TotalsSchema,
 } from "../gen/converge/ledger/v1/search_pb.ts";
 import type { ScanPool } from "../search/scan/scan-pool.ts";
-import type { ScanCall, ScannedEntry } from "../search/scan/scan.ts";
+import type { ScannedEntry } from "../search/scan/scan.ts";
 import type { FoundEntry } from "../search/search-port.ts";
 import type { Searcher } from "../search/searcher.ts";
 import type { ByteBudget } from "./byte-budget.ts";
@@ -36,6 +37,7 @@ export interface QueryParts {
   readonly searcher: Searcher;
   readonly walker: Walker;
   readonly scans: ScanPool;
+  readonly catalog?: Catalog | undefined;
   readonly answers: ByteBudget;
 }
 
@@ -43,13 +45,10 @@ type QueryMethod = "search" | "walkCauses" | "scanEntries" | "countEntries" | "g
 
 /** Returns these methods of LedgerService. Scans end when `draining` fires; their clients resume elsewhere. */
 export function queryMethods(
-  { searcher, walker, scans, answers }: QueryParts,
+  parts: QueryParts,
   draining: AbortSignal,
 ): Pick<ServiceImpl<typeof LedgerService>, QueryMethod> {
-  const scanCallOf = (context: HandlerContext, signal?: AbortSignal): ScanCall => ({
-    ...callOf(scans, context, signal),
-    index: searcher.indexOf(passOf(context)),
-  });
+  const { searcher, walker, answers } = parts;
   return {
     async search(message, context) {
       const { limit, around, newest, current, withoutMeaning, vector, vectorModel, pageToken } = message;
@@ -112,7 +111,7 @@ export function queryMethods(
 
     async *scanEntries(request, context) {
       const { scanEntries } = await import("../search/scan/scan.ts");
-      const call = scanCallOf(context, AbortSignal.any([context.signal, draining]));
+      const call = callOf(parts, context, AbortSignal.any([context.signal, draining]));
       for await (const { entries, gaps, resumeToken } of scanEntries(call, {
         ...request,
         selection: selectionOf(request.selection),
@@ -123,7 +122,7 @@ export function queryMethods(
     async countEntries(request, context) {
       const { countEntries } = await import("../search/scan/count.ts");
       const selection = selectionOf(request.selection);
-      const { tally, gaps, notices, nextPageToken } = await countEntries(scanCallOf(context), {
+      const { tally, gaps, notices, nextPageToken } = await countEntries(callOf(parts, context), {
         ...request,
         selection,
       });
@@ -142,7 +141,7 @@ export function queryMethods(
 
     async getLatest(request, context) {
       const { latestEntries } = await import("../latest/latest.ts");
-      const page = await latestEntries(scanCallOf(context), {
+      const page = await latestEntries(callOf(parts, context), {
         ...request,
         selection: selectionOf(request.selection),
         among: request.among.map(filterOf),
@@ -153,33 +152,44 @@ export function queryMethods(
 }
 
 /** converge.ledger.v1.ConversationService over the ledger of each caller. The readers are loaded with the first call. */
-export function createConversationService(scans: ScanPool): ServiceImpl<typeof ConversationService> {
+export function createConversationService(parts: QueryParts): ServiceImpl<typeof ConversationService> {
   return {
     async listConversations(request, context) {
       const { listConversations } = await import("../conversations/list.ts");
-      return await listConversations(callOf(scans, context), request);
+      return await listConversations(callOf(parts, context), request);
     },
 
     async *readConversation({ contextId }, context) {
       const { streamConversation } = await import("../conversations/scan-reader.ts");
-      yield* streamConversation(callOf(scans, context), contextId);
+      yield* streamConversation(callOf(parts, context), contextId);
     },
 
     async listSenders(request, context) {
       const { listSenders } = await import("../conversations/senders/list-senders.ts");
-      return await listSenders(callOf(scans, context), request);
+      return await listSenders(callOf(parts, context), request);
     },
 
     async *sealExtract(request, context) {
       const { streamExtract } = await import("../conversations/evidence/extract/serve.ts");
-      yield* streamExtract(callOf(scans, context), request);
+      yield* streamExtract(callOf(parts, context), request);
     },
   };
 }
 
-function callOf(pool: ScanPool, context: HandlerContext, signal = context.signal): ConversationCall {
-  const { ledger, caller } = passOf(context);
-  return { pool, ledger, holder: caller, signal };
+function callOf(
+  { scans, searcher, catalog }: QueryParts,
+  context: HandlerContext,
+  signal = context.signal,
+): ConversationCall {
+  const pass = passOf(context);
+  return {
+    pool: scans,
+    ledger: pass.ledger,
+    index: searcher.indexOf(pass),
+    catalog: catalog?.of(pass),
+    holder: pass.caller,
+    signal,
+  };
 }
 
 function scannedMessage({ contextId, entry, contentHash, steps = [] }: ScannedEntry): ScannedEntryMessage {

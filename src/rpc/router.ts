@@ -108,7 +108,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     served(ContextService, createContextService()),
     served(LedgerService, createLedgerService(parts, draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
-    served(ConversationService, createConversationService(parts.scans)),
+    served(ConversationService, createConversationService(parts)),
     ...parts.services,
   ];
   const measuredServices = measured.map(({ service }) => service);

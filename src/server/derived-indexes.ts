@@ -32,9 +32,9 @@ export interface DerivedIndexFeature extends Feature {
   readonly derived: DerivedIndex;
 }
 
-const stopTimeoutMs = 10_000;
+export const stopTimeoutMs = 10_000;
 /** A page of metrics waits so long for a fresh reading, and otherwise has the last one. */
-const measureMs = 1000;
+export const measureMs = 1000;
 
 /** For the name `search`, the supervised part is `search-index`, metrics begin with `search_index_`, and the report is `searchIndex`. */
 export function derivedIndexFeature<Entry extends LedgerEntry>(
@@ -114,7 +114,7 @@ function withProgress(check: Check, reading: IndexReading | undefined): Check {
   return { ...check, detail: reading.state === "off" ? "off" : progress };
 }
 
-function cpuMs(): number {
+export function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }

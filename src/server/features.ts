@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Catalog } from "../catalog/catalog.ts";
 import { linkedWrites } from "../causes/linked-writes.ts";
 import { LookUpPools } from "../causes/look-up-pools.ts";
 import { Walker } from "../causes/walker.ts";
@@ -11,6 +12,7 @@ import { Searcher } from "../search/searcher.ts";
 import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
 import { callerSources } from "./caller-sources.ts";
+import { catalogFeature } from "./catalog.ts";
 import { consumersFeature, type ConsumersFeature } from "./consumers.ts";
 import { embeddingsFeature, rerankerOf } from "./embeddings.ts";
 import { erasureFeature } from "./erasure.ts";
@@ -28,6 +30,7 @@ export interface Features {
   readonly consumers: ConsumersFeature["consumers"];
   readonly searcher: Searcher;
   readonly walker: Walker;
+  readonly catalog: Catalog | undefined;
 }
 
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -45,11 +48,13 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const workers = consumersFeature(server);
   const searchIndex = searchIndexFeature(server);
   const embeddings = embeddingsFeature(server, searchIndex);
+  const conversations = catalogFeature(server);
   const features = [
     postgresFeature(server),
     // Before erasure, so that its thread ends after the last erasure has.
     searchIndex,
     embeddings,
+    conversations,
     erasureFeature(server, quotas.charges),
     server.extension,
     groupsFeature(server),
@@ -70,6 +75,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
       reranker: rerankerOf(server),
       clock: server.clock,
     }),
+    catalog: conversations?.catalog,
     walker: new Walker({ index, clock: server.clock }),
   };
 }

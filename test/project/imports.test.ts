@@ -306,6 +306,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
+      "catalog",
       ...["identity", "consumers", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster", "derived", "search"],

@@ -254,6 +254,7 @@ export function createRest(parts: RestParts): Rest {
           pool: scans,
           ledger,
           index: parts.searcher.indexOf(pass),
+          catalog: parts.catalog?.of(pass),
           holder,
           signal,
         }),

@@ -1,0 +1,182 @@
+/**
+ * The background job that marks changes and reads stale contexts, so that a question finds few. It gives way to appends, and sleeps
+ * while nothing is stale.
+ *
+ * @module
+ */
+
+import { asError } from "../core/errors.ts";
+import type { Notices } from "../core/log.ts";
+import { Pace, type PaceParts } from "../derived/pace.ts";
+import { nodeLogId, StoreError } from "../ledger/store-port.ts";
+import { type BackgroundJob, startJob } from "../tasks/background-job.ts";
+import { delayUnlessAborted } from "../tasks/delay.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
+import type { Catalog } from "./catalog.ts";
+import { allIds } from "./id-ranges.ts";
+import { CatalogProgress } from "./progress.ts";
+import { idleMs, QuietMarks } from "./quiet-marks.ts";
+import { findStored, marksIn } from "./stored-rows.ts";
+
+export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
+  /** As `LedgerApi.onChange`. */
+  readonly onChange: (listener: (contextId: string) => void) => () => void;
+  /** True if contexts may change without `onChange`. */
+  readonly hasOthers: boolean;
+  /** False while another server on the same database does the work. */
+  readonly isOnDuty: () => boolean;
+  /** Returns the number of entries in the commit order, whose growth is the load. */
+  readonly entries: () => Promise<number>;
+  readonly notices: Notices;
+}
+
+/** `more`: the next step is due. `waiting`: marks are left, but none is due. */
+type StepOutcome = "more" | "waiting" | "idle";
+
+const pollMs = 10_000;
+/** The rest between two passes over the marks while the ledger is busy. */
+const passEveryMs = 5000;
+const contextsPerStep = { usual: 64, underFullLoad: 8 } as const;
+const retriedGapsMax = 1000;
+const backoff = { firstMs: 1000, maxMs: 60_000 };
+
+export class CatalogJob {
+  readonly progress: CatalogProgress;
+  readonly #catalog: Catalog;
+  readonly #parts: CatalogJobParts;
+  readonly #pace: Pace;
+  readonly #quiet: QuietMarks;
+  #pass: AsyncGenerator<void, void> | undefined;
+  #passEndedMs = -Infinity;
+  #followedMs = -Infinity;
+  #hasRetriedGaps = false;
+  #news = Promise.withResolvers<void>();
+  #hasNews = false;
+  #isIdle = false;
+
+  constructor(catalog: Catalog, parts: CatalogJobParts) {
+    const { clock } = catalog.parts;
+    this.#catalog = catalog;
+    this.#parts = parts;
+    this.#pace = new Pace({ ...parts, clock });
+    this.#quiet = new QuietMarks(clock);
+    this.progress = new CatalogProgress(catalog);
+  }
+
+  start(): BackgroundJob {
+    const { notices, onChange } = this.#parts;
+    const unsubscribe = onChange((contextId) => contextId !== nodeLogId && this.#wake());
+    const detail = (error: unknown): string =>
+      `the catalog is not updated, so questions about conversations are slow: ${asError(error).message}`;
+    this.#pass = undefined;
+    this.#isIdle = false;
+    const job = startJob({
+      clock: this.#catalog.parts.clock,
+      firstDelayMs: idleMs,
+      run: (signal) => orAborted(this.#run(signal), signal),
+      retry: { backoff, notice: { notices, name: "catalog-updates", afterFailures: 3, detail } },
+    });
+    return {
+      crashed: job.crashed,
+      stop() {
+        unsubscribe();
+        return job.stop();
+      },
+    };
+  }
+
+  /** Works until no mark is due, so that a failure at the end of each pass counts as one after another. */
+  async #run(signal: AbortSignal): Promise<number> {
+    const { clock } = this.#catalog.parts;
+    if (this.#isIdle) {
+      await this.#sleep(signal);
+      this.#isIdle = false;
+      return idleMs;
+    }
+    while (!signal.aborted) {
+      this.#pace.observe(await this.#parts.entries());
+      if (this.#pace.restMs > 0) {
+        await delayUnlessAborted(clock, Math.min(idleMs, this.#pace.restMs), signal);
+        continue;
+      }
+      const beganMs = clock.monotonicMs();
+      const outcome = await this.#step(signal);
+      await this.progress.note(outcome === "more");
+      this.#pace.worked(beganMs, 0, 0);
+      this.#isIdle = outcome === "idle";
+      if (outcome !== "more") break;
+      await clock.yield();
+    }
+    return this.#isIdle ? 0 : idleMs;
+  }
+
+  async #step(signal: AbortSignal): Promise<StepOutcome> {
+    const { clock, store } = this.#catalog.parts;
+    if (this.#pass === undefined || clock.monotonicMs() - this.#followedMs >= idleMs) {
+      const outcome = await this.#follow();
+      if (outcome !== undefined) return outcome;
+    }
+    if (this.#quiet.isLedgerIdle || clock.monotonicMs() - this.#passEndedMs >= passEveryMs)
+      this.#pass ??= this.#passOverMarks(signal);
+    if ((await this.#pass?.next())?.done === false) return "more";
+    return (await store.marks(allIds, 1)).length > 0 ? "waiting" : "idle";
+  }
+
+  /** Returns undefined once all changes are marked. */
+  async #follow(): Promise<StepOutcome | undefined> {
+    const { writer, parts } = this.#catalog;
+    this.#hasNews = false;
+    this.#news = Promise.withResolvers();
+    const followed = this.#parts.isOnDuty() ? await writer.follow() : undefined;
+    if (followed === undefined) return "idle";
+    if (followed.behind > 0) return "more";
+    if (!this.#hasRetriedGaps) await this.#retryGaps(followed.keys.undecided);
+    this.#quiet.observe(followed);
+    this.#followedMs = parts.clock.monotonicMs();
+    return undefined;
+  }
+
+  /** This server may have more memory than the one that has left a gap. */
+  async #retryGaps(key: number): Promise<void> {
+    const { writer, parts } = this.#catalog;
+    const rows = await findStored(parts.store, { keys: [key], withLines: false }, retriedGapsMax);
+    if (rows.length > 0) await writer.markStale(rows.map(({ id }) => id));
+    this.#hasRetriedGaps = true;
+  }
+
+  /** Yields after each step. A context that cannot be read fails the pass only at its end. */
+  async *#passOverMarks(signal: AbortSignal): AsyncGenerator<void, void> {
+    const { parts, refresher } = this.#catalog;
+    const onRead = (id: string, tookMs: number): void => this.#quiet.wasRead(id, tookMs);
+    const failures: unknown[] = [];
+    try {
+      for await (const marks of marksIn(parts.store, [allIds])) {
+        const due = marks.filter((mark) => this.#quiet.isDue(mark)).map(({ id }) => id);
+        do {
+          const ids = due.splice(0, contextsPerStep[this.#pace.isFull ? "underFullLoad" : "usual"]);
+          await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {
+            if (error instanceof StoreError) throw error;
+            failures[0] ??= error;
+          });
+          yield;
+        } while (due.length > 0);
+      }
+      if (failures.length > 0) throw failures[0];
+    } finally {
+      this.#pass = undefined;
+      this.#passEndedMs = failures.length > 0 ? -Infinity : parts.clock.monotonicMs();
+    }
+  }
+
+  #wake(): void {
+    if (this.#hasNews) return;
+    this.#hasNews = true;
+    this.#news.resolve();
+  }
+
+  async #sleep(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#catalog.parts;
+    const cancel = this.#parts.hasOthers ? clock.after(pollMs, this.#news.resolve) : undefined;
+    await orAborted(this.#news.promise, signal).finally(cancel);
+  }
+}

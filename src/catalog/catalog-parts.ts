@@ -1,0 +1,35 @@
+import type { Log } from "../core/log.ts";
+import type { Clock, Random } from "../core/ports.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { CatalogStore } from "./catalog-store.ts";
+
+export interface FeedPage {
+  /** A read that begins now sees their changes. */
+  readonly contextIds: readonly string[];
+  /** The `after` of the next page. It stays the same while nothing changes. */
+  readonly position: string;
+  /** About the number of entries after `position`. 0 means that no change which was acknowledged before the call is left. */
+  readonly behind: number;
+}
+
+/** The contexts that have changed. The empty position is before the first entry. */
+export interface CatalogFeed {
+  /** Returns undefined if the position is not of this history, as after a restore. */
+  page(after: string): Promise<FeedPage | undefined>;
+  /** Estimates the entries after a position, without reading changes. */
+  behind(position: string): Promise<number>;
+}
+
+export interface CatalogParts {
+  readonly store: CatalogStore;
+  readonly feed: CatalogFeed;
+  /** With the rights of the server. */
+  readonly ledger: Pick<LedgerApi, "get" | "list">;
+  /** The operator changes it to have the catalog built again. */
+  readonly generation: number;
+  /** The contexts that are read side by side: more than one if a read waits for a database or another node. */
+  readonly lanes: number;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+}

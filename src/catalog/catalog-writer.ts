@@ -1,0 +1,131 @@
+/**
+ * All writes to the catalog. Within a server they run one after the other, and between servers the version decides.
+ *
+ * @module
+ */
+
+import { isOwnContext } from "../core/own-contexts.ts";
+import { randomId } from "../derived/manifest.ts";
+import { SerialQueue, singleFlight } from "../tasks/serial.ts";
+import type { CatalogParts } from "./catalog-parts.ts";
+import type { CatalogWrite } from "./catalog-store.ts";
+import { Keys } from "./keys.ts";
+import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
+
+/** One version of a catalog that this server can read and write. */
+export interface Snapshot {
+  readonly version: number;
+  readonly manifest: CatalogManifest;
+  readonly keys: Keys;
+}
+
+export interface Followed extends Snapshot {
+  /** As in `FeedPage`. */
+  readonly behind: number;
+}
+
+export interface Edit extends Omit<CatalogWrite, "version" | "manifest"> {
+  readonly manifest?: CatalogManifest;
+}
+
+/** Methods reject with StoreError or LedgerError, and resolve with undefined if there is no catalog that this server can use. */
+export class CatalogWriter {
+  /** Marks the next page of changes. It begins a new catalog if the stored one is missing or outdated. */
+  readonly follow: () => Promise<Followed | undefined> = singleFlight(() => this.#follow());
+  readonly #parts: CatalogParts;
+  readonly #queue = new SerialQueue();
+  /** The seed of the first catalog that this server saw. A later one comes from a server with newer settings. */
+  #foundSeed: number | undefined;
+
+  constructor(parts: CatalogParts) {
+    this.#parts = parts;
+  }
+
+  async snapshot(): Promise<Snapshot | undefined> {
+    const { version, manifest: bytes, isUsable } = await this.#parts.store.state();
+    const manifest = decodeManifest(bytes);
+    if (!isUsable || manifest?.revision !== catalogRevision || this.#isOutdated(manifest)) return undefined;
+    return { version, manifest, keys: new Keys(manifest.seed) };
+  }
+
+  /** Writes what `plan` returns, if anything. Calls it again after each conflict with another server. */
+  edit(plan: (snapshot: Snapshot) => Promise<Edit | undefined>): Promise<Snapshot | undefined> {
+    return this.#queue.run(async () => {
+      for (;;) {
+        const snapshot = await this.snapshot();
+        const edit = snapshot && (await plan(snapshot));
+        if (snapshot === undefined || edit === undefined) return snapshot;
+        const { version, keys } = snapshot;
+        const { manifest = snapshot.manifest } = edit;
+        if (await this.#parts.store.write({ ...edit, version, manifest: encodeManifest(manifest) }))
+          return { version: version + 1, manifest, keys };
+      }
+    });
+  }
+
+  async markStale(ids: readonly string[]): Promise<void> {
+    await this.edit(async ({ version, keys }) => ({
+      marks: ids.map((id) => keys.mark(id, version + 1, version + 1)),
+    }));
+  }
+
+  /** Deletes the catalog, whichever server has written it. */
+  clear(): Promise<void> {
+    const { store } = this.#parts;
+    return this.#queue.run(async () => {
+      for (;;) {
+        const { version, manifest, isUsable } = await store.state();
+        const isEmpty = manifest.length === 0 && (version === 0 || !isUsable);
+        if (isEmpty || (await store.clear(version))) return;
+      }
+    });
+  }
+
+  /** The feed is read outside the queue, so that an erasure waits for no other node. */
+  async #follow(): Promise<Followed | undefined> {
+    const { feed, log } = this.#parts;
+    for (;;) {
+      const base = (await this.snapshot()) ?? (await this.#queue.run(() => this.#begin()));
+      if (base === undefined) return undefined;
+      const page = await feed.page(base.manifest.position);
+      if (page === undefined) {
+        log.info("the catalog is built again", { reason: "the ledger was restored or has lost commits" });
+        await this.clear();
+        continue;
+      }
+      const { position, behind } = page;
+      if (position === base.manifest.position && page.contextIds.length === 0) return { ...base, behind };
+      const ids = page.contextIds.filter((id) => !isOwnContext(id));
+      const marked = await this.edit(async ({ version, manifest, keys }) => {
+        if (manifest.seed !== base.manifest.seed || manifest.position !== base.manifest.position)
+          return undefined;
+        const marks = ids.map((id) => keys.mark(id, version + 1, version + 1));
+        return { manifest: { ...manifest, position }, marks, staleKeys: keys.dependents(ids) };
+      });
+      if (marked?.manifest.position === position) return { ...marked, behind };
+    }
+  }
+
+  async #begin(): Promise<Snapshot | undefined> {
+    const { store, feed, generation, random, log } = this.#parts;
+    const { version, manifest: bytes, isUsable } = await store.state();
+    if (!isUsable || (version === 0 && (await feed.behind("")) === 0)) return undefined;
+    const stored = decodeManifest(bytes);
+    if ((stored === undefined || this.#isOutdated(stored)) && (await store.clear(version))) {
+      const reason =
+        stored === undefined ? "its manifest is damaged" : "its settings or version have changed";
+      if (bytes.length > 0) log.info("the catalog is built again", { reason });
+      const start = { seed: randomId(random), position: "", erased: [], erasedAfter: 0 };
+      const manifest = encodeManifest({ revision: catalogRevision, generation, ...start });
+      await store.write({ version: version + 1, manifest });
+    }
+    return await this.snapshot();
+  }
+
+  /** Servers that differ must not rebuild in turns. */
+  #isOutdated({ seed, revision, generation }: CatalogManifest): boolean {
+    this.#foundSeed ??= seed;
+    const differs = revision !== catalogRevision || generation !== this.#parts.generation;
+    return revision < catalogRevision || (differs && seed === this.#foundSeed);
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * The hashes by which rows are found. Two texts may have one hash, so a key only gives candidates.
+ *
+ * @module
+ */
+
+import type { WrittenMark } from "./catalog-store.ts";
+import { chatNameOf } from "./relatives.ts";
+import type { Row } from "./row.ts";
+
+export type Side = "stored" | "traced";
+
+export function sideOf({ source }: Row): Side {
+  return source === "otel" ? "traced" : "stored";
+}
+
+/** Returns the prefixes of an id that end with a slash, from the empty one on. */
+export function foldersOf(id: string): string[] {
+  return ["", ...Array.from(id.matchAll(/\//g), ({ index }) => id.slice(0, index + 1))];
+}
+
+export class Keys {
+  /** Of the rows that may belong in any answer, because their users or steps are not known. */
+  readonly undecided: number;
+  readonly #seed: bigint;
+
+  constructor(seed: number) {
+    this.#seed = BigInt(seed);
+    this.undecided = this.#hash("undecided", "");
+  }
+
+  user(user: string): number {
+    return this.#hash("user", user);
+  }
+
+  /** Of the conversations on one side that have the name of `id`. */
+  name(side: Side, id: string): number {
+    return this.#hash(side, chatNameOf(id));
+  }
+
+  names(id: string): number[] {
+    return [this.name("stored", id), this.name("traced", id)];
+  }
+
+  /** Of the marks that have the name of `id`. */
+  markName(id: string): number {
+    return this.#hash("mark", chatNameOf(id));
+  }
+
+  mark(id: string, first: number, last: number): WrittenMark {
+    return { id, first, last, key: this.markName(id) };
+  }
+
+  /** Of the rows of other contexts whose reading has looked at this one. */
+  context(contextId: string): number {
+    return this.#hash("context", contextId);
+  }
+
+  /** Returns the keys of the rows that a change of the contexts makes stale, besides their own. */
+  dependents(contextIds: readonly string[]): number[] {
+    const folders = new Set(contextIds.flatMap(foldersOf));
+    return distinct([
+      ...contextIds.map((contextId) => this.context(contextId)),
+      ...folders.values().map((folder) => this.#hash("folder", folder)),
+    ]);
+  }
+
+  /** Returns the keys of a row that `dependents` finds. An emptied row is stale anyway. */
+  dependencies({ kind, members, probed, listed }: Row): number[] {
+    if (kind === "emptied") return [];
+    return [
+      ...[...members.slice(1), ...probed].map((contextId) => this.context(contextId)),
+      ...listed.map((prefix) => this.#hash("folder", foldersOf(prefix).at(-1) ?? "")),
+    ];
+  }
+
+  /** Returns the keys of the rows that may have a member with the prefix, although their own id lacks it. */
+  reaching(prefix: string): number[] {
+    return prefixesOf(prefix).map((branch) => this.#hash("branch", branch));
+  }
+
+  /** Returns the keys of the parts that may have the prefix, although their conversation lacks it. */
+  leaving(prefix: string): number[] {
+    return prefixesOf(prefix).map((branch) => this.#hash("part", branch));
+  }
+
+  of(row: Row, twins: readonly Row[]): number[] {
+    if (row.kind === "part") {
+      const branches = row.probed.map((owner) => this.#hash("part", branchOf(row.id, owner)));
+      return distinct([...this.dependencies(row), ...branches]);
+    }
+    return distinct([
+      ...this.dependencies(row),
+      ...row.members.slice(1).map((member) => this.#hash("branch", branchOf(member, row.id))),
+      ...[row, ...twins].flatMap(({ users }) => users.map((user) => this.user(user))),
+      this.name(sideOf(row), row.id),
+      ...(isUndecided(row) ? [this.undecided] : []),
+    ]);
+  }
+
+  #hash(kind: string, text: string): number {
+    return Number(Bun.hash.wyhash(`${kind} ${text}`, this.#seed) >> 17n);
+  }
+}
+
+export function isUndecided({ kind, gap }: Row): boolean {
+  return kind === "emptied" || gap !== undefined;
+}
+
+/** Returns the shortest prefix of a member's id that the main context lacks. */
+function branchOf(member: string, main: string): string {
+  let shared = 0;
+  while (shared < member.length && member[shared] === main[shared]) shared += 1;
+  return member.slice(0, shared + 1);
+}
+
+function prefixesOf(text: string): string[] {
+  return Array.from({ length: text.length }, (_, at) => text.slice(0, at + 1));
+}
+
+function distinct(keys: readonly number[]): number[] {
+  return [...new Set(keys)];
+}

@@ -1,0 +1,128 @@
+/**
+ * The stored rows as one caller sees them. A row that cannot answer for its conversation is replaced by a reading with the caller's
+ * rights.
+ *
+ * @module
+ */
+
+import type { ReadingCall } from "../conversations/ledger-port.ts";
+import { refused } from "../core/reasons.ts";
+import { rethrowForClient } from "../ledger/store-failure.ts";
+import type { CatalogView, ViewPage, ViewQuery } from "./catalog-port.ts";
+import { type CatalogStore, type IdRange, rowFlags, type StoredRow } from "./catalog-store.ts";
+import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
+import { readRow } from "./read-row.ts";
+import type { Rights } from "./rights.ts";
+import type { ListedRow, Row } from "./row.ts";
+import { findStored, listedRowOf, rowOf } from "./stored-rows.ts";
+
+export interface ViewParts {
+  readonly store: CatalogStore;
+  readonly writer: CatalogWriter;
+  readonly snapshot: Snapshot;
+  readonly rights: Rights;
+  readonly call: ReadingCall;
+  /** The ids of the selected rows; undefined for all. */
+  readonly ranges: readonly IdRange[] | undefined;
+}
+
+interface Decoding<Found extends Row> {
+  readonly withLines: boolean;
+  readonly decode: (stored: StoredRow) => Found;
+}
+
+const bodies: Decoding<Row> = { withLines: false, decode: rowOf };
+const lines: Decoding<ListedRow> = { withLines: true, decode: listedRowOf };
+
+export class View implements CatalogView {
+  readonly kind = "view";
+  readonly readsAll: boolean;
+  readonly #parts: ViewParts;
+
+  constructor(parts: ViewParts) {
+    this.#parts = parts;
+    this.readsAll = parts.rights.readsAll;
+  }
+
+  rows(query: ViewQuery): Promise<ViewPage<Row>> {
+    return this.#page(query, bodies);
+  }
+
+  listedRows(query: ViewQuery): Promise<ViewPage<ListedRow>> {
+    return this.#page(query, lines);
+  }
+
+  rowsOf(ids: readonly string[]): Promise<Row[]> {
+    return this.#rowsOf(ids, bodies);
+  }
+
+  listedRowsOf(ids: readonly string[]): Promise<ListedRow[]> {
+    return this.#rowsOf(ids, lines);
+  }
+
+  async #page<Found extends Row>(
+    { users, conversations, flags = 0, ...query }: ViewQuery,
+    { withLines, decode }: Decoding<Found>,
+  ): Promise<ViewPage<Found | ListedRow>> {
+    const { store, snapshot, ranges } = this.#parts;
+    if (ranges?.length === 0) return { rows: [], next: undefined };
+    const { keys } = snapshot;
+    const wanted =
+      users === undefined
+        ? conversations?.flatMap((id) => keys.names(id))
+        : [keys.undecided, ...users.map((user) => keys.user(user))];
+    const filter = { ranges, keys: wanted, flags: flags | rowFlags.conversation };
+    const { rows, next } = await store.rows({ ...query, ...filter, withLines }).catch(rethrowForClient);
+    return { rows: await this.#visible(rows, decode), next };
+  }
+
+  async #rowsOf<Found extends Row>(
+    ids: readonly string[],
+    { withLines, decode }: Decoding<Found>,
+  ): Promise<(Found | ListedRow)[]> {
+    const { store, rights } = this.#parts;
+    const readable = [...new Set(ids)].filter((id) => rights.mayRead(id));
+    if (readable.length === 0) return [];
+    const filter = { ids: readable, flags: rowFlags.conversation, withLines };
+    const stored = await findStored(store, filter).catch(rethrowForClient);
+    return (await this.#visible(stored, decode)).map(({ row }) => row);
+  }
+
+  async #visible<Found extends Row>(
+    page: readonly StoredRow[],
+    decode: Decoding<Found>["decode"],
+  ): Promise<ViewPage<Found | ListedRow>["rows"]> {
+    const { rights } = this.#parts;
+    await this.#checkBuild();
+    const rows: { readonly row: Found | ListedRow; readonly rank: bigint }[] = [];
+    for (const stored of page) {
+      const found = decode(stored);
+      // A repair of a damaged entry is no change in the feed.
+      const answers =
+        found.kind === "conversation" && found.gap?.cause !== "damaged" && rights.mayReadWhole(found);
+      const row = answers ? found : await this.#readInstead(found);
+      if (row.kind === "conversation")
+        rows.push({ row: rights.withReadableRelatives(row), rank: stored.rank });
+    }
+    rights.check();
+    return rows;
+  }
+
+  async #readInstead({ id, kind, gap, twins, doubtful }: Row): Promise<ListedRow> {
+    const { call, writer } = this.#parts;
+    const { row } = await readRow(call, id);
+    const isOutdated = kind === "emptied" || (gap?.cause === "damaged" && row.gap === undefined);
+    // Without the mark, the next question reads the conversation too.
+    if (isOutdated) await writer.markStale([id]).catch(() => {});
+    return { ...row, twins, doubtful };
+  }
+
+  /** The rows of a catalog that was emptied meanwhile would give a part of the answer as the whole. */
+  async #checkBuild(): Promise<void> {
+    const { writer, snapshot } = this.#parts;
+    const now = await writer.snapshot().catch(rethrowForClient);
+    if (now?.manifest.seed === snapshot.manifest.seed) return;
+    const facts = { remedy: "ask again", retryAfterMs: 100 };
+    throw refused("SCAN_INCOMPLETE", "the catalog of conversations was emptied while it was read", facts);
+  }
+}
