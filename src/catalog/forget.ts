@@ -54,8 +54,8 @@ async function planErasure(parts: CatalogParts, now: Snapshot, ids: readonly str
 }
 
 /** A question that has begun meets the row in its place, and reads what is left of the conversation. */
-function emptied({ id, members, line }: ListedRow): ListedRow {
+export function emptied({ id, members, probed, listed, line }: ListedRow): ListedRow {
   const row = emptyRow("emptied", id);
   row.line.summary.updatedAtNs = line.summary.updatedAtNs;
-  return { ...row, members };
+  return { ...row, members, probed, listed };
 }

@@ -65,9 +65,8 @@ export class Keys {
     ]);
   }
 
-  /** Returns the keys of a row that `dependents` finds. An emptied row is stale anyway. */
-  dependencies({ kind, members, probed, listed }: Row): number[] {
-    if (kind === "emptied") return [];
+  /** Returns the keys of a row that `dependents` finds. */
+  dependencies({ members, probed, listed }: Row): number[] {
     return [
       ...[...members.slice(1), ...probed].map((contextId) => this.context(contextId)),
       ...listed.map((prefix) => this.#hash("folder", foldersOf(prefix).at(-1) ?? "")),

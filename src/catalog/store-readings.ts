@@ -8,10 +8,10 @@
 import type { CatalogFeed, CatalogParts } from "./catalog-parts.ts";
 import type { StaleMark } from "./catalog-store.ts";
 import type { Edit, Snapshot } from "./catalog-writer.ts";
+import { emptied } from "./forget.ts";
 import { mayBeErasedSince } from "./manifest.ts";
 import type { RowReading } from "./read-row.ts";
 import { RowChanges } from "./row-changes.ts";
-import type { Row } from "./row.ts";
 import { findRows } from "./stored-rows.ts";
 
 export interface Reading extends RowReading {
@@ -28,18 +28,13 @@ export async function planReadings(
   all: readonly Reading[],
 ): Promise<Edit | undefined> {
   const { store, feed } = parts;
-  const readings = all.filter((reading) => mayBeStored(reading, now));
+  const readings = all.filter(({ begun }) => begun.manifest.seed === now.manifest.seed);
   if (readings.length === 0) return undefined;
   const ids = [...new Set(readings.flatMap(({ row }) => row.members))];
   const [marks, stored] = await Promise.all([store.marksOf(ids), findRows(store, { ids })]);
   const plan = new Plan(feed, now, marks, new RowChanges(parts, now.keys, stored));
   for (const reading of readings) await plan.add(reading);
   return await plan.edit();
-}
-
-function mayBeStored({ row, begun }: Reading, { manifest, keys }: Snapshot): boolean {
-  const read = [...row.members, ...row.probed].map((contextId) => keys.context(contextId));
-  return begun.manifest.seed === manifest.seed && !mayBeErasedSince(manifest, read, begun.version);
 }
 
 class Plan {
@@ -66,6 +61,18 @@ class Plan {
     // A later reading was stored first.
     if (mark === undefined || mark.first > begun.version) return;
     const before = this.#rows.get(row.id);
+    const { keys } = this.#now;
+    const oldKeys = new Set(before && keys.dependencies(before));
+    // Changes and erasures during the reading have found the row only by its old keys.
+    const newKeys = keys.dependencies(row).filter((key) => !oldKeys.has(key));
+    const isMarkedAgain = mark.last > begun.version;
+    if ((isMarkedAgain || newKeys.length > 0) && this.#mayHaveErased(reading)) {
+      // With the keys in place, erasures of other contexts do not refuse the next reading.
+      const members = [...new Set([...row.members, ...(before?.members ?? [])])];
+      this.#rows.set(emptied({ ...row, members }));
+      this.#mark(row.id, mark.first);
+      return;
+    }
     const settled = new Set(ownsMembers ? row.members : [row.id]);
     for (const id of settled) {
       this.#rows.delete(id);
@@ -75,12 +82,11 @@ class Plan {
     // A former member may be a conversation of its own now.
     for (const id of before?.members ?? [])
       if (!settled.has(id) && this.#rows.get(id) === undefined) this.#mark(id, mark.first);
-    if (mark.last > begun.version || (await this.#hasMissedChanges(reading, before)))
-      this.#mark(row.id, begun.version + 1);
+    if (isMarkedAgain || (await this.#haveChanged(newKeys, begun))) this.#mark(row.id, begun.version + 1);
   }
 
   async edit(): Promise<Edit | undefined> {
-    if (this.#unmarked.length === 0) return undefined;
+    if (this.#unmarked.length + this.#marked.size === 0) return undefined;
     const { keys, version } = this.#now;
     const marks = Array.from(this.#marked, ([id, first]) => keys.mark(id, first, version + 1));
     return { ...(await this.#rows.edit()), unmarked: this.#unmarked, marks };
@@ -90,18 +96,18 @@ class Plan {
     this.#marked.set(id, Math.min(first, this.#marked.get(id) ?? first));
   }
 
-  /** A change that was marked during the reading has found the row only by its earlier keys. */
-  async #hasMissedChanges({ row, begun }: Reading, before: Row | undefined): Promise<boolean> {
-    const { keys, manifest } = this.#now;
-    const { position } = begun.manifest;
-    if (position === manifest.position) return false;
-    const known = new Set(before && keys.dependencies(before));
-    const added = keys.dependencies(row).filter((key) => !known.has(key));
-    if (added.length === 0) return false;
+  #mayHaveErased({ row, begun }: Reading): boolean {
+    const { manifest, keys } = this.#now;
+    const read = [...row.members, ...row.probed].map((contextId) => keys.context(contextId));
+    return mayBeErasedSince(manifest, read, begun.version);
+  }
+
+  async #haveChanged(keys: readonly number[], { manifest: { position } }: Snapshot): Promise<boolean> {
+    if (keys.length === 0 || position === this.#now.manifest.position) return false;
     const changed = await this.#changedKeys.getOrInsertComputed(position, () =>
       this.#keysChangedAfter(position),
     );
-    return changed === undefined || added.some((key) => changed.has(key));
+    return changed === undefined || keys.some((key) => changed.has(key));
   }
 
   /** Returns undefined if they are not known. */

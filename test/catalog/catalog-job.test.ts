@@ -1,0 +1,128 @@
+/** When the background job reads, and what it reports. */
+
+import { expect, test } from "bun:test";
+import { CatalogJob, type CatalogJobParts } from "../../src/catalog/catalog-job.ts";
+import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
+import { QuietMarks, quietMs } from "../../src/catalog/quiet-marks.ts";
+import { refused } from "../../src/core/reasons.ts";
+import { nextTurn } from "../support/ledger-clock.ts";
+import { append, ledgerWorld } from "../support/ledger-world.ts";
+import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
+import { say } from "./chats.ts";
+
+interface Running extends AsyncDisposable {
+  readonly job: CatalogJob;
+  readonly notices: Map<string, string>;
+  readonly wait: (seconds: number) => Promise<void>;
+}
+
+function start(
+  { catalog, ledger, store, clock }: CatalogWorld,
+  parts: Partial<CatalogJobParts> = {},
+): Running {
+  const notices = new Map<string, string>();
+  const job = new CatalogJob(catalog, {
+    onChange: (listener) => ledger.onChange(listener),
+    hasOthers: false,
+    isOnDuty: () => true,
+    entries: async () => (await store.order()).end,
+    notices: {
+      raise: (name, { detail }) => notices.set(name, detail),
+      clear: (name) => notices.delete(name),
+    },
+    cpuMs: () => 0,
+    cores: 2,
+    ...parts,
+  });
+  const running = job.start();
+  const wait = async (seconds: number): Promise<void> => {
+    for (let left = seconds; left > 0; left -= 1) {
+      await clock.advance(1000);
+      for (let turns = 0; turns < 50; turns += 1) await nextTurn();
+    }
+  };
+  return { job, notices, wait, [Symbol.asyncDispose]: () => running.stop() };
+}
+
+test("in a busy ledger a conversation is read once it is quiet, and in an idle one at once", async () => {
+  const world = catalogWorld();
+  await using running = start(world);
+  await say(world.ledger, "old", "hello");
+  await running.wait(4);
+  await say(world.ledger, "quiet", "hello");
+  const goOn = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second += 1) {
+      await say(world.ledger, "busy", "more");
+      await running.wait(1);
+    }
+  };
+  await goOn(quietMs / 1000 - 1);
+  expect(world.reads).toEqual(["old"]);
+  await goOn(10);
+  expect(world.reads).toEqual(["old", "quiet"]);
+  await running.wait(3);
+  expect([...new Set(world.reads)]).toEqual(["old", "quiet", "busy"]);
+  expect(world.clock.pending).toBe(0);
+});
+
+test("the first build shows its progress", async () => {
+  const world = catalogWorld();
+  await Promise.all(Array.from({ length: 1100 }, (_, at) => append(world.ledger, `notes/${at}`)));
+  await using running = start(world);
+  expect(await running.job.progress.measure()).toEqual({ state: "catching-up", lag: 1100, percent: 0 });
+  while (running.job.progress.reading?.lag !== 0) await running.wait(1);
+  await running.wait(2);
+  expect(world.logged).toEqual([
+    expect.stringContaining("catching up"),
+    expect.stringContaining("has caught up"),
+  ]);
+  expect(world.catalogStore.tables.rows.size).toBe(0);
+});
+
+test("a context that cannot be read holds up no other, and is reported until it can", async () => {
+  const inner = ledgerWorld();
+  let isFailing = true;
+  const ledger: CatalogParts["ledger"] = {
+    list: (range) => inner.ledger.list(range),
+    async get(request) {
+      if (isFailing && request.contextId === "a") throw refused("STORAGE_RESTARTING", "not now");
+      return await inner.ledger.get(request);
+    },
+  };
+  const world = catalogWorld(inner, undefined, { ledger });
+  for (const id of ["a", "b"]) await say(world.ledger, id, "hello");
+  await using running = start(world);
+  await running.wait(10);
+  expect([...world.catalogStore.tables.rows.keys()]).toEqual(["b"]);
+  expect([...running.notices.values()]).toEqual([expect.stringContaining("not now")]);
+  isFailing = false;
+  await running.wait(20);
+  expect([world.catalogStore.tables.rows.size, running.notices.size]).toEqual([2, 0]);
+});
+
+test("a server leaves the work to the one on duty, and takes over from it", async () => {
+  const world = catalogWorld();
+  let isOnDuty = false;
+  await using running = start(world, { hasOthers: true, isOnDuty: () => isOnDuty });
+  await say(world.ledger, "a", "hello");
+  await running.wait(15);
+  expect(world.reads).toEqual([]);
+  isOnDuty = true;
+  await running.wait(15);
+  expect(world.reads).toEqual(["a"]);
+});
+
+test("a slow reading is not repeated soon", async () => {
+  const { catalog, ledger, clock } = catalogWorld();
+  await say(ledger, "large", "hello");
+  const snapshot = (await catalog.writer.follow()) ?? expect.unreachable();
+  const quiet = new QuietMarks(clock);
+  quiet.wasRead("large", 1000);
+  const due: boolean[] = [];
+  for (const ms of [49_000, 1000]) {
+    await clock.advance(ms);
+    quiet.observe(snapshot);
+    due.push(quiet.isDue({ id: "large", first: 1, last: 1 }));
+  }
+  expect(due).toEqual([false, true]);
+});
