@@ -4,13 +4,25 @@
  * @module
  */
 
-import { LedgerPort, type ReadingCall } from "../conversations/ledger-port.ts";
-import { conversationIdOf } from "../conversations/members.ts";
-import { readConversation } from "../conversations/read-conversation.ts";
+import { outlineOf } from "../conversations/conversation-users.ts";
+import type { Conversation } from "../conversations/conversation.ts";
+import { copyOfData } from "../conversations/formats/otel/plain-data.ts";
+import { type LeanReading, readLean } from "../conversations/lean-reading.ts";
+import type { ReadingCall } from "../conversations/ledger-port.ts";
+import {
+  conversationIdOf,
+  identify,
+  membersOfKnown,
+  ownsMembers,
+  sampleOf,
+  unlessDenied,
+} from "../conversations/members.ts";
+import type { ContextReads } from "../conversations/read-context.ts";
 import { LedgerError } from "../core/errors.ts";
-import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { conversationSteps } from "../search/steps/step-rows.ts";
+import type { KeptReaders } from "./kept-readers.ts";
 import { emptyLine, lineOf } from "./line.ts";
+import { RowPort } from "./row-port.ts";
 import { type ListedRow, noRelatives, type Row, type RowGap } from "./row.ts";
 
 export interface RowReading {
@@ -20,25 +32,33 @@ export interface RowReading {
   readonly ownsMembers: boolean;
 }
 
-/** A fault of the conversation becomes the row's gap. Rejects with any other failure, such as that of the store. */
-export async function readRow(call: ReadingCall, id: string): Promise<RowReading> {
-  const [read, listed] = [new Set<string>(), new Set<string>()];
-  const ledger: ReadingCall["ledger"] = {
-    get(request, signal) {
-      read.add(request.contextId);
-      return call.ledger.get(request, signal);
-    },
-    list(range) {
-      listed.add(range.prefix);
-      return call.ledger.list(range);
-    },
-  };
-  const { row, ownsMembers } = await readEntries({ ...call, ledger }, id).catch((error: unknown) => {
+/** Less is read again quickly. The traces of a long chat are large too, but few of them grow. */
+const keptFromBytes = { conversation: 2 ** 20, part: 8 * 2 ** 20 };
+/** So many intact entries without a message show that a damaged context is no conversation. */
+const convincingEntries = 8;
+
+const undecodable: RowGap = { cause: "undecodable", text: "its entries cannot be decoded" };
+const tooLarge: RowGap = { cause: "too-large", text: "it is large, and only its beginning was read" };
+
+/**
+ * A fault of the conversation becomes the row's gap, and the row has all that can still be read. Rejects with any other failure,
+ * such as that of the store. `keptReaders` is only for calls that may read all contexts.
+ */
+export async function readRow(call: ReadingCall, id: string, keptReaders?: KeptReaders): Promise<RowReading> {
+  using port = new RowPort(call);
+  try {
+    const read = await unlessUndecodable(readEntries(port, id, keptReaders));
+    const reading = read ?? alone(withGap(emptyRow("conversation", id), undecodable));
+    const row = await completed(port, reading.row);
     call.signal?.throwIfAborted();
-    return { row: { ...emptyRow("conversation", id), gap: gapOf(error) }, ownsMembers: false };
-  });
-  const probed = [...read.difference(new Set(row.members))];
-  return { row: { ...row, probed, listed: [...listed] }, ownsMembers };
+    const probed = [...port.probed.difference(new Set(row.members))];
+    // A text may be a slice that keeps its whole payload in memory.
+    const texts = copyOfData({ users: row.users, members: row.members, probed, listed: [...port.listed] });
+    return { row: { ...row, ...texts }, ownsMembers: reading.ownsMembers && row.gap === undefined };
+  } catch (error) {
+    call.signal?.throwIfAborted();
+    throw error;
+  }
 }
 
 export function emptyRow(kind: Row["kind"], id: string): ListedRow {
@@ -47,32 +67,108 @@ export function emptyRow(kind: Row["kind"], id: string): ListedRow {
   return { kind, id, source: undefined, ...lists, ...noRelatives, line };
 }
 
-async function readEntries(call: ReadingCall, id: string): Promise<RowReading> {
-  using port = new LedgerPort(call);
+async function readEntries(port: RowPort, id: string, keptReaders?: KeptReaders): Promise<RowReading> {
+  const loan = keptReaders?.borrow(id);
+  const lean = await readLean(port, id, { from: loan?.readers, cutsAtLimit: true });
+  const { conversation, reads, detail, progress } = lean;
+  if (reads.isCut) return alone(withGap(await beginningOf(port, id, lean), tooLarge));
+  const reading =
+    conversation === undefined
+      ? alone(emptyRow("part", id))
+      : {
+          row: await rowOf(port, conversation, reads),
+          ownsMembers: await ownsMembers(port.outlines(reads), conversation),
+        };
+  const isLarge = progress.readBytes >= keptFromBytes[conversation === undefined ? "part" : "conversation"];
+  if (isLarge && port.damage.size === 0 && !progress.hasErasedContents)
+    loan?.keep({ detail, progress }, port.probed);
+  return reading;
+}
+
+async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextReads): Promise<ListedRow> {
+  const { id, source, users, members } = conversation;
+  const owners = new Map<string, Promise<string | undefined>>();
   const ownerOf = (contextId: string): Promise<string | undefined> =>
-    conversationIdOf(port.reads(contextId, { isOutline: true }), contextId);
-  const isPart = tracePrefixOf(id) !== undefined && (await ownerOf(id)) !== id;
-  const conversation = isPart ? undefined : await readConversation(port.reads(id), id, port.options);
-  if (conversation === undefined) return { row: emptyRow("part", id), ownsMembers: false };
-  const { source, users, members } = conversation;
-  const { rows: steps, notices } = await conversationSteps(conversation, { ownerOf }, call.pause);
+    owners.getOrInsertComputed(contextId, () => conversationIdOf(port.outlines(reads), contextId));
+  const { rows: steps, notices } = await conversationSteps(conversation, { ownerOf }, port.options.pause);
   return {
-    row: {
-      ...emptyRow("conversation", id),
-      source,
-      users,
-      members: members.map(({ contextId }) => contextId),
-      steps,
-      notices,
-      line: lineOf(conversation),
-    },
-    ownsMembers: members.every(({ role, sharedWith }) => role !== "service" && sharedWith.length === 0),
+    ...emptyRow("conversation", id),
+    source,
+    users,
+    members: members.map(({ contextId }) => contextId),
+    steps,
+    notices,
+    line: copyOfData(lineOf(conversation)),
   };
 }
 
-function gapOf(error: unknown): RowGap {
-  if (!(error instanceof LedgerError)) return { cause: "undecodable", text: "its entries cannot be decoded" };
-  if (error.code === "DATA_LOSS") return { cause: "damaged", text: error.message };
-  if (error.facts.reason === "CONVERSATION_TOO_LARGE") return { cause: "too-large", text: error.message };
-  throw error;
+/** The result of a tool call may come after the cut. */
+async function beginningOf(port: RowPort, id: string, { conversation }: LeanReading): Promise<ListedRow> {
+  if (conversation === undefined) return emptyRow("conversation", id);
+  const row = await rowOf(port, conversation);
+  return { ...row, steps: row.steps.filter(({ status }) => status !== "pending") };
+}
+
+/** Gives a row with a gap what its reading has missed, and notes damage. */
+async function completed(port: RowPort, read: ListedRow): Promise<ListedRow> {
+  const row = read.gap === undefined ? read : await withOutline(port, read);
+  const [damage] = port.damage.values();
+  if (damage === undefined || (row.kind === "part" && !(await mayBeConversation(port, row.id)))) return row;
+  const damaged = withGap({ ...row, kind: "conversation" }, { cause: "damaged", text: damage.message });
+  return await withLastChange(port, damaged);
+}
+
+/** The conversation of a damaged member has the gap. */
+async function mayBeConversation(port: RowPort, id: string): Promise<boolean> {
+  if (!port.damage.has(id) || (await sampleOf(port, id)).length >= convincingEntries) return false;
+  return (await unlessUndecodable(identify(port.outlines(), id))) === undefined;
+}
+
+/** Finds the source, the members and the users without keeping any messages. */
+async function withOutline(port: RowPort, row: ListedRow): Promise<ListedRow> {
+  const { id, line } = row;
+  port.release();
+  const identity = await unlessUndecodable(identify(port.outlines(), id));
+  if (identity === undefined) return await withLastChange(port, row);
+  if (identity.id !== id) return emptyRow("part", id);
+  const { source } = identity;
+  const outline = await unlessUndecodable(outlineOf(port.outlines(), identity, port.options));
+  const members =
+    outline?.members ?? (await unlessUndecodable(membersOfKnown(port.outlines(), identity, port.options)));
+  const users = outline?.users ?? row.users;
+  return await withLastChange(port, {
+    ...row,
+    source,
+    users,
+    members: members?.map(({ contextId }) => contextId) ?? row.members,
+    line: { ...line, summary: { ...line.summary, source, user: copyOfData(users[0] ?? "") } },
+  });
+}
+
+async function withLastChange(port: RowPort, row: ListedRow): Promise<ListedRow> {
+  let { updatedAtNs } = row.line.summary;
+  for (const contextId of row.members) {
+    const timeNs = (await unlessDenied(port.updatedAtNs(contextId))) ?? 0n;
+    if (timeNs > updatedAtNs) updatedAtNs = timeNs;
+  }
+  return { ...row, line: { ...row.line, summary: { ...row.line.summary, updatedAtNs } } };
+}
+
+function withGap(row: ListedRow, gap: RowGap): ListedRow {
+  const { summary } = row.line;
+  const problem = [gap.text, summary.problem].filter(Boolean).join("; ");
+  return { ...row, gap, line: { ...row.line, summary: { ...summary, problem } } };
+}
+
+function alone(row: ListedRow): RowReading {
+  return { row, ownsMembers: false };
+}
+
+async function unlessUndecodable<Result>(read: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof LedgerError) throw error;
+    return undefined;
+  }
 }

@@ -7,14 +7,14 @@
 import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import type { ConversationPort } from "./conversation.ts";
+import type { ConversationPort, Member } from "./conversation.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
 import { spansOfConversation } from "./formats/otel/messages.ts";
 import { SpanUsers } from "./formats/otel/ownership.ts";
 import type { Trace } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
-import { type Identity, membersOfKnown } from "./members.ts";
+import { type Identity, type MemberOptions, membersOfKnown } from "./members.ts";
 import { readTrace } from "./read-context.ts";
 
 /** A reader can begin at any entry, so a new one takes over after this much. */
@@ -22,21 +22,30 @@ const stretchBytes = 512 * 1024;
 
 /** `port` should read outlines. */
 export async function usersOf(port: ConversationPort, identity: Identity): Promise<string[]> {
+  return (await outlineOf(port, identity, {})).users;
+}
+
+/** `port` should read outlines. */
+export async function outlineOf(
+  port: ConversationPort,
+  identity: Identity,
+  options: Pick<MemberOptions, "marksWithheld">,
+): Promise<{ members: Member[]; users: string[] }> {
   const { id, source } = identity;
   const traced = new SpanUsers();
   const onTrace = (trace: Trace): unknown => traced.add(spansOfConversation(id, [trace]));
   if (source === "otel" && tracePrefixOf(id) !== undefined) onTrace(await readTrace(port, id));
-  const members = await membersOfKnown(port, identity, {}, onTrace);
-  if (source === "otel") return traced.all;
+  const members = await membersOfKnown(port, identity, options, onTrace);
+  if (source === "otel") return { members, users: traced.all };
   const users = new Set<string>();
   let owner: string | undefined;
-  for (const { contextId } of members)
+  for (const { contextId } of members.filter(({ isWithheld }) => isWithheld !== true))
     for await (const stretch of stretchesOf(port, contextId, source)) {
       for (const user of stretch.users) users.add(user);
       if (contextId === id) owner ??= stretch.owner;
     }
   owner ??= frameworkFormatOf(source)?.userOf?.(id);
-  return users.size > 0 || owner === undefined ? [...users] : [owner];
+  return { members, users: users.size > 0 || owner === undefined ? [...users] : [owner] };
 }
 
 async function* stretchesOf(

@@ -5,12 +5,11 @@
  */
 
 import { LedgerError } from "../core/errors.ts";
-import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Conversation } from "./conversation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
+import { type LeanReading, readLean } from "./lean-reading.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
-import { conversationIdOf } from "./members.ts";
-import type { ContextReads } from "./read-context.ts";
+import { conversationIdOf, ownsMembers } from "./members.ts";
 import { readConversation } from "./read-conversation.ts";
 
 type Sized<Value> = readonly [Value, bytes: number];
@@ -18,6 +17,8 @@ type Sized<Value> = readonly [Value, bytes: number];
 interface Keeping<Value> {
   /** Returns the value with the memory that it takes. `bytes` is what the readers have kept. */
   readonly derive: (conversation: Conversation, bytes: number) => Sized<Value> | Promise<Sized<Value>>;
+  /** True if `derive` needs only the steps, so that a conversation may have any size in bytes. */
+  readonly isLean?: boolean;
   /** Above it, all values are dropped before the next is read. */
   readonly bytesMax: number;
   /** The conversation is passed over unless this throws. */
@@ -44,8 +45,8 @@ export class KeptConversations<Value> {
   #bytes = 0;
   /** `derive` may ask for owners, while its conversation is still in memory. */
   #isDeriving = false;
-  /** The reads that have found the last owner. Its conversation is usually read next. */
-  #begun: { readonly owner: string | undefined; readonly reads: ContextReads } | undefined;
+  /** The port has the first entries of the last owner, whose conversation is usually read next. */
+  #lastOwner: string | undefined;
 
   constructor(call: ReadingCall & Keeping<Value>) {
     this.#call = call;
@@ -57,11 +58,8 @@ export class KeptConversations<Value> {
     if (this.#owners.has(contextId)) return this.#owners.get(contextId);
     this.#release();
     if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
-    // Most traces belong to a conversation that is read from its own context.
-    const isOutline = tracePrefixOf(contextId) !== undefined;
-    const reads = this.#port.reads(contextId, { isOutline });
-    const owner = await this.#orGap(contextId, conversationIdOf(reads, contextId));
-    if (!isOutline) this.#begun = { owner, reads };
+    const owner = await this.#orGap(contextId, conversationIdOf(this.#port.outlines(), contextId));
+    this.#lastOwner = owner;
     // The call may end here, or wait for its client.
     if (this.#port.hasTurn) this.#release();
     this.#owners.set(contextId, owner);
@@ -96,16 +94,22 @@ export class KeptConversations<Value> {
   }
 
   async #read(id: string): Promise<Kept<Value> | undefined> {
-    if (this.#begun?.owner !== id) this.#release();
-    const reads = this.#begun?.reads ?? this.#port.reads(id);
-    const conversation = await readConversation(reads, id, this.#port.options);
+    if (this.#lastOwner !== id) this.#release();
+    const { conversation, reads } = await (this.#call.isLean === true
+      ? readLean(this.#port, id)
+      : this.#readWhole(id));
     if (conversation === undefined) return undefined;
     const { members } = conversation;
-    if (members.every(({ role, sharedWith }) => role !== "service" && sharedWith.length === 0))
+    if (await ownsMembers(this.#port.outlines(reads), conversation))
       for (const { contextId } of members) this.#owners.set(contextId, id);
     const [value, bytes] = await this.#derive(conversation, reads.keptBytes);
     const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
     return { value, bytes: bytes + members.length * memberBytes, sharers };
+  }
+
+  async #readWhole(id: string): Promise<Pick<LeanReading, "conversation" | "reads">> {
+    const reads = this.#port.reads(id);
+    return { conversation: await readConversation(reads, id, this.#port.options), reads };
   }
 
   async #derive(conversation: Conversation, keptBytes: number): Promise<Sized<Value>> {
@@ -129,7 +133,7 @@ export class KeptConversations<Value> {
   }
 
   #release(): void {
-    this.#begun = undefined;
+    this.#lastOwner = undefined;
     if (!this.#isDeriving) this.#port.release();
   }
 

@@ -6,6 +6,7 @@
 
 import { create } from "@bufbuild/protobuf";
 import type { Entry as LedgerEntry } from "../core/entry.ts";
+import { entryOf } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
@@ -27,14 +28,14 @@ export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswere
   readonly onKept?: (bytes: number) => void;
 }
 
-interface Page {
+export interface Page {
   readonly entries: readonly Entry[];
   readonly bytes: number;
-  readonly isLast: boolean;
-  readonly resumeToken: Uint8Array;
+  /** The start of the next page; undefined on the last. */
+  readonly next: Partial<Pick<GetRequest, "resumeToken" | "afterSequence">> | undefined;
 }
 
-type PageRange = Pick<GetRequest, "contextId" | "limit"> & Partial<GetRequest>;
+export type PageRange = Pick<GetRequest, "contextId" | "limit"> & Partial<GetRequest>;
 
 const pageBytes = 256 * 1024;
 
@@ -68,6 +69,12 @@ export class LedgerPort implements ConversationPort, Disposable {
     return new ContextReads(this, id, { ...this.options, ...options });
   }
 
+  /** Begins the reads for members and users, which no size refuses. They take the traces that `known` has read. */
+  outlines(known?: ContextReads): ContextReads {
+    const outlineBytes = this.options.bytes / 2;
+    return this.reads("", { isOutline: true, outlineBytes, known, entries: Infinity, bytes: Infinity });
+  }
+
   /** Returns a port of the same call, for a conversation that is read beside this one's. */
   another(): LedgerPort {
     return new LedgerPort(this.#call);
@@ -78,7 +85,7 @@ export class LedgerPort implements ConversationPort, Disposable {
     let page =
       after === 0n
         ? await this.#firstPage(contextId)
-        : await this.#page({ contextId, afterSequence: after, limit: 1 });
+        : await this.page({ contextId, afterSequence: after, limit: 1 });
     for (;;) {
       try {
         this.#memory.add(page.bytes);
@@ -90,8 +97,8 @@ export class LedgerPort implements ConversationPort, Disposable {
       } finally {
         this.#memory.add(-page.bytes);
       }
-      if (page.isLast) return;
-      page = await this.#page({ contextId, resumeToken: page.resumeToken, limit: limits.readPageEntries });
+      if (page.next === undefined) return;
+      page = await this.page({ contextId, ...page.next, limit: limits.readPageEntries });
     }
   }
 
@@ -124,7 +131,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   async #firstPage(contextId: string): Promise<Page> {
     const known = this.#firstPages.get(contextId);
     if (known !== undefined) return known;
-    const page = await this.#page({ contextId, limit: sampleEntries });
+    const page = await this.page({ contextId, limit: sampleEntries });
     if (this.#firstPagesBytes + page.bytes > shares.smallReadBytes / 4) this.#dropFirstPages();
     this.#firstPages.set(contextId, page);
     this.#firstPagesBytes += page.bytes;
@@ -139,7 +146,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   }
 
   /** A large page is not held while the read waits for its turn. */
-  async #page(range: PageRange): Promise<Page> {
+  protected async page(range: PageRange): Promise<Page> {
     for (;;) {
       const page = await this.#pageIfRoom(range);
       if (page !== undefined) return page;
@@ -153,12 +160,18 @@ export class LedgerPort implements ConversationPort, Disposable {
     const page = await ledger.get({ ...getDefaults, ...range, maxBytes: pageBytes, holder }, signal);
     const bytes = page.entries.reduce((sum, { wire }) => sum + wire.length, 0);
     if (this.#memory.needsTurn(bytes)) return undefined;
-    const entries = page.entries.map((stored) => {
+    const entries: Entry[] = [];
+    for (const stored of page.entries) {
       onRead?.(stored.wire.length);
-      return entryMessageOf(decodeStored(stored), stored.contentHash);
-    });
-    const isLast = !page.more && entries.length < range.limit;
-    return { entries, bytes, isLast, resumeToken: page.resumeToken };
+      // A page ends before a damaged entry, and the next one fails.
+      const entry = entries.length === 0 ? decodeStored(stored) : entryOf(stored);
+      if (entry === undefined)
+        return { entries, bytes, next: { afterSequence: BigInt(stored.sequence - 1) } };
+      entries.push(entryMessageOf(entry, stored.contentHash));
+    }
+    const isLast =
+      page.entries.at(-1)?.sequence === page.latestSequence || (!page.more && entries.length < range.limit);
+    return { entries, bytes, next: isLast ? undefined : { resumeToken: page.resumeToken } };
   }
 }
 

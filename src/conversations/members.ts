@@ -12,6 +12,7 @@ import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import {
+  type Conversation,
   type ConversationPort,
   type ConversationSource,
   type Member,
@@ -22,15 +23,16 @@ import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
 import { isCallWithoutTrace } from "./formats/otel/logged-calls.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
+import { firstOf } from "./formats/otel/turns/operations.ts";
 import { formatOf, frameworkOf } from "./formats/recognise.ts";
 import { listsOnly, outerContextOf } from "./inner-ids.ts";
-import { readTrace, type ReadTrace } from "./read-context.ts";
+import { type PointerIn, readTrace, type ReadTrace } from "./read-context.ts";
 
 export interface MemberOptions {
   /** True to return a member that the caller may not read with `isWithheld`. Otherwise the port's refusal is thrown. */
   readonly marksWithheld?: boolean;
   /** Reads a member that may point to others in place of the port, for a caller that needs its entries too. */
-  readonly readOwner?: (contextId: string, onEntry: (entry: Entry) => void) => Promise<unknown>;
+  readonly readOwner?: (contextId: string, pointerIn: PointerIn) => Promise<readonly Candidate[]>;
 }
 
 export interface Identity {
@@ -139,6 +141,25 @@ export async function membersOfKnown(
   return members;
 }
 
+/** Tells if `identify` gives each member this conversation, or none. */
+export async function ownsMembers(
+  port: ConversationPort,
+  { id, source, members }: Conversation,
+): Promise<boolean> {
+  const mayBeAnothers = ({ role, sharedWith, isWithheld }: Member): boolean =>
+    role === "service" || sharedWith.length > 0 || isWithheld === true;
+  if (members.some(mayBeAnothers)) return false;
+  // A stored member has named its owner already.
+  if (source !== "otel") return true;
+  // All traces that have only records, and name only this conversation, have the same owner.
+  const { usual = [], odd = [] } = Object.groupBy(members.slice(1), ({ role, erased, foreign }) =>
+    role === "trace" && erased === 0 && foreign.length === 0 ? "usual" : "odd",
+  );
+  for (const { contextId } of [...usual.slice(0, 1), ...odd])
+    if (((await conversationIdOf(port, contextId)) ?? id) !== id) return false;
+  return true;
+}
+
 async function identityOf(
   port: ConversationPort,
   contextId: string,
@@ -183,7 +204,7 @@ async function tracedMainOf(
 ): Promise<string | undefined> {
   if (path.includes(contextId)) return path.slice(path.indexOf(contextId)).toSorted()[0];
   const sample = await readableSampleOf(port, contextId);
-  const traceId = sample.map((entry) => pointedTrace(contextId, entry)).find(Boolean);
+  const traceId = firstOf(sample, (entry) => pointedTrace(contextId, entry));
   if (traceId === undefined) return undefined;
   const trace = await unlessDenied(readTrace(port, traceId));
   const named = trace?.conversations.includes(contextId) ? trace.conversations : [];
@@ -217,12 +238,11 @@ async function candidatesIn(
       for await (const contextId of port.contexts(candidate.contextId))
         found.set(contextId, { ...candidate, contextId });
   }
-  const onEntry = (entry: Entry): void => {
-    const candidate = layout.pointerIn(ownerId, entry);
-    if (candidate !== undefined) found.set(candidate.contextId, candidate);
-  };
-  if (readOwner !== undefined) await readOwner(ownerId, onEntry);
-  else for await (const entry of port.entries(ownerId, 0n)) onEntry(entry);
+  const pointerIn: PointerIn = (entry) => layout.pointerIn(ownerId, entry);
+  const add = (candidate: Candidate | undefined): unknown =>
+    candidate && found.set(candidate.contextId, candidate);
+  if (readOwner !== undefined) for (const candidate of await readOwner(ownerId, pointerIn)) add(candidate);
+  else for await (const entry of port.entries(ownerId, 0n)) add(pointerIn(entry));
   return [...found.values()];
 }
 

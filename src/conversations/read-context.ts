@@ -7,21 +7,32 @@
 import { sha256Of } from "../adapters/text.ts";
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import type { ConversationPort } from "./conversation.ts";
+import type { ConversationPort, ConversationSource } from "./conversation.ts";
 import {
   type Conversation as Contents,
   ConversationReader,
   type ReadLimits,
   readLimits,
 } from "./formats/conversation-reader.ts";
-import type { FormatReader } from "./formats/format-reader.ts";
+import type { FormatReader, HistoryOptions } from "./formats/format-reader.ts";
+import type { Candidate } from "./formats/format.ts";
 import { SharedContents } from "./formats/otel/shared-contents.ts";
 import { TraceReader } from "./formats/otel/trace-reader.ts";
 import { type PlacedRecord, type Trace, traceOf } from "./formats/otel/trace.ts";
+import { readerOf } from "./formats/recognise.ts";
+import { type ContextProgress, OutdatedProgress, ReadProgress, type TraceProgress } from "./read-progress.ts";
 
 export type ReadTrace = Trace & Contents;
+
+export type PointerIn = (entry: Entry) => Candidate | undefined;
+
+export interface ReadContext {
+  readonly contents: Contents;
+  readonly pointers: readonly Candidate[];
+}
 
 /** The limits are for all contexts together. */
 export interface ContextReadOptions extends Partial<ReadLimits> {
@@ -29,6 +40,12 @@ export interface ContextReadOptions extends Partial<ReadLimits> {
   readonly cutsAtLimit?: boolean;
   /** True if only members and users are wanted. Spans then have no contents, and each trace has the limits to itself. */
   readonly isOutline?: boolean;
+  /** The size from which the outline of a trace takes only records with new names. */
+  readonly outlineBytes?: number;
+  /** Other reads, whose traces need not be read again. */
+  readonly known?: ContextReads | undefined;
+  /** The readers to go on with. Reads throw `OutdatedProgress` if entries that these have got no longer stand. */
+  readonly progress?: ReadProgress;
   /** The last part of a traced conversation's id. Its spans stay its own, even below a turn of another conversation. */
   readonly apart?: string | undefined;
   /** Awaited before the work on each entry, so that a server can do other work in between. */
@@ -46,8 +63,8 @@ export class ContextReads implements ConversationPort {
   readonly #id: string;
   readonly #options: ContextReadOptions & ReadLimits;
   readonly #traces = new Map<string, ReadTrace>();
-  readonly #shared = new SharedContents();
-  readonly #kept = { entries: 0, bytes: 0 };
+  readonly #progress: ReadProgress;
+  readonly #kept: ReadProgress["kept"];
   #isCut = false;
 
   /** `id` names the conversation in a refusal. */
@@ -55,6 +72,8 @@ export class ContextReads implements ConversationPort {
     this.#port = port;
     this.#id = id;
     this.#options = { ...readLimits, ...options };
+    this.#progress = options.progress ?? new ReadProgress();
+    this.#kept = this.#progress.kept;
   }
 
   /** Reads that have begun keep their own options. */
@@ -78,50 +97,112 @@ export class ContextReads implements ConversationPort {
     return this.#port.contexts(prefix);
   }
 
-  /** Reads again without the entries that an erasure has recorded but not yet removed. */
-  async context<Format extends FormatReader>(
+  async context(
     contextId: string,
-    reader: ConversationReader<Format>,
-    onEntry?: (entry: Entry) => void,
-  ): Promise<ConversationReader<Format>> {
-    const before = { ...this.#kept };
-    await this.#count(0, contextBytes);
-    for await (const entry of this.#isCut ? [] : this.#port.entries(contextId, 0n)) {
-      // An await for each of many small entries adds up.
-      const paused = this.#options.pause?.();
-      if (paused !== undefined) await paused;
-      const { keptBytes, keptEntries } = reader;
-      reader.add(entry);
-      onEntry?.(entry);
-      if (reader.keptBytes === keptBytes) continue;
-      await this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
-      if (this.#isCut) break;
-    }
-    const { isStale } = reader.conversation();
-    if (isStale || this.#options.isOutline === true)
-      await this.#count(before.entries - this.#kept.entries, before.bytes - this.#kept.bytes);
-    return isStale ? await this.context(contextId, reader.restarted(), onEntry) : reader;
+    source: ConversationSource,
+    { isExtract }: HistoryOptions,
+    pointerIn?: PointerIn,
+  ): Promise<ReadContext> {
+    const { contexts, abridgers } = this.#progress;
+    const key = `${source} ${pointerIn !== undefined} ${contextId}`;
+    const progress = contexts.get(key) ?? {
+      reader: readerOf(source, { isExtract }, abridgers?.stored),
+      pointers: new Map<string, Candidate>(),
+    };
+    await this.#advance(contextId, progress, pointerIn);
+    if (this.#options.progress !== undefined) contexts.set(key, progress);
+    return { contents: progress.reader.conversation(), pointers: [...progress.pointers.values()] };
   }
 
   async trace(contextId: string): Promise<ReadTrace> {
-    const known = this.#traces.get(contextId);
+    const other = this.#options.known;
+    const known = this.#traces.get(contextId) ?? (other && other.#traces.get(contextId));
     if (known !== undefined) return known;
-    const { isOutline = false } = this.#options;
+    const { isOutline = false, outlineBytes = Infinity } = this.#options;
     if (isOutline) this.#traces.clear();
-    const shared = isOutline ? new SharedContents() : this.#shared;
-    const reader = await this.context(
-      contextId,
-      new ConversationReader(() => new TraceReader(shared, { isOutline })),
-    );
+    const progress: TraceProgress = this.#progress.traces.get(contextId) ?? {
+      reader: newTraceReader(
+        isOutline ? new SharedContents() : this.#progress.shared,
+        isOutline,
+        outlineBytes,
+      ),
+      pointers: new Map(),
+    };
+    await this.#advance(contextId, progress);
+    if (progress.trace === undefined || progress.trace.size !== progress.last?.sequence)
+      progress.trace = await this.#traceOf(contextId, progress.reader);
+    if (this.#options.progress !== undefined) this.#progress.traces.set(contextId, progress);
+    this.#traces.set(contextId, progress.trace);
+    return progress.trace;
+  }
+
+  async #traceOf(contextId: string, reader: ConversationReader<TraceReader>): Promise<ReadTrace> {
     const records: PlacedRecord[] = [];
     for (const record of reader.format.records) {
       const named = await segmentOf(record.conversationName);
       const service = serviceSegmentOf(await segmentOf(record.serviceName));
       records.push({ ...record, contextId, named, service });
     }
-    const trace = { ...reader.conversation(), ...traceOf(contextId, records, this.#options.apart) };
-    this.#traces.set(contextId, trace);
-    return trace;
+    return { ...reader.conversation(), ...traceOf(contextId, records, this.#options.apart) };
+  }
+
+  /** Reads again without the entries that an erasure has recorded but not yet removed. */
+  async #advance<Format extends FormatReader>(
+    contextId: string,
+    progress: ContextProgress<Format>,
+    pointerIn?: PointerIn,
+  ): Promise<void> {
+    const before = { ...this.#kept };
+    const isResumed = progress.last !== undefined;
+    if (!isResumed) await this.#count(0, contextBytes);
+    if (!this.#isCut) await this.#addEntries(contextId, progress, pointerIn);
+    const { isStale } = progress.reader.conversation();
+    if (isStale && isResumed) throw new OutdatedProgress();
+    if (isStale || this.#options.isOutline === true)
+      await this.#count(before.entries - this.#kept.entries, before.bytes - this.#kept.bytes);
+    if (!isStale) return;
+    this.#progress.hasErasedContents = true;
+    progress.reader = progress.reader.restarted();
+    progress.last = undefined;
+    await this.#advance(contextId, progress, pointerIn);
+  }
+
+  async #addEntries(contextId: string, progress: ContextProgress, pointerIn?: PointerIn): Promise<void> {
+    const { reader, pointers } = progress;
+    let { last } = progress;
+    const entries =
+      last === undefined ? this.#port.entries(contextId, 0n) : this.#entriesAfter(contextId, last);
+    for await (const entry of entries) {
+      // An await for each of many small entries adds up.
+      const paused = this.#options.pause?.();
+      if (paused !== undefined) await paused;
+      const { keptBytes, keptEntries } = reader;
+      reader.add(entry);
+      last = entry;
+      this.#progress.readBytes += entry.payload.length;
+      const pointer = pointerIn?.(entry);
+      if (pointer !== undefined) pointers.set(pointer.contextId, pointer);
+      if (reader.keptBytes === keptBytes) continue;
+      const held = this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
+      if (held !== undefined) await held;
+      if (this.#isCut) break;
+    }
+    // The hash may be a view of its whole page.
+    progress.last = last && { sequence: last.sequence, contentHash: new Uint8Array(last.contentHash) };
+  }
+
+  /** A replaced history has another entry in the place of `last`, or none. */
+  async *#entriesAfter(
+    contextId: string,
+    last: Pick<Entry, "sequence" | "contentHash">,
+  ): AsyncGenerator<Entry, void> {
+    let isConfirmed = false;
+    for await (const entry of this.#port.entries(contextId, last.sequence - 1n)) {
+      if (isConfirmed) yield entry;
+      else if (sameBytes(entry.contentHash, last.contentHash)) isConfirmed = true;
+      else break;
+    }
+    if (!isConfirmed) throw new OutdatedProgress();
   }
 
   #count(entries: number, bytes: number): Promise<void> | undefined {
@@ -145,6 +226,15 @@ export function readTrace(port: ConversationPort, contextId: string): Promise<Re
 /** Returns a port for the members and users of conversations of any size. */
 export function outlinePort(port: ConversationPort, apart?: string): ConversationPort {
   return new ContextReads(port, "", { isOutline: true, apart, entries: Infinity, bytes: Infinity });
+}
+
+/** A function of its own, so that a kept reader has nothing of the call that has made it. */
+function newTraceReader(
+  shared: SharedContents,
+  isOutline: boolean,
+  outlineBytes: number,
+): ConversationReader<TraceReader> {
+  return new ConversationReader(() => new TraceReader(shared, { isOutline, outlineBytes }));
 }
 
 async function segmentOf(name: unknown): Promise<string | undefined> {

@@ -5,9 +5,8 @@
  */
 
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
-import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
+import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
 import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
@@ -43,17 +42,21 @@ export async function readConversation(
   const keep = (trace: ReadTrace): unknown => traces.set(trace.contextId, trace);
   if (source === "otel" && tracePrefixOf(id) !== undefined) keep(await reads.trace(id));
   // Each context is read once, so that members and messages come from the same entries.
-  const others = new Map<string, Contents>();
-  const readOnce = async (contextId: string, onEntry?: (entry: Entry) => void): Promise<Contents> => {
-    const known = traces.get(contextId) ?? others.get(contextId);
-    if (known !== undefined) return known;
-    const contents = (await reads.context(contextId, readerOf(source, options), onEntry)).conversation();
-    others.set(contextId, contents);
-    return contents;
+  const owners = new Map<string, Contents>();
+  const readOwner: MemberOptions["readOwner"] = async (contextId, pointerIn) => {
+    if (traces.has(contextId)) return [];
+    const { contents, pointers } = await reads.context(contextId, source, options, pointerIn);
+    owners.set(contextId, contents);
+    return pointers;
+  };
+  const contentsOf = async ({ contextId, isWithheld }: Member): Promise<Contents> => {
+    if (isWithheld === true) return readerOf(source).conversation();
+    const known = traces.get(contextId) ?? owners.get(contextId);
+    return known ?? (await reads.context(contextId, source, options)).contents;
   };
   const read: MemberContents[] = [];
-  for (const member of await membersOfKnown(reads, identity, { ...options, readOwner: readOnce }, keep)) {
-    const contents = member.isWithheld ? readerOf(source).conversation() : await readOnce(member.contextId);
+  for (const member of await membersOfKnown(reads, identity, { ...options, readOwner }, keep)) {
+    const contents = await contentsOf(member);
     const { size, updatedAtNs, erased, gaps, unreadable, foreign } = contents;
     read.push({ ...contents, member: { ...member, size, updatedAtNs, erased, gaps, unreadable, foreign } });
   }

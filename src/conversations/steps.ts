@@ -33,7 +33,7 @@ export interface Step {
   readonly error?: string | undefined;
 }
 
-const errorBytesMax = 1000;
+export const errorBytesMax = 1000;
 const decoder = new TextDecoder();
 
 /** Steps are in the order in which they began. Dropped messages have steps too: their tokens were spent. */

@@ -44,7 +44,7 @@ export interface FormatReader {
    * The stored size of what the reader has kept of all values so far, for a reader that drops repeated history. Limits count
    * this. Without it, they count every value in full. A payload is a view of a larger buffer, so such a reader keeps copies.
    */
-  readonly keptBytes?: number;
+  readonly keptBytes?: number | undefined;
   add(value: StoredValue): Outcome;
   history(options?: HistoryOptions): History;
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import type { Abridger } from "./abridger.ts";
 import type { FormatReader } from "./format-reader.ts";
 import type { SenderGuide } from "./sender-guide.ts";
 import type { WordsOf } from "./words.ts";
@@ -16,7 +17,7 @@ export interface FrameworkFormat {
   readonly recognises: (entry: Sample) => boolean;
   /** Tells if the entry is state or memory that conversations share, whose values may look like messages. */
   readonly isShared?: (entry: Sample) => boolean;
-  readonly Reader: new () => FormatReader;
+  readonly Reader: new (abridger?: Abridger) => FormatReader;
   readonly wordsOf: WordsOf;
   readonly senderGuide: SenderGuide;
   /** Returns the user that the id of a context names, for one whose entries do not. */

@@ -4,10 +4,12 @@
  * @module
  */
 
+import type { Abridger } from "./abridger.ts";
 import { ConversationReader } from "./conversation-reader.ts";
 import type { HistoryOptions } from "./format-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
+import { SharedContents } from "./otel/shared-contents.ts";
 import { TraceReader } from "./otel/trace-reader.ts";
 import { messagesIn, PlainReader } from "./plain/reader.ts";
 
@@ -38,8 +40,12 @@ export function frameworkOf(entry: Sample): Framework | undefined {
   return names.find((name) => frameworks[name].recognises(entry));
 }
 
-export function readerOf(format: Format | "otel", options?: HistoryOptions): ConversationReader {
-  if (format === "otel") return new ConversationReader(() => new TraceReader());
+export function readerOf(
+  format: Format | "otel",
+  options?: HistoryOptions,
+  abridger?: Abridger,
+): ConversationReader {
+  if (format === "otel") return new ConversationReader(() => new TraceReader(new SharedContents(abridger)));
   const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
-  return new ConversationReader(() => new Reader(), options);
+  return new ConversationReader(() => new Reader(abridger), options);
 }

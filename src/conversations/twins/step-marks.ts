@@ -7,6 +7,7 @@
 import { hashOfData } from "../formats/otel/plain-data.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Step } from "../steps.ts";
+import { endsOf } from "../text-ends.ts";
 
 /** Three unsigned numbers of 32 bits, at the positions of `markAt`. The lowest bit is that of `isDistinctive`. */
 export type StepMarks = readonly (number | undefined)[];
@@ -18,8 +19,6 @@ export const failureMark = 0;
 
 /** Greetings and words of consent are shorter. */
 const distinctiveTextLengthMin = 12;
-/** Of a longer text, half of this is hashed at either end. */
-const hashedLengthMax = 8192;
 
 export function marksOf({ kind, id, error, message: { parts } }: Step): StepMarks {
   if (kind === "tool") return [undefined, idMarkOf(kind, id), undefined];
@@ -52,9 +51,7 @@ function textMarkOf(kind: Step["kind"], text: string): number | undefined {
   return markOf(kind, text, text.length >= distinctiveTextLengthMin);
 }
 
+/** The reading of a large conversation has only the ends of a long text. */
 function markOf(kind: Step["kind"], value: string, isRare: boolean): number {
-  const half = hashedLengthMax / 2;
-  const hashed =
-    value.length > hashedLengthMax ? `${value.slice(0, half)}${value.length}${value.slice(-half)}` : value;
-  return ((hashOfData([kind, hashed]) & ~1) | Number(isRare)) >>> 0;
+  return ((hashOfData([kind, endsOf(value)]) & ~1) | Number(isRare)) >>> 0;
 }

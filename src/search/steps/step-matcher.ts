@@ -93,6 +93,7 @@ export class StepMatcher {
     this.#related = new RelatedRows(this.#call, call.catalog);
     this.#conversations = new KeptConversations<ReadHalf>({
       ...this.#call,
+      isLean: true,
       bytesMax: Math.min(keptBytesMax, shares.scansBytes / 4),
       derive: async (conversation) => {
         const { rows: steps, notices } = await conversationSteps(

@@ -7,9 +7,11 @@
 import { idOf } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { marked } from "../history-order.ts";
+import { bytesOf } from "../history/timeline.ts";
 import { userIn } from "../message-of.ts";
 import { parseJson } from "../values.ts";
 import { AgentTools } from "./agent-tools.ts";
@@ -33,6 +35,17 @@ class AdkReader implements FormatReader {
   /** The first agent that has spoken. */
   #mainAgent: string | undefined;
   #user: string | undefined;
+  readonly #abridger: Abridger | undefined;
+  #abridgedBytes = 0;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
+
+  get keptBytes(): number | undefined {
+    if (this.#abridger === undefined) return undefined;
+    return [...this.#large.values()].reduce((sum, { payload }) => sum + payload.length, this.#abridgedBytes);
+  }
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
@@ -80,7 +93,9 @@ class AdkReader implements FormatReader {
     if (told.role === "assistant") this.#mainAgent ??= told.agent;
     const agent = told.agent === (this.#mainAgent ?? told.agent) ? undefined : told.agent;
     this.#replaceResults(told.parts);
-    this.#live.push(this.#messages.push(storedMessage({ ...told, agent }, value)) - 1);
+    const kept = abridged(told, this.#abridger);
+    this.#abridgedBytes += bytesOf(kept);
+    this.#live.push(this.#messages.push(storedMessage({ ...kept, agent }, value)) - 1);
   }
 
   /** The application may report the progress of a call in several results. The last one is its outcome. */

@@ -6,7 +6,9 @@
 
 import { defined } from "../../../core/defined.ts";
 import type { Message, Part, Source, StoredMessage } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
 import { marked } from "../history-order.ts";
+import { bytesOf } from "../history/timeline.ts";
 import type { Reply } from "./questions.ts";
 
 type Facts = Pick<Message, "tokens" | "cost" | "model" | "responseId">;
@@ -17,6 +19,8 @@ export class Draft {
   /** By the kind and id of the part. */
   readonly #parts = new Map<string, readonly Part[]>();
   readonly #alsoIn = new Set<bigint>();
+  /** The sizes of the abridged parts, by name. */
+  #sizes: Map<string, number> | undefined;
   #facts: Facts = {};
   #sequence: bigint;
   #timeNs: bigint;
@@ -53,6 +57,21 @@ export class Draft {
     this.#hasAnswer ||= parts.some(({ kind }) => kind !== "data");
     this.#parts.set(name, parts);
     this.#change(source);
+  }
+
+  /** Also forgets the earlier entries of the message. Returns the change of its size. */
+  abridge(names: Iterable<string>, abridger: Abridger): number {
+    this.#sizes ??= new Map();
+    this.#alsoIn.clear();
+    let change = 0;
+    for (const name of names) {
+      const short = abridger.message({ role: this.#role, parts: this.#parts.get(name) ?? [] });
+      const bytes = bytesOf(short);
+      change += bytes - (this.#sizes.get(name) ?? 0);
+      this.#parts.set(name, short.parts);
+      this.#sizes.set(name, bytes);
+    }
+    return change;
   }
 
   addFacts(facts: Facts, source: Source): void {

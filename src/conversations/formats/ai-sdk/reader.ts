@@ -7,6 +7,7 @@
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Notice, type Part } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
@@ -55,6 +56,18 @@ class AiSdkReader implements FormatReader {
   readonly #questions = new Questions();
   readonly #messageIds = new Set<string>();
   readonly #users = new Set<string | undefined>();
+  readonly #abridger: Abridger | undefined;
+  /** The names of the parts that the current entry has changed, if they are to be abridged. */
+  readonly #changes = new Map<Draft, Set<string>>();
+  #abridgedBytes = 0;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
+
+  get keptBytes(): number | undefined {
+    return this.#abridger && this.#abridgedBytes;
+  }
 
   add(value: StoredValue): Outcome {
     const {
@@ -71,6 +84,7 @@ class AiSdkReader implements FormatReader {
     else if (Array.isArray(json))
       for (const chunk of asList(json)) this.#addChunk(this.#streamOf(producer), chunk, value);
     else return "unreadable";
+    this.#abridgeChanges();
     return "read";
   }
 
@@ -186,6 +200,15 @@ class AiSdkReader implements FormatReader {
   #put(draft: Draft, name: string, parts: readonly Part[], value: StoredValue): void {
     draft.put(name, parts, value);
     this.#drafts.add(draft);
+    if (this.#abridger !== undefined)
+      this.#changes.set(draft, (this.#changes.get(draft) ?? new Set<string>()).add(name));
+  }
+
+  /** A text that grows after this still has its true beginning and end. */
+  #abridgeChanges(): void {
+    if (this.#abridger === undefined) return;
+    for (const [draft, names] of this.#changes) this.#abridgedBytes += draft.abridge(names, this.#abridger);
+    this.#changes.clear();
   }
 
   #streamOf(producer = ""): Stream {

@@ -7,10 +7,12 @@
 import { encodeName } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, type Source, type StoredMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import { bookkeepingBytes, caveatsOf, globalId } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { marked } from "../history-order.ts";
+import { bytesOfAll } from "../history/timeline.ts";
 import { costOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Calls, type LineMessages } from "./calls.ts";
@@ -55,6 +57,11 @@ class ClaudeReader implements FormatReader {
   #lastPrompt: Line | undefined;
   /** From the first line of a subagent's transcript. */
   #agentType: string | undefined;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
 
   add(value: StoredValue): Outcome {
     if (summaryKey.test(value.key) || skippedKey.test(value.key)) return "read";
@@ -69,8 +76,8 @@ class ClaudeReader implements FormatReader {
     const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
     if (line.isPrompt) this.#lastPrompt = line;
-    this.keptBytes +=
-      hasName || isOfQueue || line.messages.length > 0 ? value.payload.length : bookkeepingBytes;
+    const isWhole = hasName || isOfQueue || (this.#abridger === undefined && line.messages.length > 0);
+    this.keptBytes += isWhole ? value.payload.length : bookkeepingBytes + bytesOfAll(line.messages);
     return "read";
   }
 
@@ -104,7 +111,7 @@ class ClaudeReader implements FormatReader {
     const said = messagesOf(json);
     const timeNs = said.length > 0 ? timeNsOf(json["timestamp"]) : undefined;
     const messages = said.map((message) => ({
-      ...message,
+      ...abridged(message, this.#abridger),
       agent,
       cost: message.role === "assistant" ? costOf(json) : undefined,
       durationMs: this.#calls.durationOf(message, json, timeNs),

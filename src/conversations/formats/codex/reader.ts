@@ -6,11 +6,13 @@
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Caveat } from "../../caveat.ts";
-import { type Message, noticeOf, type Source, type StoredMessage } from "../../message.ts";
+import { type Message, noticeOf, type Part, type Source, type StoredMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import { claude } from "../claude/reader.ts";
 import { bookkeepingBytes, caveatsOf, compaction, textMessage } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
+import { bytesOf } from "../history/timeline.ts";
 import { tokensOf } from "../usage.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { isEncrypted, messagesOf } from "./messages.ts";
@@ -40,7 +42,14 @@ class CodexReader implements FormatReader {
   /** Codex copies the reviewer's report into the model's role. */
   #awaitsReport = false;
   #turnFailure: string | undefined;
+  /** The first part of the last message, unabridged. */
+  #lastPart: Part | undefined;
   #title: string | undefined;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
 
   add(value: StoredValue): Outcome {
     if (!codexKey.test(value.key)) return "foreign";
@@ -49,7 +58,8 @@ class CodexReader implements FormatReader {
     const payload = asObject(line["payload"]);
     this.#thread.add(line, payload);
     const messages = this.#read(line, payload, value);
-    this.keptBytes += messages.length > 0 ? value.payload.length : bookkeepingBytes;
+    const isWhole = this.#abridger === undefined && messages.length > 0;
+    this.keptBytes += isWhole ? value.payload.length : bookkeepingBytes;
     if (this.#thread.isInherited) return "read";
     for (const message of messages) this.#push(message, value, message.timeNs ?? timeNsOf(line["timestamp"]));
     return "read";
@@ -157,8 +167,8 @@ class CodexReader implements FormatReader {
           ? noticeOf("The history was compacted. OpenAI has encrypted the summary.")
           : compaction,
       ];
-    const { role, parts, alsoIn = [] } = this.#messages.at(-1) ?? {};
-    const part = parts?.[0];
+    const { role, alsoIn = [] } = this.#messages.at(-1) ?? {};
+    const part = this.#lastPart;
     const isLogged = role === "assistant" && part?.kind === "text" && summary.endsWith(`\n${part.text}`);
     if (!isLogged) return [textMessage("summary", summary), compaction];
     this.#amend(this.#messages.length - 1, { role: "summary", alsoIn: [...alsoIn, sequence] });
@@ -205,7 +215,10 @@ class CodexReader implements FormatReader {
     const originId = this.#thread.originOf(message, position);
     if (isOfModel && message.tokens === undefined) this.#uncounted.push(position);
     this.#live.push(position);
-    this.#messages.push({ ...message, agent, isSideCall, model, originId, sequence, alsoIn, timeNs });
+    this.#lastPart = message.parts[0];
+    const kept = abridged(message, this.#abridger);
+    if (this.#abridger !== undefined) this.keptBytes += bytesOf(kept);
+    this.#messages.push({ ...kept, agent, isSideCall, model, originId, sequence, alsoIn, timeNs });
   }
 
   #amend(position: number, changes: Partial<StoredMessage>): void {

@@ -9,6 +9,7 @@ import { asObject, firstText, type JsonObject } from "../../../core/json-values.
 import type { Message } from "../../message.ts";
 import { globalId } from "../coding-agents.ts";
 import { contentKeyOf } from "../history-order.ts";
+import { copyOfData } from "../otel/plain-data.ts";
 
 const contentKeyLength = 200;
 
@@ -40,9 +41,8 @@ export class Thread {
   /** A copy gets a new time, and older versions give ids neither to items nor to turns. */
   originOf(message: Message, position: number): string | undefined {
     if (this.#turn !== undefined) return `${this.#turn} ${this.agent ?? ""}`;
-    return (
-      this.#ancestor && `${this.#ancestor} ${position} ${contentKeyOf(message).slice(0, contentKeyLength)}`
-    );
+    if (this.#ancestor === undefined) return undefined;
+    return copyOfData(`${this.#ancestor} ${position} ${contentKeyOf(message).slice(0, contentKeyLength)}`);
   }
 
   #addSession(session: JsonObject): void {

@@ -6,11 +6,13 @@
 
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Part, type Source, type StoredMessage, storedMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import { claude } from "../claude/reader.ts";
-import { caveatsOf, compaction, globalId } from "../coding-agents.ts";
+import { bookkeepingBytes, caveatsOf, compaction, globalId } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { contentKeyOf, marked } from "../history-order.ts";
+import { bytesOfAll } from "../history/timeline.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 import { isSynthetic, messagesOf } from "./messages.ts";
@@ -33,6 +35,16 @@ class GeminiReader implements FormatReader {
   #hasAnswer = false;
   #agent: string | undefined;
   #title: string | undefined;
+  readonly #abridger: Abridger | undefined;
+  #abridgedBytes = 0;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
+
+  get keptBytes(): number | undefined {
+    return this.#abridger && this.#abridgedBytes;
+  }
 
   add(value: StoredValue): Outcome {
     if (!geminiKey.test(value.key)) return "foreign";
@@ -75,7 +87,10 @@ class GeminiReader implements FormatReader {
     const facts = { agent: this.#agent, timeNs: timeNsOf(timestamp), originId: globalId(id) };
     const followsSummary = isAcknowledgement(record);
     const said = followsSummary ? [compaction] : messagesOf(record);
-    const messages = said.map((message) => storedMessage({ ...facts, ...message }, source));
+    const messages = said.map((message) =>
+      storedMessage({ ...facts, ...abridged(message, this.#abridger) }, source),
+    );
+    this.#abridgedBytes += bookkeepingBytes + bytesOfAll(messages);
     this.#messages.set(id, withEarlier(messages, before ?? []));
     if (before !== undefined) return;
     this.#live.push(id);

@@ -31,6 +31,8 @@ const candidatesMax = 16;
 const endBonus = 1.5;
 /** After more unknown messages in a row, only an id proves a copy. */
 export const insertedMax = 3;
+/** An edit is recognised by so many characters of its text. */
+export const comparedLengthMax = 2000;
 
 /** Returns the runs in ascending order. */
 export function align(before: readonly Said[], after: readonly Said[]): Run[] {
@@ -248,5 +250,5 @@ function hasNewTurn(messages: readonly Said[]): boolean {
 }
 
 function wordsOf({ message }: Said): string[] {
-  return wordingOf(message).slice(0, 2000).match(/\S+/g) ?? [];
+  return wordingOf(message).slice(0, comparedLengthMax).match(/\S+/g) ?? [];
 }

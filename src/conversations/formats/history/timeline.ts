@@ -181,6 +181,10 @@ function isContainedIn(message: Message, other: Message): boolean {
   return keysOf(message).every((key) => keys.has(key));
 }
 
+export function bytesOfAll(messages: readonly Message[]): number {
+  return messages.reduce((sum, message) => sum + bytesOf(message), 0);
+}
+
 export function bytesOf({ parts }: Message): number {
   let bytes = overheadBytes;
   for (const part of parts)

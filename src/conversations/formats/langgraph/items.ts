@@ -8,6 +8,7 @@ import { asList, asObject, firstText, type JsonObject } from "../../../core/json
 import { isString, textOf } from "../../../core/json-view.ts";
 import { parsed } from "../../../core/payload.ts";
 import { dataPart, jsonOf, type Message, type Part } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { fieldsOf, messageOf } from "../message-of.ts";
 import { asRejected } from "../parts.ts";
@@ -71,6 +72,13 @@ export function wordingKeyOf(message: Message): string {
     contentKeyOf({ role: message.role, parts: message.parts.map(withParsedArguments) });
   wordingKeys.set(message, key);
   return key;
+}
+
+/** Items that have the same {@link wordingKeyOf} still do afterwards. */
+export function abridgedItem(item: Item | undefined, abridger: Abridger): Item | undefined {
+  if (item?.message === undefined) return item;
+  const parts = item.message.parts.map(withParsedArguments);
+  return { ...item, message: abridger.message({ ...item.message, parts }) };
 }
 
 function withParsedArguments(part: Part): Part {

@@ -10,7 +10,9 @@ import { scanValue } from "../../../core/json-scan.ts";
 import { parsed } from "../../../core/payload.ts";
 import { utf8Of } from "../../../core/readable-payload.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import { type Item, itemOf, unknownItemOf } from "./items.ts";
+import type { Abridger } from "../abridger.ts";
+import { bytesOf } from "../history/timeline.ts";
+import { abridgedItem, type Item, itemOf, unknownItemOf } from "./items.ts";
 import { elementsOf, mainChannel } from "./values.ts";
 
 /** Equal lists are the same object. The empty list is `undefined`. */
@@ -23,7 +25,12 @@ export interface List {
 }
 
 interface Element {
-  readonly json: string;
+  /** Its JSON, or with an abridger the digest of that. */
+  readonly key: string;
+  /** Of its JSON. */
+  readonly length: number;
+  /** Of its JSON in UTF-8. Only with an abridger. */
+  readonly byteLength?: number;
   /** Undefined for an empty message. */
   readonly item: Item | undefined;
   /** The element that followed it last, and probably follows it again. */
@@ -33,6 +40,7 @@ interface Element {
 }
 
 const bytesPerLink = 32;
+const bytesPerDigest = 128;
 const longListBytes = 32 * 1024;
 /** With fewer repeats, the encoding of elements costs more than the comparison of bytes saves. */
 const repeatsMin = 8;
@@ -51,25 +59,30 @@ export class Lists {
   readonly #lists = new Map<Item, Map<List | undefined, List>>();
   #longListsBytes = 0;
   #newest: Element | undefined;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
 
   /** Decodes only the new elements. Returns undefined unless the JSON is a list of messages as objects, without blanks between them. */
   ofJson(channel: string, json: Uint8Array): List | undefined {
     if (json[0] !== openBracket || json[1] !== openBrace) return undefined;
     const opening = this.#openingOf(json);
-    const repeated = repeatedIn(json, opening === undefined ? undefined : this.#firsts.get(opening));
+    const repeated = this.#repeatedIn(json, opening === undefined ? undefined : this.#firsts.get(opening));
     const { elements } = repeated;
     const text = utf8Of(repeated.end === 0 ? json : json.subarray(repeated.end)) ?? "";
     let at = 0;
     while (text.startsWith(elements.length === 0 ? "[{" : ",{", at)) {
       const previous = elements.at(-1);
       const expected = previous === undefined ? this.#newest : previous.follower;
-      const isExpected = expected !== undefined && text.startsWith(expected.json, at + 1);
+      const isExpected = expected !== undefined && this.#isAt(text, at + 1, expected);
       const element = isExpected ? expected : this.#elementAt(channel, text, at + 1);
       if (element === undefined) return undefined;
       if (previous !== undefined) previous.follower = element;
       else if (opening !== undefined) this.#firsts.set(opening, element);
       elements.push(element);
-      at += 1 + element.json.length;
+      at += 1 + element.length;
     }
     if (text.slice(at) !== "]") return undefined;
     return elements.reduce<List | undefined>((list, { item }) => this.#appended(list, item), undefined);
@@ -80,7 +93,10 @@ export class Lists {
     for (const each of elementsOf(channel, value)) {
       if (typeof each !== "object") continue;
       const json = JSON.stringify(each);
-      list = this.#appended(list, (this.#elements.get(json) ?? this.#added(channel, json, each))?.item);
+      list = this.#appended(
+        list,
+        (this.#elements.get(this.#keyOf(json)) ?? this.#added(channel, json, each))?.item,
+      );
     }
     return list;
   }
@@ -105,7 +121,7 @@ export class Lists {
     const extent = unlessThrown(() => scanValue(text, start, documentLimits.parsedDepthMax));
     if (extent === undefined || extent.values > documentLimits.parsedValuesMax) return undefined;
     const slice = text.slice(start, extent.end);
-    const known = this.#elements.get(slice);
+    const known = this.#elements.get(this.#keyOf(slice));
     if (known !== undefined) return known;
     // A slice keeps the whole text alive.
     const json = text.length > 2 * slice.length ? structuredClone(slice) : slice;
@@ -117,13 +133,55 @@ export class Lists {
   #added(channel: string, json: string, value: unknown): Element | undefined {
     const known = itemOf(value);
     if (known === undefined && channel !== mainChannel) return undefined;
-    const element = { json, item: known ?? unknownItemOf(value) };
-    this.hasUnknownItems ||= element.item !== known;
-    this.#elements.set(json, element);
+    const item = known ?? unknownItemOf(value);
+    this.hasUnknownItems ||= item !== known;
+    const element = this.#newElement(json, item);
+    this.#elements.set(element.key, element);
     if (this.#newest !== undefined) this.#newest.follower ??= element;
     this.#newest = element;
-    this.keptBytes += json.length;
     return element;
+  }
+
+  #newElement(json: string, whole: Item | undefined): Element {
+    const { length } = json;
+    if (this.#abridger === undefined) {
+      this.keptBytes += length;
+      return { key: json, length, item: whole };
+    }
+    const item = abridgedItem(whole, this.#abridger);
+    this.keptBytes += bytesPerDigest + (item?.message === undefined ? 0 : bytesOf(item.message));
+    const bytes = encoder.encode(json);
+    return { key: this.#abridger.digest(bytes), length, byteLength: bytes.length, item };
+  }
+
+  #keyOf(json: string): string {
+    return this.#abridger?.digest(json) ?? json;
+  }
+
+  #isAt(text: string, start: number, { key, length }: Element): boolean {
+    if (this.#abridger === undefined) return text.startsWith(key, start);
+    return this.#abridger.digest(text.slice(start, start + length)) === key;
+  }
+
+  /** Follows a list from `first` as far as it is known. It compares bytes, because a text of each repeat would flood the heap. */
+  #repeatedIn(json: Uint8Array, first: Element | undefined): { elements: Element[]; end: number } {
+    const elements: Element[] = [];
+    let end = 0;
+    if (first === undefined) return { elements, end };
+    const view = viewOf(json);
+    for (let element: Element | undefined = first; element !== undefined; element = element.follower) {
+      if (end > 0 && json[end] !== comma) break;
+      const start = end + 1;
+      const length = element.byteLength ?? encodedJsonOf(element).byteLength;
+      const isRepeated =
+        this.#abridger === undefined
+          ? hasAt(view, start, encodedJsonOf(element))
+          : this.#abridger.digest(json.subarray(start, start + length)) === element.key;
+      if (!isRepeated) break;
+      elements.push(element);
+      end = start + length;
+    }
+    return { elements, end };
   }
 
   #appended(rest: List | undefined, last: Item | undefined): List | undefined {
@@ -143,19 +201,8 @@ export class Lists {
   }
 }
 
-/** Follows a list from `first` as far as it is known. It compares bytes, because a text of each repeat would flood the heap. */
-function repeatedIn(json: Uint8Array, first: Element | undefined): { elements: Element[]; end: number } {
-  const elements: Element[] = [];
-  let end = 0;
-  if (first === undefined) return { elements, end };
-  const view = viewOf(json);
-  for (let element: Element | undefined = first; element !== undefined; element = element.follower) {
-    element.bytes ??= viewOf(encoder.encode(element.json));
-    if ((end > 0 && json[end] !== comma) || !hasAt(view, end + 1, element.bytes)) break;
-    elements.push(element);
-    end += 1 + element.bytes.byteLength;
-  }
-  return { elements, end };
+function encodedJsonOf(element: Element): DataView {
+  return (element.bytes ??= viewOf(encoder.encode(element.key)));
 }
 
 function hasAt(whole: DataView, start: number, part: DataView): boolean {

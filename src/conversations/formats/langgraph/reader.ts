@@ -7,6 +7,7 @@
 
 import type { Caveat } from "../../caveat.ts";
 import type { StoredMessage } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf } from "../history-order.ts";
@@ -36,10 +37,14 @@ const comparedFacts = [
 ] as const;
 
 class LangGraphReader implements FormatReader {
-  readonly #thread = new Thread();
+  readonly #thread: Thread;
   readonly #caveats = new Set<Caveat>();
   /** The last result. An unchanged message stays the same object, so that the console does not draw it again. */
   #messages: readonly StoredMessage[] = [];
+
+  constructor(abridger?: Abridger) {
+    this.#thread = new Thread(abridger);
+  }
 
   get keptBytes(): number {
     return this.#thread.keptBytes;

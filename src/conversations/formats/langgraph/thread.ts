@@ -8,6 +8,7 @@ import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
 import { idOf } from "../../../adapters/names.ts";
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { jsonOf, type Source } from "../../message.ts";
+import { type Abridger, withAbridgedTexts } from "../abridger.ts";
 import type { StoredValue } from "../format-reader.ts";
 import { userIn } from "../message-of.ts";
 import { timeNsOf } from "../values.ts";
@@ -22,7 +23,7 @@ const signalChannels: ReadonlySet<string> = new Set(Object.values(signals));
 
 /** Each method that adds an entry returns false if it cannot be decoded. */
 export class Thread {
-  readonly lists = new Lists();
+  readonly lists: Lists;
   readonly chat = new ChatChannel();
   readonly users = new Set<string | undefined>();
   /** The names of the root graph's nodes. */
@@ -38,6 +39,12 @@ export class Thread {
   #newestId = "";
   #ownBytes = 0;
   #rawBytes = 0;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+    this.lists = new Lists(abridger);
+  }
 
   get keptBytes(): number {
     return this.lists.keptBytes + this.#ownBytes + this.#rawBytes;
@@ -68,10 +75,13 @@ export class Thread {
     const step = this.#step(this.#decodedName(name), this.#decodedName(checkpointName));
     step.tasks.add(task);
     if (signalChannels.has(channel)) {
-      const signal = decoded(value);
-      if (signal === undefined) return false;
+      const whole = decoded(value);
+      if (whole === undefined) return false;
+      // The answer to an interrupt is compared with the texts of messages.
+      const abridger = channel === signals.error ? undefined : this.#abridger;
+      const signal = abridger === undefined ? whole : withAbridgedTexts(whole, abridger);
       step.writes.push({ channel, source: sourceOf(value), list: undefined, task, path, call, signal });
-      this.#ownBytes += bytesPerEntry + value.payload.length;
+      this.#ownBytes += bytesPerEntry + (abridger === undefined ? value.payload : jsonOf(signal)).length;
       return true;
     }
     if (!this.#needs(step.namespace, channel)) return true;

@@ -9,6 +9,7 @@ import { firstIndexWhere } from "../../../core/bisect.ts";
 import { asList, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Caveat } from "../../caveat.ts";
 import type { StoredMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { isModelAnswer } from "../history/alignment.ts";
@@ -44,6 +45,11 @@ class OpenAiAgentsReader implements FormatReader {
   #openBytes = 0;
   #keptBytes = 0;
   #isEncrypted = false;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
 
   get keptBytes(): number {
     return this.#keptBytes;
@@ -58,7 +64,7 @@ class OpenAiAgentsReader implements FormatReader {
       this.#isEncrypted = true;
       return "unreadable";
     }
-    const item = itemOf(json, value);
+    const item = itemOf(json, value, this.#abridger);
     if (item === undefined) return "read";
     this.#openBytes += bytesOf(item.message);
     this.#keptBytes = Math.max(this.#keptBytes, this.#timeline.settledBytes + this.#openBytes);
@@ -167,11 +173,12 @@ function isItem({ key, metadata }: Sample): boolean {
 }
 
 /** A moved item has the time of its row in the metadata. */
-function itemOf(json: JsonObject, value: StoredValue): Item | undefined {
+function itemOf(json: JsonObject, value: StoredValue, abridger: Abridger | undefined): Item | undefined {
   const message = itemMessage(json);
   if (message === undefined) return undefined;
   const id = idOfItem(json, message);
   const { sequence, alsoIn, metadata } = value;
   const timeNs = message.timeNs ?? timeNsOf(metadata["time"]) ?? value.timeNs;
-  return { id, message: { ...message, sequence, alsoIn, timeNs, originId: originOfItem(id, message) } };
+  const originId = originOfItem(id, message);
+  return { id, message: { ...abridged(message, abridger), sequence, alsoIn, timeNs, originId } };
 }

@@ -5,6 +5,8 @@
  */
 
 import type { Message } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
+import { ContentsAbridger } from "./abridged-contents.ts";
 import { copyOfData, hashOfData, isSameData, sizeOfData } from "./plain-data.ts";
 import { RepeatedItems } from "./repeated-items.ts";
 import { type Chunks, messagesIn, SharedMessages } from "./shared-messages.ts";
@@ -19,12 +21,19 @@ export const unpackedLimit = { bytes: 384 * 1024 };
 
 export class SharedContents {
   readonly messages = new SharedMessages();
-  readonly items = new RepeatedItems((message) => this.messages.share(message));
+  readonly items = new RepeatedItems((message) => this.#repeated(message));
+  readonly abridger: ContentsAbridger | undefined;
   /** The log records that repeat a message, by all that they say besides their span and their time. */
   readonly repeatedLogs = new Map<string, { readonly head: RecordHead; readonly message: Message }>();
   readonly #rests = new Map<number, SpanContents>();
-  #unpackedRoom = unpackedLimit.bytes;
+  #unpackedRoom: number;
   #ownBytes = 0;
+
+  constructor(abridger?: Abridger) {
+    this.abridger = abridger && new ContentsAbridger(abridger);
+    // A whole message would not equal its abridged copy.
+    this.#unpackedRoom = abridger === undefined ? unpackedLimit.bytes : 0;
+  }
 
   get keptBytes(): number {
     return this.#ownBytes + this.messages.keptBytes + this.items.keptBytes;
@@ -51,6 +60,12 @@ export class SharedContents {
       output: this.messages.chunksOf(output.messages),
       history: this.messages.chunksOf(history),
     });
+  }
+
+  #repeated(message: Message): Message {
+    if (this.abridger === undefined) return this.messages.share(message);
+    this.abridger.expect(message, (short) => this.messages.share(short));
+    return message;
   }
 
   /** Most spans have nothing but messages, and two layers of one tool call have the same values. */

@@ -63,11 +63,18 @@ export class TraceReader implements FormatReader {
   readonly #records: ParsedRecord[] = [];
   readonly #shared: SharedContents;
   readonly #isOutline: boolean;
+  readonly #outlineBytes: number;
+  /** The names in the records after `outlineBytes`. */
+  readonly #lateNames = new Set<string>();
   #repeats: Repeats | undefined;
   #headBytes = 0;
 
-  /** `shared` is the same for all traces of a conversation. In an outline, records have no contents. */
-  constructor(shared = new SharedContents(), { isOutline = false } = {}) {
+  /**
+   * `shared` is the same for all traces of a conversation. In an outline, records have no contents, and after `outlineBytes` only
+   * those with a new user, conversation or service are kept.
+   */
+  constructor(shared = new SharedContents(), { isOutline = false, outlineBytes = Infinity } = {}) {
+    this.#outlineBytes = outlineBytes;
     this.#shared = shared;
     this.#isOutline = isOutline;
   }
@@ -97,12 +104,17 @@ export class TraceReader implements FormatReader {
   }
 
   #outline(head: RecordHead): void {
+    if (this.#headBytes > this.#outlineBytes) {
+      const names = JSON.stringify([isPlainLog(head), head.user, head.conversationName, head.serviceName]);
+      if (this.#lateNames.has(names)) return;
+      this.#lateNames.add(names);
+    }
     if (isPlainLog(head)) this.#addRepeat(head);
     else this.#keep(head, readNothing);
   }
 
   #pack(stored: TelemetryRecord, value: StoredValue): void {
-    const { items, messages, repeatedLogs } = this.#shared;
+    const { items, messages, repeatedLogs, abridger } = this.#shared;
     const { sequence, timeNs } = value;
     const isShortLog =
       value.key === "log" && value.alsoIn === undefined && value.payload.length < shortLogBytes;
@@ -113,7 +125,8 @@ export class TraceReader implements FormatReader {
       return this.#addRepeat({ ...known.head, sequence, timeNs, spanId }, known.message);
     }
     const head = headOf(stored, value);
-    const contents = contentsIn(stored, head);
+    const whole = contentsIn(stored, head);
+    const contents = abridger?.abridged(whole, head.facts) ?? whole;
     const only = isPlainLog(head) ? onlyMessageOf(contents) : undefined;
     const message = only && messages.find(only);
     if (message === undefined) return this.#keep(head, this.#shared.packed(contents));

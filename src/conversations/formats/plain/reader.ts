@@ -6,9 +6,11 @@
 
 import { defined } from "../../../core/defined.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { Said } from "../history/alignment.ts";
 import { withSummaryRole } from "../history/summaries.ts";
+import { bytesOf } from "../history/timeline.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
 import { partsOf } from "../parts.ts";
 import { asList, asObject, firstText } from "../../../core/json-values.ts";
@@ -71,6 +73,11 @@ export class PlainReader implements FormatReader {
   readonly #log = new MessageLog();
   readonly #users = new Set<string | undefined>();
   #treeBytes = 0;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
 
   get keptBytes(): number {
     return this.#log.keptBytes + this.#treeBytes;
@@ -99,12 +106,16 @@ export class PlainReader implements FormatReader {
   #addMessages(json: unknown, value: StoredValue): boolean {
     const single = singleMessageOf(json, value);
     if (single === undefined) {
-      const list = listIn(json);
+      const list = listIn(json).map(({ id, message }) => ({
+        id,
+        message: abridged(message, this.#abridger),
+      }));
       if (list.length > 0) this.#log.addList(list, value);
       return list.length > 0;
     }
-    const message = storedMessage(withSummaryRole(single), value);
-    if (this.#branches.add(message, value.metadata)) this.#treeBytes += value.payload.length;
+    const message = storedMessage(abridged(withSummaryRole(single), this.#abridger), value);
+    if (this.#branches.add(message, value.metadata))
+      this.#treeBytes += this.#abridger === undefined ? value.payload.length : bytesOf(message);
     // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
     else this.#log.addMessage(message, isUiMessage(json) ? idOf(json) : undefined);
     return true;

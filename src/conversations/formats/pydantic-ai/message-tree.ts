@@ -33,7 +33,8 @@ export interface Link {
 }
 
 interface Instructions {
-  readonly text: string;
+  /** Is equal for the same text. */
+  readonly key: string;
   /** Is called only for a new text. */
   readonly message: () => StoredMessage;
 }
@@ -171,9 +172,9 @@ export class MessageTree {
     return this.#timeline.add(message, id);
   }
 
-  #instructionsOnce({ text, message }: Instructions): Occurrence {
-    const occurrence = this.#instructions.get(text) ?? this.#occur(message());
-    this.#instructions.set(text, occurrence);
+  #instructionsOnce({ key, message }: Instructions): Occurrence {
+    const occurrence = this.#instructions.get(key) ?? this.#occur(message());
+    this.#instructions.set(key, occurrence);
     return occurrence;
   }
 }

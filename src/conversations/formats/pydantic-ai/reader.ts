@@ -8,9 +8,11 @@
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Caveat } from "../../caveat.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import { abridged, type Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
+import { overheadBytes } from "../history/timeline.ts";
 import { userIn } from "../message-of.ts";
 import { caveatsOfUnknownItems } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
@@ -55,6 +57,11 @@ class PydanticAiReader implements FormatReader {
   #title: string | undefined;
   /** Of the entries that are no messages. */
   #otherBytes = 0;
+  readonly #abridger: Abridger | undefined;
+
+  constructor(abridger?: Abridger) {
+    this.#abridger = abridger;
+  }
 
   get keptBytes(): number {
     return this.#tree.keptBytes + this.#otherBytes;
@@ -69,7 +76,8 @@ class PydanticAiReader implements FormatReader {
     if (json === undefined || (kind === "message" && !isJsonObject(fields["message"]))) return "unreadable";
     this.#hasSnapshots ||= "run" in value.metadata;
     if (fields["metadata"]) this.#users.add(userIn(fields["metadata"]));
-    if (kind !== "message") this.#otherBytes += value.payload.length;
+    const isWhole = this.#abridger === undefined || Boolean(fields["error"]);
+    if (kind !== "message") this.#otherBytes += isWhole ? value.payload.length : overheadBytes;
 
     if (kind === "message") this.#addMessage(asObject(fields["message"]), firstText(fields["parent"]), value);
     else if (kind === "record") this.#addRecord(fields, value);
@@ -137,7 +145,7 @@ class PydanticAiReader implements FormatReader {
     const told = messagesOf(fields);
     const messages = told.length > 1 && continuesRun(parent, runId, run) ? withToolContents(told) : told;
     const stored = (message: Message, originId?: string): StoredMessage => ({
-      ...message,
+      ...abridged(message, this.#abridger),
       sequence,
       alsoIn,
       timeNs: message.timeNs ?? timeNs,
@@ -158,7 +166,7 @@ class PydanticAiReader implements FormatReader {
       text === undefined
         ? undefined
         : {
-            text,
+            key: this.#abridger?.digest(text) ?? text,
             message: () =>
               stored({ role: "system", parts: [{ kind: "text", text }], timeNs: messages[0]?.timeNs }),
           };

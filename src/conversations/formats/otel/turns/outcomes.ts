@@ -5,6 +5,7 @@
  */
 
 import { asObject } from "../../../../core/json-values.ts";
+import type { Json } from "../../../../core/json-view.ts";
 import { sameBytes } from "../../../../core/same-bytes.ts";
 import {
   dataPart,
@@ -61,7 +62,7 @@ export function toolRunOf(operation: Operation): ToolRun {
     kind: "call",
     id,
     name,
-    arguments: jsonOf(valueOf(operation, "input") ?? notRecorded),
+    arguments: encoded(valueOf(operation, "input") ?? notRecorded),
   };
   const state = firstOf(layers, ({ contents }) => contents.toolState);
   if (state === "waiting") return { call, result: undefined, hasValue: false };
@@ -72,11 +73,16 @@ export function toolRunOf(operation: Operation): ToolRun {
     kind: "result",
     callId: id,
     name,
-    value: jsonOf(value ?? error ?? notRecorded),
+    value: encoded(value ?? error ?? notRecorded),
     isError: error !== undefined,
     ...(state === "rejected" && { isRejected: true }),
   };
   return { call, result, hasValue: value !== undefined };
+}
+
+/** An abridged value is JSON already. */
+function encoded(value: unknown): Json {
+  return value instanceof Uint8Array ? value : jsonOf(value);
 }
 
 /** A reviewer or a hook may change an argument. A framework only adds defaults and converts types. */

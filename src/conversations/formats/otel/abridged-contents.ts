@@ -1,0 +1,59 @@
+/**
+ * Shortens the contents of spans.
+ *
+ * @module
+ */
+
+import { jsonOf, type Message } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
+import type { SpanContents } from "./span-contents.ts";
+import type { SpanFacts } from "./span.ts";
+
+export class ContentsAbridger {
+  readonly #abridger: Abridger;
+  /** A repeated item of a history is the same message again. */
+  readonly #repeated = new WeakMap<Message, Message>();
+
+  constructor(abridger: Abridger) {
+    this.#abridger = abridger;
+  }
+
+  /** Notes a message that later spans will have again. `share` returns the conversation's own copy of its short form. */
+  expect(message: Message, share: (short: Message) => Message): void {
+    this.#repeated.set(message, share(this.#abridger.message(message)));
+  }
+
+  /** The values of a tool become bytes of JSON. `facts` is missing for a log record. */
+  abridged(contents: SpanContents, facts: SpanFacts | undefined): SpanContents {
+    const { input, output, otherChoices, history, failures } = contents;
+    return {
+      ...contents,
+      input: { ...input, messages: this.#messages(input.messages), value: this.#input(input.value, facts) },
+      output: {
+        ...output,
+        messages: this.#messages(output.messages),
+        value: this.#output(output.value, facts),
+      },
+      otherChoices: this.#messages(otherChoices),
+      history: this.#messages(history),
+      documents: [],
+      failures: failures.map(({ message }) => ({ message: this.#abridger.failure(message), stack: "" })),
+    };
+  }
+
+  #messages(messages: readonly Message[]): Message[] {
+    return messages.map((message) => this.#repeated.get(message) ?? this.#abridger.message(message));
+  }
+
+  /** Only arguments and queries are compared with anything. */
+  #input(value: unknown, facts: SpanFacts | undefined): unknown {
+    if (value === undefined || value === null) return value;
+    if (facts?.kind === "tool") return this.#abridger.arguments(jsonOf(value));
+    return typeof value === "string" && facts?.kind !== "embedding" ? this.#abridger.text(value) : null;
+  }
+
+  #output(value: unknown, facts: SpanFacts | undefined): unknown {
+    if (value === undefined || value === null) return value;
+    return facts?.kind === "tool" ? this.#abridger.result(jsonOf(value), facts.isError) : null;
+  }
+}

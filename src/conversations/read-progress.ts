@@ -1,0 +1,57 @@
+/**
+ * The readers of a conversation's contexts. A later reading can go on with them, and then needs only the new entries.
+ *
+ * @module
+ */
+
+import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Abridgers } from "./formats/abridger.ts";
+import type { Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
+import type { FormatReader } from "./formats/format-reader.ts";
+import type { Candidate } from "./formats/format.ts";
+import { SharedContents } from "./formats/otel/shared-contents.ts";
+import type { TraceReader } from "./formats/otel/trace-reader.ts";
+import type { Trace } from "./formats/otel/trace.ts";
+
+export interface ContextProgress<Format extends FormatReader = FormatReader> {
+  reader: ConversationReader<Format>;
+  /** The last entry that the reader has got. */
+  last?: Pick<Entry, "sequence" | "contentHash"> | undefined;
+  /** The contexts that its entries point to, by id. */
+  readonly pointers: Map<string, Candidate>;
+}
+
+export interface TraceProgress extends ContextProgress<TraceReader> {
+  trace?: Trace & Contents;
+}
+
+export class ReadProgress {
+  readonly abridgers: Abridgers | undefined;
+  /** By id and by the way in which the context is read, which further entries may change. */
+  readonly contexts = new Map<string, ContextProgress>();
+  readonly traces = new Map<string, TraceProgress>();
+  readonly kept = { entries: 0, bytes: 0 };
+  /** Of all payloads, with their repeats. */
+  readBytes = 0;
+  /** True if the readers may have contents of entries that were erased while they were read. */
+  hasErasedContents = false;
+  #shared: SharedContents | undefined;
+
+  constructor(abridgers?: Abridgers) {
+    this.abridgers = abridgers;
+  }
+
+  get shared(): SharedContents {
+    return (this.#shared ??= new SharedContents(this.abridgers?.traced));
+  }
+
+  /** Frees the readers, whoever still refers to this object. */
+  discard(): void {
+    this.contexts.clear();
+    this.traces.clear();
+    this.#shared = undefined;
+  }
+}
+
+/** Entries that the readers have got in an earlier reading were erased or replaced since. */
+export class OutdatedProgress extends Error {}
