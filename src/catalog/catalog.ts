@@ -42,6 +42,7 @@ export class Catalog implements DerivedData {
   async #forgetWaiting(): Promise<void> {
     const ranges = this.#erased.splice(0).flat();
     const contextIds = [...new Set(ranges.map(({ contextId }) => contextId))];
+    this.refresher.readers.forget(contextIds);
     await forgetContexts(this.parts, this.writer, contextIds);
   }
 }

@@ -6,12 +6,13 @@
  */
 
 import type { ReadingCall } from "../conversations/ledger-port.ts";
-import { refused } from "../core/reasons.ts";
+import { gauge } from "../core/memory-gauge.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { singleFlight } from "../tasks/serial.ts";
 import type { CatalogParts } from "./catalog-parts.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
+import { KeptReaders } from "./kept-readers.ts";
 import { readRow } from "./read-row.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
 
@@ -26,6 +27,7 @@ const batchRows = 64;
 const batchSteps = 4096;
 
 export class Refresher {
+  readonly readers: KeptReaders;
   readonly #parts: CatalogParts;
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
@@ -38,15 +40,16 @@ export class Refresher {
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
     this.#parts = parts;
     this.#writer = writer;
+    const readers = new KeptReaders(parts.clock);
+    this.readers = readers;
+    stopped.addEventListener("abort", () => readers.clear());
+    gauge.whenShort(() => readers.clear());
     this.#call = {
       ledger: parts.ledger,
       signal: stopped,
       pause: timeSlices(parts.clock),
       // The lanes bound the small reads, and large ones take turns.
       hold: () => stopped.throwIfAborted(),
-      onUnanswered(nodes) {
-        throw refused("SCAN_INCOMPLETE", `node ${nodes.join(", ")} did not answer`);
-      },
     };
   }
 
@@ -84,7 +87,7 @@ export class Refresher {
   #readOnce(id: string, begun: Snapshot): Promise<void> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
-        const reading = await readRow(this.#call, id);
+        const reading = await readRow(this.#call, id, this.readers);
         this.#unstored.push({ ...reading, begun });
       } catch (error) {
         this.#begun.delete(id);

@@ -11,7 +11,7 @@ import { factText, factValue } from "./attributes.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
-import { hasFailed } from "./span-status.ts";
+import { hasFailed, isWaiting } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, tokensOfSpan } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
@@ -31,6 +31,8 @@ export interface SpanFacts {
   readonly startNs: bigint;
   readonly endNs: bigint;
   readonly isError: boolean;
+  /** The span has ended because its run waits for a person. */
+  readonly isInterrupted: boolean;
   readonly tool: string | undefined;
   readonly model: string | undefined;
   readonly tokens: Tokens | undefined;
@@ -66,6 +68,7 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     startNs,
     endNs: endNs ?? startNs,
     isError: kind === "tool" ? hasToolFailed(span) : hasFailed(span),
+    isInterrupted: isWaiting(span),
     tool,
     model: modelOf(attributes),
     tokens: enclosingKinds.has(kind) ? undefined : tokens,
