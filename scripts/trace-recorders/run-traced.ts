@@ -23,6 +23,7 @@ export async function runTraced(
   const settings = {
     HOME: home.path,
     RUN_LOG_URL: `${origin}/log`,
+    CONVERGE_LEDGER_URL: ledgerUrl,
     OTEL_SERVICE_NAME: "shop",
     OTEL_EXPORTER_OTLP_ENDPOINT: ledgerUrl,
     OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",

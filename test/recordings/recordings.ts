@@ -45,8 +45,9 @@ const files: readonly RecordingFile[] = [...new Bun.Glob(`*/*${extension}`).scan
   })
   .toSorted((one, other) => (`${one.scenario} ${one.name}` < `${other.scenario} ${other.name}` ? -1 : 1));
 
+/** Without a scenario, it returns the recordings of one source: all but those of `twins`. */
 export function recordingFiles(scenario?: string): RecordingFile[] {
-  return files.filter((file) => scenario === undefined || file.scenario === scenario);
+  return files.filter((file) => (scenario === undefined ? file.scenario !== "twins" : file.scenario === scenario));
 }
 
 export function loadRecording<Extra = object>({ scenario, name }: RecordingName): StoredRecording<Extra> {

@@ -28,7 +28,7 @@ export async function installedApplication(name: string): Promise<Application> {
   const pins = (await Bun.file(lockFile).text()).matchAll(/^(\S+)==(\S+)/gm);
   return {
     command: [
-      await environmentWith(`refunds-${name}`, [lockFile]),
+      await environmentWith(`refunds-${name}`, [lockFile, `${folder}/requirements/ledger-client.txt`]),
       `${folder}/with_${name.replaceAll("-", "_")}.py`,
     ],
     versions: new Map(pins.map(([, pinned = "", version = ""]) => [pinned, version])),

@@ -5,7 +5,7 @@ from google.adk.apps.app import App, EventsCompactionConfig
 from google.adk.runners import InMemoryRunner
 from google.adk.telemetry.setup import maybe_set_otel_providers
 from google.adk.tools.agent_tool import AgentTool
-from shop import CHAT, PROMPTS, USER, converse, find_order, refund_order, search_policy
+from shop import CHAT, OPTIONS, PROMPTS, USER, converse, find_order, refund_order, search_policy
 
 MODEL = "gemini-2.5-flash"
 
@@ -20,6 +20,10 @@ support = Agent(
 )
 compaction = EventsCompactionConfig(compaction_interval=3, overlap_size=1)
 runner = InMemoryRunner(app=App(name="shop", root_agent=support, events_compaction_config=compaction))
+if "stored" in OPTIONS:
+    from converge_ledger.adk import LedgerSessionService
+
+    runner.session_service = LedgerSessionService()
 
 
 async def turn(question: str) -> str:

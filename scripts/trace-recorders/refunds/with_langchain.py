@@ -44,6 +44,10 @@ support = create_agent(
     ],
     checkpointer=InMemorySaver(),
 )
+if "stored" in OPTIONS:
+    from converge_ledger.langgraph import LedgerSaver
+
+    support.checkpointer = LedgerSaver()
 
 
 def turn(question: str) -> str:

@@ -12,7 +12,7 @@ from agents import (
 )
 from openinference.instrumentation import using_attributes
 from openinference.instrumentation.openai_agents import OpenAIAgentsInstrumentor
-from shop import CHAT, MODEL, PROMPTS, USER, converse, export_traces, find_order, refund_order, search_policy
+from shop import CHAT, MODEL, OPTIONS, PROMPTS, USER, converse, export_traces, find_order, refund_order, search_policy
 
 # It replaces the exporter that sends traces to OpenAI.
 OpenAIAgentsInstrumentor().instrument(tracer_provider=export_traces())
@@ -36,6 +36,10 @@ support = Agent(
     input_guardrails=[guardrail],
 )
 session = SQLiteSession(CHAT)
+if "stored" in OPTIONS:
+    from converge_ledger.openai_agents import LedgerSession
+
+    session = LedgerSession(CHAT)
 config = RunConfig(group_id=CHAT, session_settings=SessionSettings(limit=6))
 
 

@@ -1,8 +1,8 @@
 """Pydantic AI with its own telemetry and Anthropic's API: a delegate, a judge, and a history of two turns."""
 
 from opentelemetry import trace
-from pydantic_ai import Agent, ModelMessage, ModelRetry, RunContext
-from shop import CHAT, PROMPTS, USER, converse, export_traces, find_order, refund_order, search_policy
+from pydantic_ai import Agent, Conversation, ModelMessage, ModelRetry, RunContext
+from shop import CHAT, OPTIONS, PROMPTS, USER, converse, export_traces, find_order, refund_order, search_policy
 
 MODEL = "anthropic:claude-sonnet-4-6"
 SETTINGS = {"max_tokens": 1000}
@@ -42,4 +42,14 @@ async def turn(question: str) -> str:
     return result.output
 
 
-converse(turn)
+async def stored_turn(question: str) -> str:
+    from converge_ledger.pydantic_ai import LedgerConversationStore
+
+    store = LedgerConversationStore()
+    conversation = await store.load(CHAT) or Conversation(conversation_id=CHAT)
+    result = await support.run(question, conversation=conversation)
+    await store.save(result, scope=USER)
+    return result.output
+
+
+converse(stored_turn if "stored" in OPTIONS else turn)
