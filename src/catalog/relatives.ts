@@ -1,18 +1,15 @@
 /**
- * Decides which stored and traced conversations of one name are the same chat.
+ * The relatives of rows. The rule is in conversations/twins, because pages and evidence apply it without a server.
  *
  * @module
  */
 
-import { tracedCopies } from "../conversations/twins/step-pairs.ts";
-import type { Relatives, Row } from "./row.ts";
+import type { Row } from "./row.ts";
 
 export { chatNameOf } from "../conversations/twins/chat-name.ts";
+export { relativesAmong } from "../conversations/twins/relatives.ts";
 
-/** Takes the rows of one name. The result does not depend on their order, nor on their present relatives. */
-export function relativesAmong(rows: readonly Row[]): Map<string, Relatives> {
-  const areTwins = (one: Row, other: Row): boolean =>
-    (one.source === "otel") !== (other.source === "otel") && tracedCopies(one.steps, other.steps).size > 1;
-  const twinsOf = (row: Row): string[] => rows.filter((other) => areTwins(row, other)).map(({ id }) => id);
-  return new Map(rows.map((row) => [row.id, { twins: twinsOf(row).sort(), doubtful: [] }]));
+/** Returns the id that the list shows for the chat of a half. */
+export function chatIdOf({ id, source, twins }: Pick<Row, "id" | "source" | "twins">): string {
+  return source === "otel" ? (twins[0] ?? id) : id;
 }

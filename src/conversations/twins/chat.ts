@@ -1,0 +1,76 @@
+/**
+ * Reads the halves of a chat that is stored and traced, and joins them into one conversation.
+ *
+ * @module
+ */
+
+import { distinctCaveats } from "../caveat.ts";
+import type { Conversation, ConversationPort, ReadMember } from "../conversation.ts";
+import { ContextReads } from "../read-context.ts";
+import { readConversation, type ReadOptions } from "../read-conversation.ts";
+import { chatNameOf } from "./chat-name.ts";
+import { joinedMessages, markedStepsOf } from "./joined-messages.ts";
+import { relativesAmong } from "./relatives.ts";
+import { orderedHalves } from "./step-pairs.ts";
+
+/** Leaves out the ids that are no main contexts. The limits are for all halves together. */
+export async function readHalves(
+  port: ConversationPort,
+  ids: readonly string[],
+  options: ReadOptions,
+): Promise<Conversation[]> {
+  const reads = ContextReads.of(port, ids[0] ?? "", options);
+  const halves: Conversation[] = [];
+  for (const id of ids) {
+    const half = await readConversation(reads, id, options);
+    if (half !== undefined) halves.push(half);
+  }
+  return halves;
+}
+
+/**
+ * Reads the conversation of the first context. If it is a stored one, it is joined with those of the others that their own entries
+ * show to be its traced halves. Returns undefined unless the first is a main context.
+ */
+export async function readProvenChat(
+  port: ConversationPort,
+  [id = "", ...others]: Iterable<string>,
+  options: ReadOptions,
+): Promise<Conversation | undefined> {
+  const reads = ContextReads.of(port, id, options);
+  const first = await readConversation(reads, id, options);
+  if (first === undefined || first.source === "otel") return first;
+  const name = chatNameOf(id);
+  const members = new Set(first.members.map(({ contextId }) => contextId));
+  const namesakeIds = others.filter((other) => !members.has(other) && chatNameOf(other) === name);
+  if (namesakeIds.length === 0) return first;
+  const namesakes = await readHalves(reads, namesakeIds, options);
+  const relatives = relativesAmong([first, ...namesakes].map((half) => ({ ...half, steps: markedStepsOf(half) })));
+  await options.pause?.();
+  return joinedChat([first, ...namesakes.filter((half) => relatives.get(id)?.twins.includes(half.id))]);
+}
+
+/** The chat has the id and the source of its stored half. Returns undefined for no halves. */
+export function joinedChat(halves: readonly Conversation[]): Conversation | undefined {
+  return halves.length === 0 ? undefined : orderedHalves(halves).reduce(withTracedHalf);
+}
+
+function withTracedHalf(chat: Conversation, traced: Conversation): Conversation {
+  const known = new Set(chat.members.map(({ contextId }) => contextId));
+  const members = traced.members
+    .filter(({ contextId }) => !known.has(contextId))
+    .map((member): ReadMember => (member.role === "main" ? { ...member, role: "traced" } : member));
+  const users = [...new Set([...chat.users, ...traced.users])];
+  // Two services may share a trace.
+  const isNew = ({ contextId }: { readonly contextId: string }): boolean => !known.has(contextId);
+  return {
+    ...chat,
+    user: users[0],
+    users,
+    title: chat.title ?? traced.title,
+    members: [...chat.members, ...members],
+    messages: joinedMessages(chat, { ...traced, messages: traced.messages.filter(isNew) }),
+    spans: [...(chat.spans ?? []), ...(traced.spans ?? []).filter(isNew)],
+    caveats: distinctCaveats([...chat.caveats, ...traced.caveats]),
+  };
+}

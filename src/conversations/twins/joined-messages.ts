@@ -1,0 +1,183 @@
+/**
+ * The messages of a chat that is stored and traced, each once. A message that both halves have keeps its stored words and entry, and
+ * gets the traced facts. So each text stays a quotation of the entry that its message names.
+ *
+ * @module
+ */
+
+import type { Conversation, PlacedMessage } from "../conversation.ts";
+import { notRecorded } from "../formats/otel/turns/wording.ts";
+import type { Message, Part } from "../message.ts";
+import { type Step, stepsOf } from "../steps.ts";
+import { marksOf } from "./step-marks.ts";
+import { type MarkedStep, standIns, tracedCopies } from "./step-pairs.ts";
+
+type Told = Pick<Conversation, "source" | "messages">;
+type PairedStep = Step & MarkedStep;
+
+export function markedStepsOf(conversation: Told): PairedStep[] {
+  return stepsOf(conversation).map((step) => ({
+    ...step,
+    marks: marksOf(step),
+    timeMs: Number((step.message.timeNs ?? 0n) / 1_000_000n),
+    agent: (step.request ?? step.message).agent,
+  }));
+}
+
+export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
+  const [storedSteps, tracedSteps] = [markedStepsOf(stored), markedStepsOf(traced)];
+  const copies = tracedCopies(storedSteps, tracedSteps);
+  const join = new MessageJoin(stored.messages, traced.messages);
+  for (const [step, copy] of copies)
+    if (step.kind === "tool") join.pairTools(step, copy);
+    else join.pairMessages(step, copy);
+  const uncounted = standIns(storedSteps, tracedSteps, copies);
+  for (const step of tracedSteps) if (step.kind === "user" && uncounted.has(step)) join.omit(step.message);
+  join.omitRepeats(new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOf(step)))));
+  return join.messages();
+}
+
+class MessageJoin {
+  readonly #stored: readonly PlacedMessage[];
+  readonly #traced: readonly PlacedMessage[];
+  readonly #positions: ReadonlyMap<PlacedMessage, number>;
+  /** The position of the stored message that a traced one repeats. */
+  readonly #anchors = new Map<PlacedMessage, number>();
+  readonly #changedFacts = new Map<PlacedMessage, Partial<PlacedMessage>>();
+  /** By message, because traced messages share equal parts. An omitted part has undefined. */
+  readonly #changedParts = new Map<PlacedMessage, Map<Part, Part | undefined>>();
+  /** Of stored results. */
+  readonly #durationsMs = new Map<Part, number>();
+  /** The stored name of each traced subagent. */
+  readonly #agents = new Map<string | undefined, string>();
+
+  constructor(stored: readonly PlacedMessage[], traced: readonly PlacedMessage[]) {
+    this.#stored = stored;
+    this.#traced = traced;
+    this.#positions = new Map(stored.map((message, at) => [message, at]));
+  }
+
+  pairMessages(step: PairedStep, copy: PairedStep): void {
+    const pieces = messagesOf(step);
+    this.#changedFacts.set(pieces.find(({ tokens }) => tokens !== undefined) ?? step.message, {
+      model: copy.model ?? step.model,
+      tokens: (copy.tokens?.input ?? 0) > 0 ? copy.tokens : (step.tokens ?? copy.tokens),
+      cost: copy.cost ?? step.cost,
+      durationMs: copy.durationMs ?? step.durationMs,
+    });
+    if (step.agent !== undefined && copy.agent !== undefined) this.#agents.set(copy.agent, step.agent);
+    const hasReasoning = pieces.some(({ parts }) => parts.some(({ kind }) => kind === "reasoning"));
+    const isNew = (part: Part): boolean =>
+      part.kind === "notice"
+        ? part.isError === true && step.status !== "error"
+        : part.kind === "reasoning" && !hasReasoning;
+    for (const message of messagesOf(copy)) {
+      this.#anchor(message, step.message);
+      this.omit(message, isNew);
+    }
+  }
+
+  pairTools(step: PairedStep, copy: PairedStep): void {
+    const { call, result, request } = step;
+    if (call && request && copy.call && copy.request) {
+      this.#anchor(copy.request, request);
+      this.#changePart(copy.request, copy.call, undefined);
+    }
+    if (copy.result === undefined) return;
+    if (result === undefined) {
+      this.#changePart(copy.message, copy.result, { ...copy.result, callId: call?.id ?? "", name: call?.name });
+      return;
+    }
+    const isOnlyTracedFailure = copy.status === "error" && step.status === "ok";
+    const joined = { ...result, ...(isOnlyTracedFailure && { isError: true, isRoutine: copy.isRoutine }) };
+    if (copy.durationMs !== undefined) this.#durationsMs.set(joined, copy.durationMs);
+    this.#anchor(copy.message, step.message);
+    this.#changePart(copy.message, copy.result, undefined);
+    this.#changePart(step.message, result, joined);
+  }
+
+  /** Leaves a traced message out, except for its tool calls and results, which are steps of their own. */
+  omit(message: PlacedMessage, stays: (part: Part) => boolean = () => false): void {
+    const facts = { tokens: undefined, cost: undefined, durationMs: undefined, earlier: undefined };
+    this.#changedFacts.set(message, { ...facts, hasNoCall: true });
+    for (const part of message.parts)
+      if (part.kind !== "call" && part.kind !== "result" && !stays(part)) this.#changePart(message, part, undefined);
+  }
+
+  /** Omits the instructions, tasks, summaries and earlier answers that the stored half has too. They are no steps. */
+  omitRepeats(ofSteps: ReadonlySet<PlacedMessage>): void {
+    const wordings = this.#stored.flatMap((message) => [message, ...(message.earlier ?? [])]);
+    const known = new Set(wordings.map(textOf));
+    for (const message of this.#traced) {
+      const text = ofSteps.has(message) || message.isSideCall === true ? "" : textOf(message);
+      const isStoredTask = text === notRecorded && this.#agents.has(message.agent);
+      if (isStoredTask || (text !== "" && known.has(text))) this.omit(message);
+    }
+  }
+
+  /** A message that is only traced stands between the copies of its neighbours, and there by its time. */
+  messages(): PlacedMessage[] {
+    const joined: PlacedMessage[] = [];
+    const ends = this.#nextAnchors();
+    let next = 0;
+    for (const [at, message] of this.#traced.entries()) {
+      const anchor = this.#anchors.get(message) ?? -1;
+      for (let stored; (stored = this.#stored[next]) !== undefined; next += 1) {
+        const isEarlier = next < (ends[at] ?? 0) && (stored.timeNs ?? 0n) <= (message.timeNs ?? 0n);
+        if (next > anchor && !isEarlier) break;
+        joined.push(...this.#storedForms(stored));
+      }
+      const rest = this.#changed(message);
+      if (rest === message || rest.parts.length > 0 || rest.tokens !== undefined)
+        joined.push({ ...rest, agent: this.#agents.get(rest.agent) ?? rest.agent });
+    }
+    return joined.concat(this.#stored.slice(next).flatMap((stored) => this.#storedForms(stored)));
+  }
+
+  /** Returns for each traced message the first stored position that it or a later one repeats. */
+  #nextAnchors(): number[] {
+    let first = this.#stored.length;
+    return this.#traced
+      .toReversed()
+      .map((message) => (first = Math.min(first, this.#anchors.get(message) ?? first)))
+      .reverse();
+  }
+
+  /** A message has one duration, so one with several timed results is divided. */
+  #storedForms(stored: PlacedMessage): PlacedMessage[] {
+    const message = this.#changed(stored);
+    const { role, parts, earlier } = message;
+    if (role !== "tool" || !parts.some((part) => this.#durationsMs.has(part))) return [message];
+    return parts.map((part, at) => ({
+      ...message,
+      parts: [part],
+      durationMs: this.#durationsMs.get(part),
+      earlier: at === 0 ? earlier : undefined,
+    }));
+  }
+
+  #changed(message: PlacedMessage): PlacedMessage {
+    const [facts, changes] = [this.#changedFacts.get(message), this.#changedParts.get(message)];
+    if (facts === undefined && changes === undefined) return message;
+    const parts = message.parts.flatMap((part) => (changes?.has(part) ? (changes.get(part) ?? []) : part));
+    return { ...message, ...facts, parts };
+  }
+
+  #anchor(traced: PlacedMessage, stored: PlacedMessage): void {
+    this.#anchors.set(traced, Math.max(this.#anchors.get(traced) ?? 0, this.#positions.get(stored) ?? 0));
+  }
+
+  #changePart(message: PlacedMessage, part: Part, replacement: Part | undefined): void {
+    const changes = this.#changedParts.get(message) ?? new Map<Part, Part | undefined>();
+    this.#changedParts.set(message, changes.set(part, replacement));
+  }
+}
+
+function messagesOf({ message, continuation = [] }: Step): PlacedMessage[] {
+  return [message, ...continuation];
+}
+
+function textOf({ parts }: Message): string {
+  const texts = parts.map((part) => (part.kind === "text" || part.kind === "notice" ? part.text : ""));
+  return texts.join("").trim();
+}

@@ -1,0 +1,54 @@
+/**
+ * Compares the prefixes of a stored and a traced conversation. A tenant may stand anywhere in them: `acme/langgraph/` is as near to
+ * `otel/acme/` as to `acme-traces/`.
+ *
+ * @module
+ */
+
+import type { ConversationSource } from "../conversation.ts";
+import type { HalfSteps } from "./step-pairs.ts";
+
+export interface PrefixWords {
+  /** Of the prefix that the writer has chosen. */
+  readonly chosen: ReadonlySet<string>;
+  /** Also those of the service, the application, the user or the project. */
+  readonly all: ReadonlySet<string>;
+}
+
+/** They name a kind of data or a framework, and no tenant. */
+const commonWords = new Set([
+  ...["otel", "otlp", "opentelemetry", "telemetry", "trace", "traces", "traced", "tracing", "spans", "logs"],
+  ...["langgraph", "openai", "agents", "pydantic", "ai", "sdk", "adk", "claude", "codex", "gemini"],
+  ...["chat", "chats", "conversations", "histories", "sessions", "threads", "checkpoints", "stored", "streams"],
+]);
+
+/** The number of folders that a source puts between the prefix and the name. */
+const layoutFolders = new Map<ConversationSource | undefined, number>([
+  ["otel", 1],
+  ["adk", 3],
+  ["claude", 1],
+  ["codex", 1],
+  ["gemini", 1],
+]);
+
+export function prefixWordsOf({ id, source }: Pick<HalfSteps, "id" | "source">): PrefixWords {
+  const folders = id.split("/").slice(0, -1);
+  const chosenCount = Math.max(1, folders.length - (layoutFolders.get(source) ?? 0));
+  return { chosen: wordsIn(folders.slice(0, chosenCount)), all: wordsIn(folders) };
+}
+
+/** Tells if each prefix names something that the other does not, as those of two tenants do. */
+export function areApart(one: PrefixWords, other: PrefixWords): boolean {
+  return !one.chosen.isSubsetOf(other.all) && !other.chosen.isSubsetOf(one.all);
+}
+
+/** Fewer words in only one prefix are nearer. Among equals, more shared words are. */
+export function nearnessOf(one: PrefixWords, other: PrefixWords): number {
+  const unshared = one.chosen.difference(other.all).size + other.chosen.difference(one.all).size;
+  return -unshared - 1 / (2 + one.all.intersection(other.all).size);
+}
+
+function wordsIn(folders: readonly string[]): Set<string> {
+  const words = folders.flatMap((folder) => folder.split(/[-_.:]/));
+  return new Set(words.filter((word) => word !== "" && !commonWords.has(word)));
+}
