@@ -8,9 +8,9 @@ import type { ConversationSource } from "../conversations/conversation.ts";
 import type { ConversationSummary } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { StepRow } from "../search/steps/step-rows.ts";
 
-/** The conversations of the same name on the other side: traced ones for a stored one, and the reverse. The ids ascend. */
+/** The conversations of the same name on the other side: traced ones for a stored one, and the reverse. */
 export interface Relatives {
-  /** The other halves of the same chat. */
+  /** The other halves of the same chat, the stored one first. */
   readonly twins: readonly string[];
   /** Not known to be the same chat, nor to be another. A count compares their steps too. */
   readonly doubtful: readonly string[];

@@ -18,6 +18,11 @@ export interface Step {
   readonly status: "ok" | "error" | "pending" | "rejected";
   /** Its `contextId`, `sequence` and `timeNs` are the step's. Of a tool call: the result's message, if there is one. */
   readonly message: PlacedMessage;
+  /** The further messages of an answer that is stored in several. */
+  readonly continuation?: PlacedMessage[] | undefined;
+  /** Of a tool call: its parts in `request` and in `message`. */
+  readonly call?: ToolCall | undefined;
+  readonly result?: ToolResult | undefined;
   /** Of a tool call: the model's message that asked for it. */
   readonly request?: PlacedMessage | undefined;
   readonly tool?: string | undefined;
@@ -60,7 +65,7 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
     }
     for (const part of message.parts) {
       if (part.kind === "call") {
-        const call = { tool: part.name, id: part.id || undefined, message, request: message };
+        const call = { tool: part.name, id: part.id || undefined, message, request: message, call: part };
         positions.set(part, steps.push({ kind: "tool", status: "pending", ...call }) - 1);
       } else if (part.kind === "result") {
         const position = positions.get(pairs.get(part)) ?? steps.length;
@@ -96,9 +101,12 @@ function failureOf(part: Part): string | undefined {
 /** Joins two messages of one answer. If both have tokens, they are two calls: some providers repeat an id. */
 function joined(first: Step | undefined, next: Step): Step | undefined {
   if (first === undefined || (first.tokens !== undefined && next.tokens !== undefined)) return undefined;
+  const continuation = first.continuation ?? [];
+  continuation.push(next.message);
   const error = first.error ?? next.error;
   return {
     ...first,
+    continuation,
     status: error === undefined ? "ok" : "error",
     model: first.model ?? next.model,
     tokens: first.tokens ?? next.tokens,
@@ -116,6 +124,7 @@ function resultStep(result: ToolResult, message: PlacedMessage, called: Step | u
     durationMs: toolDurationOf(message),
     isRoutine: result.isRoutine && (called?.tool === undefined || isWorkspaceTool(called.tool)),
     message,
+    result,
     tool: called?.tool ?? result.name,
     id: result.callId || called?.id,
     error: result.isError ? errorTextOf(result) : undefined,

@@ -10,7 +10,7 @@ import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Message, Part } from "../message.ts";
 import { type Step, stepsOf } from "../steps.ts";
 import { marksOf } from "./step-marks.ts";
-import { type MarkedStep, standIns, tracedCopies } from "./step-pairs.ts";
+import { type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
 type PairedStep = Step & MarkedStep;
@@ -31,8 +31,7 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
   for (const [step, copy] of copies)
     if (step.kind === "tool") join.pairTools(step, copy);
     else join.pairMessages(step, copy);
-  const uncounted = standIns(storedSteps, tracedSteps, copies);
-  for (const step of tracedSteps) if (step.kind === "user" && uncounted.has(step)) join.omit(step.message);
+  for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies)) join.pairMessages(question, repeat);
   join.omitRepeats(new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOf(step)))));
   return join.messages();
 }
@@ -73,7 +72,7 @@ class MessageJoin {
         : part.kind === "reasoning" && !hasReasoning;
     for (const message of messagesOf(copy)) {
       this.#anchor(message, step.message);
-      this.omit(message, isNew);
+      this.#omit(message, isNew);
     }
   }
 
@@ -97,7 +96,7 @@ class MessageJoin {
   }
 
   /** Leaves a traced message out, except for its tool calls and results, which are steps of their own. */
-  omit(message: PlacedMessage, stays: (part: Part) => boolean = () => false): void {
+  #omit(message: PlacedMessage, stays: (part: Part) => boolean = () => false): void {
     const facts = { tokens: undefined, cost: undefined, durationMs: undefined, earlier: undefined };
     this.#changedFacts.set(message, { ...facts, hasNoCall: true });
     for (const part of message.parts)
@@ -111,7 +110,7 @@ class MessageJoin {
     for (const message of this.#traced) {
       const text = ofSteps.has(message) || message.isSideCall === true ? "" : textOf(message);
       const isStoredTask = text === notRecorded && this.#agents.has(message.agent);
-      if (isStoredTask || (text !== "" && known.has(text))) this.omit(message);
+      if (isStoredTask || (text !== "" && known.has(text))) this.#omit(message);
     }
   }
 

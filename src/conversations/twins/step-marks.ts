@@ -20,8 +20,9 @@ export const failureMark = 0;
 /** Greetings and words of consent are shorter. */
 const distinctiveTextLengthMin = 12;
 
-export function marksOf({ kind, id, error, message: { parts } }: Step): StepMarks {
+export function marksOf({ kind, id, error, message, continuation = [] }: Step): StepMarks {
   if (kind === "tool") return [undefined, idMarkOf(kind, id), undefined];
+  const parts = [message, ...continuation].flatMap((piece) => piece.parts);
   const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
   return [
     idMarkOf(kind, id),

@@ -39,6 +39,7 @@ export function tracedCopies<Step extends MarkedStep>(
   pairing.pairEqual(usageOf, mayBeOneCall);
   pairing.pairQuestions();
   pairing.pairEqual(({ kind, agent, tool }) => `${kind} ${agent === undefined} ${tool}`, isCopyWithoutMarks);
+  pairing.pairEqual(({ kind, agent }) => (kind === "tool" ? agent === undefined : undefined), isRenamedTool);
   return pairing.copies;
 }
 
@@ -51,10 +52,12 @@ export function standIns<Step extends MarkedStep>(
   traced: readonly Step[],
   copies: ReadonlyMap<Step, Step> = tracedCopies(stored, traced),
 ): Map<Step, Step> {
-  const found = copies.size < traced.length ? repeatedQuestions(stored, traced, copies) : new Map<Step, Step>();
+  const found = new Map<Step, Step>();
   for (const [step, copy] of copies)
     if (tellsMore(step, copy)) found.set(copy, step);
     else found.set(step, copy);
+  if (copies.size === traced.length) return found;
+  for (const [repeat, question] of repeatedQuestions(stored, traced, copies)) found.set(repeat, found.get(question) ?? question);
   return found;
 }
 
@@ -183,6 +186,11 @@ function isCopyWithoutMarks(step: MarkedStep, copy: MarkedStep): boolean {
   return isOtherUsage !== true && (lacksText(step) || lacksText(copy));
 }
 
+/** The span of a handoff is not named after its tool. */
+function isRenamedTool(step: MarkedStep, copy: MarkedStep): boolean {
+  return copy.tool?.startsWith("handoff") === true && isCopyWithoutMarks(step, copy);
+}
+
 function lacksText({ marks }: MarkedStep): boolean {
   return marks[markAt.text] === undefined;
 }
@@ -198,7 +206,7 @@ function tellsMore(step: MarkedStep, copy: MarkedStep): boolean {
 }
 
 /** In traces without text, each call of a model may seem to answer a question of its own. Returns the stored one for these. */
-function repeatedQuestions<Step extends MarkedStep>(
+export function repeatedQuestions<Step extends MarkedStep>(
   stored: readonly Step[],
   traced: readonly Step[],
   copies: ReadonlyMap<Step, Step>,
@@ -211,7 +219,7 @@ function repeatedQuestions<Step extends MarkedStep>(
   for (const step of new Set(blanks).difference(new Set(copies.values()))) {
     const next = firstIndexWhere(questions.length, (at) => (questions[at] as Step).timeMs > step.timeMs);
     const question = questions[next - 1];
-    if (question !== undefined && step.timeMs <= endMs) repeats.set(step, copies.get(question) ?? question);
+    if (question !== undefined && step.timeMs <= endMs) repeats.set(step, question);
   }
   return repeats;
 }
