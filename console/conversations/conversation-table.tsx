@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
+import { roughDuration } from "../../src/core/time-text.ts";
 import { count } from "../shell/format.ts";
 import { Badge, Table, Text, Time } from "../shell/parts.tsx";
 import { contextLink, conversationsLink } from "../shell/router.ts";
@@ -14,41 +15,42 @@ interface TableProps {
 const columns = [
   "First question",
   "User",
-  "Last active",
+  "Started",
+  ["Duration", "number"],
   ["Turns", "number"],
   ["Tokens", "number"],
   "Failures",
 ] as const;
 
-/** Adapters and tracers both end a context's id with that of the thread or session. */
-function nameOf({ id }: ConversationSummary): string {
-  return id.slice(id.lastIndexOf("/") + 1);
-}
-
-/** Tells whether two are probably one conversation, once stored and once traced. */
-export function areTwins(one: ConversationSummary, other: ConversationSummary): boolean {
-  return nameOf(one) === nameOf(other) && (one.source === "otel") !== (other.source === "otel");
+function Outcome({ of }: { readonly of: ConversationSummary }): JSX.Element | null {
+  const text = of.waitsFor || of.lastError || of.lastAnswer;
+  if (text === "") return null;
+  return (
+    <p class="outcome">
+      {of.waitsFor ? <Badge tone="warn">Waits for</Badge> : of.lastError && <Badge tone="bad">Error</Badge>}{" "}
+      <Text of={text} />
+    </p>
+  );
 }
 
 export function ConversationTable({ of, query }: TableProps): JSX.Element {
-  const named = Map.groupBy(of, nameOf);
   const row = (summary: ConversationSummary): JSX.Element => {
-    const { id, source, user, firstQuestion, turns, failures, updated, erasedEntries, problem } = summary;
+    const { id, source, user, firstQuestion, turns, failures, started, erasedEntries, problem } = summary;
     const tokens = summary.inputTokens + summary.outputTokens;
-    const twin = named.get(nameOf(summary))?.find((other) => areTwins(summary, other));
     return (
       <tr key={id} class={summary.failed ? "failed-trace" : ""}>
         <th scope="row">
           <a href={contextLink(id, undefined, { view: "conversation" })}>
             <Text of={summary.title || firstQuestion || "No question is stored"} />
           </a>
+          <Outcome of={summary} />
           <p class="remark">
             {source && `${sourceNames[source] ?? source} · `}
             <Text of={id} /> {erasedEntries > 0 && <Badge tone="warn">partly erased</Badge>}
           </p>
-          {twin && (
+          {summary.twins.length > 0 && (
             <p class="remark">
-              Probably the same conversation as <Text of={twin.id} />, once stored and once traced
+              Also <Text of={summary.twins.join(", ")} />
             </p>
           )}
           {problem && (
@@ -64,7 +66,8 @@ export function ConversationTable({ of, query }: TableProps): JSX.Element {
             </a>
           )}
         </td>
-        <td class="muted">{updated && <Time ns={BigInt(updated.getTime()) * 1_000_000n} />}</td>
+        <td class="muted">{started && <Time ns={BigInt(started.getTime()) * 1_000_000n} />}</td>
+        <td class="number">{roughDuration(summary.durationMs)}</td>
         <td class="number" data-unit={turns === 1 ? "turn" : "turns"}>
           {count(turns)}
         </td>

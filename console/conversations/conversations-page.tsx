@@ -11,8 +11,25 @@ import { caller, ledger, may, serverUrl } from "../shell/server.ts";
 import { ConversationTable } from "./conversation-table.tsx";
 import { sourceNames } from "./source-names.ts";
 
-const filterNames = ["user", "source", "failed", "since", "until", "prefix"] as const;
+const filterNames = [
+  "user",
+  "source",
+  "failed",
+  "waiting",
+  "during",
+  "since",
+  "until",
+  "prefix",
+  "sort",
+] as const;
 type Query = Readonly<Record<(typeof filterNames)[number], string>>;
+
+const flagNames = ["failed", "waiting"] as const;
+const sorts: Readonly<Record<string, string>> = {
+  time: "Last message",
+  duration: "Duration",
+  tokens: "Tokens",
+};
 
 const pageSize = 25;
 /** Of the server's pages for one click: a rare filter would otherwise read the whole ledger. */
@@ -21,6 +38,7 @@ const pagesMax = 10;
 export function ConversationsPage(): JSX.Element {
   const [attempt, setAttempt] = useState(0);
   const query = Object.fromEntries(filterNames.map((name) => [name, parameter(name)])) as Query;
+  const wrongFlag = flagNames.find((name) => !["", "true"].includes(query[name]));
   const onSubmit = submitted((field) => {
     go(conversationsLink(Object.fromEntries(filterNames.map((name) => [name, field(name).trim()]))));
     setAttempt(attempt + 1);
@@ -32,15 +50,18 @@ export function ConversationsPage(): JSX.Element {
         <FilterField name="user" label="User" hint="All" />
         <FilterChoice name="source" label="Source" options={sourceNames} />
         <FilterChoice name="failed" label="Failures" options={{ true: "With a failure" }} />
-        <FilterField name="since" label="Since" hint="1d or 2026-12-24" />
-        <FilterField name="until" label="Until" hint="Now" />
+        <FilterChoice name="waiting" label="Waiting" options={{ true: "For a person" }} />
+        <FilterField name="during" label="During" hint="7d, yesterday or 2026-03" />
+        {query.since && <FilterField name="since" label="Changed since" hint="Ever" />}
+        {query.until && <FilterField name="until" label="Changed before" hint="Now" />}
         <FilterField name="prefix" label="Id begins with" hint="Anything" />
+        <FilterChoice name="sort" label="Sort by" options={sorts} unset="Last change" />
         <button>Show</button>
       </form>
-      {["", "true"].includes(query.failed) ? (
+      {wrongFlag === undefined ? (
         <Conversations key={JSON.stringify([query, attempt])} query={query} />
       ) : (
-        <Problem text={`failed is "${query.failed.slice(0, 40)}": give true, or leave it out.`} />
+        <Problem text={`${wrongFlag} is "${query[wrongFlag].slice(0, 40)}": give true, or leave it out.`} />
       )}
     </>
   );
@@ -56,6 +77,8 @@ function Conversations({ query }: { readonly query: Query }): JSX.Element {
       const page = await ledger.conversations({
         ...filters,
         failed: query.failed !== "",
+        waiting: query.waiting !== "",
+        timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
         limit: pageSize,
         pagesMax,
         pageToken: listed?.nextPageToken,
@@ -70,19 +93,20 @@ function Conversations({ query }: { readonly query: Query }): JSX.Element {
   useEffect(load, []);
   const hasMore = nextPageToken !== "";
   const isFiltered = filterNames.some((name) => query[name] !== "");
+  const top = query.sort === "duration" ? "longest" : query.sort === "tokens" ? "largest" : "newest";
   const amount = counted(conversations.length, "conversation");
   return (
     <>
       <Problem text={problem} />
       <Problem text={gaps.length > 0 ? `The list may be incomplete: ${gaps.slice(0, 5).join("; ")}.` : ""} />
       <p class="muted" role="status">
-        {conversations.length > 0 && (hasMore ? `The newest ${amount}.` : `${amount}, newest first.`)}{" "}
+        {conversations.length > 0 && (hasMore ? `The ${top} ${amount}.` : `${amount}, ${top} first.`)}{" "}
         {isBusy && "Loading…"} {isFiltered && <a href={conversationsLink()}>Clear the filters</a>}
       </p>
       {conversations.length > 0 && <ConversationTable of={conversations} query={query} />}
       {listed?.conversations.length === 0 &&
         (hasMore ? (
-          <p class="card">None was found among the newest contexts. There are older ones.</p>
+          <p class="card">None was found so far. The ledger has more to read.</p>
         ) : isFiltered ? (
           <p class="card">
             No conversation matches.{" "}
@@ -94,7 +118,7 @@ function Conversations({ query }: { readonly query: Query }): JSX.Element {
       {hasMore && (
         <p class="row trace-more">
           <button type="button" aria-disabled={isBusy} onClick={load}>
-            Load older conversations
+            Load more conversations
           </button>
         </p>
       )}

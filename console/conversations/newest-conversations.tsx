@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useLoaded } from "../shell/loading.ts";
 import { conversationsLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
-import { areTwins, ConversationTable } from "./conversation-table.tsx";
+import { ConversationTable } from "./conversation-table.tsx";
 
 const shownMax = 3;
 const everyMs = 30_000;
@@ -10,13 +10,11 @@ const everyMs = 30_000;
 /** Shows nothing without conversations, and leaves it to the full list to report a failure. */
 export function NewestConversations({ prefix }: { readonly prefix: string }): JSX.Element | null {
   const { value } = useLoaded(
-    (signal) => ledger.conversations({ prefix, limit: 2 * shownMax, pagesMax: 3, signal }),
+    (signal) => ledger.conversations({ prefix, limit: shownMax, pagesMax: 3, signal }),
     [prefix],
     everyMs,
   );
-  const shown = (value?.conversations ?? [])
-    .filter((each, at, all) => !all.slice(0, at).some((newer) => areTwins(each, newer)))
-    .slice(0, shownMax);
+  const shown = value?.conversations ?? [];
   return shown.length > 0 ? (
     <section class="page newest-conversations">
       <div class="heading">

@@ -30,12 +30,13 @@ export function FilterField({ name, label, hint }: Named & { readonly hint: stri
   );
 }
 
-/** `options` has the labels by value. A choice submits the form. */
+/** `options` has the labels by value, and `unset` that of no value. A choice submits the form. */
 export function FilterChoice({
   name,
   label,
   options,
-}: Named & { readonly options: Readonly<Record<string, string>> }): JSX.Element {
+  unset = "All",
+}: Named & { readonly options: Readonly<Record<string, string>>; readonly unset?: string }): JSX.Element {
   return (
     <label class="grow">
       {label}
@@ -44,7 +45,7 @@ export function FilterChoice({
         value={parameter(name)}
         onChange={({ currentTarget }) => currentTarget.form?.requestSubmit()}
       >
-        <option value="">All</option>
+        <option value="">{unset}</option>
         {Object.entries(options).map(([value, text]) => (
           <option value={value}>{text}</option>
         ))}

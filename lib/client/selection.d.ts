@@ -32,11 +32,21 @@ export interface SelectionOptions {
     readonly since?: PointInTime | undefined;
     /** Exclusive. */
     readonly until?: PointInTime | undefined;
+    /** For steps or a `timeField`, in place of `since` and `until`: `7d`, `yesterday`, `2026-03`, or `A..B`, which ends before B. */
+    readonly during?: string | undefined;
     /** The field that has an entry's time, such as `meta.time`, in place of the time of the append. */
     readonly timeField?: string | undefined;
 }
+/** The options of a count that decide the meaning of `during`. */
+interface CountedFields {
+    readonly groupBy?: string | readonly string[] | undefined;
+    readonly sum?: string | readonly string[] | undefined;
+    readonly timeZone?: string | undefined;
+}
 /** Throws RangeError for a time or a bound that cannot be used, and TypeError for an unknown operator or a cause that names no entry. */
-export declare function selectionMessage(options: SelectionOptions): MessageInitShape<typeof SelectionSchema>;
+export declare function selectionMessage(options: SelectionOptions & CountedFields): MessageInitShape<typeof SelectionSchema>;
+/** Resolves `during`. `columns` are further fields that the caller asks for. Throws RangeError. */
+export declare function boundsOf(options: SelectionOptions & CountedFields, columns?: readonly string[]): Pick<SelectionOptions, "since" | "until">;
 export declare function boundOf(name: string, time: PointInTime | undefined): bigint;
 export declare function stepsMember(steps: readonly StepFields[]): {
     steps?: StepFields["fields"][];

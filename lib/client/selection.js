@@ -1,21 +1,43 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.js";
-import { quote } from "../core/errors.js";
+import { LedgerError, quote } from "../core/errors.js";
 import { isOperator, operators } from "../core/filter-text.js";
+import { limits } from "../core/limits.js";
+import { periodOfSelection } from "../core/period.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
 import { readReference } from "./causes.js";
 export function selectionMessage(options) {
     const { context = "", prefix = "", text = "", key, by, where, timeField = "" } = options;
     const fields = [["key", key], ["by", by], ...Object.entries(where ?? {})];
+    const { since, until } = boundsOf(options);
     return {
         contextId: context,
         prefix,
         text,
         filters: fields.flatMap(([field, given]) => filterMessages(field, given)),
-        sinceNs: boundOf("since", options.since),
-        untilNs: boundOf("until", options.until),
+        sinceNs: boundOf("since", since),
+        untilNs: boundOf("until", until),
         timeField,
     };
+}
+export function boundsOf(options, columns = []) {
+    const { during, since, until, where = {}, groupBy = [], sum = [], timeField, timeZone } = options;
+    if (during === undefined)
+        return { since, until };
+    const fields = [Object.keys(where), groupBy, sum, columns].flat();
+    const hasSinceOrUntil = (since ?? until) !== undefined;
+    try {
+        const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {
+            fields,
+            timeField,
+            timeZone,
+            hasSinceOrUntil,
+        });
+        return { since: sinceNs, until: untilNs };
+    }
+    catch (error) {
+        throw error instanceof LedgerError ? new RangeError(error.message, { cause: error }) : error;
+    }
 }
 function filterMessages(field, given) {
     const isPlain = given instanceof Object && Object.getPrototypeOf(given) === Object.prototype;
@@ -50,7 +72,7 @@ export function boundOf(name, time) {
     if (ns === undefined)
         throw new RangeError(`${name} is ${quote(String(time))}: give a Date, or ${timeAdvice}`);
     // 0 would mean no bound.
-    return ns < 1n ? 1n : ns;
+    return ns < 1n ? 1n : ns > limits.timeNsMax ? limits.timeNsMax : ns;
 }
 function nanosecondsOf(time) {
     if (typeof time === "bigint")

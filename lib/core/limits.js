@@ -78,7 +78,7 @@ export const limits = {
     conversationsDefault: 20,
     conversationsMax: 1000,
     conversationsExaminedMax: 2000,
-    summaryBytesMax: 16 * MiB,
+    conversationsRankedMax: 5000,
     largeReadsWaitingMax: 24,
     sendersMax: 200,
     sendersListedMax: 250_000,

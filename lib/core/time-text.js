@@ -16,6 +16,12 @@ export function parseDuration(text) {
     const unitMs = unitsMs.get(unit);
     return unitMs === undefined ? undefined : Number(count) * unitMs;
 }
+export function roughDuration(ms) {
+    if (ms === undefined)
+        return "";
+    const [unit, unitMs] = [...unitsMs].findLast(([, lengthMs]) => ms >= 2 * lengthMs) ?? ["ms", 1];
+    return `${Math.round(ms / unitMs)} ${unit}`;
+}
 const namedDays = new Map(Object.entries({ yesterday: -1, today: 0, tomorrow: 1 }));
 const datePattern = /^(\d{4}-\d\d-\d\d|yesterday|today|tomorrow)(?:(?:t| +)(?=\d)|(?![\d:]))/i;
 const clockPattern = /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:[.,](\d+))?)?(?: ?([ap])m)?/i;

@@ -78,7 +78,7 @@ function withSafeJson(io: CliIo): CliIo {
 const examples = `
 Examples:
   converge-ledger serve --data ./ledger
-  converge-ledger conversations --failed --since today
+  converge-ledger conversations --failed --during today
   converge-ledger search kettle
   converge-ledger show langgraph/order-1
   converge-ledger why langgraph/order-1@11

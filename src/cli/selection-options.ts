@@ -6,6 +6,7 @@
 
 import type { SelectionOptions } from "../client/selection.ts";
 import { filterAdvice, parseFilter, whereOf, type WrittenFilter } from "../core/filter-text.ts";
+import { periodForms } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import { UsageError } from "./errors.ts";
 import type { Values } from "./grammar.ts";
@@ -14,7 +15,13 @@ import { collect } from "./options.ts";
 import type { Session } from "./session.ts";
 import { escapeText } from "./text.ts";
 
-type SelectionFlags = Values<typeof selectionOptions>;
+/** With the options of `count` and `dump` that decide the meaning of `--during`. */
+interface SelectionFlags extends Values<typeof selectionOptions> {
+  readonly groupBy?: readonly string[] | undefined;
+  readonly sum?: readonly string[] | undefined;
+  readonly columns?: readonly string[] | undefined;
+  readonly timeZone?: string | undefined;
+}
 
 /** The filters. The contexts and the text are arguments of each command. */
 export const selectionOptions = {
@@ -24,6 +31,7 @@ export const selectionOptions = {
     help: "only entries with this meta.NAME, json.PATH, span.NAME, step.NAME or cause (CTX@SEQ); repeat a field for any of several values; also with !=, <, <=, > or >=, in quotes: 'json.total>5'",
     parse: addFilter,
   },
+  "--during <PERIOD>": `with step.NAME or --time-field: only what happened in ${periodForms}`,
   "--since <TIME>": {
     help: "only entries of the last 30m, 1h or 2d, or since today, yesterday or a time like 2026-12-24T18:30, in UTC unless it names an offset",
     parse: pointInTime,
@@ -37,8 +45,9 @@ export async function selectionOf(
   session: Session,
   contexts: string,
   text: string,
-  { key, by, where = [], since, until, timeField }: SelectionFlags,
+  flags: SelectionFlags,
 ): Promise<SelectionOptions> {
+  const { key, by, where = [], since, until, timeField } = flags;
   if (since !== undefined && until !== undefined && since > until)
     throw new UsageError("--since is later than --until; give the earlier time as --since");
   for (const { field, value } of where.filter(isLikelyMistake)) {
@@ -48,7 +57,25 @@ export async function selectionOf(
   const { matchedPrefix } = await import("../client/context-pattern.ts");
   const prefix = contexts === "*" ? "" : await matchedPrefix(session, contexts);
   const context = prefix === undefined ? contexts : undefined;
-  return { context, prefix, text, key, by, where: whereOf(where), since, until, timeField };
+  return {
+    context,
+    prefix,
+    text,
+    key,
+    by,
+    where: whereOf(where),
+    ...(await checkedBounds(flags)),
+    timeField,
+  };
+}
+
+async function checkedBounds(flags: SelectionFlags): Promise<Pick<SelectionOptions, "since" | "until">> {
+  const { boundsOf } = await import("../client/selection.ts");
+  try {
+    return boundsOf({ ...flags, where: whereOf(flags.where ?? []) }, flags.columns);
+  } catch (error) {
+    throw error instanceof RangeError ? new UsageError(error.message) : error;
+  }
 }
 
 /** True for the habits of SQL, and for bounds that only look like a number or a time. */

@@ -7,8 +7,10 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.ts";
-import { quote } from "../core/errors.ts";
+import { LedgerError, quote } from "../core/errors.ts";
 import { isOperator, type Operator, operators } from "../core/filter-text.ts";
+import { limits } from "../core/limits.ts";
+import { periodOfSelection } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import type { FieldFilterSchema, SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.ts";
 import { type EntryReference, readReference } from "./causes.ts";
@@ -40,23 +42,57 @@ export interface SelectionOptions {
   readonly since?: PointInTime | undefined;
   /** Exclusive. */
   readonly until?: PointInTime | undefined;
+  /** For steps or a `timeField`, in place of `since` and `until`: `7d`, `yesterday`, `2026-03`, or `A..B`, which ends before B. */
+  readonly during?: string | undefined;
   /** The field that has an entry's time, such as `meta.time`, in place of the time of the append. */
   readonly timeField?: string | undefined;
 }
 
+/** The options of a count that decide the meaning of `during`. */
+interface CountedFields {
+  readonly groupBy?: string | readonly string[] | undefined;
+  readonly sum?: string | readonly string[] | undefined;
+  readonly timeZone?: string | undefined;
+}
+
 /** Throws RangeError for a time or a bound that cannot be used, and TypeError for an unknown operator or a cause that names no entry. */
-export function selectionMessage(options: SelectionOptions): MessageInitShape<typeof SelectionSchema> {
+export function selectionMessage(
+  options: SelectionOptions & CountedFields,
+): MessageInitShape<typeof SelectionSchema> {
   const { context = "", prefix = "", text = "", key, by, where, timeField = "" } = options;
   const fields: (readonly [string, unknown])[] = [["key", key], ["by", by], ...Object.entries(where ?? {})];
+  const { since, until } = boundsOf(options);
   return {
     contextId: context,
     prefix,
     text,
     filters: fields.flatMap(([field, given]) => filterMessages(field, given)),
-    sinceNs: boundOf("since", options.since),
-    untilNs: boundOf("until", options.until),
+    sinceNs: boundOf("since", since),
+    untilNs: boundOf("until", until),
     timeField,
   };
+}
+
+/** Resolves `during`. `columns` are further fields that the caller asks for. Throws RangeError. */
+export function boundsOf(
+  options: SelectionOptions & CountedFields,
+  columns: readonly string[] = [],
+): Pick<SelectionOptions, "since" | "until"> {
+  const { during, since, until, where = {}, groupBy = [], sum = [], timeField, timeZone } = options;
+  if (during === undefined) return { since, until };
+  const fields = [Object.keys(where), groupBy, sum, columns].flat();
+  const hasSinceOrUntil = (since ?? until) !== undefined;
+  try {
+    const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {
+      fields,
+      timeField,
+      timeZone,
+      hasSinceOrUntil,
+    });
+    return { since: sinceNs, until: untilNs };
+  } catch (error) {
+    throw error instanceof LedgerError ? new RangeError(error.message, { cause: error }) : error;
+  }
 }
 
 function filterMessages(field: string, given: unknown): MessageInitShape<typeof FieldFilterSchema>[] {
@@ -91,7 +127,7 @@ export function boundOf(name: string, time: PointInTime | undefined): bigint {
   if (ns === undefined)
     throw new RangeError(`${name} is ${quote(String(time))}: give a Date, or ${timeAdvice}`);
   // 0 would mean no bound.
-  return ns < 1n ? 1n : ns;
+  return ns < 1n ? 1n : ns > limits.timeNsMax ? limits.timeNsMax : ns;
 }
 
 function nanosecondsOf(time: Date | bigint): bigint | undefined {

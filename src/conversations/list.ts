@@ -1,98 +1,109 @@
 /**
- * One page of the list of conversations. It ends when it is full, after a second, or after a number of contexts.
+ * The list of conversations, from the catalog if it can answer, and otherwise from the entries.
  *
  * @module
  */
 
 import { create } from "@bufbuild/protobuf";
-import { quote } from "../core/errors.ts";
-import { limits } from "../core/limits.ts";
-import { refused } from "../core/reasons.ts";
-import { formatPageToken, parsePageToken, positionOf, type RecentPosition } from "../core/recent-position.ts";
+import type { Backlog } from "../catalog/catalog-port.ts";
+import type { RowPosition } from "../catalog/catalog-store.ts";
 import {
-  type ListConversationsRequest,
   type ListConversationsResponse,
   ListConversationsResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import type { ContextInfo, LedgerApi, RecentPage } from "../ledger/ledger-api.ts";
-import { checkListLimit } from "../ledger/request-checks.ts";
-import { frameworks } from "./formats/formats.ts";
-import { examineAll } from "./list-candidate.ts";
+import type { ScanSlot } from "../search/scan/scan-pool.ts";
+import { catalogSource } from "./list/catalog-source.ts";
+import type { ListCall } from "./list/live-chats.ts";
+import { isSmallPrefix, liveSource } from "./list/live-source.ts";
+import { formatListToken, type ListToken } from "./list/page-token.ts";
+import { Page } from "./list/page.ts";
+import { type ListRequest, type Question, questionOf } from "./list/question.ts";
+import { KeptRankings, Ranking } from "./list/ranking.ts";
+import type { ChatSource } from "./list/source.ts";
 import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
 
-type ListRequest = Omit<ListConversationsRequest, "$typeName">;
+interface Answer extends Pick<ListConversationsResponse, "conversations" | "examined"> {
+  /** Undefined for the last page. */
+  readonly next: ListToken | undefined;
+}
 
-const sources = [...Object.keys(frameworks), "plain", "otel"];
-/** Small contexts are read side by side, because each read may wait for a database or another node. */
-const lanes = 8;
-const smallBytes = 256 * 1024;
-const contextsPerRead = 200;
+/** The waits for the catalog: of a list that the entries can answer quickly, and of any other. */
+const shortWaitMs = 200;
+const longWaitMs = 5000;
+const quickLimitMax = 100;
+
+/** One for the process, like its limit of memory. */
+const keptRankings = new KeptRankings();
 
 /** Rejects with LedgerError. */
 export async function listConversations(
   call: ConversationCall,
   request: ListRequest,
 ): Promise<ListConversationsResponse> {
-  const { sinceNs, untilNs, byId } = request;
-  const limit = checkedLimit(request);
-  let position = parsePageToken(request.pageToken, "page_token");
-  if (position === undefined && !byId && untilNs > 0n && untilNs <= limits.timeNsMax)
-    position = { appendedAtNs: untilNs, contextId: "\0" };
+  const question = questionOf(request);
   using reader = new ScanReader(call);
-  const page = create(ListConversationsResponseSchema);
-  const isInTime = ({ head }: ContextInfo): boolean =>
-    head.appendedAtNs >= sinceNs && (untilNs === 0n || head.appendedAtNs < untilNs);
-  const isFull = (): boolean =>
-    page.conversations.length === limit ||
-    page.examined >= limits.conversationsExaminedMax ||
-    reader.slot.isSilent;
-  do {
-    const wanted = limit + page.examined;
-    const { contexts, next, unanswered = [] } = await contextsAfter(call.ledger, request, position, wanted);
-    for (const node of unanswered) reader.unanswered.add(node);
-    const waiting = contexts.filter(isInTime);
-    page.examined += contexts.length - waiting.length;
-    do {
-      const batch = takeBatch(waiting, limit - page.conversations.length);
-      for (const { summary, gap } of await examineAll(reader, batch, request)) {
-        if (summary !== undefined) page.conversations.push(summary);
-        if (gap !== undefined) page.gaps.push(gap);
-      }
-      page.examined += batch.length;
-      position = batch.map(positionOf).at(-1) ?? position;
-    } while (waiting.length > 0 && !isFull());
-    if (waiting.length === 0)
-      position = !byId && next !== undefined && next.appendedAtNs < sinceNs ? undefined : next;
-  } while (position !== undefined && !isFull());
-  page.gaps.push(...unansweredGaps(reader));
-  page.nextPageToken = formatPageToken(position);
-  return page;
+  const listCall: ListCall = {
+    ...reader.slot.reading,
+    ledger: call.ledger,
+    catalog: call.catalog,
+    gaps: new Set(),
+    onUnanswered: (nodes) => nodes.forEach((node) => reader.unanswered.add(node)),
+  };
+  const source = await sourceOf(listCall, question);
+  const { conversations, examined, next }: Answer =
+    "waitToken" in source
+      ? {
+          conversations: [],
+          examined: source.examined,
+          next: { ...question.token, waitToken: source.waitToken },
+        }
+      : await readPage(question, source, reader.slot, listCall.gaps);
+  return create(ListConversationsResponseSchema, {
+    conversations,
+    examined,
+    nextPageToken: next === undefined ? "" : formatListToken(next, question.sort),
+    gaps: [...listCall.gaps, ...unansweredGaps(reader)],
+    revision: 1,
+  });
 }
 
-function checkedLimit({ limit, source }: ListRequest): number {
-  checkListLimit(limit);
-  if (source === "" || sources.includes(source)) return limit || limits.conversationsDefault;
-  const value = source.slice(0, 64);
-  const facts = { field: "source", value, remedy: `give one of ${sources.join(", ")}` };
-  throw refused("PARAMETER_INVALID", `there is no source ${quote(value)}`, facts);
+async function sourceOf(call: ListCall, question: Question): Promise<ChatSource | Backlog> {
+  const { prefix, token } = question;
+  const request = { prefix, by: "main", waitMs: shortWaitMs, waitToken: token.waitToken } as const;
+  let view = await call.catalog?.view(call, request);
+  if (view?.kind === "backlog" && !asksForFirstFew(question) && !(await isSmallPrefix(call, prefix))) {
+    const { waitToken, examined } = view;
+    view = await call.catalog?.view(call, { ...request, waitMs: longWaitMs, waitToken });
+    if (view?.kind === "backlog") return { ...view, examined: examined + view.examined };
+  }
+  return view?.kind === "view" ? catalogSource(view, question) : await liveSource(call, question);
 }
 
-async function contextsAfter(
-  ledger: LedgerApi,
-  { prefix, byId }: ListRequest,
-  position: RecentPosition | undefined,
-  wanted: number,
-): Promise<RecentPage> {
-  const limit = Math.min(wanted, contextsPerRead);
-  if (!byId) return await ledger.listRecent({ prefix, before: position, limit });
-  const page = await ledger.list({ prefix, startAfter: position?.contextId ?? "", limit });
-  const last = page.more ? page.contexts.at(-1) : undefined;
-  return { ...page, next: last && positionOf(last) };
+function asksForFirstFew({ order, limit, user, source, failed, waiting, during }: Question): boolean {
+  const isFiltered = user !== "" || source !== "" || failed || waiting || during !== undefined;
+  return !isFiltered && limit <= quickLimitMax && (order === "updatedAtNs" || order === "id");
 }
 
-/** Removes up to `room` small contexts from the front, or one large context. */
-function takeBatch(waiting: ContextInfo[], room: number): ContextInfo[] {
-  const front = waiting.slice(0, Math.min(lanes, room));
-  const large = front.findIndex(({ head }) => head.bytes > smallBytes);
-  return waiting.splice(0, large === -1 ? front.length : Math.max(1, large));
+async function readPage(
+  question: Question,
+  source: ChatSource,
+  slot: ScanSlot,
+  gaps: Set<string>,
+): Promise<Answer> {
+  const { after, nowMs, rankingKey = crypto.randomUUID() } = question.token;
+  const keyAt = (position: RowPosition | undefined): string =>
+    [slot.holder?.id, source.cursors, formatListToken({ after: position, rankingKey }, question.sort)].join(
+      " ",
+    );
+  const ranking = keptRankings.take(keyAt(after)) ?? new Ranking(question.order, source, after);
+  const page = new Page(question, source, slot, gaps);
+  await page.fill(ranking);
+  const isKept = source.cursors !== "exact" && ranking.state === "open";
+  if (isKept) keptRankings.keep(keyAt(page.after), ranking);
+  const next = { after: page.after, nowMs, rankingKey: isKept ? rankingKey : undefined };
+  return {
+    conversations: page.conversations,
+    examined: page.examined,
+    next: ranking.state === "ended" ? undefined : next,
+  };
 }

@@ -25,7 +25,12 @@ export interface TimedStep extends CountedStep {
 
 type Totals = Pick<
   ConversationSummary,
-  "turns" | "toolCalls" | "failures" | "failed" | "cost" | Extract<keyof ConversationSummary, `${string}Tokens`>
+  | "turns"
+  | "toolCalls"
+  | "failures"
+  | "failed"
+  | "cost"
+  | Extract<keyof ConversationSummary, `${string}Tokens`>
 >;
 
 /** Of the last answer, the last error and the open requests. The catalog stores them for each conversation. */
@@ -115,7 +120,7 @@ export function latestOf(timesNs: readonly bigint[]): bigint {
 }
 
 /** Names the entries that the reader could not look into. Empty if there are none. */
-export function unreadPartsOf({ members }: Pick<Conversation, "members">): string {
+function unreadPartsOf({ members }: Pick<Conversation, "members">): string {
   const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
   const withheld = members.filter(({ isWithheld }) => isWithheld).length;
   return [
@@ -146,7 +151,9 @@ function failsConversation({ status, isRoutine }: CountedStep): boolean {
   return status === "error" && isRoutine !== true;
 }
 
-function extentOf(timesMs: readonly number[]): Pick<ConversationSummary, "startedAtNs" | "endedAtNs" | "durationMs"> {
+function extentOf(
+  timesMs: readonly number[],
+): Pick<ConversationSummary, "startedAtNs" | "endedAtNs" | "durationMs"> {
   const known = timesMs.filter(isTime);
   const lastMs = known.reduce((a, b) => Math.max(a, b), 0);
   const firstMs = known.reduce((a, b) => Math.min(a, b), lastMs);
@@ -178,7 +185,11 @@ function lastChangeOf({ members, messages }: Conversation): bigint {
 function lastAnswerOf({ messages }: Conversation): Message | undefined {
   const subagents = new Set(messages.flatMap(({ role, agent }) => (role === "task" ? (agent ?? []) : [])));
   const answers = messages.filter(
-    (message) => message.role === "assistant" && message.dropped === undefined && message.isSideCall !== true && hasText(message),
+    (message) =>
+      message.role === "assistant" &&
+      message.dropped === undefined &&
+      message.isSideCall !== true &&
+      hasText(message),
   );
   return answers.findLast(({ agent }) => agent === undefined || !subagents.has(agent)) ?? answers.at(-1);
 }

@@ -136,8 +136,8 @@ export const limits = {
   conversationsMax: 1000,
   /** Contexts after which a page of that list ends. */
   conversationsExaminedMax: 2000,
-  /** What that list keeps of one conversation, unless it has a filter. */
-  summaryBytesMax: 16 * MiB,
+  /** Conversations that a sorted list puts in order with one pass. */
+  conversationsRankedMax: 5000,
   /** Calls that wait for their turn to read a large conversation. */
   largeReadsWaitingMax: 24,
   /** Senders in their list, and the contexts whose ids it looks at. */

@@ -32,6 +32,13 @@ export function parseDuration(text: string): number | undefined {
   return unitMs === undefined ? undefined : Number(count) * unitMs;
 }
 
+/** Rounds to the largest unit of which it has two, as in `90 s` or `3 h`. Empty for undefined. */
+export function roughDuration(ms: number | undefined): string {
+  if (ms === undefined) return "";
+  const [unit, unitMs] = [...unitsMs].findLast(([, lengthMs]) => ms >= 2 * lengthMs) ?? ["ms", 1];
+  return `${Math.round(ms / unitMs)} ${unit}`;
+}
+
 /** In days from today. */
 const namedDays: ReadonlyMap<string, number> = new Map(
   Object.entries({ yesterday: -1, today: 0, tomorrow: 1 }),

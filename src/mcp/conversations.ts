@@ -21,7 +21,7 @@ const textBytes = contentBytesMax / 3;
 export const conversationsTool = tool(
   {
     name: "conversations",
-    description: `List the chats that agent frameworks, traces and imports have stored, newest first, each with its first question, user, turns, tokens and failures. Read one with the tool conversation. If the answer has next, there may be more: call again with those arguments. ${notice}`,
+    description: `List the chats that agent frameworks, traces and imports have stored, newest first, each with its first question, last answer, user, turns, tokens and failures. Read one with the tool conversation. If the answer has next, there may be more: call again with those arguments. ${notice}`,
     annotations: reads,
     properties: {
       prefix: { type: "string", description: "Only ids that begin with this. Empty for all." },
@@ -31,12 +31,19 @@ export const conversationsTool = tool(
         description:
           "langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel. Empty for all.",
       },
+      during: {
+        type: "string",
+        description:
+          "When something was said or failed, in UTC: 7d, yesterday, 2026-03, 2026-03-14, or A..B, without B.",
+      },
       since: {
         type: "string",
-        description: "Only those last changed since: 2h or 7d ago, or 2026-12-24T14:00 in UTC.",
+        description: "Only those last stored or imported since: 2h ago, or 2026-12-24T14:00 in UTC.",
       },
       until: { type: "string", description: "Only those last changed before a time, written like since." },
       failed: { type: "boolean", description: "True for only those with a failure." },
+      waiting: { type: "boolean", description: "True for only those that wait for a person." },
+      sort: { type: "string", description: "time, duration or tokens, highest first. Empty: last change." },
       limit: { type: "integer", maximum: 50, default: 20, description: "At most this many results." },
       page: { type: "string", maxLength: 4000, description: "The value from next." },
     },
@@ -131,5 +138,9 @@ function shown(fields: object): object {
       ? `${value.slice(0, labelLength).toWellFormed()}…`
       : value,
   ]);
-  return Object.fromEntries(pairs.filter(([, value]) => value !== "" && value !== false)) as object;
+  return Object.fromEntries(pairs.filter(([, value]) => !isEmpty(value))) as object;
+}
+
+function isEmpty(value: unknown): boolean {
+  return value === "" || value === false || (Array.isArray(value) && value.length === 0);
 }

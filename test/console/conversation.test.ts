@@ -160,9 +160,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await shows(page, "The newest 25 conversations.");
     expect(await questions.first().textContent()).toBe("<b>26?");
     await shows(page, "Probably the same conversation as listed/ai7/chat-7");
-    await press(page, "Load older conversations");
+    await press(page, "Load more conversations");
     await shows(page, "27 conversations, newest first.");
-    await enter(page, "Since", "yesteryear");
+    await enter(page, "During", "yesteryear");
     await page.getByRole("alert").getByText("yesteryear").waitFor();
     await press(page, "Clear the filters");
     await page.getByLabel("Source").selectOption("claude");

@@ -139,18 +139,15 @@ describe("the list", () => {
     }
   });
 
-  const summaryBytesMax = 300_000;
-
-  test("marks a large conversation, which is still read whole", async () => {
-    using _ = withValues(limits, { summaryBytesMax });
-    const content = "word ".repeat(summaryBytesMax / 15);
+  test("sums a large conversation whole", async () => {
+    const content = "word ".repeat(20_000);
     for (let turn = 0; turn < 5; turn++)
       await client.append("own/large", "message", { role: "user", content: turn + content });
     const [large] = (await client.conversations({ limit: 1 })).conversations;
     expect(large).toMatchObject({
       id: "own/large",
-      turns: 3,
-      problem: expect.stringContaining("only its beginning"),
+      turns: 5,
+      problem: "",
     });
     expect(await client.conversations({ user: "nobody" })).toMatchObject({ conversations: [], gaps: [] });
     const whole = await client.conversation("own/large");
@@ -158,9 +155,8 @@ describe("the list", () => {
     expect(await jsonAt("/v1/conversations/own/large")).toEqual(JSON.parse(JSON.stringify(whole)) as never);
   });
 
-  test("finds a failure and a second user that come after the part that a list reads", async () => {
-    using _ = withValues(limits, { summaryBytesMax });
-    const content = "word ".repeat(summaryBytesMax / 10);
+  test("finds a failure and a second user late in a large conversation", async () => {
+    const content = "word ".repeat(30_000);
     const failure = { type: "tool_result", tool_use_id: "call", content: "too wet", is_error: true };
     for (const message of [{ content, user: "early" }, { content }, { content: [failure], user: "late" }])
       await client.append("own/large", "message", { role: "user", ...message });

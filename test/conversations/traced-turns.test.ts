@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import type { Conversation } from "../../src/conversations/conversation.ts";
-import { isSaid } from "../../src/conversations/list-candidate.ts";
+import { isSaid } from "../../src/conversations/summary.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 

@@ -4,9 +4,8 @@
  * @module
  */
 
-import { quote } from "../../core/errors.ts";
-import { refused } from "../../core/reasons.ts";
 import { dayMs } from "../../core/time-text.ts";
+import { type ZoneOffset, zoneOffsetOf } from "../../core/time-zone.ts";
 
 export const timeUnits = ["minute", "hour", "day", "week", "month"] as const;
 export type TimeUnit = (typeof timeUnits)[number];
@@ -18,25 +17,15 @@ const timeMsMax = Date.UTC(9999, 11, 30);
 const timeMsMin = Date.parse("0001-01-09T00:00:00Z");
 
 export class TimeZone {
-  readonly #format: Intl.DateTimeFormat | undefined;
+  readonly #isUtc: boolean;
+  readonly #exactOffset: ZoneOffset;
   /** The offset at the beginning of each hour: asking `Intl` takes microseconds. */
   readonly #hourOffsets = new Map<number, number>();
 
   /** `name` is such as Europe/Berlin or +05:30; empty for UTC. Throws INVALID_ARGUMENT. */
   constructor(name: string) {
-    try {
-      this.#format =
-        name === ""
-          ? undefined
-          : new Intl.DateTimeFormat("en-US", { timeZone: name, timeZoneName: "longOffset" });
-    } catch {
-      throw refused("PARAMETER_INVALID", `there is no time zone ${quote(name)}`, {
-        field: "time_zone",
-        value: name.slice(0, 64),
-        remedy:
-          "give a name such as Europe/Berlin or UTC, or an offset such as +05:30; in a URL, + is written %2B",
-      });
-    }
+    this.#isUtc = name === "";
+    this.#exactOffset = zoneOffsetOf(name);
   }
 
   /**
@@ -56,7 +45,7 @@ export class TimeZone {
   }
 
   #offsetMs(timeMs: number): number {
-    if (this.#format === undefined) return 0;
+    if (this.#isUtc) return 0;
     const hour = Math.floor(timeMs / hourMs);
     const offsetMs = this.#hourOffset(hour);
     return offsetMs === this.#hourOffset(hour + 1) ? offsetMs : this.#exactOffset(timeMs);
@@ -65,12 +54,6 @@ export class TimeZone {
   #hourOffset(hour: number): number {
     if (this.#hourOffsets.size >= cachedHoursMax) this.#hourOffsets.clear();
     return this.#hourOffsets.getOrInsertComputed(hour, () => this.#exactOffset(hour * hourMs));
-  }
-
-  #exactOffset(timeMs: number): number {
-    const [, sign, hours = 0, minutes = 0] =
-      /GMT([+-])(\d\d):(\d\d)/.exec(this.#format?.format(timeMs) ?? "") ?? [];
-    return (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
   }
 }
 

@@ -21,7 +21,7 @@ from .arguments import checked_number, checked_seconds, checked_text, optional_t
 from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
-from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, read_conversation
+from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation
 from .count import Counts, count
 from .entry import Entry, FollowedEntry, Receipt
 from .latest import LatestPage, latest
@@ -331,7 +331,11 @@ class AsyncLedger:
         source: str | None = None,
         since: PointInTime | None = None,
         until: PointInTime | None = None,
+        during: str | None = None,
+        time_zone: str | None = None,
         failed: bool = False,
+        waiting: bool = False,
+        sort: str | None = None,
         by_id: bool = False,
         limit: int | None = 20,
         on_gap: Callable[[str], object] | None = None,
@@ -341,12 +345,24 @@ class AsyncLedger:
         Args:
             source: langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel.
             since: With `until`, the bounds of the last change.
+            during: When something was said or failed: `7d`, `yesterday`, `2026-03`, or `A..B`, which ends before B.
+            time_zone: Of `during`, such as `Europe/Berlin`. Default: UTC.
             failed: Only conversations with a failure.
+            waiting: Only conversations with an open approval or interrupt.
+            sort: The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`.
             by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.
             limit: None lists all.
             on_gap: Takes each reason why conversations may be lacking. Default: a warning.
         """
-        filters = {**filters_of(prefix, user, source, since, until), "failed": bool(failed), "byId": bool(by_id)}
+        filters = {
+            **filters_of(prefix, user, source, since, until),
+            **period_of(during, time_zone),
+            "failed": bool(failed),
+            "waiting": bool(waiting),
+            "sort": optional_text("sort", sort),
+            "byId": bool(by_id),
+            "joinTwins": True,
+        }
         return list_conversations(self._transport, filters, limit, on_gap)
 
     async def conversation(self, context: str) -> Transcript:

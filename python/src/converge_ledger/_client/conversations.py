@@ -7,6 +7,7 @@ from contextlib import aclosing
 from dataclasses import KW_ONLY, dataclass, field, fields
 from datetime import datetime
 
+from .._errors import client_error
 from .._wire.connection import Patience
 from .._wire.protobuf import Message
 from .._wire.retry import logger
@@ -47,6 +48,15 @@ class ConversationSummary:
     cached_tokens: int = 0
     cache_write_tokens: int = 0
     reasoning_tokens: int = 0
+    twins: tuple[str, ...] = ()
+    """The other ids of a chat that is stored and traced."""
+    ended: datetime | None = None
+    """The time of its last message so far."""
+    duration_ms: float | None = None
+    last_answer: str = ""
+    last_error: str = ""
+    waits_for: str = ""
+    """Its open approvals and interrupts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,6 +146,12 @@ def filters_of(
     }
 
 
+def period_of(during: str | None, time_zone: str | None) -> Message:
+    if during == "":
+        raise ValueError("during is empty: give a period such as 7d, or leave it out")
+    return {"during": optional_text("during", during), "timeZone": optional_text("time_zone", time_zone)}
+
+
 async def list_conversations(
     transport: Transport, filters: Message, limit: int | None, on_gap: Callable[[str], object] | None
 ) -> AsyncGenerator[ConversationSummary, None]:
@@ -145,6 +161,8 @@ async def list_conversations(
     while left > 0:
         request = {**filters, "limit": min(left, _PAGE_MAX), "pageToken": token}
         page = await transport.call(_SERVICE + "ListConversations", request)
+        if not page.get("revision"):
+            _refuse_ignored(filters)
         await gaps.tell(page)
         for each in page.get("conversations", ()):
             left -= 1
@@ -168,6 +186,13 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
         members=[_read_member(each) for each in whole.get("members", ())],
         messages=[_read_message(each) for each in whole["messages"]],
     )
+
+
+def _refuse_ignored(filters: Message) -> None:
+    uses = {"during": filters["during"], "waiting": filters["waiting"], "sort": filters["sort"] not in ("", "changed")}
+    for name, is_used in uses.items():
+        if is_used:
+            raise client_error("UNIMPLEMENTED", f"{name} needs a server newer than 0.4.0", "update it")
 
 
 def _log_gap(gap: str) -> None:
@@ -195,6 +220,12 @@ def _read_summary(message: Message) -> ConversationSummary:
         cached_tokens=int(message.get("cachedTokens", 0)),
         cache_write_tokens=int(message.get("cacheWriteTokens", 0)),
         reasoning_tokens=int(message.get("reasoningTokens", 0)),
+        twins=tuple(message.get("twins", ())),
+        ended=_time_in(message, "endedAtNs"),
+        duration_ms=_float_in(message, "durationMs"),
+        last_answer=message.get("lastAnswer", ""),
+        last_error=message.get("lastError", ""),
+        waits_for=message.get("waitsFor", ""),
     )
 
 

@@ -48,6 +48,8 @@ class Selection(TypedDict, total=False):
 
 
 def selection_message(text: str | None, selection: Selection) -> Message:
+    if "during" in selection:
+        raise TypeError("only conversations() takes during: give since and until, which are own times for steps")
     if unknown := selection.keys() - Selection.__annotations__.keys():
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
     own = [(name, given) for name in ("key", "by") if (given := selection.get(name)) is not None]

@@ -1,10 +1,15 @@
 import { readable, readableTranscript } from "../../../client/conversations.ts";
 import { listConversations } from "../../../conversations/list.ts";
+import { parseListToken } from "../../../conversations/list/page-token.ts";
+import type { ListRequest } from "../../../conversations/list/question.ts";
 import { streamConversation } from "../../../conversations/scan-reader.ts";
 import { listSenders } from "../../../conversations/senders/list-senders.ts";
-import { parsePageToken } from "../../../core/recent-position.ts";
+import { limits } from "../../../core/limits.ts";
 import { encodeUtf8, safeJson } from "../../../core/utf8.ts";
-import type { ReadConversationResponse } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
+import type {
+  ConversationSummary,
+  ReadConversationResponse,
+} from "../../../gen/converge/ledger/v1/conversations_pb.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
 import { jsonAnswer, jsonHeaders } from "./answers.ts";
@@ -12,16 +17,42 @@ import { wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
 
-export async function answerList({ query, ledger, scanCall }: Asked): Promise<Response> {
+/** After this time, a list answers with the conversations that it has. */
+const fillMs = 4000;
+
+export async function answerList(asked: Asked): Promise<Response> {
+  const request = await listRequestOf(asked);
+  const conversations: ConversationSummary[] = [];
+  const gaps = new Set<string>();
+  const endMs = performance.now() + fillMs;
+  let { pageToken, limit } = request;
+  do {
+    const page = await listConversations(asked.scanCall(), { ...request, pageToken, limit });
+    conversations.push(...page.conversations);
+    for (const gap of page.gaps) gaps.add(gap);
+    pageToken = page.nextPageToken;
+    limit -= page.conversations.length;
+  } while (pageToken !== "" && limit > 0 && gaps.size < limits.conversationsMax && performance.now() < endMs);
+  const next = new URLSearchParams({ ...Object.fromEntries(asked.query.pairs), after: pageToken });
+  return jsonAnswer({
+    conversations: readable(conversations),
+    gaps: [...gaps],
+    next: pageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
+  });
+}
+
+async function listRequestOf({ query, ledger }: Asked): Promise<ListRequest> {
   const [user, pageToken] = [query.text("user"), query.text("after") ?? ""];
   if (user === "") throw wrongParameter("user", user, "is empty", "give a user's id, or leave it out");
-  parsePageToken(pageToken, "after");
+  if (query.text("during") === "")
+    throw wrongParameter("during", "", "is empty", "give a period such as 7d, or leave it out");
+  parseListToken(pageToken, query.text("sort") ?? "", "after");
   // 0 would mean no bound.
   const boundOf = (name: string): bigint => {
     const ns = timeOf(query, name);
     return ns === undefined ? 0n : ns < 1n ? 1n : ns;
   };
-  const { conversations, gaps, nextPageToken } = await listConversations(scanCall(), {
+  return {
     prefix: await listedPrefix(ledger, query.text("prefix") ?? ""),
     user: user ?? "",
     source: query.text("source") ?? "",
@@ -34,15 +65,9 @@ export async function answerList({ query, ledger, scanCall }: Asked): Promise<Re
     sort: query.text("sort") ?? "",
     joinTwins: true,
     byId: query.text("order") === "id",
-    limit: query.number("limit") ?? 0,
+    limit: query.number("limit") || limits.conversationsDefault,
     pageToken,
-  });
-  const next = new URLSearchParams({ ...Object.fromEntries(query.pairs), after: nextPageToken });
-  return jsonAnswer({
-    conversations: readable(conversations),
-    gaps,
-    next: nextPageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
-  });
+  };
 }
 
 export async function answerSenders({ query, ledger, scanCall }: Asked): Promise<Response> {

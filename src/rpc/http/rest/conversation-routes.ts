@@ -5,6 +5,7 @@
  */
 
 import { limits } from "../../../core/limits.ts";
+import { periodForms } from "../../../core/period.ts";
 import { answersJson } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Route } from "./routes.ts";
@@ -13,9 +14,25 @@ const parameters: readonly QueryParameter[] = [
   { name: "prefix", description: "only conversations whose ids begin with this" },
   { name: "user", guesses: ["user_id", "userId"], description: "only those of this user" },
   { name: "source", description: "only those of this source, such as langgraph or otel" },
+  {
+    name: "during",
+    guesses: ["period"],
+    description: `only those in which something was said or failed in ${periodForms}`,
+  },
+  {
+    name: "time_zone",
+    guesses: ["tz", "timezone", "zone"],
+    description: "of during, such as Europe/Berlin; UTC by default",
+  },
   { name: "since", description: "only those last changed since 2d ago, or a time like 2026-12-24T18:30" },
   { name: "until", description: "only those last changed before this time" },
   { name: "failed", schema: flag, description: "true: only those with a failure" },
+  { name: "waiting", schema: flag, description: "true: only those with an open approval or interrupt" },
+  {
+    name: "sort",
+    schema: { type: "string", enum: ["changed", "time", "duration", "tokens"] },
+    description: "the highest first; time is that of the last message",
+  },
   {
     name: "order",
     schema: { type: "string", enum: ["recent", "id"] },
@@ -36,7 +53,7 @@ export const conversationRoutes: readonly Route[] = [
     operation: "ListConversations",
     name: "listConversations",
     summary: "List conversations, the newest first",
-    description: "A page before the last may be short or empty.",
+    description: "A page before the last is full, unless that would take more than some seconds.",
     parameters,
     answers: answersJson("Conversations", "A page of conversations."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerList(asked),

@@ -6,12 +6,14 @@
 
 import { patternPrefix } from "../../../core/context-pattern.ts";
 import { filterAdvice, parseFilter, type WrittenFilter } from "../../../core/filter-text.ts";
+import { type Period, periodForms, periodOfSelection } from "../../../core/period.ts";
 import { parseTime, timeAdvice } from "../../../core/time-text.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { ContextPart, FieldFilter, Selection } from "../../../search/selection.ts";
 import { contextPartOf } from "../../selection-message.ts";
 import { listedPrefix, patternAdvice } from "../context-pattern.ts";
 import {
+  listValues,
   type Pair,
   prefixParameter,
   type QueryParameter,
@@ -42,6 +44,7 @@ export const selectionParameters: readonly QueryParameter[] = [
   { name: "span", isFamily: true, description: "span.NAME=VALUE filters OpenTelemetry spans" },
   { name: "step", isFamily: true, description: "step.NAME=VALUE filters the steps of conversations" },
   { name: "where", isList: true, guesses: ["filter"], description: `a filter: ${filterAdvice}` },
+  { name: "during", description: `with step.NAME or time: only what happened in ${periodForms}` },
   { name: "since", guesses: ["from", "start"], description: `only entries from ${timeForms}` },
   { name: "until", guesses: ["to", "end"], description: `only entries before ${timeForms}` },
   {
@@ -60,10 +63,21 @@ export async function readSelection(ledger: LedgerApi, query: QueryValues): Prom
     contexts: await contextsOf(ledger, query),
     text: query.text("q") ?? "",
     filters: [...filters.values()],
-    sinceNs: timeOf(query, "since"),
-    untilNs: timeOf(query, "until"),
+    ...periodOf(query, [...filters.values()]),
     timeField: query.text("time") ?? "",
   };
+}
+
+function periodOf(query: QueryValues, filters: readonly FieldFilter[]): Period {
+  const [during, sinceNs, untilNs] = [query.text("during"), timeOf(query, "since"), timeOf(query, "until")];
+  if (during === undefined) return { sinceNs, untilNs };
+  const asked = ["group_by", "sum", "columns"].flatMap((name) => listValues(query, name));
+  return periodOfSelection(during, Date.now(), {
+    fields: [...filters.map(({ field }) => field), ...asked],
+    timeField: query.text("time"),
+    timeZone: query.text("time_zone"),
+    hasSinceOrUntil: (sinceNs ?? untilNs) !== undefined,
+  });
 }
 
 function filtersOf([name, value]: Pair): WrittenFilter[] {

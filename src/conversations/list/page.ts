@@ -1,0 +1,92 @@
+/**
+ * Fills one page of a list from a source. It ends when it is full, after a second, or after a number of contexts.
+ *
+ * @module
+ */
+
+import type { RowPosition } from "../../catalog/catalog-store.ts";
+import { limits } from "../../core/limits.ts";
+import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { type ScanSlot, silenceMs } from "../../search/scan/scan-pool.ts";
+import { comesAfter } from "./order.ts";
+import type { Question } from "./question.ts";
+import type { Candidate, Ranking } from "./ranking.ts";
+import type { Chat, ChatSource } from "./source.ts";
+import { verdictOf } from "./verdict.ts";
+
+const candidatesPerRead = 50;
+
+export class Page {
+  readonly conversations: ConversationSummary[] = [];
+  examined = 0;
+  /** This page and the earlier ones have all conversations up to here. */
+  after: RowPosition | undefined;
+  readonly #question: Question;
+  readonly #source: ChatSource;
+  readonly #slot: ScanSlot;
+  readonly #gaps: Set<string>;
+
+  constructor(question: Question, source: ChatSource, slot: ScanSlot, gaps: Set<string>) {
+    this.after = question.token.after;
+    this.#question = question;
+    this.#source = source;
+    this.#slot = slot;
+    this.#gaps = gaps;
+  }
+
+  async fill(ranking: Ranking): Promise<void> {
+    let endMs: number | undefined;
+    do {
+      if (ranking.settledCount === 0) await this.#readBatch(ranking);
+      await this.#add(ranking.takeSettled(Math.min(this.#room, candidatesPerRead)));
+      const hasReachedCursor = ranking.settledCount === 0 && ranking.state === "open";
+      if (this.#source.cursors === "exact" && hasReachedCursor) this.#advance(ranking.cursor);
+      // The first read of a source may be much slower than the others.
+      endMs ??= this.#slot.ageMs + silenceMs;
+    } while (ranking.state === "open" && this.#room > 0 && !this.#mustEnd(endMs));
+  }
+
+  get #room(): number {
+    return this.#question.limit - this.conversations.length;
+  }
+
+  #mustEnd(endMs: number): boolean {
+    const wouldRepeat = this.#source.cursors === "exact" && this.after === this.#question.token.after;
+    const isLarge = this.examined >= this.#source.examinedMax || this.#gaps.size >= limits.conversationsMax;
+    return !wouldRepeat && (isLarge || this.#slot.ageMs >= endMs);
+  }
+
+  async #readBatch(ranking: Ranking): Promise<void> {
+    if (this.#slot.mustPause) await this.#slot.pause();
+    const passedOver = Math.max(0, this.examined - this.conversations.length);
+    const { chats, examined, cursor } = await this.#source.read(ranking.cursor, this.#room + passedOver);
+    this.examined += examined;
+    ranking.add(await this.#matching(chats), cursor);
+  }
+
+  /** The candidates of earlier pages are read again: they may have been erased since. */
+  async #add(candidates: readonly Candidate[]): Promise<void> {
+    const ids = candidates.filter(({ summary }) => summary === undefined).map(({ id }) => id);
+    const fresh = ids.length === 0 ? [] : await this.#matching(await this.#source.chatsOf(ids));
+    for (const { id, rank, summary = fresh.find((each) => each.id === id) } of candidates) {
+      if (summary !== undefined) this.conversations.push(summary);
+      this.#advance({ id, rank });
+    }
+  }
+
+  async #matching(chats: readonly Chat[]): Promise<ConversationSummary[]> {
+    const summaries: ConversationSummary[] = [];
+    for (const chat of chats) {
+      if (this.#slot.mustPause) await this.#slot.pause();
+      const { summary, gap } = verdictOf(chat, this.#question);
+      if (summary !== undefined) summaries.push(summary);
+      if (gap !== undefined) this.#gaps.add(gap);
+    }
+    return summaries;
+  }
+
+  #advance(position: RowPosition | undefined): void {
+    if (position !== undefined && comesAfter(this.#question.order, position, this.after))
+      this.after = position;
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Checks a request for the list of conversations.
+ *
+ * @module
+ */
+
+import type { RowOrder, RowQuery } from "../../catalog/catalog-store.ts";
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { parsePeriod, type Period } from "../../core/period.ts";
+import { refused } from "../../core/reasons.ts";
+import type { ListConversationsRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { checkListLimit } from "../../ledger/request-checks.ts";
+import { frameworks } from "../formats/formats.ts";
+import { endOfRank, ordersBySort } from "./order.ts";
+import { type ListToken, parseListToken } from "./page-token.ts";
+
+export type ListRequest = Omit<ListConversationsRequest, "$typeName">;
+
+export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byId" | "pageToken"> {
+  readonly order: RowOrder;
+  readonly during: RowQuery["during"];
+  readonly token: ListToken;
+}
+
+const sources = [...Object.keys(frameworks), "plain", "otel"];
+
+/** Throws INVALID_ARGUMENT. */
+export function questionOf(request: ListRequest): Question {
+  const { source, during, untilNs } = request;
+  checkListLimit(request.limit);
+  if (source !== "" && !sources.includes(source)) throw unknownChoice("source", source, sources);
+  const order = orderOf(request);
+  const token = parseListToken(request.pageToken, request.sort, "page_token");
+  const nowMs = during === "" ? undefined : (token.nowMs ?? Date.now());
+  const beginsAtUntil = order === "updatedAtNs" && untilNs > 0n && untilNs <= limits.timeNsMax;
+  return {
+    ...request,
+    limit: request.limit || limits.conversationsDefault,
+    sinceNs: request.sinceNs < limits.timeNsMax ? request.sinceNs : limits.timeNsMax,
+    order,
+    during: nowMs === undefined ? undefined : millisecondsOf(parsePeriod(during, nowMs, request.timeZone)),
+    token: { ...token, nowMs, after: token.after ?? (beginsAtUntil ? endOfRank(untilNs) : undefined) },
+  };
+}
+
+function orderOf({ sort, byId }: ListRequest): RowOrder {
+  if (sort === "") return byId ? "id" : "updatedAtNs";
+  const order = ordersBySort.get(sort);
+  if (order === undefined) throw unknownChoice("sort", sort, [...ordersBySort.keys()]);
+  if (!byId) return order;
+  const facts = { field: "sort", value: sort, remedy: "ask for one of the two orders" };
+  throw refused("PARAMETER_INVALID", `a list by id cannot be sorted by ${sort}`, facts);
+}
+
+function unknownChoice(field: string, given: string, choices: readonly string[]): Error {
+  const value = given.slice(0, 64);
+  const facts = { field, value, remedy: `give one of ${choices.join(", ")}` };
+  return refused("PARAMETER_INVALID", `there is no ${field} ${quote(value)}`, facts);
+}
+
+function millisecondsOf({ sinceNs = 0n, untilNs = limits.timeNsMax }: Period): RowQuery["during"] {
+  const msOf = (ns: bigint): number => Math.max(0, Number(ns / 1_000_000n));
+  return { firstMs: msOf(sinceNs), lastMs: msOf(untilNs - 1n) };
+}

@@ -1,0 +1,73 @@
+/**
+ * The origin of a list's rows: the catalog or the entries.
+ *
+ * @module
+ */
+
+import type { RowPosition } from "../../catalog/catalog-store.ts";
+import type { ListedRow } from "../../catalog/row.ts";
+import { orderedHalves } from "../twins/step-pairs.ts";
+import type { Question } from "./question.ts";
+
+/** A conversation, with its twins if the question joins them. */
+export interface Chat {
+  /** The half whose id is listed: the first that has the prefix. */
+  readonly listed: ListedRow;
+  /** The stored half is the first. */
+  readonly halves: readonly ListedRow[];
+}
+
+export interface Batch {
+  /** In any order. */
+  readonly chats: readonly Chat[];
+  readonly examined: number;
+  /** The place after the batch; undefined for the last one. */
+  readonly cursor: RowPosition | undefined;
+}
+
+export interface ChatSource {
+  /**
+   * The meaning of its cursors.
+   *
+   * - `exact`: positions in the list. No chat of a later batch comes before one, and it can begin at any.
+   * - `upper-bound`: likewise, but a chat may come before its turn, so it can begin only at the top. They are not for the caller's eyes.
+   * - `unordered`: they say nothing about the list.
+   */
+  readonly cursors: "exact" | "upper-bound" | "unordered";
+  /** The contexts or rows after which a page ends. */
+  readonly examinedMax: number;
+  /** Takes the cursor of the batch before. `wanted` guides the size. */
+  read(cursor: RowPosition | undefined, wanted: number): Promise<Batch>;
+  /** Takes listed ids. */
+  chatsOf(ids: readonly string[]): Promise<Chat[]>;
+}
+
+/** Returns the chat of each row, once, unless no half has the prefix. `rowsOf` reads the twins. */
+export async function chatsOfRows(
+  rows: readonly ListedRow[],
+  { prefix, joinTwins }: Question,
+  rowsOf: (ids: readonly string[]) => Promise<readonly ListedRow[]>,
+): Promise<Chat[]> {
+  const known = new Map(rows.map((row) => [row.id, row]));
+  const twinsOf = (row: ListedRow): readonly string[] => (joinTwins ? row.twins : []);
+  for (let added = rows; added.length > 0;) {
+    const lacking = new Set(added.flatMap(twinsOf).filter((id) => !known.has(id)));
+    added = lacking.size === 0 ? [] : (await rowsOf([...lacking])).filter(({ id }) => lacking.has(id));
+    for (const row of added) known.set(row.id, row);
+  }
+  const chats = new Map<string, Chat>();
+  for (const row of rows) {
+    const reached = new Set([row]);
+    for (const half of reached) for (const id of twinsOf(half)) reached.add(known.get(id) ?? row);
+    const halves = orderedHalves([...reached]);
+    const listed = halves.find(({ id }) => id.startsWith(prefix));
+    if (listed !== undefined) chats.set(listed.id, { listed, halves });
+  }
+  return [...chats.values()];
+}
+
+/** Leaves out the chats that are listed under the id of another half, where they come again. */
+export function listedUnder(ids: readonly string[], chats: readonly Chat[]): Chat[] {
+  const own = new Set(ids);
+  return chats.filter(({ listed }) => own.has(listed.id));
+}
