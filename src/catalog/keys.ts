@@ -6,7 +6,7 @@
 
 import type { WrittenMark } from "./catalog-store.ts";
 import { chatNameOf } from "./relatives.ts";
-import type { Row } from "./row.ts";
+import type { ListedRow, Row } from "./row.ts";
 
 export type Side = "stored" | "traced";
 
@@ -83,7 +83,7 @@ export class Keys {
     return prefixesOf(prefix).map((branch) => this.#hash("part", branch));
   }
 
-  of(row: Row, twins: readonly Row[]): number[] {
+  of(row: ListedRow, twins: readonly ListedRow[]): number[] {
     if (row.kind === "part") {
       const branches = row.probed.map((owner) => this.#hash("part", branchOf(row.id, owner)));
       return distinct([...this.dependencies(row), ...branches]);
@@ -93,7 +93,7 @@ export class Keys {
       ...row.members.slice(1).map((member) => this.#hash("branch", branchOf(member, row.id))),
       ...[row, ...twins].flatMap(({ users }) => users.map((user) => this.user(user))),
       this.name(sideOf(row), row.id),
-      ...(isUndecided(row) ? [this.undecided] : []),
+      ...([row, ...twins].some(hasUnreadParts) ? [this.undecided] : []),
     ]);
   }
 
@@ -104,6 +104,10 @@ export class Keys {
 
 export function isUndecided({ kind, gap }: Row): boolean {
   return kind === "emptied" || gap !== undefined;
+}
+
+export function hasUnreadParts(row: ListedRow): boolean {
+  return isUndecided(row) || row.line.unread !== "";
 }
 
 /** Returns the shortest prefix of a member's id that the main context lacks. */

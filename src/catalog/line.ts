@@ -10,6 +10,7 @@ import { joinedSummary, latestOf, ownTimesOf } from "../conversations/summary.ts
 import { joinedSteps, orderedHalves } from "../conversations/twins/step-pairs.ts";
 import { type ConversationSummary, ConversationSummarySchema } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { type RowColumns, rowFlags } from "./catalog-store.ts";
+import { hasUnreadParts, isUndecided } from "./keys.ts";
 import type { Line, ListedRow } from "./row.ts";
 
 export { lineOf } from "../conversations/summary.ts";
@@ -31,8 +32,8 @@ export function summaryOfRows(halves: readonly ListedRow[]): ConversationSummary
 export function columnsOf(halves: readonly ListedRow[]): RowColumns {
   const summaries = [summaryOfRows(halves), ...halves.map(({ line }) => line.summary)];
   const timesMs = halves.flatMap(({ line, steps }) => ownTimesOf([line], steps));
-  const hasGap = halves.some(({ gap }) => gap !== undefined);
-  const isUncertain = hasGap || halves.some(({ line }) => line.unread !== "");
+  const hasGap = halves.some(isUndecided);
+  const isUncertain = halves.some(hasUnreadParts);
   const mayHaveFailed = isUncertain || summaries.some(({ failed }) => failed);
   const mayWait = isUncertain || summaries.some(({ waitsFor }) => waitsFor !== "");
   const endsMs = summaries.map(({ endedAtNs }) => Number(endedAtNs / 1_000_000n));

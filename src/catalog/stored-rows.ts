@@ -8,8 +8,6 @@ import { tracePrefixOf } from "../core/trace-contexts.ts";
 import {
   type CatalogStore,
   type IdRange,
-  type RowColumns,
-  rowFlags,
   type RowPosition,
   type RowQuery,
   type StaleMark,
@@ -18,7 +16,7 @@ import {
 } from "./catalog-store.ts";
 import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
 import { successorOf } from "./id-ranges.ts";
-import { isUndecided, type Keys } from "./keys.ts";
+import type { Keys } from "./keys.ts";
 import { columnsOf, decodeLine, encodeLine } from "./line.ts";
 import { emptyRow } from "./read-row.ts";
 import { decodeBody, encodeBody } from "./row-body.ts";
@@ -28,11 +26,6 @@ export type RowFilter = Pick<RowQuery, "ids" | "keys" | "ranges" | "flags">;
 
 export const pageRows = 256;
 const pageMarks = 256;
-const matchingAll: Partial<RowColumns> = {
-  flags: rowFlags.conversation | rowFlags.failed | rowFlags.waiting,
-  firstMs: 0,
-  lastMs: Number.MAX_SAFE_INTEGER,
-};
 
 export function writtenRow(row: ListedRow, twins: readonly ListedRow[], keys: Keys): WrittenRow {
   const { id, kind, line } = row;
@@ -40,7 +33,6 @@ export function writtenRow(row: ListedRow, twins: readonly ListedRow[], keys: Ke
     id,
     ...columnsOf([row, ...twins]),
     ...(kind === "part" && { flags: 0 }),
-    ...(isUndecided(row) && matchingAll),
     keys: keys.of(row, twins),
     body: withChecksum(id, encodeBody(row)),
     line: withChecksum(id, encodeLine(line)),

@@ -11,15 +11,13 @@ import {
   type ListConversationsResponse,
   ListConversationsResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import { catalogSource } from "./list/catalog-source.ts";
-import type { ListCall } from "./list/live-chats.ts";
 import { isSmallPrefix, liveSource } from "./list/live-source.ts";
 import { formatListToken, type ListToken } from "./list/page-token.ts";
 import { Page } from "./list/page.ts";
 import { type ListRequest, type Question, questionOf } from "./list/question.ts";
 import { KeptRankings, Ranking } from "./list/ranking.ts";
-import type { ChatSource } from "./list/source.ts";
+import type { ChatSource, ListCall } from "./list/source.ts";
 import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
 
 interface Answer extends Pick<ListConversationsResponse, "conversations" | "examined"> {
@@ -46,6 +44,7 @@ export async function listConversations(
     ...reader.slot.reading,
     ledger: call.ledger,
     catalog: call.catalog,
+    slot: reader.slot,
     gaps: new Set(),
     onUnanswered: (nodes) => nodes.forEach((node) => reader.unanswered.add(node)),
   };
@@ -57,7 +56,7 @@ export async function listConversations(
           examined: source.examined,
           next: { ...question.token, waitToken: source.waitToken },
         }
-      : await readPage(question, source, reader.slot, listCall.gaps);
+      : await readPage(listCall, question, source);
   return create(ListConversationsResponseSchema, {
     conversations,
     examined,
@@ -84,19 +83,14 @@ function asksForFirstFew({ order, limit, user, source, failed, waiting, during }
   return !isFiltered && limit <= quickLimitMax && (order === "updatedAtNs" || order === "id");
 }
 
-async function readPage(
-  question: Question,
-  source: ChatSource,
-  slot: ScanSlot,
-  gaps: Set<string>,
-): Promise<Answer> {
+async function readPage(call: ListCall, question: Question, source: ChatSource): Promise<Answer> {
   const { after, nowMs, rankingKey = crypto.randomUUID() } = question.token;
   const keyAt = (position: RowPosition | undefined): string =>
-    [slot.holder?.id, source.cursors, formatListToken({ after: position, rankingKey }, question.sort)].join(
+    [call.holder?.id, source.cursors, formatListToken({ after: position, rankingKey }, question.sort)].join(
       " ",
     );
   const ranking = keptRankings.take(keyAt(after)) ?? new Ranking(question.order, source, after);
-  const page = new Page(question, source, slot, gaps);
+  const page = new Page(call, question, source);
   await page.fill(ranking);
   const isKept = source.cursors !== "exact" && ranking.state === "open";
   if (isKept) keptRankings.keep(keyAt(page.after), ranking);

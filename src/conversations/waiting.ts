@@ -84,7 +84,7 @@ function requestsOfSpans({ id, spans = [] }: Conversation): string[] {
       span.traceId === lastTrace &&
       span.endNs >= lastCallNs &&
       span.endNs >= (lastStarts.get(taskOf(span)) ?? 0n) &&
-      span.kind === "tool" && span.contents.toolState === "waiting",
+      (span.kind === "tool" ? span.contents.toolState === "waiting" : span.isInterrupted),
   );
   const tools = waiting.filter(({ kind }) => kind === "tool").reverse();
   if (tools.length > 0) return tools.map(({ tool = "a tool" }) => `approval of ${tool}`);

@@ -4,26 +4,18 @@
  * @module
  */
 
-import type { CallerCatalog } from "../../catalog/catalog-port.ts";
 import { readRow } from "../../catalog/read-row.ts";
 import { RelatedRows } from "../../catalog/related-rows.ts";
 import type { ListedRow } from "../../catalog/row.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { isOwnContext } from "../../core/own-contexts.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { LedgerApi } from "../../ledger/ledger-api.ts";
-import { LedgerPort, type ReadingCall } from "../ledger-port.ts";
+import { LedgerPort } from "../ledger-port.ts";
 import { conversationIdOf } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import type { Question } from "./question.ts";
-import { type Chat, chatsOfRows, listedUnder } from "./source.ts";
+import { type Chat, chatsOfRows, type ListCall, listedUnder } from "./source.ts";
 import { undecidedText } from "./verdict.ts";
-
-export interface ListCall extends ReadingCall {
-  readonly ledger: LedgerApi;
-  readonly catalog: CallerCatalog | undefined;
-  readonly gaps: Set<string>;
-}
 
 export class LiveChats {
   readonly #call: ListCall;

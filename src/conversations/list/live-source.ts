@@ -8,10 +8,10 @@ import type { RowPosition } from "../../catalog/catalog-store.ts";
 import { limits } from "../../core/limits.ts";
 import type { RecentPosition } from "../../core/recent-position.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
-import { type ListCall, LiveChats } from "./live-chats.ts";
+import { LiveChats } from "./live-chats.ts";
 import { endOfRank, lowestId } from "./order.ts";
 import type { Question } from "./question.ts";
-import type { Chat, ChatSource } from "./source.ts";
+import type { Chat, ChatSource, ListCall } from "./source.ts";
 
 /** Small contexts are read side by side, because each read may wait for a database or another node. */
 const lanes = 8;

@@ -7,11 +7,11 @@
 import type { RowPosition } from "../../catalog/catalog-store.ts";
 import { limits } from "../../core/limits.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { type ScanSlot, silenceMs } from "../../search/scan/scan-pool.ts";
+import { silenceMs } from "../../search/scan/scan-pool.ts";
 import { comesAfter } from "./order.ts";
 import type { Question } from "./question.ts";
 import type { Candidate, Ranking } from "./ranking.ts";
-import type { Chat, ChatSource } from "./source.ts";
+import type { Chat, ChatSource, ListCall } from "./source.ts";
 import { verdictOf } from "./verdict.ts";
 
 const candidatesPerRead = 50;
@@ -23,15 +23,13 @@ export class Page {
   after: RowPosition | undefined;
   readonly #question: Question;
   readonly #source: ChatSource;
-  readonly #slot: ScanSlot;
-  readonly #gaps: Set<string>;
+  readonly #call: ListCall;
 
-  constructor(question: Question, source: ChatSource, slot: ScanSlot, gaps: Set<string>) {
+  constructor(call: ListCall, question: Question, source: ChatSource) {
     this.after = question.token.after;
     this.#question = question;
     this.#source = source;
-    this.#slot = slot;
-    this.#gaps = gaps;
+    this.#call = call;
   }
 
   async fill(ranking: Ranking): Promise<void> {
@@ -42,7 +40,7 @@ export class Page {
       const hasReachedCursor = ranking.settledCount === 0 && ranking.state === "open";
       if (this.#source.cursors === "exact" && hasReachedCursor) this.#advance(ranking.cursor);
       // The first read of a source may be much slower than the others.
-      endMs ??= this.#slot.ageMs + silenceMs;
+      endMs ??= this.#call.slot.ageMs + silenceMs;
     } while (ranking.state === "open" && this.#room > 0 && !this.#mustEnd(endMs));
   }
 
@@ -52,12 +50,12 @@ export class Page {
 
   #mustEnd(endMs: number): boolean {
     const wouldRepeat = this.#source.cursors === "exact" && this.after === this.#question.token.after;
-    const isLarge = this.examined >= this.#source.examinedMax || this.#gaps.size >= limits.conversationsMax;
-    return !wouldRepeat && (isLarge || this.#slot.ageMs >= endMs);
+    const isLarge = this.examined >= this.#source.examinedMax || this.#call.gaps.size >= limits.conversationsMax;
+    return !wouldRepeat && (isLarge || this.#call.slot.ageMs >= endMs);
   }
 
   async #readBatch(ranking: Ranking): Promise<void> {
-    if (this.#slot.mustPause) await this.#slot.pause();
+    await this.#call.pause();
     const passedOver = Math.max(0, this.examined - this.conversations.length);
     const { chats, examined, cursor } = await this.#source.read(ranking.cursor, this.#room + passedOver);
     this.examined += examined;
@@ -77,10 +75,10 @@ export class Page {
   async #matching(chats: readonly Chat[]): Promise<ConversationSummary[]> {
     const summaries: ConversationSummary[] = [];
     for (const chat of chats) {
-      if (this.#slot.mustPause) await this.#slot.pause();
-      const { summary, gap } = verdictOf(chat, this.#question);
+      await this.#call.pause();
+      const { summary, gap } = await verdictOf(this.#call, chat, this.#question);
       if (summary !== undefined) summaries.push(summary);
-      if (gap !== undefined) this.#gaps.add(gap);
+      if (gap !== undefined) this.#call.gaps.add(gap);
     }
     return summaries;
   }

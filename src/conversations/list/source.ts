@@ -4,10 +4,22 @@
  * @module
  */
 
+import type { CallerCatalog } from "../../catalog/catalog-port.ts";
 import type { RowPosition } from "../../catalog/catalog-store.ts";
 import type { ListedRow } from "../../catalog/row.ts";
+import type { LedgerApi } from "../../ledger/ledger-api.ts";
+import type { ScanSlot } from "../../search/scan/scan-pool.ts";
+import type { ReadingCall } from "../ledger-port.ts";
 import { orderedHalves } from "../twins/step-pairs.ts";
 import type { Question } from "./question.ts";
+
+export interface ListCall extends ReadingCall {
+  readonly ledger: LedgerApi;
+  readonly catalog: CallerCatalog | undefined;
+  readonly slot: ScanSlot;
+  /** Of the page. */
+  readonly gaps: Set<string>;
+}
 
 /** A conversation, with its twins if the question joins them. */
 export interface Chat {

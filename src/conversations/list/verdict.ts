@@ -7,8 +7,10 @@
 import { summaryOfRows } from "../../catalog/line.ts";
 import { quote } from "../../core/errors.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { ReadingCall } from "../ledger-port.ts";
 import { ownTimesOf } from "../summary.ts";
 import { joinedSteps } from "../twins/step-pairs.ts";
+import { mayHideUser } from "./hidden-user.ts";
 import type { Question } from "./question.ts";
 import type { Chat } from "./source.ts";
 
@@ -18,23 +20,27 @@ interface Verdict {
   readonly gap?: string;
 }
 
-export function verdictOf(chat: Chat, question: Question): Verdict {
+export async function verdictOf(call: ReadingCall, chat: Chat, question: Question): Promise<Verdict> {
   const { listed, halves } = chat;
   const { source, user, failed, waiting, during, sinceNs, untilNs } = question;
   if (source !== "" && !halves.some((half) => (half.source ?? source) === source)) return {};
   const summary = summaryOfChat(chat);
   if (summary.updatedAtNs < sinceNs || (untilNs > 0n && summary.updatedAtNs >= untilNs)) return {};
-  const gap = halves.find((half) => half.gap !== undefined)?.gap?.text;
+
   const undecided = (problem: string | undefined): Verdict =>
     problem === undefined ? {} : { gap: undecidedText(listed.id, problem) };
-  if (listed.source === undefined || (during !== undefined && !hasTimeIn(chat, during)))
-    return undecided(gap);
-  const matches =
-    (user === "" || halves.some(({ users }) => users.includes(user))) &&
-    (!failed || summary.failed) &&
-    (!waiting || summary.waitsFor !== "");
-  // A caveat is about what was read, and leaves no filter undecided.
-  if (!matches) return undecided(gap ?? halves.map(({ line }) => line.unread).find(Boolean));
+  const gaps = halves.flatMap(({ gap }) => gap ?? []);
+  // All users of a conversation that is merely too large are known.
+  const fault = gaps.find(({ cause }) => cause !== "too-large")?.text;
+  const unread = halves.map(({ line }) => line.unread).find(Boolean);
+  const isInPeriod = during === undefined || hasTimeIn(chat, during);
+  if (listed.source === undefined || (!isInPeriod && gaps.length === 0)) return undecided(gaps[0]?.text);
+  if (user !== "" && !halves.some(({ users }) => users.includes(user)))
+    return undecided(fault ?? (unread && (await mayHideUser(call, halves, user)) ? unread : undefined));
+  if (!isInPeriod || (failed && !summary.failed) || (waiting && summary.waitsFor === ""))
+    return undecided(gaps[0]?.text ?? unread);
+
+  if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };
   // An erasure by user must also find the traces and threads that have no messages.
   return halves.some(({ line }) => line.hasTalk) || summary.problem !== "" || user !== "" ? { summary } : {};
 }
