@@ -34,6 +34,8 @@ import { appendWithProof } from "./rows/append-with-proof.ts";
 import { appendWithToken } from "./rows/append-with-token.ts";
 import { appendWithWitness } from "./rows/append-with-witness.ts";
 import { appendStream } from "./rows/append-stream.ts";
+import { catalog } from "./rows/catalog.ts";
+import { catalogOptionsOf, catalogParts } from "./rows/catalog/options.ts";
 import { client } from "./rows/client.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
@@ -73,6 +75,7 @@ const rows: readonly Row[] = [
   conversationsList,
   conversationsRead,
   conversationsCpu,
+  catalog,
   appendAgainstOlder,
   importAgainstOlder,
   hook,
@@ -117,7 +120,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows append-against-older, import-against-older, conversations-cpu and everyday: the executable of an earlier release
+  --older-server FILE  rows append-against-older, import-against-older, conversations-cpu, catalog and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -128,6 +131,10 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --agent-seconds N  rows of agents' load: length of one turn; default 10
   --turns N          rows python-langgraph, python-langgraph-chat, conversations-read and conversations-cpu: turns of the thread; default 1000, with --report 300
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
+  --conversations N  row catalog: conversations of the month; default 10000
+  --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
+  --catalog-data FOLDER  row catalog: keeps the filled ledgers there, and uses those that it has
+  --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
 
@@ -156,6 +163,10 @@ export async function main(): Promise<number> {
       part: { type: "string", multiple: true },
       locomo: { type: "string" },
       messages: { type: "string" },
+      conversations: { type: "string", default: "10000" },
+      "catalog-parts": { type: "string" },
+      "catalog-data": { type: "string" },
+      "catalog-without-index": { type: "boolean", default: false },
       markdown: { type: "boolean", default: false },
       json: { type: "string" },
       help: { type: "boolean", default: false },
@@ -188,6 +199,11 @@ export async function main(): Promise<number> {
     console.error(refusal);
     return 2;
   }
+  const catalogOptions = catalogOptionsOf(values);
+  if (typeof catalogOptions === "string") {
+    console.error(catalogOptions);
+    return 2;
+  }
   const chosen =
     positionals.length === 0
       ? rows.filter(({ onRequest }) => onRequest !== true)
@@ -208,6 +224,7 @@ export async function main(): Promise<number> {
     agentSeconds: Number(values["agent-seconds"]),
     turns: Number(values.turns ?? (values.report ? 300 : 1000)),
     messagesFile: values.messages,
+    catalog: catalogOptions,
     log: (text: string) => console.error(text),
   };
   const facts = await machineFacts(scratch.path);

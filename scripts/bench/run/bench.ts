@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Line } from "../line.ts";
+import type { CatalogOptions } from "../rows/catalog/options.ts";
 
 /** What every row of the benchmark is given. */
 export interface Bench {
@@ -29,6 +30,7 @@ export interface Bench {
   readonly turns: number;
   /** A file of recorded messages, one a line, to store in place of generated ones. */
   readonly messagesFile: string | undefined;
+  readonly catalog: CatalogOptions;
   log(text: string): void;
 }
 

@@ -57,6 +57,13 @@ export function startChild(command: readonly string[], cwd?: string): Child {
 
 /** Runs a process to its end and returns its standard output; throws unless it ends with 0. */
 export async function runChild(command: readonly string[]): Promise<string> {
+  return (await runMeasuredChild(command)).stdout;
+}
+
+/** Like {@link runChild}, with the processor time that the process took. */
+export async function runMeasuredChild(
+  command: readonly string[],
+): Promise<{ stdout: string; cpuMs: number }> {
   const process = Bun.spawn([...command], { stdin: "ignore", stdout: "pipe", stderr: "pipe" });
   running.add(process);
   const [stdout, stderr, exitCode] = await Promise.all([
@@ -66,7 +73,7 @@ export async function runChild(command: readonly string[]): Promise<string> {
   ]);
   running.delete(process);
   if (exitCode !== 0) throw new Error(`${command.join(" ")} ended with ${exitCode}: ${stdout}${stderr}`);
-  return stdout;
+  return { stdout, cpuMs: Number(process.resourceUsage()?.cpuTime.total) / 1000 };
 }
 
 /** The end of what a process wrote, and who waits for more of it. Lines that were found are taken out. */

@@ -1,0 +1,84 @@
+/**
+ * The spans of a chat by OpenTelemetry's conventions for generative AI. Each turn is a trace, and each model call repeats the
+ * history. Only the root names the conversation and the user, and it arrives last.
+ *
+ * @module
+ */
+
+import type { JsonObject } from "../../../../src/core/json-values.ts";
+import type { Chat, ModelStep, Step, ToolStep } from "./month.ts";
+
+const resource = { attributes: { "service.name": "desk" } };
+const instructions = "Answer questions about plans and invoices, and use a tool for every fact. ".repeat(8);
+const spanMs = 500;
+
+/** Returns them as they are stored; none for a chat that is not traced. */
+export function spansOf({ source, name, user, turns }: Chat): JsonObject[] {
+  if (source !== "traced" && source !== "both") return [];
+  const history: object[] = [{ role: "system", parts: [{ type: "text", content: instructions }] }];
+  const spans: JsonObject[] = [];
+  for (const [question, ...steps] of turns) {
+    if (question === undefined) continue;
+    const traceId = question.id.replaceAll("-", "");
+    const root = { traceId, ...spanOver(question, steps.at(-1)) };
+    history.push(messageOf(question));
+    for (const step of steps) {
+      const child = { traceId, parentSpanId: root.spanId, ...spanOver(step) };
+      if (step.kind === "model") spans.push({ ...child, ...modelCall(step, history) });
+      if (step.kind === "tool") spans.push({ ...child, ...toolCall(step) });
+      history.push(messageOf(step));
+    }
+    spans.push({ ...root, name: "turn", attributes: { "session.id": name, "user.id": user } });
+  }
+  return spans;
+}
+
+function spanOver(first: Step, last: Step = first): JsonObject & { spanId: string } {
+  return {
+    resource,
+    spanId: first.id.replaceAll("-", "").slice(16),
+    startTimeUnixNano: `${first.timeMs}000000`,
+    endTimeUnixNano: `${last.timeMs + spanMs}000000`,
+  };
+}
+
+function modelCall(step: ModelStep, history: readonly object[]): JsonObject {
+  const attributes = {
+    "gen_ai.operation.name": "chat",
+    "gen_ai.provider.name": "openai",
+    "gen_ai.request.model": step.model,
+    "gen_ai.response.model": step.model,
+    "gen_ai.response.id": `chatcmpl-${step.id}`,
+    "gen_ai.usage.input_tokens": step.inputTokens,
+    "gen_ai.usage.output_tokens": step.outputTokens,
+    "gen_ai.input.messages": JSON.stringify(history),
+    "gen_ai.output.messages": JSON.stringify([{ ...messageOf(step), finish_reason: "stop" }]),
+  };
+  return { name: `chat ${step.model}`, attributes };
+}
+
+function toolCall({ call, hasFailed, text }: ToolStep): JsonObject {
+  return {
+    name: `execute_tool ${call.tool}`,
+    attributes: {
+      "gen_ai.operation.name": "execute_tool",
+      "gen_ai.tool.name": call.tool,
+      "gen_ai.tool.call.id": call.id,
+    },
+    status: hasFailed ? { code: 2, message: text } : {},
+  };
+}
+
+function messageOf(step: Step): object {
+  const text = { type: "text", content: step.text };
+  if (step.kind === "user") return { role: "user", parts: [text] };
+  if (step.kind === "tool")
+    return { role: "tool", parts: [{ type: "tool_call_response", id: step.call.id, response: step.text }] };
+  const { call } = step;
+  return {
+    role: "assistant",
+    parts: [
+      call === undefined ? text : { type: "tool_call", id: call.id, name: call.tool, arguments: call.input },
+    ],
+  };
+}
