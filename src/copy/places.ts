@@ -13,6 +13,7 @@ import { limits } from "../core/limits.ts";
 import { isPostgresUrl, withoutPassword } from "../core/postgres-url.ts";
 import type { Store, WholeStore } from "../ledger/store-port.ts";
 import { askedGeneration } from "../proofs/keys/new-generation.ts";
+import { SqliteCatalog } from "../store/catalog/sqlite-catalog.ts";
 import { markMoved, markUnfinished, movedTo, removeMarks, requireServable } from "../store/copy-marks.ts";
 import { dataPaths } from "../store/data-directory.ts";
 import { openOfflineStore } from "../store/offline-store.ts";
@@ -126,6 +127,7 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       async begin(ledgerId, publicKeys) {
         await postgres.beginCopy(ledgerId, publicKeys);
         await postgres.execute(clearIndexesSql);
+        await postgres.execute("SELECT ledger.truncate_catalog()");
       },
       async inheritAccess(latest) {
         if (latest > (await store.inheritedAccess())) await postgres.execute(inheritSql, latest);
@@ -154,6 +156,8 @@ export async function openTarget(place: string, access: Access): Promise<Target>
       // The manifests first, so that none names missing rows.
       writeTo(paths.ledger, "DELETE FROM index_state");
       writeTo(paths.ledger, "DELETE FROM index_row");
+      const catalog = new SqliteCatalog(store);
+      await catalog.clear((await catalog.state()).version);
     },
     async inheritAccess(latest) {
       if (latest > (await store.inheritedAccess()))

@@ -28,13 +28,13 @@ const remoteLanes = 4;
 
 export function catalogFeature(server: Foundation): CatalogFeature | undefined {
   const { config, storage, postgres, ledger, local, clock, notices } = server;
-  if (config.gossip !== undefined || postgres !== undefined) return undefined;
+  if (config.gossip !== undefined) return undefined;
   const catalog = catalogOf(server);
   local.erasures.addDerived(catalog);
   const job = new CatalogJob(catalog, {
     onChange: (listener) => local.onChange(listener),
     hasOthers: ledger.hasOthers,
-    isOnDuty: () => server.postgres?.doesUpkeep !== false,
+    isOnDuty: () => postgres?.doesUpkeep !== false,
     entries: async () => (await storage.store.order()).end,
     notices,
     cpuMs,
@@ -64,7 +64,7 @@ function catalogOf(server: Foundation): Catalog {
   const { config, storage, postgres, ledger, local, clock, hasher, log, draining } = server;
   const source = { store: storage.store, others: postgres, hasRemovals: false, clock, hasher };
   const parts = {
-    store: new SqliteCatalog(storage.store),
+    store: postgres?.catalog ?? new SqliteCatalog(storage.store),
     feed: new StoreFeed({ ...source, readableSizeOf: (contextId) => local.readableSizeOf(contextId) }),
     ledger,
     generation: config.indexGeneration,

@@ -20,7 +20,8 @@ const unhideSql = "UPDATE ledger.erased SET hidden_at = 0 WHERE log = $1 AND hid
 /** PostgreSQL overwrites no old row, and may log the parameters of statements. */
 export const remnants: readonly { readonly place: string; readonly remedy: string }[] = [
   {
-    place: "the files of PostgreSQL's table ledger.entry, and of the search index in ledger.index_row",
+    place:
+      "the files of PostgreSQL's table ledger.entry, of the search index in ledger.index_row, and of the catalog in ledger.catalog_row",
     remedy: "run `converge-ledger compact`",
   },
   {
@@ -37,7 +38,7 @@ export async function erase(query: Query, steps: readonly ErasureStep[]): Promis
   for (const { log, wronglyHiddenAt } of steps)
     if (wronglyHiddenAt !== undefined) await query(unhideSql, log, wronglyHiddenAt);
   await query(
-    "SELECT ledger.erase($1, $2)",
+    "SELECT ledger.erase_keeping_catalog($1, $2)",
     records(steps, ({ log, tombstones, done, hiddenAt = 0 }) => [log, tombstones.length, done, hiddenAt]),
     records(
       steps.flatMap(({ tombstones }) => tombstones),
@@ -92,18 +93,20 @@ export async function wipe(database: Database): Promise<void> {
 const fileSql =
   "SELECT pg_total_relation_size($1::text::regclass), pg_relation_filenode($1::text::regclass)::text";
 
-/** Rewrites the tables of entries and of indexes. All servers wait for that. */
+const compactedTables = ["entry", "index_row", "catalog_row", "catalog_mark"];
+
+/** Rewrites the tables of entries, of indexes and of the catalog. All servers wait for that. */
 export async function compact(database: Database): Promise<Compacted> {
   await wipe(database);
   return database.apart(async (query) => {
     const heldBy = await snapshotHolders(query);
-    const entries = await rewrite(query, "ledger.entry");
-    const indexes = await rewrite(query, "ledger.index_row");
-    return {
-      bytesBefore: entries.bytesBefore + indexes.bytesBefore,
-      bytesAfter: entries.bytesAfter + indexes.bytesAfter,
-      heldBy,
-    };
+    const total = { bytesBefore: 0, bytesAfter: 0, heldBy };
+    for (const table of compactedTables) {
+      const { bytesBefore, bytesAfter } = await rewrite(query, `ledger.${table}`);
+      total.bytesBefore += bytesBefore;
+      total.bytesAfter += bytesAfter;
+    }
+    return total;
   });
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { randomBytes } from "node:crypto";
+import type { CatalogStore } from "../../catalog/catalog-store.ts";
 import type { ConsumerTable } from "../../consumers/consumer-table.ts";
 import type { Notices } from "../../core/log.ts";
 import type { IndexStore } from "../../derived/index-store.ts";
@@ -21,6 +22,7 @@ import {
 import { singleFlight } from "../../tasks/serial.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { batched } from "./batched.ts";
+import { postgresCatalog } from "./catalog.ts";
 import { PostgresOrder } from "./commit-order.ts";
 import { commitArguments, commitSql } from "./commit-statement.ts";
 import type { Query } from "./connection.ts";
@@ -85,6 +87,7 @@ export class Postgres implements OtherWriters {
     this.processId,
   );
   readonly indexes: IndexStore = postgresIndexes(this.#lane("read"));
+  readonly catalog: CatalogStore = postgresCatalog(this.#lane("read"));
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
   readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;
@@ -231,7 +234,7 @@ export class Postgres implements OtherWriters {
       },
       wipe: singleFlight(async () => {
         await wipe(database);
-        // Deletions, those in indexes too, do not wait for the disk.
+        // Deletions, those in indexes and the catalog too, do not wait for the disk.
         await this.#confirm(undefined);
       }),
       compact: singleFlight(() => compact(database)),

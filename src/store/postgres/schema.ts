@@ -15,6 +15,7 @@ import order from "./migrations/0007-order.sql" with { type: "text" };
 import consumers from "./migrations/0008-consumers.sql" with { type: "text" };
 import indexes from "./migrations/0009-indexes.sql" with { type: "text" };
 import replicaIdentity from "./migrations/0010-replica-identity.sql" with { type: "text" };
+import catalog from "./migrations/0011-catalog.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -27,6 +28,7 @@ export const steps: readonly string[] = [
   consumers,
   indexes,
   replicaIdentity,
+  catalog,
 ];
 
 /** "CLgr". */
