@@ -13,6 +13,14 @@ export interface CountOptions extends SelectionOptions, GapOptions {
     readonly groupBy?: string | readonly string[] | undefined;
     /** The fields to add up, such as `json.usage.total_tokens`. */
     readonly sum?: string | readonly string[] | undefined;
+    /** The fields whose median is wanted, such as `step.duration_ms`. */
+    readonly median?: string | readonly string[] | undefined;
+    /** The fields whose 95th percentile is wanted. */
+    readonly p95?: string | readonly string[] | undefined;
+    /** Only so many groups: those with the highest values of `sort`, of the first sum, or else of the count. */
+    readonly top?: number | undefined;
+    /** Orders the groups, the highest first: `count`, a field, `sum(FIELD)`, `median(FIELD)` or `p95(FIELD)`. */
+    readonly sort?: string | undefined;
     /** Of the groups by time, such as `Europe/Berlin`; UTC unless given. */
     readonly timeZone?: string | undefined;
     readonly signal?: AbortSignal | undefined;

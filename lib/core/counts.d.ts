@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Tally } from "./tally.js";
+import type { Tallied } from "./tally.js";
 /** The records are by field. */
 export interface CountTotals {
     readonly count: number;
@@ -14,6 +14,11 @@ export interface CountTotals {
     readonly summed: Readonly<Record<string, number>>;
     /** The values that are no numbers. */
     readonly skipped: Readonly<Record<string, number>>;
+    /** Set if percentiles were asked for, like the next two. Null for a field without any number. */
+    readonly median?: Readonly<Record<string, number | null>>;
+    readonly p95?: Readonly<Record<string, number | null>>;
+    /** The part of their size by which the numbers of the percentiles may have been rounded; 0 if none was. */
+    readonly percentileError?: number;
 }
 export interface CountGroup extends CountTotals {
     /** By the names of `groupBy`; null where the entries have no value. */
@@ -21,11 +26,12 @@ export interface CountGroup extends CountTotals {
 }
 /** The totals count each entry once, also one that is in several groups because its field is in a list. */
 export interface Counts extends CountTotals {
-    /** In the order of their values. */
+    /** In the order of their values, or that of `top` and `sort`. */
     readonly groups: readonly CountGroup[];
-    /** Set if a count of steps may differ from what happened: each cause, with its remedy. */
+    /** Set if the count may differ from what happened: each cause, with its remedy. */
     readonly notices?: readonly string[];
 }
-export declare function countsOf(tally: Tally, groupBy: readonly string[], sums: readonly string[], notices?: readonly string[]): Counts;
+export type CountNames = Readonly<Record<"groupBy" | "sums" | "medians" | "p95s", readonly string[]>>;
+export declare function countsOf(tally: Tallied, names: CountNames, notices: readonly string[]): Counts;
 /** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */
 export declare function countsJson(counts: Counts, gaps: readonly string[], next?: string): string;

@@ -1,25 +1,35 @@
 import { decimalText } from "./decimal.js";
-export function countsOf(tally, groupBy, sums, notices = []) {
+export function countsOf(tally, names, notices) {
     const groups = tally.groups().map(({ values, totals }) => ({
-        group: Object.fromEntries(groupBy.map((name, index) => [name, values[index] ?? null])),
-        ...named(totals, sums),
+        group: byName(names.groupBy, values),
+        ...named(totals, names),
     }));
-    return { ...named(tally.total, sums), groups, ...(notices.length > 0 && { notices }) };
+    return { ...named(tally.total, names), groups, ...(notices.length > 0 && { notices }) };
 }
-function named(totals, fields) {
-    const byField = (valueOf) => Object.fromEntries(totals.sums.map((sum, index) => [fields[index] ?? "", valueOf(sum)]));
+function named(totals, names) {
+    const { percentiles } = totals;
+    const byField = (valueOf) => Object.fromEntries(totals.sums.map((sum, index) => [names.sums[index] ?? "", valueOf(sum)]));
     return {
         count: totals.count,
         sums: byField(({ sum }) => Number(decimalText(sum))),
         exactSums: byField(({ sum }) => decimalText(sum)),
         summed: byField(({ values }) => values),
         skipped: byField(({ skipped }) => skipped),
+        ...(percentiles && {
+            median: byName(names.medians, percentiles.medians),
+            p95: byName(names.p95s, percentiles.p95s),
+            percentileError: percentiles.error,
+        }),
     };
 }
+function byName(names, values) {
+    return Object.fromEntries(names.map((name, index) => [name, values[index] ?? null]));
+}
 export function countsJson(counts, gaps, next) {
-    const totalsText = ({ count, exactSums }) => {
+    const totalsText = ({ count, exactSums, median, p95, percentileError }) => {
         const sums = Object.entries(exactSums).map(([field, sum]) => `${JSON.stringify(field)}:${sum}`);
-        return `"count":${count},"sums":{${sums.join(",")}}`;
+        const percentiles = median === undefined ? "" : `,${JSON.stringify({ median, p95, percentileError }).slice(1, -1)}`;
+        return `"count":${count},"sums":{${sums.join(",")}}${percentiles}`;
     };
     const groups = counts.groups.map((group) => `{"group":${JSON.stringify(group.group)},${totalsText(group)}}`);
     const end = JSON.stringify({

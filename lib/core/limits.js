@@ -59,6 +59,7 @@ export const limits = {
     countBytesMax: 256 * MiB,
     countGroupsMax: 10_000,
     countValuesLengthMax: MiB,
+    countWholeLengthMax: 2 * MiB,
     countAllGroupsMax: 1_000_000,
     latestEntriesMax: 1000,
     latestBytesMax: 4 * MiB,

@@ -5,7 +5,7 @@
  */
 
 import { decimalText } from "./decimal.ts";
-import type { Tally, Totals } from "./tally.ts";
+import type { Tallied, Totals } from "./tally.ts";
 
 /** The records are by field. */
 export interface CountTotals {
@@ -17,6 +17,11 @@ export interface CountTotals {
   readonly summed: Readonly<Record<string, number>>;
   /** The values that are no numbers. */
   readonly skipped: Readonly<Record<string, number>>;
+  /** Set if percentiles were asked for, like the next two. Null for a field without any number. */
+  readonly median?: Readonly<Record<string, number | null>>;
+  readonly p95?: Readonly<Record<string, number | null>>;
+  /** The part of their size by which the numbers of the percentiles may have been rounded; 0 if none was. */
+  readonly percentileError?: number;
 }
 
 export interface CountGroup extends CountTotals {
@@ -26,42 +31,51 @@ export interface CountGroup extends CountTotals {
 
 /** The totals count each entry once, also one that is in several groups because its field is in a list. */
 export interface Counts extends CountTotals {
-  /** In the order of their values. */
+  /** In the order of their values, or that of `top` and `sort`. */
   readonly groups: readonly CountGroup[];
-  /** Set if a count of steps may differ from what happened: each cause, with its remedy. */
+  /** Set if the count may differ from what happened: each cause, with its remedy. */
   readonly notices?: readonly string[];
 }
 
-export function countsOf(
-  tally: Tally,
-  groupBy: readonly string[],
-  sums: readonly string[],
-  notices: readonly string[] = [],
-): Counts {
+export type CountNames = Readonly<Record<"groupBy" | "sums" | "medians" | "p95s", readonly string[]>>;
+
+export function countsOf(tally: Tallied, names: CountNames, notices: readonly string[]): Counts {
   const groups = tally.groups().map(({ values, totals }) => ({
-    group: Object.fromEntries(groupBy.map((name, index) => [name, values[index] ?? null])),
-    ...named(totals, sums),
+    group: byName(names.groupBy, values),
+    ...named(totals, names),
   }));
-  return { ...named(tally.total, sums), groups, ...(notices.length > 0 && { notices }) };
+  return { ...named(tally.total, names), groups, ...(notices.length > 0 && { notices }) };
 }
 
-function named(totals: Totals, fields: readonly string[]): CountTotals {
+function named(totals: Totals, names: CountNames): CountTotals {
+  const { percentiles } = totals;
   const byField = <Value>(valueOf: (sum: Totals["sums"][number]) => Value): Record<string, Value> =>
-    Object.fromEntries(totals.sums.map((sum, index) => [fields[index] ?? "", valueOf(sum)]));
+    Object.fromEntries(totals.sums.map((sum, index) => [names.sums[index] ?? "", valueOf(sum)]));
   return {
     count: totals.count,
     sums: byField(({ sum }) => Number(decimalText(sum))),
     exactSums: byField(({ sum }) => decimalText(sum)),
     summed: byField(({ values }) => values),
     skipped: byField(({ skipped }) => skipped),
+    ...(percentiles && {
+      median: byName(names.medians, percentiles.medians),
+      p95: byName(names.p95s, percentiles.p95s),
+      percentileError: percentiles.error,
+    }),
   };
+}
+
+function byName<Value>(names: readonly string[], values: readonly Value[]): Record<string, Value | null> {
+  return Object.fromEntries(names.map((name, index) => [name, values[index] ?? null]));
 }
 
 /** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */
 export function countsJson(counts: Counts, gaps: readonly string[], next?: string): string {
-  const totalsText = ({ count, exactSums }: CountTotals): string => {
+  const totalsText = ({ count, exactSums, median, p95, percentileError }: CountTotals): string => {
     const sums = Object.entries(exactSums).map(([field, sum]) => `${JSON.stringify(field)}:${sum}`);
-    return `"count":${count},"sums":{${sums.join(",")}}`;
+    const percentiles =
+      median === undefined ? "" : `,${JSON.stringify({ median, p95, percentileError }).slice(1, -1)}`;
+    return `"count":${count},"sums":{${sums.join(",")}}${percentiles}`;
   };
   const groups = counts.groups.map(
     (group) => `{"group":${JSON.stringify(group.group)},${totalsText(group)}}`,

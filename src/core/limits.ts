@@ -106,6 +106,8 @@ export const limits = {
   countBytesMax: 256 * MiB,
   countGroupsMax: 10_000,
   countValuesLengthMax: MiB,
+  /** Characters of the groups' values in an answer that the server has added up. */
+  countWholeLengthMax: 2 * MiB,
   /** Groups of all answers that a client adds up. */
   countAllGroupsMax: 1_000_000,
   /** A page of the newest entries ends at this many, or after this many bytes. */

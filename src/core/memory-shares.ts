@@ -55,8 +55,8 @@ export function sharesOf(limitBytes: number) {
     smallReadBytes: share(8 * MiB, 8),
     scanTableBytes: share(limits.scanTableBytesMax, 16),
     scanBufferBytes: share(limits.scanBufferBytesMax, 8),
-    /** Eight bytes for each step of a count that a fork may repeat. */
-    countOriginsBytes: share(32 * MiB, 4),
+    /** Twelve bytes for each step of a count that a fork may repeat. */
+    countOriginsBytes: share(48 * MiB, 4),
     walks: share(limits.walksMax, 8),
     watchers: share(limits.watchersMax, 16),
     watchedContexts: share(limits.allWatchedContextsMax, 16),

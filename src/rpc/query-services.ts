@@ -11,7 +11,7 @@ import type { LinkState } from "../causes/walk-port.ts";
 import type { Walker } from "../causes/walker.ts";
 import type { ConversationCall } from "../conversations/scan-reader.ts";
 import { decimalText } from "../core/decimal.ts";
-import type { Totals } from "../core/tally.ts";
+import { isAddedUpByServer, type Totals } from "../core/tally.ts";
 import { vectorFromBytes } from "../core/vector.ts";
 import { LinkState as LinkStateMessage } from "../gen/converge/ledger/v1/causes_pb.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
@@ -131,6 +131,7 @@ export function queryMethods(
         totals: totalsMessage(totals),
       }));
       return {
+        addedUp: isAddedUpByServer(request),
         totals: totalsMessage(tally.total),
         groups,
         gaps: [...gaps],
@@ -211,7 +212,9 @@ function scannedMessage({ contextId, entry, contentHash, steps = [] }: ScannedEn
   });
 }
 
-function totalsMessage({ count, sums }: Totals): TotalsMessage {
+function totalsMessage({ count, sums, percentiles }: Totals): TotalsMessage {
+  const { medians = [], p95s = [], error = 0 } = percentiles ?? {};
+  const percentileMessage = (value: number | null): { value?: number } => (value === null ? {} : { value });
   return create(TotalsSchema, {
     count: BigInt(count),
     sums: sums.map(({ sum, values, skipped }) => ({
@@ -219,6 +222,9 @@ function totalsMessage({ count, sums }: Totals): TotalsMessage {
       values: BigInt(values),
       skipped: BigInt(skipped),
     })),
+    medians: medians.map(percentileMessage),
+    p95s: p95s.map(percentileMessage),
+    percentileError: error,
   });
 }
 

@@ -54,7 +54,7 @@ describe("bars over time", () => {
         const question = ask({ group_by: unit, since: hasSince ? `${Math.max(...ages) + 1}ms` : "" });
         const [range, times] = [rangeOf(question, nowMs + 1), ages.map((age) => nowMs - age)];
         const labelOf = (timeMs: number): string | null =>
-          new TimeZone("").label(countedUnit(question, range), BigInt(timeMs) * 1_000_000n) ?? null;
+          new TimeZone("").labeller(countedUnit(question, range))(timeMs) ?? null;
         const groups = Array.from(
           Map.groupBy(times, labelOf),
           ([label, { length }]) => [label, length] as const,

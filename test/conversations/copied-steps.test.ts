@@ -56,7 +56,7 @@ test("a part at another server says that copies may count twice", async () => {
 });
 
 test("origins stay within their memory, and a count says when they are lacking", () => {
-  const kept = new KeptOrigins(16);
+  const kept = new KeptOrigins(24);
   const [older, newer] = [new CountedOrigins(kept, undefined), new CountedOrigins(kept, undefined)];
   expect([9, 3, 9, 5, 5].map((origin) => older.add(origin))).toEqual([true, true, false, true, true]);
   expect(older.notice).toContain("no memory");

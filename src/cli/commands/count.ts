@@ -1,7 +1,9 @@
-import { type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
+import { type CountNames, type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
+import { limits } from "../../core/limits.ts";
 import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
+import { countUpTo } from "../options.ts";
 import { nameList, sayWhyNone, scanArgument, scanOptions, scanSelection } from "../scan-options.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
@@ -19,17 +21,27 @@ const grammar = {
       parse: nameList,
     },
     "--sum <FIELDS>": { help: "add up these fields, such as json.usage.total_tokens", parse: nameList },
+    "--median <FIELDS>": { help: "the median of these fields, such as step.duration_ms", parse: nameList },
+    "--p95 <FIELDS>": { help: "the 95th percentile of these fields", parse: nameList },
+    "-n, --top <N>": {
+      help: "only the N highest groups: by --sort, by the first sum, or else by the count",
+      parse: countUpTo("--top", limits.countGroupsMax),
+    },
+    "--sort <COLUMN>":
+      "order the groups, the highest first: count, sum, median, p95, a field, or a heading such as 'p95(FIELD)'",
     "--time-zone <ZONE>": "of the groups by time, such as Europe/Berlin or +05:30; UTC by default",
     "--format <FORMAT>": { help: "how to print the table", choices: ["text", "csv"], default: "text" },
   },
   examples: `
 Examples:
   converge-ledger count --group-by day,step.model --sum step.total_tokens
+  converge-ledger count --group-by step.conversation --sum step.total_tokens --top 10
+  converge-ledger count --where step.kind=tool --group-by step.tool --median step.duration_ms --p95 step.duration_ms
   converge-ledger count 'agents/*' --group-by day --sum json.usage.total_tokens
   converge-ledger count --where json.status=failed --since 7d --group-by json.name
   converge-ledger count --group-by hour,context:2 --time-zone Europe/Berlin --format csv
 
-Text columns, separated by tabs: the groups, the count, the sums. A - stands for entries without the field.
+Text columns, separated by tabs: the groups, the count, the sums, the percentiles. A - stands for entries without the field.
 With a field step.NAME, it counts the steps of conversations: user messages, model calls and tool calls, each once.
 Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`,
 } as const satisfies Grammar;
@@ -52,7 +64,7 @@ async function count(
   options: OptionsOf<typeof grammar>,
 ): Promise<void> {
   const { io, client, signal } = session;
-  const { groupBy = [], sum = [], timeZone } = options;
+  const { groupBy = [], sum = [], median = [], p95 = [], top, sort, timeZone } = options;
   const selection = await scanSelection(session, contexts, options);
   const gaps: string[] = [];
   const onGap = (gap: string): void => {
@@ -63,11 +75,15 @@ async function count(
     ...selection,
     groupBy,
     sum,
+    median,
+    p95,
+    top,
+    sort,
     timeZone,
     signal,
     onGap: selection.onGap && onGap,
   });
-  const table = tableOf(counts, groupBy, sum);
+  const table = tableOf(counts, { groupBy, sums: sum, medians: median, p95s: p95 });
   if (session.json) await io.stdout.write(`${countsJson(counts, gaps)}\n`);
   else if (options.format === "text") await io.stdout.write(table.map(textRow).join(""));
   else if (io.stdout.isTerminal)
@@ -76,22 +92,33 @@ async function count(
     );
   else await io.stdout.write(`${byteOrderMark}${table.map((cells) => csvRecord(cells)).join("")}`);
   for (const notice of counts.notices ?? []) await notify(session, "caveat", escapeText(notice));
-  if (counts.count === 0) await sayWhyNone(session, selection);
-  else for (const field of sum) await tellOfSum(session, counts, field);
+  if (counts.count === 0) return await sayWhyNone(session, selection);
+  for (const field of sum) await tellOfSum(session, counts, field);
+  for (const [field, value] of Object.entries({ ...counts.median, ...counts.p95 }))
+    if (value === null && !sum.includes(field))
+      await notify(session, "empty", `no selected entry has a number in ${escapeText(field)}`);
 }
 
 /** The first row has the names. */
-function tableOf(counts: Counts, groupBy: readonly string[], fields: readonly string[]): Cells[] {
+function tableOf(counts: Counts, { groupBy, sums, medians, p95s }: CountNames): Cells[] {
   const totalsOf = (totals: CountTotals): Cells => [
     String(totals.count),
-    ...fields.map((field) => totals.exactSums[field] ?? null),
+    ...sums.map((field) => totals.exactSums[field] ?? null),
+    ...medians.map((field) => totals.median?.[field]?.toString() ?? null),
+    ...p95s.map((field) => totals.p95?.[field]?.toString() ?? null),
   ];
   const groups = counts.groups.map((group) => [
     ...groupBy.map((name) => group.group[name] ?? null),
     ...totalsOf(group),
   ]);
   return [
-    [...groupBy, "count", ...fields.map((field) => `sum(${field})`)],
+    [
+      ...groupBy,
+      "count",
+      ...sums.map((field) => `sum(${field})`),
+      ...medians.map((field) => `median(${field})`),
+      ...p95s.map((field) => `p95(${field})`),
+    ],
     ...(groupBy.length === 0 ? [totalsOf(counts)] : groups),
   ];
 }

@@ -5,10 +5,12 @@
  * @module
  */
 
-import { firstIndexWhere } from "../../core/bisect.ts";
 import { hex } from "../../core/hex.ts";
 import { shares } from "../../core/memory-shares.ts";
+import { originBytes, OriginSet } from "./origin-set.ts";
 
+/** The pool is told of the memory for so many at once. */
+const heldOrigins = 16_384;
 const keyBytes = 8;
 const keptCountsMax = 1000;
 
@@ -20,8 +22,7 @@ const tracedNotice =
   "calls of a forked or copied conversation count twice, since its original is also traced: filter by step.source";
 
 interface Kept {
-  /** Ascending. */
-  readonly origins: Float64Array;
+  readonly origins: OriginSet;
   /** The key of the part before, which stays for a client that asks for this part again. */
   readonly previous: string | undefined;
 }
@@ -36,7 +37,7 @@ export class KeptOrigins {
   }
 
   /** Drops the part before, whose answer the client has shown by its key. */
-  resume(key: string): Float64Array | undefined {
+  resume(key: string): OriginSet | undefined {
     const kept = this.#kept.get(key);
     this.#kept.delete(kept?.previous);
     return kept?.origins;
@@ -44,11 +45,11 @@ export class KeptOrigins {
 
   keep(key: string, kept: Kept): void {
     this.#kept.set(key, kept);
-    let bytes = this.#kept.values().reduce((sum, { origins }) => sum + origins.byteLength, 0);
+    let bytes = this.#kept.values().reduce((sum, { origins }) => sum + origins.size * originBytes, 0);
     for (const [oldest, { origins }] of this.#kept) {
       if (bytes <= this.bytesMax && this.#kept.size <= keptCountsMax) return;
       this.#kept.delete(oldest);
-      bytes -= origins.byteLength;
+      bytes -= origins.size * originBytes;
     }
   }
 }
@@ -59,26 +60,32 @@ export class CountedOrigins {
   notice: string | undefined;
   readonly #store: KeptOrigins;
   readonly #key: Uint8Array | undefined;
-  /** Undefined if the server does not have them. */
-  readonly #earlier: Float64Array | undefined;
-  readonly #added = new Set<number>();
+  readonly #hold: ((bytes: number) => void) | undefined;
+  /** True if the server does not have those of the earlier parts. */
+  readonly #isLost: boolean;
+  readonly #origins: OriginSet;
+  #added = 0;
 
   /** `key` is the result of `suspend` in the part before. */
-  constructor(store: KeptOrigins, key: Uint8Array | undefined) {
+  constructor(store: KeptOrigins, key: Uint8Array | undefined, hold?: (bytes: number) => void) {
+    const earlier = key && store.resume(hex(key));
     this.#store = store;
     this.#key = key;
-    this.#earlier = key === undefined ? new Float64Array(0) : store.resume(hex(key));
+    this.#hold = hold;
+    this.#isLost = key !== undefined && earlier === undefined;
+    this.#origins = new OriginSet(earlier);
   }
 
   /** Returns false if the origin is counted already. */
   add(origin: number): boolean {
-    const earlier = this.#earlier ?? [];
-    const at = firstIndexWhere(earlier.length, (index) => (earlier[index] ?? 0) >= origin);
-    if (earlier[at] === origin || this.#added.has(origin)) return false;
-    if (this.#earlier === undefined) this.notice = lostNotice;
-    const bytes = (earlier.length + this.#added.size + 1) * Float64Array.BYTES_PER_ELEMENT;
-    if (bytes > this.#store.bytesMax) this.notice = fullNotice;
-    else this.#added.add(origin);
+    if (this.#origins.has(origin)) return false;
+    if (this.#isLost) this.notice = lostNotice;
+    if ((this.#origins.size + 1) * originBytes > this.#store.bytesMax) this.notice = fullNotice;
+    else {
+      this.#origins.add(origin);
+      this.#added += 1;
+      if (this.#added % heldOrigins === 0) this.#hold?.(heldOrigins * originBytes);
+    }
     return true;
   }
 
@@ -89,13 +96,9 @@ export class CountedOrigins {
 
   /** Returns the key for the next part; undefined while no step has had an origin. */
   suspend(): Uint8Array | undefined {
-    if (this.#added.size === 0) return this.#key;
-    const earlier = this.#earlier ?? [];
-    const origins = new Float64Array(earlier.length + this.#added.size);
-    origins.set(earlier);
-    origins.set([...this.#added], earlier.length);
+    if (this.#added === 0) return this.#key;
     const key = crypto.getRandomValues(new Uint8Array(keyBytes));
-    this.#store.keep(hex(key), { origins: origins.sort(), previous: this.#key && hex(this.#key) });
+    this.#store.keep(hex(key), { origins: this.#origins, previous: this.#key && hex(this.#key) });
     return key;
   }
 }

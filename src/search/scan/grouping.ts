@@ -1,5 +1,5 @@
 /**
- * The groups of a count that an entry belongs to.
+ * The groups of a count that an entry or a step belongs to.
  *
  * @module
  */
@@ -8,10 +8,13 @@ import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { GroupValues } from "../../core/tally.ts";
+import { isStepField } from "../documents/step-fields.ts";
+import type { StepRow } from "../steps/step-rows.ts";
+import { type Chat, stepReader, type StepReader } from "../steps/step-values.ts";
 import { checkIsField, checkNames } from "./check-names.ts";
 import { timeUnits, TimeZone } from "./time-buckets.ts";
 
-/** An entry, or a step. */
+/** An entry, or a step with its entry. */
 export interface Counted {
   readonly contextId: string;
   readonly sequence: number;
@@ -23,6 +26,9 @@ type Dimension = (counted: Counted) => GroupValues;
 
 /** Returns one group for each combination of the entry's distinct values. A missing value is null. */
 export type GroupsOf = (counted: Counted) => GroupValues[];
+
+/** A step has one value for each name. The next call overwrites the result. */
+export type StepGroupOf = (step: StepRow, chat: Chat) => GroupValues;
 
 /** Throws INVALID_ARGUMENT. */
 export function groupingBy(names: readonly string[], timeZone: string): GroupsOf {
@@ -37,6 +43,27 @@ export function groupingBy(names: readonly string[], timeZone: string): GroupsOf
       groups = groups.flatMap((group) => values.map((next) => [...group, next]));
     return groups;
   };
+}
+
+/** Takes names that `groupingBy` accepts. Those of entries have no value. */
+export function stepGroupingBy(names: readonly string[], timeZone: string): StepGroupOf {
+  const zone = new TimeZone(timeZone);
+  const readers = names.map((name) => stepDimensionOf(name, zone));
+  const group: (string | null)[] = names.map(() => null);
+  return (step, chat) => {
+    for (let index = 0; index < readers.length; index += 1) {
+      const value = readers[index]?.(step, chat) ?? null;
+      group[index] = typeof value === "number" ? String(value) : value;
+    }
+    return group;
+  };
+}
+
+/** Tells if a step has a value for the name only together with its entry. */
+export function isOfEntry(name: string): boolean {
+  return (
+    !isStepField(name) && contextLabellerOf(name) === undefined && !timeUnits.some((unit) => unit === name)
+  );
 }
 
 /** Throws INVALID_ARGUMENT if the combinations of an entry's values are too many, or too long together. */
@@ -64,16 +91,32 @@ function checkGroups(dimensions: readonly GroupValues[], { contextId, sequence }
   );
 }
 
-function dimensionOf(name: string, zone: TimeZone): Dimension {
+function timeLabellerOf(name: string, zone: TimeZone): ((timeMs: number) => string | undefined) | undefined {
   const unit = timeUnits.find((known) => known === name);
-  if (unit !== undefined)
+  return unit && zone.labeller(unit);
+}
+
+function contextLabellerOf(name: string): ((contextId: string) => string) | undefined {
+  if (name === "context") return (contextId) => contextId;
+  const segments = /^context:([1-9]\d{0,2})$/.exec(name)?.[1];
+  return segments === undefined ? undefined : (contextId) => contextId.split("/", Number(segments)).join("/");
+}
+
+function stepDimensionOf(name: string, zone: TimeZone): StepReader {
+  const [ofTime, ofContext] = [timeLabellerOf(name, zone), contextLabellerOf(name)];
+  if (ofTime !== undefined) return ({ timeMs }) => ofTime(timeMs);
+  if (ofContext !== undefined) return ({ contextId }) => ofContext(contextId);
+  return stepReader(name);
+}
+
+function dimensionOf(name: string, zone: TimeZone): Dimension {
+  const [ofTime, ofContext] = [timeLabellerOf(name, zone), contextLabellerOf(name)];
+  if (ofTime !== undefined)
     return (counted) => {
       const timeNs = counted.timeNs();
-      return [(timeNs === undefined ? undefined : zone.label(unit, timeNs)) ?? null];
+      return [(timeNs === undefined ? undefined : ofTime(Number(timeNs / 1_000_000n))) ?? null];
     };
-  if (name === "context") return ({ contextId }) => [contextId];
-  const segments = /^context:([1-9]\d{0,2})$/.exec(name)?.[1];
-  if (segments !== undefined) return ({ contextId }) => [contextId.split("/", Number(segments)).join("/")];
+  if (ofContext !== undefined) return ({ contextId }) => [ofContext(contextId)];
   const others = `${timeUnits.join(", ")}, context, context:N for the first N segments of its id`;
   checkIsField(name, "group_by", "entries cannot be grouped by", others);
   return (counted) => {

@@ -15,6 +15,7 @@ import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { Turns } from "../../tasks/turns.ts";
 import { threadTime } from "../work-time.ts";
 import { KeptOrigins } from "./counted-origins.ts";
+import { KeptCounts } from "./kept-counts.ts";
 
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
@@ -51,6 +52,7 @@ export const silenceMs = 1000;
 
 export class ScanPool {
   readonly origins = new KeptOrigins();
+  readonly counts: KeptCounts;
   readonly #clock: ScanClock;
   readonly #turns: Turns;
   readonly #places: SharedPool;
@@ -59,6 +61,7 @@ export class ScanPool {
   readonly #waiting = new Map<(reason: unknown) => void, number>();
 
   constructor(clock: ScanClock, scansMax: number = limits.scansMax, bytesMax: number = shares.scansBytes) {
+    this.counts = new KeptCounts(clock, 0.75 * bytesMax);
     this.#clock = clock;
     this.#turns = new Turns(clock);
     this.#places = new SharedPool(scansMax);
@@ -68,6 +71,7 @@ export class ScanPool {
   /** Returns a slot that ends with `signal`. Throws UNAVAILABLE if the caller has no room. */
   open(holder: Holder | undefined, signal: AbortSignal): ScanSlot {
     signal.throwIfAborted();
+    this.counts.dropIdle();
     const [clock, turns, waiting, bytes] = [this.#clock, this.#turns, this.#waiting, this.#memory];
     const place = this.#places.open(holder);
     const memory = this.#memory.open(holder);

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { encodeResumeToken } from "../../core/cursor.ts";
 import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
@@ -20,7 +19,7 @@ import type { CallerIndex } from "../index-port.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { ReadEntry } from "../search-port.ts";
 import type { Selection } from "../selection.ts";
-import { StepMatcher } from "../steps/step-matcher.ts";
+import { type StepCall, StepMatcher } from "../steps/step-matcher.ts";
 import type { CandidateSet } from "./candidate-set.ts";
 import { changedContexts } from "./changed-contexts.ts";
 import { Gaps, gapsRemedy } from "./gaps.ts";
@@ -81,7 +80,7 @@ export class SelectionReader {
 
   /** `fields` are those that the call uses besides its selection. */
   constructor(
-    call: Pick<ReadingCall, "onRead"> & {
+    call: Pick<StepCall, "onRead" | "catalog" | "onNotice"> & {
       readonly ledger: ScannedLedger;
       readonly index?: CallerIndex | undefined;
     },

@@ -1,74 +1,168 @@
 /**
- * Finds the steps that a count adds for each context. A conversation counts whole at its main context, so it is read once
- * although its traces lie far apart. Its members count for themselves only if the count passes the main context over.
+ * Finds the conversations of a count of steps: the rows of the catalog, or else those of the selected contexts. The count is cut only
+ * between rows or contexts.
  *
  * @module
  */
 
-import { quote } from "../../core/errors.ts";
-import { refused } from "../../core/reasons.ts";
-import { fieldValues } from "../documents/fields.ts";
-import { isStepField } from "../documents/step-fields.ts";
+import type { Backlog, CatalogView } from "../../catalog/catalog-port.ts";
+import type { RowPosition } from "../../catalog/catalog-store.ts";
+import type { Row } from "../../catalog/row.ts";
+import { compareCodePoints } from "../../core/entry.ts";
+import { reservedPrefix } from "../../core/own-contexts.ts";
 import { isInPart } from "../selection.ts";
-import { stepFieldsOf, timeNsOf } from "../steps/step-values.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
-import type { CountRequest } from "./count.ts";
-import type { CountedOrigins } from "./counted-origins.ts";
-import type { Counted } from "./grouping.ts";
-import type { ScannedLedger, SelectionReader } from "./selection-reader.ts";
-import { timeUnits } from "./time-buckets.ts";
+import { chatOf, type Half } from "../steps/step-values.ts";
+import type { CountPart } from "./count-part.ts";
+import { CountedOrigins } from "./counted-origins.ts";
+import { StepAdder } from "./step-adder.ts";
+import type { CountPlace } from "./tokens.ts";
 
-/** The entry of a step is read only if the count uses it. Adds the notices of the conversations that may have selected steps. */
-export async function* countedSteps(
-  matcher: StepMatcher,
-  { groupBy, sums }: CountRequest,
-  { gaps, times, selection }: SelectionReader,
-  ledger: ScannedLedger,
-  contextId: string,
-  { origins, notices }: { readonly origins: CountedOrigins; readonly notices: Set<string> },
-): AsyncGenerator<Counted, void> {
-  const needsEntry = matcher.needsEntry || [...groupBy, ...sums].some(isOfEntry);
-  const countsElsewhere = async (id: string): Promise<boolean> => {
-    if (id === contextId || !isInPart(selection.contexts, id)) return false;
-    const [main] = (await ledger.list({ prefix: id, startAfter: "", limit: 1 })).contexts;
-    return main?.contextId === id && main.head.appendedAtNs >= times.fromNs;
-  };
-  const owner = await matcher.ownerOf(contextId);
-  if (owner === undefined || (await countsElsewhere(owner))) return;
-  for await (const steps of matcher.conversationsIn(contextId)) {
-    if (steps.id !== owner && (await countsElsewhere(steps.id))) continue;
-    const { chat, copies, tracedKinds } = await matcher.comparisonOf(steps);
-    if (!matcher.filter.passesChat(chat)) continue;
-    for (const notice of steps.notices) notices.add(notice);
-    for (const row of steps.steps) {
-      if (steps.id !== contextId && row.contextId !== contextId) continue;
-      if (!matcher.filter.isInPeriod(row) || !matcher.filter.passesStep(row, chat)) continue;
-      if (copies?.has(row) === true) {
-        if (row.origin !== undefined) origins.addTraced(row.origin);
-        continue;
+const catalogWaitMs = 5000;
+const pageRows = 512;
+
+export class StepCount {
+  readonly #part: CountPart;
+  readonly #matcher: StepMatcher;
+  readonly #from: CountPlace;
+  readonly #origins: CountedOrigins;
+  readonly #adder: StepAdder;
+  /** True if the count uses a field that a half may take from its twin. */
+  readonly #usesUser: boolean;
+  readonly #usesId: boolean;
+
+  constructor(part: CountPart, matcher: StepMatcher, from: CountPlace) {
+    const { call, slot, request, counter } = part.options;
+    const fields = [...counter.fields, ...request.selection.filters.map(({ field }) => field)];
+    this.#part = part;
+    this.#matcher = matcher;
+    this.#from = from;
+    this.#origins = new CountedOrigins(
+      call.pool.origins,
+      from.originsKey ?? from.unread?.afterHash,
+      slot.reading.hold,
+    );
+    this.#adder = new StepAdder(part, matcher, this.#origins);
+    this.#usesUser = fields.includes("step.user");
+    this.#usesId = fields.includes("step.conversation");
+  }
+
+  /** Returns the place at which it was cut, or undefined at the end. */
+  async run(): Promise<CountPlace | undefined> {
+    const view = await this.#view();
+    if (view?.kind === "backlog") return { ...this.#from, waitToken: view.waitToken };
+    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
+    if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
+    if (cut === undefined) return undefined;
+    const key = this.#origins.suspend();
+    return cut.unread === undefined
+      ? { ...cut, originsKey: key }
+      : { ...cut, unread: { ...cut.unread, afterHash: key } };
+  }
+
+  /** A count that has begun to read contexts goes on so. */
+  async #view(): Promise<CatalogView | Backlog | undefined> {
+    const { call, slot, request } = this.#part.options;
+    const { id: prefix, isPrefix } = request.selection.contexts;
+    const { unread, waitToken } = this.#from;
+    if (!isPrefix || prefix.startsWith(reservedPrefix) || unread !== undefined) return undefined;
+    const reading = { ...slot.reading, ledger: call.ledger };
+    return await call.catalog?.view(reading, { prefix, by: "member", waitMs: catalogWaitMs, waitToken });
+  }
+
+  async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
+    const [part, matcher] = [this.#part, this.#matcher];
+    const { slot, request } = part.options;
+    const prefix = request.selection.contexts.id;
+    const query = { ...matcher.filter.narrowing(), order: "id", limit: pageRows } as const;
+    let { afterRow } = this.#from;
+    let after: RowPosition | undefined = afterRow === undefined ? undefined : { id: afterRow, rank: 0n };
+    do {
+      if (slot.mustPause) await slot.pause();
+      const page = await view.rows({ ...query, after });
+      const rows = page.rows.map(({ row }) => row);
+      const relatives = await this.#relativesOf(rows, view);
+      for (const row of rows) {
+        if (slot.mustPause) await slot.pause();
+        if (part.isSpent) return { afterRow, waitToken: this.#from.waitToken };
+        part.spend(1);
+        afterRow = row.id;
+        if (!row.id.startsWith(prefix) && !row.members.some((id) => id.startsWith(prefix))) continue;
+        const comparison = hasTraces(row)
+          ? await matcher.compare(row, relatives)
+          : { chat: chatOf(row, relatives) };
+        if (row.gap !== undefined && (await this.#hasAny(row.members)))
+          matcher.tellGap(row.id, comparison.chat, row.gap);
+        const adding = this.#adder.add(row, comparison);
+        if (adding !== undefined) await adding;
       }
-      const entry = needsEntry ? await matcher.matchingEntry(row) : undefined;
-      if (needsEntry && entry === undefined) continue;
-      if (row.origin !== undefined && !origins.add(row.origin)) continue;
-      // Calls that match nothing on either side may be the same calls.
-      if (tracedKinds?.has(row.kind) === true && !groupBy.includes("step.source")) {
-        const text = `${quote(steps.id)} is both stored and traced, and steps that do not match may count twice`;
-        const remedy = "group by step.source for the sums of each source, or filter by it";
-        gaps.add(`${text}: ${remedy}`, refused("SOURCES_OVERLAP", text, { field: "group_by", remedy }));
-      }
-      yield {
-        ...row,
-        timeNs: () =>
-          matcher.filter.usesStepTime ? timeNsOf(row) : entry && matcher.entryMatcher.timeOf(entry),
-        valuesOf: (field) =>
-          entry === undefined || isStepField(field)
-            ? [stepFieldsOf(row, chat)[field] ?? []].flat()
-            : fieldValues(entry, field),
-      };
+      after = page.next;
+    } while (after !== undefined);
+    return undefined;
+  }
+
+  /** Fetches only the relatives that can change the answer. */
+  async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
+    const ids: string[] = [];
+    for (const row of rows) {
+      if (hasTraces(row)) ids.push(...row.twins, ...row.doubtful);
+      else if (this.#usesUser && row.twins.length > 0 && row.users.length === 0) ids.push(...row.twins);
     }
+    return new Map(ids.length === 0 ? [] : (await view.rowsOf(ids)).map((row) => [row.id, row]));
+  }
+
+  async #countContexts(): Promise<CountPlace | undefined> {
+    const part = this.#part;
+    const { reader } = part;
+    const { afterRow, unread } = this.#from;
+    let last = unread;
+    for await (const contexts of reader.contexts(unread?.contextId))
+      for (const { contextId, head } of contexts) {
+        if (part.isSpent) return { afterRow, unread: last };
+        part.spend(1);
+        last = { contextId, after: head.latest, through: head.latest };
+        if (head.appendedAtNs >= reader.times.fromNs) await this.#countContext(contextId);
+      }
+    return undefined;
+  }
+
+  /**
+   * A conversation counts whole at its main context, so it is read once although its traces lie far apart. Its members count for
+   * themselves only if the count passes the main context over.
+   */
+  async #countContext(contextId: string): Promise<void> {
+    const matcher = this.#matcher;
+    const countsElsewhere = async (id: string): Promise<boolean> =>
+      id !== contextId && (await this.#hasAny([id]));
+    const owner = await matcher.ownerOf(contextId);
+    if (owner === undefined || (await countsElsewhere(owner))) return;
+    for await (const half of matcher.conversationsIn(contextId)) {
+      if (compareCodePoints(half.id, this.#from.afterRow ?? "") <= 0) continue;
+      if (half.id !== owner && (await countsElsewhere(half.id))) continue;
+      const comparison = this.#mayNeedRelatives(half) ? await matcher.comparisonOf(half) : { chat: half };
+      await this.#adder.add(half, comparison, half.id === contextId ? undefined : contextId);
+    }
+  }
+
+  #mayNeedRelatives({ source, users }: Half): boolean {
+    const mayHaveCopies = source !== "otel" && this.#part.options.request.selection.contexts.isPrefix;
+    return mayHaveCopies || this.#usesId || (this.#usesUser && users.length === 0);
+  }
+
+  /** Tells if one of the contexts is selected, and has changed late enough to have a selected step. */
+  async #hasAny(contextIds: readonly string[]): Promise<boolean> {
+    const { options, reader } = this.#part;
+    for (const prefix of contextIds) {
+      if (!isInPart(reader.selection.contexts, prefix)) continue;
+      await options.slot.reading.pause();
+      this.#part.spend(1);
+      const [first] = (await options.call.ledger.list({ prefix, startAfter: "", limit: 1 })).contexts;
+      if (first?.contextId === prefix && first.head.appendedAtNs >= reader.times.fromNs) return true;
+    }
+    return false;
   }
 }
 
-function isOfEntry(name: string): boolean {
-  return !isStepField(name) && !name.startsWith("context") && !timeUnits.some((unit) => unit === name);
+function hasTraces({ source, twins, doubtful }: Half): boolean {
+  return twins.length + doubtful.length > 0 && source !== "otel";
 }

@@ -10,7 +10,9 @@ import { type ZoneOffset, zoneOffsetOf } from "../../core/time-zone.ts";
 export const timeUnits = ["minute", "hour", "day", "week", "month"] as const;
 export type TimeUnit = (typeof timeUnits)[number];
 
+const minuteMs = 60_000;
 const hourMs = 3_600_000;
+const cachedLabelsMax = 10_000;
 const cachedHoursMax = 10_000;
 /** Labels have years of four digits. */
 const timeMsMax = Date.UTC(9999, 11, 30);
@@ -29,19 +31,23 @@ export class TimeZone {
   }
 
   /**
-   * Returns the beginning of the unit that has a time: `2026-12`, `2026-12-24` (for a week, its Monday) or `2026-12-24T18:00+01:00`.
+   * Returns a function from a time to the beginning of its unit: `2026-12`, `2026-12-24` (for a week, its Monday) or `2026-12-24T18:00+01:00`.
    * The offset tells apart the hour that is repeated in autumn.
    */
-  label(unit: TimeUnit, timeNs: bigint): string | undefined {
-    const timeMs = Number(timeNs / 1_000_000n);
-    if (timeMs > timeMsMax || timeMs < timeMsMin) return undefined;
-    const offsetMs = this.#offsetMs(timeMs);
-    const local = new Date(timeMs + offsetMs);
-    if (unit === "week") local.setTime(local.getTime() - ((local.getUTCDay() + 6) % 7) * dayMs);
-    const text = local.toISOString();
-    if (unit === "minute") return `${text.slice(0, 16)}${offsetText(offsetMs)}`;
-    if (unit === "hour") return `${text.slice(0, 13)}:00${offsetText(offsetMs)}`;
-    return text.slice(0, unit === "month" ? 7 : 10);
+  labeller(unit: TimeUnit): (timeMs: number) => string | undefined {
+    const lengthMs = unit === "minute" ? minuteMs : unit === "hour" ? hourMs : dayMs;
+    const labels = new Map<number, { readonly offsetMs: number; readonly text: string }>();
+    return (timeMs) => {
+      if (timeMs > timeMsMax || timeMs < timeMsMin) return undefined;
+      const offsetMs = this.#offsetMs(timeMs);
+      const bucket = Math.floor((timeMs + offsetMs) / lengthMs);
+      const known = labels.get(bucket);
+      if (known?.offsetMs === offsetMs) return known.text;
+      if (labels.size >= cachedLabelsMax) labels.clear();
+      const text = labelOf(unit, timeMs, offsetMs);
+      labels.set(bucket, { offsetMs, text });
+      return text;
+    };
   }
 
   #offsetMs(timeMs: number): number {
@@ -55,6 +61,15 @@ export class TimeZone {
     if (this.#hourOffsets.size >= cachedHoursMax) this.#hourOffsets.clear();
     return this.#hourOffsets.getOrInsertComputed(hour, () => this.#exactOffset(hour * hourMs));
   }
+}
+
+function labelOf(unit: TimeUnit, timeMs: number, offsetMs: number): string {
+  const local = new Date(timeMs + offsetMs);
+  if (unit === "week") local.setTime(local.getTime() - ((local.getUTCDay() + 6) % 7) * dayMs);
+  const text = local.toISOString();
+  if (unit === "minute") return `${text.slice(0, 16)}${offsetText(offsetMs)}`;
+  if (unit === "hour") return `${text.slice(0, 13)}:00${offsetText(offsetMs)}`;
+  return text.slice(0, unit === "month" ? 7 : 10);
 }
 
 function offsetText(offsetMs: number): string {

@@ -5,9 +5,8 @@
  */
 
 import type { CallerCatalog } from "../../catalog/catalog-port.ts";
-import { readRow } from "../../catalog/read-row.ts";
 import { RelatedRows } from "../../catalog/related-rows.ts";
-import { noRelatives } from "../../catalog/row.ts";
+import { noRelatives, type Row, type RowGap } from "../../catalog/row.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import { tracedCopies } from "../../conversations/twins/step-pairs.ts";
@@ -21,6 +20,7 @@ import { Matcher } from "../documents/matcher.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
+import { PartialRows } from "./partial-rows.ts";
 import { StepFilter } from "./step-filter.ts";
 import { conversationSteps, keptText, type StepRow } from "./step-rows.ts";
 import { type Chat, chatOf, type Half, stepFieldsOf } from "./step-values.ts";
@@ -68,8 +68,7 @@ export class StepMatcher {
   readonly #wordMatcher: Matcher | undefined;
   readonly #conversations: KeptConversations<ReadHalf>;
   readonly #related: RelatedRows;
-  /** By context: the reads that have failed, and are not yet told. */
-  readonly #failures = new Map<string, LedgerError>();
+  readonly #partial: PartialRows;
 
   constructor(call: StepCall, selection: Selection) {
     const { text, sinceNs = 0n } = selection;
@@ -90,6 +89,7 @@ export class StepMatcher {
         call.onGap(text, refused("SCAN_INCOMPLETE", text));
       },
     };
+    this.#partial = new PartialRows(this.#call);
     this.#related = new RelatedRows(this.#call, call.catalog);
     this.#conversations = new KeptConversations<ReadHalf>({
       ...this.#call,
@@ -109,7 +109,7 @@ export class StepMatcher {
       },
       onFailure: (id, error) => {
         if (error.code !== "DATA_LOSS" && error.facts.reason !== "CONVERSATION_TOO_LARGE") throw error;
-        this.#failures.set(id, error);
+        this.#partial.noteFailure(id);
       },
     });
   }
@@ -117,14 +117,19 @@ export class StepMatcher {
   /** Returns the id of the conversation that a context belongs to. */
   async ownerOf(contextId: string): Promise<string | undefined> {
     const owner = await this.#conversations.ownerOf(contextId);
-    await this.#tellFailures();
-    return owner;
+    return owner ?? (await this.#partial.of(contextId))?.id;
   }
 
   /** Yields the conversation of a context, and then the others that share it. */
   async *conversationsIn(contextId: string): AsyncGenerator<ReadHalf, void> {
     yield* this.#conversations.in(contextId);
-    await this.#tellFailures();
+    const owner = await this.#conversations.ownerOf(contextId);
+    for (const id of new Set([owner ?? contextId, ...this.#partial.unread()])) {
+      const row: (Row & ReadHalf) | undefined = await this.#partial.of(id);
+      if (row === undefined) continue;
+      if (row.gap !== undefined) this.tellGap(row.id, (await this.comparisonOf(row)).chat, row.gap);
+      if (row.members.includes(contextId)) yield row;
+    }
   }
 
   /** Returns the selected steps that an entry brings. The caller checks the entry against `entries`. */
@@ -196,11 +201,12 @@ export class StepMatcher {
   }
 
   /** Tells of a conversation that cannot be read, unless the selection is not about it. */
-  tellGap(id: string, chat: Chat, cause: LedgerError): void {
+  tellGap(id: string, chat: Chat, { cause, text }: RowGap): void {
     const { onGap, onNotice } = this.#call;
     const verdict = this.filter.verdictOnPartial(chat);
+    const failure = refused(cause === "too-large" ? "CONVERSATION_TOO_LARGE" : "ENTRY_DAMAGED", text);
     if (verdict === "unknown-user" && onNotice !== undefined) onNotice(unknownUserNotice);
-    else if (verdict !== "excluded") onGap(`the steps of ${quote(id)} are missing: ${cause.message}`, cause);
+    else if (verdict !== "excluded") onGap(`the steps of ${quote(id)} are missing: ${text}`, failure);
   }
 
   /** Adds the kinds of the selected steps of `trace` that are not `paired`. */
@@ -214,14 +220,6 @@ export class StepMatcher {
     for (const step of trace.steps) {
       if (paired.has(step) || kinds.has(step.kind) || !this.filter.passesStep(step, chat)) continue;
       if (!this.needsEntry || (await this.matchingEntry(step))) kinds.add(step.kind);
-    }
-  }
-
-  /** The row of such a conversation has what can still be known of it. */
-  async #tellFailures(): Promise<void> {
-    for (const [id, error] of this.#failures) {
-      this.#failures.delete(id);
-      this.tellGap(id, (await readRow(this.#call, id)).row, error);
     }
   }
 }

@@ -82,7 +82,7 @@ test.each([
   ["Asia/Tokyo", "week", "2027-01-03T23:59Z", "2027-01-04"],
   ["America/Los_Angeles", "month", "2027-01-01T07:59Z", "2026-12"],
 ] as const)("in %p the %s of %s is %s", (zone, unit, time, label) => {
-  expect(new TimeZone(zone).label(unit, BigInt(Date.parse(time)) * 1_000_000n)).toBe(label);
+  expect(new TimeZone(zone).labeller(unit)(Date.parse(time))).toBe(label);
 });
 
 test("sums are exact, take numeric strings and lists, and count other values as skipped", async () => {

@@ -1,10 +1,13 @@
 /** Scans and counts over plain HTTP, with the client, and on the command line. */
 
+import { create } from "@bufbuild/protobuf";
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { readdir } from "node:fs/promises";
 import { runCli } from "../../../src/cli/cli.ts";
+import { count } from "../../../src/client/count.ts";
 import { createLedgerClient, readFailure } from "../../../src/client/index.ts";
 import { limits } from "../../../src/core/limits.ts";
+import { CountEntriesResponseSchema } from "../../../src/gen/converge/ledger/v1/search_pb.ts";
 import { clientTools } from "../../cli/client-tools.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { type Listening, startListeners } from "../../support/ledger-listeners.ts";
@@ -260,4 +263,30 @@ test.each([
 ])("%s is refused: %s", async (path, text) => {
   const answer = await fetch(`${url}${path}`);
   expect([answer.status, await answer.text()]).toEqual([400, expect.stringContaining(text)]);
+});
+
+describe("percentiles and top groups", () => {
+  test("are the same on the command line and over HTTP", async () => {
+    for (const [key, values] of Object.entries({ few: [100, 200], many: [1, 2, 3], none: [null] }))
+      for (const ms of values) await append(server.ledger, "timed", { key, payload: JSON.stringify({ ms }) });
+    const words = "count timed --group-by key --median json.ms --p95 json.ms".split(" ");
+    const heading = "key\tcount\tmedian(json.ms)\tp95(json.ms)\n";
+    const { out, err } = await cli(...words, "--sort", "p95");
+    expect(out).toBe(`${heading}few\t2\t150\t195\nmany\t3\t2\t2.9\nnone\t1\t-\t-\n`);
+    expect(err).toContain("leave out 1 of its values");
+    const answer = await textOf("/v1/count?context=timed&group_by=key&median=json.ms&p95=json.ms&top=1");
+    expect((await cli(...words, "--top", "1", "--json")).out).toBe(answer);
+    expect(JSON.parse(answer)).toMatchObject({
+      count: 6,
+      median: { "json.ms": 3 },
+      percentileError: 0,
+      groups: [{ group: { key: "many" }, p95: { "json.ms": 2.9 } }],
+      complete: true,
+    });
+  });
+
+  test("are refused with a server that ignores them", async () => {
+    const counting = count({ groupBy: "key", top: 1 }, async () => create(CountEntriesResponseSchema));
+    await expect(counting).rejects.toThrow("newer than 0.4.0");
+  });
 });

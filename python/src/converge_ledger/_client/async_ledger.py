@@ -22,7 +22,7 @@ from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
 from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation
-from .count import Counts, count
+from .count import Counts, count, count_request
 from .entry import Entry, FollowedEntry, Receipt
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
@@ -285,13 +285,27 @@ class AsyncLedger:
         *,
         group_by: str | Sequence[str] = (),
         sum: str | Sequence[str] = (),
+        median: str | Sequence[str] = (),
+        p95: str | Sequence[str] = (),
+        top: int | None = None,
+        sort: str | None = None,
         time_zone: str | None = None,
         on_gap: Callable[[str], object] | None = None,
         **selection: Unpack[Selection],
     ) -> Counts:
-        """Counts the selected entries and adds up their fields, in groups such as `day`, `context` or any field."""
-        selected = selection_message(text, selection)
-        return await count(self._transport, selected, group_by, sum, time_zone, GapTeller(on_gap))
+        """Counts the selected entries and adds up their fields, in groups such as `day`, `context` or any field.
+
+        Args:
+            median: The fields whose median is wanted. Like the next three, it needs a server newer than 0.4.0.
+            p95: The fields whose 95th percentile is wanted.
+            top: Only so many groups: the highest by `sort`, by the first sum, or else by the count.
+            sort: Orders the groups, the highest first: `count`, a field, `sum(FIELD)`, `median(FIELD)` or `p95(FIELD)`.
+        """
+        request = count_request(
+            group_by=group_by, summed=sum, median=median, p95=p95, top=top, sort=sort, time_zone=time_zone
+        )
+        request["selection"] = selection_message(text, selection)
+        return await count(self._transport, request, GapTeller(on_gap))
 
     async def latest(
         self,

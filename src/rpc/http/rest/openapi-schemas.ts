@@ -61,6 +61,15 @@ const time = { type: "string", format: "date-time" };
 const sha256 = { type: "string", pattern: "^[0-9a-f]{64}$" };
 const next = { type: "string", description: "Path of the next page; missing on the last one." };
 const pairs = { type: "object", additionalProperties: text };
+const percentile = { type: "object", additionalProperties: { type: ["number", "null"] } } as const;
+const percentiles = {
+  "median?": percentile,
+  "p95?": percentile,
+  "percentileError?": {
+    type: "number",
+    description: "The part of their size by which numbers may have been rounded; 0 if none was.",
+  },
+} as const;
 const sums = { type: "object", additionalProperties: { type: "number" } };
 const anyObject = { type: "object", additionalProperties: true };
 
@@ -133,13 +142,14 @@ export const schemas = {
   Counts: described("If next is there, the answer was cut: add the answers up.", {
     count: whole,
     sums,
+    ...percentiles,
     skipped: {
       type: "object",
       additionalProperties: whole,
       description: "Values that are no numbers, by field.",
     },
     groups: list(ref("CountGroup")),
-    "notices?": { ...list(text), description: "Why a count of steps may differ from what happened." },
+    "notices?": { ...list(text), description: "Why the count may differ from what happened." },
     complete: { type: "boolean" },
     gaps: list(text),
     "next?": next,
@@ -169,6 +179,7 @@ export const schemas = {
     group: { type: "object", additionalProperties: { type: ["string", "null"] } },
     count: whole,
     sums,
+    ...percentiles,
   }),
   Erased: described("When, by whom and why an entry was erased.", {
     time,

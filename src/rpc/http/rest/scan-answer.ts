@@ -1,4 +1,5 @@
 import { countsJson, countsOf } from "../../../core/counts.ts";
+import { isAddedUpByServer } from "../../../core/tally.ts";
 import { encodeUtf8, safeJson, withoutControls } from "../../../core/utf8.ts";
 import { readableLine } from "../../../json-lines/readable-line.ts";
 import { latestEntries } from "../../../latest/latest.ts";
@@ -16,6 +17,8 @@ import { readSelection } from "./selection-parameters.ts";
 
 /** Breaking an answer off discards what has not been sent. */
 const lastLineMs = 100;
+/** A count whose parts have nothing goes on for so long in one request. Proxies often wait 30 s. */
+const wholeCountMs = 20_000;
 
 /** Answers one page of the newest entries, with the path of the next. */
 export async function answerLatest({ query, ledger, scanCall, path }: Asked): Promise<Response> {
@@ -40,17 +43,25 @@ export async function answerLatest({ query, ledger, scanCall, path }: Asked): Pr
 
 /** Answers one part of a count, with the path of the next if it was cut. */
 export async function answerCount({ query, ledger, scanCall, path }: Asked): Promise<Response> {
-  const [groupBy, sums] = [listValues(query, "group_by"), listValues(query, "sum")];
-  const { tally, gaps, notices, nextPageToken } = await countEntries(scanCall(), {
+  const request = {
     selection: await readSelection(ledger, query),
-    groupBy,
-    sums,
+    groupBy: listValues(query, "group_by"),
+    sums: listValues(query, "sum"),
+    medians: listValues(query, "median"),
+    p95s: listValues(query, "p95"),
+    top: query.number("top") ?? 0,
+    sort: query.text("sort") ?? "",
     timeZone: query.text("time_zone") ?? "",
     allowGaps: query.text("allow_gaps") === "true",
     pageToken: query.text("after") ?? "",
-  });
+  };
+  const endMs = performance.now() + wholeCountMs;
+  let page = await countEntries(scanCall(), request);
+  while (page.nextPageToken !== "" && isAddedUpByServer(request) && performance.now() < endMs)
+    page = await countEntries(scanCall(), { ...request, pageToken: page.nextPageToken });
+  const { tally, gaps, notices, nextPageToken } = page;
   const next = nextPathOf(path, query, nextPageToken);
-  const body = withoutControls(countsJson(countsOf(tally, groupBy, sums, notices), gaps, next));
+  const body = withoutControls(countsJson(countsOf(tally, request, notices), gaps, next));
   return new Response(`${body}\n`, { headers: jsonHeaders(next) });
 }
 

@@ -62,6 +62,25 @@ const countParameters: readonly QueryParameter[] = [
     guesses: ["sums"],
     description: "fields to add up, with commas between them",
   },
+  { name: "median", isList: true, guesses: ["medians", "p50"], description: "fields whose median is wanted" },
+  {
+    name: "p95",
+    isList: true,
+    guesses: ["p95s", "percentile", "percentiles"],
+    description: "fields whose 95th percentile is wanted",
+  },
+  {
+    name: "top",
+    schema: upTo(limits.countGroupsMax),
+    guesses: ["limit"],
+    description: "only so many groups: the highest by sort, by the first sum, or else by the count",
+  },
+  {
+    name: "sort",
+    guesses: ["order", "order_by", "sort_by"],
+    description:
+      "orders the groups, the highest first: count, a field, sum(FIELD), median(FIELD) or p95(FIELD)",
+  },
   {
     name: "time_zone",
     guesses: ["tz", "timezone", "zone"],

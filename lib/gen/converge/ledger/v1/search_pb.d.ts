@@ -433,6 +433,31 @@ export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesReques
      * @generated from field: string page_token = 6;
      */
     pageToken: string;
+    /**
+     * Up to 8 fields whose median is wanted. With this or a later field, the server adds the parts up: see added_up.
+     *
+     * @generated from field: repeated string medians = 7;
+     */
+    medians: string[];
+    /**
+     * Up to 8 fields whose 95th percentile is wanted.
+     *
+     * @generated from field: repeated string p95s = 8;
+     */
+    p95s: string[];
+    /**
+     * Only so many groups, those with the highest values of sort. At most 10,000.
+     *
+     * @generated from field: uint32 top = 9;
+     */
+    top: number;
+    /**
+     * Orders the groups, the highest first: count, a field, sum(FIELD), median(FIELD) or p95(FIELD).
+     * With top, empty means the first sum, or else the count.
+     *
+     * @generated from field: string sort = 10;
+     */
+    sort: string;
 };
 /**
  * Describes the message converge.ledger.v1.CountEntriesRequest.
@@ -450,7 +475,7 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
      */
     totals?: Totals | undefined;
     /**
-     * In the order of their values.
+     * In the order of their values, or that of top and sort.
      *
      * @generated from field: repeated converge.ledger.v1.CountGroup groups = 2;
      */
@@ -471,6 +496,13 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
      * @generated from field: repeated string notices = 5;
      */
     notices: string[];
+    /**
+     * True for a request with medians, p95s, top or sort: the last answer has the whole result, and earlier ones have nothing.
+     * A server up to 0.4.0 ignores those fields, and does not set this one.
+     *
+     * @generated from field: bool added_up = 6;
+     */
+    addedUp: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.CountEntriesResponse.
@@ -527,12 +559,44 @@ export type Totals = Message<"converge.ledger.v1.Totals"> & {
      * @generated from field: repeated converge.ledger.v1.FieldSum sums = 2;
      */
     sums: FieldSum[];
+    /**
+     * One for each field of the request's medians, in the last answer.
+     *
+     * @generated from field: repeated converge.ledger.v1.Percentile medians = 3;
+     */
+    medians: Percentile[];
+    /**
+     * @generated from field: repeated converge.ledger.v1.Percentile p95s = 4;
+     */
+    p95s: Percentile[];
+    /**
+     * The part of their size by which the numbers of the percentiles may have been rounded; 0 if none was.
+     *
+     * @generated from field: double percentile_error = 5;
+     */
+    percentileError: number;
 };
 /**
  * Describes the message converge.ledger.v1.Totals.
  * Use `create(TotalsSchema)` to create a new message.
  */
 export declare const TotalsSchema: GenMessage<Totals>;
+/**
+ * @generated from message converge.ledger.v1.Percentile
+ */
+export type Percentile = Message<"converge.ledger.v1.Percentile"> & {
+    /**
+     * Interpolated like SQL's percentile_cont. Not set if the field has no number.
+     *
+     * @generated from field: optional double value = 1;
+     */
+    value?: number | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.Percentile.
+ * Use `create(PercentileSchema)` to create a new message.
+ */
+export declare const PercentileSchema: GenMessage<Percentile>;
 /**
  * @generated from message converge.ledger.v1.FieldSum
  */

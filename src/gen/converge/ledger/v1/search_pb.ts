@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/search.proto.
  */
 export const file_converge_ledger_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvc2VhcmNoLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEipwEKCVNlbGVjdGlvbhISCgpjb250ZXh0X2lkGAEgASgJEg4KBnByZWZpeBgCIAEoCRIMCgR0ZXh0GAMgASgJEjAKB2ZpbHRlcnMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRGaWx0ZXISEAoIc2luY2VfbnMYBSABKAQSEAoIdW50aWxfbnMYBiABKAQSEgoKdGltZV9maWVsZBgHIAEoCSJgCgtGaWVsZEZpbHRlchINCgVmaWVsZBgBIAEoCRIOCgZ2YWx1ZXMYAiADKAkSMgoKY29tcGFyaXNvbhgDIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYXJpc29uIi4KCkNvbXBhcmlzb24SEAoIb3BlcmF0b3IYASABKAkSDgoGdmFsdWVzGAIgAygJIvABCg1TZWFyY2hSZXF1ZXN0EjAKCXNlbGVjdGlvbhgBIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5TZWxlY3Rpb24SDQoFbGltaXQYAiABKA0SDgoGYXJvdW5kGAMgASgNEg4KBm5ld2VzdBgEIAEoCBIaChJ3aXRob3V0X25laWdoYm91cnMYBSABKAgSEgoKcGFnZV90b2tlbhgGIAEoCRIOCgZ2ZWN0b3IYByABKAwSFAoMdmVjdG9yX21vZGVsGAggASgJEhcKD3dpdGhvdXRfbWVhbmluZxgJIAEoCBIPCgdjdXJyZW50GAogASgIInUKDlNlYXJjaFJlc3BvbnNlEisKBGhpdHMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VhcmNoSGl0EgwKBGdhcHMYAiADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAMgASgJEg8KB2N1cnJlbnQYBCABKAgikQIKCVNlYXJjaEhpdBISCgpjb250ZXh0X2lkGAEgASgJEi0KBWZvdW5kGAIgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkSDQoFc2NvcmUYAyABKAESLgoGYmVmb3JlGAQgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkSLQoFYWZ0ZXIYBSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuRm91bmRFbnRyeRItCgVzdGVwcxgGIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TdGVwRmllbGRzEhMKC3JlcGxhY2VkX2J5GAcgASgJEg8KB3JldGlyZWQYCCABKAgidwoKU3RlcEZpZWxkcxI6CgZmaWVsZHMYASADKAsyKi5jb252ZXJnZS5sZWRnZXIudjEuU3RlcEZpZWxkcy5GaWVsZHNFbnRyeRotCgtGaWVsZHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIlsKCkZvdW5kRW50cnkSKQoFZW50cnkYASABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5Eg8KB2V4Y2VycHQYAiABKAkSEQoJc2hvcnRlbmVkGAMgASgIIoQBChJTY2FuRW50cmllc1JlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhISCgprZWVwX3BhcnRzGAIgASgIEhIKCmFsbG93X2dhcHMYAyABKAgSFAoMcmVzdW1lX3Rva2VuGAQgASgJImwKE1NjYW5FbnRyaWVzUmVzcG9uc2USMQoHZW50cmllcxgBIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5TY2FubmVkRW50cnkSDAoEZ2FwcxgCIAMoCRIUCgxyZXN1bWVfdG9rZW4YAyABKAkifAoMU2Nhbm5lZEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSKQoFZW50cnkYAiABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5Ei0KBXN0ZXBzGAMgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlN0ZXBGaWVsZHMiogEKE0NvdW50RW50cmllc1JlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhIQCghncm91cF9ieRgCIAMoCRIMCgRzdW1zGAMgAygJEhEKCXRpbWVfem9uZRgEIAEoCRISCgphbGxvd19nYXBzGAUgASgIEhIKCnBhZ2VfdG9rZW4YBiABKAkiqgEKFENvdW50RW50cmllc1Jlc3BvbnNlEioKBnRvdGFscxgBIAEoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5Ub3RhbHMSLgoGZ3JvdXBzGAIgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50R3JvdXASDAoEZ2FwcxgDIAMoCRIXCg9uZXh0X3BhZ2VfdG9rZW4YBCABKAkSDwoHbm90aWNlcxgFIAMoCSJoCgpDb3VudEdyb3VwEi4KBnZhbHVlcxgBIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Hcm91cFZhbHVlEioKBnRvdGFscxgCIAEoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5Ub3RhbHMiKAoKR3JvdXBWYWx1ZRIRCgR0ZXh0GAEgASgJSACIAQFCBwoFX3RleHQiQwoGVG90YWxzEg0KBWNvdW50GAEgASgEEioKBHN1bXMYAiADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRTdW0iOAoIRmllbGRTdW0SCwoDc3VtGAEgASgJEg4KBnZhbHVlcxgCIAEoBBIPCgdza2lwcGVkGAMgASgEYgZwcm90bzM", [file_converge_context_v1_context]);
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvc2VhcmNoLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEipwEKCVNlbGVjdGlvbhISCgpjb250ZXh0X2lkGAEgASgJEg4KBnByZWZpeBgCIAEoCRIMCgR0ZXh0GAMgASgJEjAKB2ZpbHRlcnMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRmllbGRGaWx0ZXISEAoIc2luY2VfbnMYBSABKAQSEAoIdW50aWxfbnMYBiABKAQSEgoKdGltZV9maWVsZBgHIAEoCSJgCgtGaWVsZEZpbHRlchINCgVmaWVsZBgBIAEoCRIOCgZ2YWx1ZXMYAiADKAkSMgoKY29tcGFyaXNvbhgDIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYXJpc29uIi4KCkNvbXBhcmlzb24SEAoIb3BlcmF0b3IYASABKAkSDgoGdmFsdWVzGAIgAygJIvABCg1TZWFyY2hSZXF1ZXN0EjAKCXNlbGVjdGlvbhgBIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5TZWxlY3Rpb24SDQoFbGltaXQYAiABKA0SDgoGYXJvdW5kGAMgASgNEg4KBm5ld2VzdBgEIAEoCBIaChJ3aXRob3V0X25laWdoYm91cnMYBSABKAgSEgoKcGFnZV90b2tlbhgGIAEoCRIOCgZ2ZWN0b3IYByABKAwSFAoMdmVjdG9yX21vZGVsGAggASgJEhcKD3dpdGhvdXRfbWVhbmluZxgJIAEoCBIPCgdjdXJyZW50GAogASgIInUKDlNlYXJjaFJlc3BvbnNlEisKBGhpdHMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuU2VhcmNoSGl0EgwKBGdhcHMYAiADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAMgASgJEg8KB2N1cnJlbnQYBCABKAgikQIKCVNlYXJjaEhpdBISCgpjb250ZXh0X2lkGAEgASgJEi0KBWZvdW5kGAIgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkSDQoFc2NvcmUYAyABKAESLgoGYmVmb3JlGAQgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkZvdW5kRW50cnkSLQoFYWZ0ZXIYBSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuRm91bmRFbnRyeRItCgVzdGVwcxgGIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TdGVwRmllbGRzEhMKC3JlcGxhY2VkX2J5GAcgASgJEg8KB3JldGlyZWQYCCABKAgidwoKU3RlcEZpZWxkcxI6CgZmaWVsZHMYASADKAsyKi5jb252ZXJnZS5sZWRnZXIudjEuU3RlcEZpZWxkcy5GaWVsZHNFbnRyeRotCgtGaWVsZHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIlsKCkZvdW5kRW50cnkSKQoFZW50cnkYASABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5Eg8KB2V4Y2VycHQYAiABKAkSEQoJc2hvcnRlbmVkGAMgASgIIoQBChJTY2FuRW50cmllc1JlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhISCgprZWVwX3BhcnRzGAIgASgIEhIKCmFsbG93X2dhcHMYAyABKAgSFAoMcmVzdW1lX3Rva2VuGAQgASgJImwKE1NjYW5FbnRyaWVzUmVzcG9uc2USMQoHZW50cmllcxgBIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5TY2FubmVkRW50cnkSDAoEZ2FwcxgCIAMoCRIUCgxyZXN1bWVfdG9rZW4YAyABKAkifAoMU2Nhbm5lZEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSKQoFZW50cnkYAiABKAsyGi5jb252ZXJnZS5jb250ZXh0LnYxLkVudHJ5Ei0KBXN0ZXBzGAMgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlN0ZXBGaWVsZHMi3AEKE0NvdW50RW50cmllc1JlcXVlc3QSMAoJc2VsZWN0aW9uGAEgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLlNlbGVjdGlvbhIQCghncm91cF9ieRgCIAMoCRIMCgRzdW1zGAMgAygJEhEKCXRpbWVfem9uZRgEIAEoCRISCgphbGxvd19nYXBzGAUgASgIEhIKCnBhZ2VfdG9rZW4YBiABKAkSDwoHbWVkaWFucxgHIAMoCRIMCgRwOTVzGAggAygJEgsKA3RvcBgJIAEoDRIMCgRzb3J0GAogASgJIrwBChRDb3VudEVudHJpZXNSZXNwb25zZRIqCgZ0b3RhbHMYASABKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuVG90YWxzEi4KBmdyb3VwcxgCIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Db3VudEdyb3VwEgwKBGdhcHMYAyADKAkSFwoPbmV4dF9wYWdlX3Rva2VuGAQgASgJEg8KB25vdGljZXMYBSADKAkSEAoIYWRkZWRfdXAYBiABKAgiaAoKQ291bnRHcm91cBIuCgZ2YWx1ZXMYASADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuR3JvdXBWYWx1ZRIqCgZ0b3RhbHMYAiABKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuVG90YWxzIigKCkdyb3VwVmFsdWUSEQoEdGV4dBgBIAEoCUgAiAEBQgcKBV90ZXh0IrwBCgZUb3RhbHMSDQoFY291bnQYASABKAQSKgoEc3VtcxgCIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GaWVsZFN1bRIvCgdtZWRpYW5zGAMgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlBlcmNlbnRpbGUSLAoEcDk1cxgEIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5QZXJjZW50aWxlEhgKEHBlcmNlbnRpbGVfZXJyb3IYBSABKAEiKgoKUGVyY2VudGlsZRISCgV2YWx1ZRgBIAEoAUgAiAEBQggKBl92YWx1ZSI4CghGaWVsZFN1bRILCgNzdW0YASABKAkSDgoGdmFsdWVzGAIgASgEEg8KB3NraXBwZWQYAyABKARiBnByb3RvMw", [file_converge_context_v1_context]);
 
 /**
  * The entries that a call is about. Erased entries and erasure records are never among them.
@@ -517,6 +517,35 @@ export type CountEntriesRequest = Message<"converge.ledger.v1.CountEntriesReques
    * @generated from field: string page_token = 6;
    */
   pageToken: string;
+
+  /**
+   * Up to 8 fields whose median is wanted. With this or a later field, the server adds the parts up: see added_up.
+   *
+   * @generated from field: repeated string medians = 7;
+   */
+  medians: string[];
+
+  /**
+   * Up to 8 fields whose 95th percentile is wanted.
+   *
+   * @generated from field: repeated string p95s = 8;
+   */
+  p95s: string[];
+
+  /**
+   * Only so many groups, those with the highest values of sort. At most 10,000.
+   *
+   * @generated from field: uint32 top = 9;
+   */
+  top: number;
+
+  /**
+   * Orders the groups, the highest first: count, a field, sum(FIELD), median(FIELD) or p95(FIELD).
+   * With top, empty means the first sum, or else the count.
+   *
+   * @generated from field: string sort = 10;
+   */
+  sort: string;
 };
 
 /**
@@ -538,7 +567,7 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
   totals?: Totals | undefined;
 
   /**
-   * In the order of their values.
+   * In the order of their values, or that of top and sort.
    *
    * @generated from field: repeated converge.ledger.v1.CountGroup groups = 2;
    */
@@ -562,6 +591,14 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
    * @generated from field: repeated string notices = 5;
    */
   notices: string[];
+
+  /**
+   * True for a request with medians, p95s, top or sort: the last answer has the whole result, and earlier ones have nothing.
+   * A server up to 0.4.0 ignores those fields, and does not set this one.
+   *
+   * @generated from field: bool added_up = 6;
+   */
+  addedUp: boolean;
 };
 
 /**
@@ -629,6 +666,25 @@ export type Totals = Message<"converge.ledger.v1.Totals"> & {
    * @generated from field: repeated converge.ledger.v1.FieldSum sums = 2;
    */
   sums: FieldSum[];
+
+  /**
+   * One for each field of the request's medians, in the last answer.
+   *
+   * @generated from field: repeated converge.ledger.v1.Percentile medians = 3;
+   */
+  medians: Percentile[];
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.Percentile p95s = 4;
+   */
+  p95s: Percentile[];
+
+  /**
+   * The part of their size by which the numbers of the percentiles may have been rounded; 0 if none was.
+   *
+   * @generated from field: double percentile_error = 5;
+   */
+  percentileError: number;
 };
 
 /**
@@ -637,6 +693,25 @@ export type Totals = Message<"converge.ledger.v1.Totals"> & {
  */
 export const TotalsSchema: GenMessage<Totals> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_search, 15);
+
+/**
+ * @generated from message converge.ledger.v1.Percentile
+ */
+export type Percentile = Message<"converge.ledger.v1.Percentile"> & {
+  /**
+   * Interpolated like SQL's percentile_cont. Not set if the field has no number.
+   *
+   * @generated from field: optional double value = 1;
+   */
+  value?: number | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Percentile.
+ * Use `create(PercentileSchema)` to create a new message.
+ */
+export const PercentileSchema: GenMessage<Percentile> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_search, 16);
 
 /**
  * @generated from message converge.ledger.v1.FieldSum
@@ -669,5 +744,5 @@ export type FieldSum = Message<"converge.ledger.v1.FieldSum"> & {
  * Use `create(FieldSumSchema)` to create a new message.
  */
 export const FieldSumSchema: GenMessage<FieldSum> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_search, 16);
+  messageDesc(file_converge_ledger_v1_search, 17);
 

@@ -1,0 +1,142 @@
+/**
+ * Adds entries and steps to the groups of a count.
+ *
+ * @module
+ */
+
+import { decimalIn, type GroupValues, Tally, totalRow, type Totals, totalsOf } from "../../core/tally.ts";
+import type { StepRow } from "../steps/step-rows.ts";
+import { type Chat, stepReader, type StepReader } from "../steps/step-values.ts";
+import type { CountRequest } from "./count-request.ts";
+import { Distribution, type DistributionMemory, roundingError } from "./distribution.ts";
+import { type Counted, groupingBy, type GroupsOf, stepGroupingBy, type StepGroupOf } from "./grouping.ts";
+
+export interface CounterOptions {
+  /** The memory for numbers that are kept without rounding. */
+  readonly exactBytesMax?: number;
+  /** Other groups count only in the total. */
+  readonly takesGroup?: ((values: GroupValues) => boolean) | undefined;
+}
+
+/** A field whose percentiles are asked for. */
+interface Measure {
+  readonly field: string;
+  readonly read: StepReader;
+  /** By the rows of the tally. */
+  readonly distributions: Map<number, Distribution>;
+  skipped: number;
+}
+
+const spanTokens = /^span\.\w+_tokens$/;
+
+export class Counter {
+  readonly tally: Tally;
+  /** The names that are grouped by, summed or measured. */
+  readonly fields: readonly string[];
+  readonly usesSpanTokens: boolean;
+  readonly #request: CountRequest;
+  readonly #takesGroup: CounterOptions["takesGroup"];
+  readonly #groupsOf: GroupsOf;
+  readonly #stepGroupOf: StepGroupOf;
+  readonly #summed: readonly StepReader[];
+  readonly #measures: readonly Measure[];
+  readonly #memory: DistributionMemory;
+
+  /** Throws INVALID_ARGUMENT. */
+  constructor(request: CountRequest, { exactBytesMax = 0, takesGroup }: CounterOptions = {}) {
+    const { groupBy, timeZone, sums, medians = [], p95s = [] } = request;
+    const measured = [...new Set([...medians, ...p95s])];
+    this.tally = new Tally(sums.length);
+    this.fields = [...groupBy, ...sums, ...measured];
+    this.usesSpanTokens = [...sums, ...measured].some((field) => spanTokens.test(field));
+    this.#request = request;
+    this.#takesGroup = takesGroup;
+    this.#groupsOf = groupingBy(groupBy, timeZone);
+    this.#stepGroupOf = stepGroupingBy(groupBy, timeZone);
+    this.#summed = sums.map(stepReader);
+    this.#measures = measured.map((field) => ({
+      field,
+      read: stepReader(field),
+      distributions: new Map(),
+      skipped: 0,
+    }));
+    this.#memory = { bytes: 0, freeRunBytes: exactBytesMax };
+  }
+
+  /** An estimate of its memory. */
+  get bytes(): number {
+    return this.tally.bytes + this.#memory.bytes;
+  }
+
+  get notices(): string[] {
+    return this.#measures
+      .filter(({ skipped }) => skipped > 0)
+      .map(
+        ({ field, skipped }) =>
+          `the percentiles of ${field} leave out ${skipped} of its values: not a number`,
+      );
+  }
+
+  /** Returns the number of its groups. `repeatsUsage` is true for a span whose tokens another span reports too. */
+  add(counted: Counted, repeatsUsage = false): number {
+    const { groupBy, sums } = this.#request;
+    const valuesOf = (field: string): readonly string[] =>
+      repeatsUsage && spanTokens.test(field) ? [] : counted.valuesOf(field);
+    const groups = groupBy.length === 0 ? [] : this.#groupsOf(counted);
+    const rows = [totalRow];
+    for (const group of groups) if (this.#takesGroup?.(group) !== false) rows.push(this.tally.rowOf(group));
+    const totals = totalsOf(sums.map(valuesOf));
+    for (const row of rows) this.tally.add(row, totals);
+    for (const measure of this.#measures)
+      for (const text of valuesOf(measure.field)) for (const row of rows) this.#measure(measure, row, text);
+    return groups.length;
+  }
+
+  /** Like `add`, for a count that uses no field of entries. */
+  addStep(step: StepRow, chat: Chat): void {
+    this.#addStepTo(totalRow, step, chat);
+    const group = this.#stepGroupOf(step, chat);
+    if (group.length > 0 && this.#takesGroup?.(group) !== false)
+      this.#addStepTo(this.tally.rowOf(group), step, chat);
+  }
+
+  /** Returns the totals of a row of the tally, with its percentiles. */
+  totalsAt(row: number): Totals {
+    const totals = this.tally.totalsAt(row);
+    if (this.#measures.length === 0) return totals;
+    const { medians = [], p95s = [] } = this.#request;
+    const percentile = (name: string, percent: number): number | null =>
+      this.#measures
+        .find(({ field }) => field === name)
+        ?.distributions.get(row)
+        ?.percentile(percent) ?? null;
+    const isRounded = this.#measures.some(({ distributions }) => distributions.get(row)?.isExact === false);
+    const percentiles = {
+      medians: medians.map((field) => percentile(field, 50)),
+      p95s: p95s.map((field) => percentile(field, 95)),
+      error: isRounded ? roundingError : 0,
+    };
+    return { ...totals, percentiles };
+  }
+
+  #addStepTo(row: number, step: StepRow, chat: Chat): void {
+    this.tally.addOne(row);
+    let index = 0;
+    for (const read of this.#summed) {
+      const value = read(step, chat);
+      if (value !== undefined) this.tally.addValue(row, index, value);
+      index += 1;
+    }
+    for (const measure of this.#measures) {
+      const value = measure.read(step, chat);
+      if (value !== undefined) this.#measure(measure, row, value);
+    }
+  }
+
+  #measure(measure: Measure, row: number, value: string | number): void {
+    const number = typeof value === "number" || decimalIn(value) !== undefined ? Number(value) : NaN;
+    if (Number.isFinite(number))
+      measure.distributions.getOrInsertComputed(row, () => new Distribution(this.#memory)).add(number);
+    else if (row === totalRow) measure.skipped += 1;
+  }
+}

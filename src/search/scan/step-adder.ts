@@ -1,0 +1,109 @@
+/**
+ * Adds the selected steps of conversations to a count, each once, wherever their rows come from.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { quote } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import { fieldValues } from "../documents/fields.ts";
+import { isStepField } from "../documents/step-fields.ts";
+import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
+import type { StepRow } from "../steps/step-rows.ts";
+import { type Chat, type Half, stepReader, timeNsOf } from "../steps/step-values.ts";
+import type { CountPart } from "./count-part.ts";
+import type { CountedOrigins } from "./counted-origins.ts";
+import { type Counted, isOfEntry } from "./grouping.ts";
+
+/** So many take well under a time slice. */
+const stepsAtOnceMax = 1000;
+
+export class StepAdder {
+  readonly #part: CountPart;
+  readonly #matcher: StepMatcher;
+  readonly #origins: CountedOrigins;
+  readonly #needsEntry: boolean;
+
+  constructor(part: CountPart, matcher: StepMatcher, origins: CountedOrigins) {
+    this.#part = part;
+    this.#matcher = matcher;
+    this.#origins = origins;
+    this.#needsEntry = matcher.needsEntry || part.options.counter.fields.some(isOfEntry);
+  }
+
+  /** With `contextId`, it adds only the steps of that member. Returns a promise only if it reads entries or must pause. */
+  add(half: Half, comparison: Comparison, contextId?: string): Promise<void> | undefined {
+    const { filter } = this.#matcher;
+    const { chat } = comparison;
+    if (!filter.passesChat(chat)) return undefined;
+    if (half.notices.length > 0 && filter.mayOverlapPeriod(half.steps))
+      for (const notice of half.notices) this.#part.notices.add(notice);
+    const steps =
+      contextId === undefined ? half.steps : half.steps.filter((step) => step.contextId === contextId);
+    if (this.#needsEntry || steps.length > stepsAtOnceMax) return this.#addWithPauses(steps, comparison);
+    const { counter } = this.#part.options;
+    for (const step of steps)
+      if (this.#selects(step, comparison) && this.#claims(step, comparison)) counter.addStep(step, chat);
+    return undefined;
+  }
+
+  async #addWithPauses(steps: readonly StepRow[], comparison: Comparison): Promise<void> {
+    const { slot, counter } = this.#part.options;
+    for (const step of steps) {
+      if (slot.mustPause) await slot.pause();
+      if (!this.#selects(step, comparison)) continue;
+      if (this.#needsEntry) {
+        const entry = await this.#matcher.matchingEntry(step);
+        if (entry !== undefined && this.#claims(step, comparison))
+          this.#part.add(this.#counted(step, comparison.chat, entry));
+      } else if (this.#claims(step, comparison)) counter.addStep(step, comparison.chat);
+    }
+  }
+
+  /** A stored step that counts as its traced copy is not selected, and keeps its forks from counting. */
+  #selects(step: StepRow, { chat, copies }: Comparison): boolean {
+    const copy = copies?.get(step);
+    if (copy === undefined) return this.#passes(step, chat);
+    if (step.origin !== undefined && (this.#passes(step, chat) || this.#passes(copy, chat)))
+      this.#origins.addTraced(step.origin);
+    return false;
+  }
+
+  #passes(step: StepRow, chat: Chat): boolean {
+    const { filter } = this.#matcher;
+    return filter.isInPeriod(step) && filter.passesStep(step, chat);
+  }
+
+  /** Returns false if the step has been counted in a fork. */
+  #claims(step: StepRow, { chat, tracedKinds }: Comparison): boolean {
+    if (step.origin !== undefined && !this.#origins.add(step.origin)) return false;
+    if (tracedKinds?.has(step.kind) === true) this.#tellOverlap(chat);
+    return true;
+  }
+
+  /** Calls that match nothing on either side may be the same calls. */
+  #tellOverlap({ id }: Chat): void {
+    if (this.#part.options.request.groupBy.includes("step.source")) return;
+    const text = `${quote(id)} is both stored and traced, and steps that do not match may count twice`;
+    const remedy = "group by step.source for the sums of each source, or filter by it";
+    this.#part.reader.gaps.add(
+      `${text}: ${remedy}`,
+      refused("SOURCES_OVERLAP", text, { field: "group_by", remedy }),
+    );
+  }
+
+  #counted(step: StepRow, chat: Chat, entry: Entry): Counted {
+    const { filter, entryMatcher } = this.#matcher;
+    return {
+      contextId: step.contextId,
+      sequence: step.sequence,
+      timeNs: () => (filter.usesStepTime ? timeNsOf(step) : entryMatcher.timeOf(entry)),
+      valuesOf(field) {
+        if (!isStepField(field)) return fieldValues(entry, field);
+        const value = stepReader(field)(step, chat);
+        return value === undefined ? [] : [String(value)];
+      },
+    };
+  }
+}

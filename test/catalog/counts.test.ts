@@ -1,0 +1,132 @@
+/** Counts of steps give the same answers from the catalog and from entries. */
+
+import { expect, test } from "bun:test";
+import { type Counts, countsOf } from "../../src/core/counts.ts";
+import { limits } from "../../src/core/limits.ts";
+import { Tally, totalRow } from "../../src/core/tally.ts";
+import { countEntries, type CountRequest } from "../../src/search/scan/count.ts";
+import type { ScanCall } from "../../src/search/scan/scan.ts";
+import type { Selection } from "../../src/search/selection.ts";
+import { loadRecording } from "../recordings/recordings.ts";
+import { damage, selection } from "../search/scan/scanning.ts";
+import { append } from "../support/ledger-world.ts";
+import { catalogWorld } from "./catalog-world.ts";
+import { appendEntries } from "./fresh-reading.ts";
+
+const world = catalogWorld();
+for (const name of [
+  { scenario: "orders", name: "openai+genai" },
+  { scenario: "ferry", name: "gemini" },
+  { scenario: "ferry-fork", name: "gemini" },
+  { scenario: "chat", name: "claude" },
+])
+  for (const [contextId, entries] of loadRecording(name).contexts)
+    await appendEntries(world.ledger, contextId, entries);
+
+const request: CountRequest = {
+  selection: selection(),
+  groupBy: ["step.conversation", "step.user", "step.kind", "hour"],
+  sums: ["step.total_tokens", "step.duration_ms", "step.cost"],
+  timeZone: "Asia/Kolkata",
+  allowGaps: false,
+  pageToken: "",
+};
+
+function live(call: ScanCall): ScanCall {
+  return { ...call, catalog: undefined };
+}
+
+function where(field: string, ...values: string[]): { selection: Selection } {
+  return { selection: selection({ filters: [{ field, values }] }) };
+}
+
+/** Each part goes to the next of the calls, and all further ones to the last. */
+async function count(
+  calls: readonly ScanCall[],
+  parts: Partial<CountRequest> = {},
+  countEntriesMax: number = limits.countEntriesMax,
+): Promise<Counts> {
+  const asked = { ...request, ...parts };
+  const tally = new Tally(asked.sums.length);
+  const told = new Set<string>();
+  for (let [part, pageToken] = [0, ""]; part === 0 || pageToken !== ""; part += 1) {
+    const call = calls[part] ?? calls.at(-1) ?? expect.unreachable();
+    const page = await countEntries(call, { ...asked, pageToken }, { ...limits, countEntriesMax });
+    tally.add(totalRow, page.tally.total);
+    for (const { values, totals } of page.tally.groups()) tally.addGroup(values, totals);
+    for (const text of [...page.notices, ...page.gaps]) told.add(text);
+    pageToken = page.nextPageToken;
+  }
+  return countsOf(tally, { medians: [], p95s: [], ...asked }, [...told].sort());
+}
+
+const all = await count([live(world.call())]);
+const { groups: times } = await count([world.call()], { groupBy: ["step.time"] });
+const middleNs = BigInt(Date.parse(times[times.length >> 1]?.group["step.time"] ?? "")) * 1_000_000n;
+const valuesOf = (field: string): string[] => [
+  ...new Set(all.groups.flatMap(({ group }) => group[field] ?? [])),
+];
+
+test.each<[string, Partial<CountRequest>]>([
+  ["all", {}],
+  [
+    "traces without their main context",
+    { selection: selection({ contexts: { id: "otel/traces/", isPrefix: true } }) },
+  ],
+  ["users", where("step.user", ...valuesOf("step.user"))],
+  ["conversations", where("step.conversation", ...valuesOf("step.conversation").slice(-2))],
+  ["errors", where("step.status", "error")],
+  ["a period", { selection: selection({ untilNs: middleNs + 1n }) }],
+  ["fields of entries", { groupBy: ["key", "context", "day"] }],
+])("%s", async (_, parts) => {
+  const expected = await count([live(world.call())], parts);
+  expect(expected.count).toBeGreaterThan(0);
+  expect(await count([world.call()], parts)).toEqual(expected);
+  expect(await count([world.call()], parts, 1)).toEqual(expected);
+});
+
+test("a count goes on when the catalog comes or goes between its parts", async () => {
+  const call = world.call();
+  expect(await count([call, call, live(call), call], {}, 1)).toEqual(all);
+  expect(await count([live(call), call], {}, 1)).toEqual(all);
+});
+
+test("fresh rows need no entry, and a backlog hands its token to the next part", async () => {
+  const call = world.call();
+  const ledger = {
+    get: () => expect.unreachable(),
+    list: () => expect.unreachable(),
+    listRecent: () => expect.unreachable(),
+    describe: () => expect.unreachable(),
+  };
+  const view: typeof call.catalog.view = async (reading, { waitToken, ...asked }) =>
+    waitToken === "w1"
+      ? await call.catalog.view(reading, asked)
+      : { kind: "backlog", waitToken: "w1", examined: 1 };
+  expect(await count([{ ...call, ledger, catalog: { ...call.catalog, view } }])).toEqual(all);
+});
+
+test("a damaged conversation fails only the counts that are about it", async () => {
+  const own = catalogWorld();
+  const say = (id: string, content: string, user?: string): Promise<unknown> =>
+    append(own.ledger, id, { payload: JSON.stringify({ role: "user", content, user_id: user }) });
+  await say("a/whole", "hello", "u-1");
+  await say("a/torn", "hello", "u-2");
+  await say("a/torn", "unreadable", "u-2");
+  await say("b/unknown", "unreadable", "u-3");
+  damage(own, "unreadable");
+  for (const call of [own.call(), live(own.call())]) {
+    await expect(count([call])).rejects.toThrow('the steps of "a/torn" are missing');
+    await expect(count([call], where("step.user", "u-2"))).rejects.toThrow('"a/torn"');
+    expect(await count([call], { allowGaps: true })).toMatchObject({ count: 2, notices: { length: 2 } });
+    const ofUser = await count([call], where("step.user", "u-1"));
+    expect([ofUser.count, ofUser.notices]).toEqual([1, [expect.stringContaining("is unknown")]]);
+    for (const parts of [
+      where("step.conversation", "whole"),
+      { selection: selection({ contexts: { id: "a/w", isPrefix: true } }) },
+    ]) {
+      const counts = await count([call], parts);
+      expect([counts.count, counts.notices]).toEqual([1, undefined]);
+    }
+  }
+});
