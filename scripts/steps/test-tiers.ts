@@ -188,6 +188,7 @@ const longFiles = [
   "snapshots/load-ids",
   "store/bad-files",
   "store/blocks-model",
+  "store/catalog-file",
   "store/context-size",
   "store/damaged-pages",
   "store/disk-full",

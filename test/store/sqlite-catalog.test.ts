@@ -1,9 +1,12 @@
 import { afterAll, beforeAll, describe } from "bun:test";
 import { SqliteCatalog } from "../../src/store/catalog/sqlite-catalog.ts";
 import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { MemoryCatalog } from "../catalog/memory-catalog.ts";
 import { testCatalogStoreContract } from "./catalog-store-contract.ts";
 import { workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
+
+describe("the catalog in memory", () => testCatalogStoreContract(() => new MemoryCatalog()));
 
 describe("the catalog in the file", () => {
   const resources = new AsyncDisposableStack();
@@ -13,7 +16,6 @@ describe("the catalog in the file", () => {
     resources.defer(() => store.close());
   });
   afterAll(() => resources.disposeAsync());
-  describe.each([12, 1024])("with windows of %d rows", (windowRows) => {
-    testCatalogStoreContract(() => new SqliteCatalog(store, windowRows));
-  });
+  // With so small windows, the few rows of a test need every plan.
+  testCatalogStoreContract(() => new SqliteCatalog(store, 12));
 });

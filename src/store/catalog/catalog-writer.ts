@@ -35,6 +35,8 @@ export class CatalogWriter {
   readonly #wal: WriteAheadLog;
   readonly #sql: Statements<typeof texts>;
   readonly #unsynced: Transact;
+  /** Readers hold numbers between their statements, so that of a deleted row is not used again. */
+  #lastNumber = 0;
 
   constructor(db: Database, wal: WriteAheadLog) {
     this.#db = db;
@@ -74,6 +76,7 @@ export class CatalogWriter {
 
   #write(write: CatalogWrite): void {
     const sql = this.#sql;
+    this.#lastNumber = Math.max(this.#lastNumber, Number(sql.lastNumber.values()[0]?.[0]));
     sql.publish.run(write.manifest);
     for (const id of write.deleted ?? []) this.#delete(encodeUtf8(id));
     for (const row of write.rows ?? []) this.#put(row);
@@ -98,7 +101,8 @@ export class CatalogWriter {
     const columns = [id, row.flags, row.updatedAtNs, row.firstMs, row.lastMs, row.durationMs, row.tokens];
     const isLarge = id.length + row.body.length > idAndBodyBytesMax;
     const blobs = [packKeys(row.keys), row.line, isLarge ? row.body : null];
-    const number = sql.putRow.run(old?.number ?? null, ...columns, ...blobs).lastInsertRowid;
+    const number = old?.number ?? ++this.#lastNumber;
+    sql.putRow.run(number, ...columns, ...blobs);
     sql.putBody.run(number, ...columns, isLarge ? null : row.body);
     const lostKeys = new Set(old?.keys);
     for (const key of row.keys) if (!lostKeys.delete(key)) sql.putKey.run(key, number);
@@ -152,6 +156,7 @@ const texts = {
   publish: "UPDATE catalog_state SET version = version + 1, manifest = ? WHERE one = 1",
   clear: "UPDATE catalog_state SET version = version + 1, manifest = x'', has_leftovers = 1 WHERE one = 1",
   swept: "UPDATE catalog_state SET has_leftovers = 0 WHERE one = 1",
+  lastNumber: "SELECT coalesce(max(number), 0) FROM catalog_row",
   find: "SELECT number, keys FROM catalog_body CROSS JOIN catalog_row USING (number) WHERE catalog_body.id = CAST(? AS TEXT)",
   putRow: `INSERT OR REPLACE INTO catalog_row (${rowColumns}, keys, line, large_body) VALUES (${rowValues}, ?, ?, ?)`,
   putBody: `INSERT OR REPLACE INTO catalog_body (${rowColumns}, body) VALUES (${rowValues}, ?)`,

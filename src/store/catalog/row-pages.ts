@@ -93,7 +93,7 @@ export function listsOf<Item>(items: readonly Item[], lengthMax: number): Item[]
 }
 
 /** The result ends where the first of the two pages ends. */
-function merged(a: RowPage, b: RowPage, { order, limit }: PartQuery): RowPage {
+export function merged(a: RowPage, b: RowPage, { order, limit }: PartQuery): RowPage {
   const compare = (x: RowPosition, y: RowPosition): number =>
     order === "id" ? compareCodePoints(x.id, y.id) : Number(y.rank - x.rank) || compareCodePoints(y.id, x.id);
   const [next] = [a.next, b.next].filter((end) => end !== undefined).toSorted(compare);

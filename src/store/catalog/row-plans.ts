@@ -5,11 +5,12 @@
  * @module
  */
 
-import { rowFlags, type RowOrder, type RowPosition } from "../../catalog/catalog-store.ts";
+import type { RowOrder, RowPosition } from "../../catalog/catalog-store.ts";
+import { fewCandidates, keysPerRow } from "./row-candidates.ts";
 import {
   allIds,
-  allTimes,
   isBelow,
+  listsOf,
   type PartQuery,
   rankColumns,
   rankMax,
@@ -46,21 +47,21 @@ export class RowPlanner {
     this.#windowRows = windowRows;
   }
 
-  /** Returns a window for the whole order, if an index has few candidates. */
-  async sorted(query: PartQuery): Promise<Window | undefined> {
-    for (const numbers of candidateSources(query)) {
-      const beyond = await this.#run(sql`${numbers} LIMIT 1 OFFSET ${this.#windowRows}`);
-      if (beyond.length > 0) continue;
-      const source = sql`catalog_row r NOT INDEXED WHERE r.number IN (${numbers})`;
-      return { statement: selectFromRows(source, query), end: undefined };
-    }
-    return undefined;
+  /** If an index has few candidates, returns windows over the whole order, each with some of them. */
+  async sorted(query: PartQuery): Promise<Window[] | undefined> {
+    const candidates = await fewCandidates(this.#run, query, this.#windowRows);
+    if (candidates === undefined) return undefined;
+    const rest = candidates.haveKeys ? { ...query, keys: undefined } : query;
+    return listsOf(candidates.numbers, this.#windowRows).map((numbers) => ({
+      statement: selectFromRows(sql`catalog_row r NOT INDEXED WHERE r.number IN ${listSql(numbers)}`, rest),
+      end: undefined,
+    }));
   }
 
   /** Returns the window that follows `query.after`. */
   walked(query: PartQuery): Promise<Window> {
     // Each key costs a lookup for each row.
-    const size = Math.ceil(this.#windowRows / Math.ceil((query.keys?.length ?? 1) / 16));
+    const size = Math.ceil(this.#windowRows / Math.ceil((query.keys?.length ?? 1) / keysPerRow));
     return query.order === "id" ? this.#ofIds(query, size) : this.#ofRanks(query, query.order, size);
   }
 
@@ -109,25 +110,6 @@ export class RowPlanner {
   }
 }
 
-/** Yields statements that select the numbers of all matching rows, and of others. Those that tend to select fewer come first. */
-function* candidateSources(query: PartQuery): Generator<Sql, void> {
-  const { ids, keys, flags, range, order, during, updatedSinceNs } = query;
-  if (ids !== undefined) yield sql`SELECT number FROM catalog_body WHERE id IN ${listSql(ids)}`;
-  if (keys !== undefined) yield sql`SELECT number FROM catalog_key WHERE key IN ${listSql(keys)}`;
-  if (flags > rowFlags.conversation) {
-    const values = [2, 3, 4, 5, 6, 7].filter((value) => (value & flags) === flags);
-    yield sql`SELECT number FROM catalog_row INDEXED BY catalog_row_by_flags WHERE flags > 1 AND flags IN ${listSql(values)}`;
-  }
-  if (order !== "id" && range !== allIds)
-    yield sql`SELECT number FROM catalog_body r WHERE ${idsBetween(range.from, range.to)}`;
-  if ((flags & rowFlags.conversation) === 0) return;
-  if (updatedSinceNs > 0n && order !== "updatedAtNs")
-    yield sql`SELECT number FROM catalog_row INDEXED BY catalog_row_by_update WHERE flags & 1 AND updated_at_ns >= ${updatedSinceNs}`;
-  if (during.firstMs > allTimes.firstMs || during.lastMs < allTimes.lastMs)
-    yield sql`SELECT number FROM catalog_row INDEXED BY catalog_row_by_time
-      WHERE flags & 1 AND last_ms >= ${during.firstMs} AND first_ms <= ${during.lastMs}`;
-}
-
 /** Sorts the rows of `source`, which ends in a condition, and reads the values of only the first. */
 function selectFromRows(source: Sql, query: PartQuery): Sql {
   const { order, after, limit } = query;
@@ -160,15 +142,14 @@ function unlessLarge(column: Sql): Sql {
   return sql`(SELECT ${column} FROM catalog_row WHERE number = r.number AND length(${column}) <= ${valueBytesMax})`;
 }
 
-/** The conditions beside the range and the position. A plus keeps SQLite from bounding an index by the column. */
-function filter({ ids, keys, flags, updatedSinceNs, during }: PartQuery): Sql {
-  const hasId = ids === undefined ? sql`1` : sql`+r.id IN ${listSql(ids)}`;
+/** The conditions beside the ids, the range and the position. A plus keeps SQLite from bounding an index by the column. */
+function filter({ keys, flags, updatedSinceNs, during }: PartQuery): Sql {
   const hasKey =
     keys === undefined
       ? sql`1`
       : sql`(SELECT 1 FROM catalog_key WHERE key IN ${listSql(keys)} AND number = r.number)`;
   return sql`r.flags & ${flags} = ${flags} AND +r.updated_at_ns >= ${updatedSinceNs}
-    AND +r.last_ms >= ${during.firstMs} AND +r.first_ms <= ${during.lastMs} AND ${hasId} AND ${hasKey}`;
+    AND +r.last_ms >= ${during.firstMs} AND +r.first_ms <= ${during.lastMs} AND ${hasKey}`;
 }
 
 function idsBetween(from: string | Uint8Array, to: string | Uint8Array): Sql {

@@ -5,8 +5,8 @@
  */
 
 import type { RowPage, RowPosition, StoredRow } from "../../catalog/catalog-store.ts";
-import { bytesOf, pageBytesMax, type PartQuery, type PartReader } from "./row-pages.ts";
-import { RowPlanner } from "./row-plans.ts";
+import { bytesOf, merged, pageBytesMax, type PartQuery, type PartReader } from "./row-pages.ts";
+import { RowPlanner, type Window } from "./row-plans.ts";
 import { idSql, listLengthMax, type RunSql, sql } from "./sql-text.ts";
 
 /** The columns of `Window.statement`. */
@@ -26,13 +26,23 @@ export class CatalogRowReader implements PartReader {
   }
 
   async read(query: PartQuery): Promise<RowPage> {
+    const windows = await this.#planner.sorted(query);
+    if (windows === undefined) return await this.#fill(query, (rest) => this.#planner.walked(rest));
+    let page: RowPage | undefined;
+    for (const window of windows) {
+      const found = await this.#fill(query, async () => window);
+      page = page === undefined ? found : merged(page, found, query);
+    }
+    return page ?? { rows: [], next: undefined };
+  }
+
+  async #fill(query: PartQuery, windowOf: (rest: PartQuery) => Promise<Window>): Promise<RowPage> {
     const rows: StoredRow[] = [];
     let bytes = 0;
     let { after } = query;
-    const sorted = await this.#planner.sorted(query);
     for (let windows = 0; windows < pageWindowsMax; windows++) {
       let limit = query.limit - rows.length;
-      const window = sorted ?? (await this.#planner.walked({ ...query, after, limit }));
+      const window = await windowOf({ ...query, after, limit });
       for (const [id, body, rank = 0n, line] of (await this.#run(window.statement)) as Selected[]) {
         const row =
           body === null || line === null

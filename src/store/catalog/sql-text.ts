@@ -36,11 +36,13 @@ export function idSql(id: string | Uint8Array): Sql {
   return sql`CAST(${typeof id === "string" ? Buffer.from(id) : id} AS TEXT)`;
 }
 
+/** The most ids or keys of a statement. */
 export const listLengthMax = 64;
 
-/** The operand of IN, for 1 to `listLengthMax` keys or ids. It is filled up with nulls, so that few statements are prepared. */
-export function listSql(items: readonly number[] | readonly string[]): Sql {
-  const length = items.length <= 4 ? 4 : listLengthMax;
+/** The operand of IN. It is filled up with nulls, so that few statements are prepared. */
+export function listSql(items: readonly number[] | readonly bigint[] | readonly string[]): Sql {
+  let length = 4;
+  while (length < items.length) length *= 16;
   const values = items.map((item): Value => (typeof item === "string" ? Buffer.from(item) : item));
   while (values.length < length) values.push(null);
   const parameter = typeof items[0] === "string" ? "CAST(? AS TEXT)" : "?";
