@@ -60,7 +60,7 @@ export class RowChanges {
     for (const [id, row] of this.#changed) {
       await this.#pause();
       if (row === undefined) deleted.push(id);
-      else rows.push(writtenRow(row, await this.#rowsOf(row.twins), this.#keys));
+      else rows.push(writtenRow(row, await this.#otherHalvesOf(row), this.#keys));
     }
     return { rows, deleted };
   }
@@ -81,10 +81,13 @@ export class RowChanges {
     const group = await this.#groupOf(changed);
     await this.#pause();
     const relativesById = relativesAmong(group);
+    const twinsBefore = this.#stored.get(changed.id)?.twins ?? [];
+    const touched = new Set([changed.id, ...twinsBefore, ...(relativesById.get(changed.id)?.twins ?? [])]);
     for (const row of group) {
       const { twins, doubtful } = relativesById.get(row.id) ?? noRelatives;
       const isSame = JSON.stringify([twins, doubtful]) === JSON.stringify([row.twins, row.doubtful]);
-      if (!isSame || twins.includes(changed.id))
+      // The columns of a traced half also cover the other traced halves of its chat.
+      if (!isSame || twins.some((id) => touched.has(id)))
         this.#changed.set(row.id, { ...copyOf(row), twins, doubtful });
     }
   }
@@ -125,6 +128,13 @@ export class RowChanges {
     return [...stored.filter((row) => !this.#changed.has(row.id)), ...this.#changed.values()]
       .filter((row) => row !== undefined)
       .filter((row) => row.kind !== "part" && row.id.startsWith(folder) && chatNameOf(row.id) === name);
+  }
+
+  /** A traced half names only the stored one. */
+  async #otherHalvesOf({ id, twins }: ListedRow): Promise<ListedRow[]> {
+    const near = await this.#rowsOf(twins);
+    const further = near.flatMap((twin) => twin.twins).filter((other) => other !== id);
+    return [...near, ...(await this.#rowsOf(further))];
   }
 
   async #rowsOf(ids: readonly string[]): Promise<ListedRow[]> {

@@ -53,7 +53,14 @@ function requestsOfNotices(source: ConversationSource, turn: readonly Message[])
       }
     }
   }
-  return Array.from(open.values(), ({ text }) => text.replace(/^The run waits for |\.$/g, ""));
+  return [...open.values()].flatMap(requestsIn);
+}
+
+/** LangChain's middleware asks for approvals with an interrupt that lists the calls. The text may be cut, so it is not parsed. */
+function requestsIn({ text }: Notice): string[] {
+  const request = text.replace(/^The run waits for |\.$/g, "");
+  const calls = /^input: \{"action_?requests"/i.test(request) ? [...request.matchAll(/\{"name":"([^"]+)","args"/g)] : [];
+  return calls.length === 0 ? [request] : calls.map(([, tool]) => `approval of ${tool}`);
 }
 
 function requestsOfCalls(source: ConversationSource, turn: readonly Message[], steps: readonly Step[]): string[] {

@@ -155,11 +155,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     const questions = page.locator(".conversation-table th > a");
     await questions.first().waitFor();
     expect(await questions.count()).toBe(3);
-    expect(await page.locator(".conversation-table").textContent()).not.toContain("listed/ai7/chat-7");
     await press(page, "All conversations");
     await shows(page, "The newest 25 conversations.");
     expect(await questions.first().textContent()).toBe("<b>26?");
-    await shows(page, "Probably the same conversation as listed/ai7/chat-7");
     await press(page, "Load more conversations");
     await shows(page, "27 conversations, newest first.");
     await enter(page, "During", "yesteryear");
@@ -169,6 +167,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await page.getByLabel("Failures").selectOption("true");
     await page.waitForURL("**/conversations?source=claude&failed=true");
     await shows(page, "1 conversation, newest first.");
+    await shows(page, "API Error: 529");
+    await page.getByLabel("Sort by").selectOption("tokens");
+    await shows(page, "1 conversation, largest first.");
     await expectAccessible(page, "conversations");
 
     const tokens = await page.locator("[data-unit=tokens]").textContent();

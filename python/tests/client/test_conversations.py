@@ -36,7 +36,10 @@ def test_list(filled: Ledger, prefix: str) -> None:
     assert sources() == sources(limit=None, since="1h") == ["adk", "langgraph"]
     assert sources(limit=1) == sources(user="user") == ["adk"]
     assert sources(source="langgraph", failed=True, by_id=True) == ["langgraph"]
-    assert sources(until="1h") == []
+    assert sources(until="1h") == sources(during="2001-03", time_zone="Asia/Tokyo") == sources(waiting=True) == []
+    tokens = [each.input_tokens + each.output_tokens for each in filled.conversations(prefix, sort="tokens")]
+    assert tokens == sorted(tokens, reverse=True)
+    assert [bool(each.last_answer and each.ended) for each in filled.conversations(prefix, during="2001-03..")] == [True, True]
     with pytest.raises(ValueError, match="user is empty"):
         sources(user="")
 

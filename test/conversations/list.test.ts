@@ -1,0 +1,207 @@
+/** The list gives the same answers from the catalog and from the entries, whatever the size of its pages. */
+
+import { afterEach, beforeEach, expect, setSystemTime, test } from "bun:test";
+import { create } from "@bufbuild/protobuf";
+import type { ViewRequest } from "../../src/catalog/catalog-port.ts";
+import { columnsOf } from "../../src/catalog/line.ts";
+import { readRow } from "../../src/catalog/read-row.ts";
+import { listConversations } from "../../src/conversations/list.ts";
+import type { ListRequest } from "../../src/conversations/list/question.ts";
+import type { ConversationCall } from "../../src/conversations/scan-reader.ts";
+import { limits } from "../../src/core/limits.ts";
+import { formatPageToken } from "../../src/core/recent-position.ts";
+import {
+  type ConversationSummary,
+  ListConversationsRequestSchema,
+  type ListConversationsResponse,
+} from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
+import { appendEntries } from "../catalog/fresh-reading.ts";
+import { loadRecording } from "../recordings/recordings.ts";
+import { append, factsOf } from "../support/ledger-world.ts";
+import { withValues } from "../support/with-values.ts";
+import { storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
+
+type Asked = Partial<ListRequest>;
+
+let world: CatalogWorld;
+beforeEach(() => void (world = catalogWorld()));
+afterEach(() => void setSystemTime());
+
+const tick = (): bigint => (world.clock.wallNs += 1_000_000_000n);
+
+async function say(id: string, day: number, tokens = 0): Promise<void> {
+  const usage = { input_tokens: tokens, output_tokens: 0 };
+  const message = { role: "assistant", content: `On day ${day}`, timestamp: new Date(Date.UTC(2023, 2, day)), usage };
+  await append(world.ledger, id, { key: "message", payload: JSON.stringify(message) });
+}
+
+function modelCall(chat: string, id: number, more: Record<string, unknown> = {}): WrittenSpan {
+  return { id, attributes: { "gen_ai.operation.name": "chat", "gen_ai.conversation.id": chat, "gen_ai.request.model": "small-1", ...more } };
+}
+
+async function trace(spans: readonly WrittenSpan[], only?: string): Promise<void> {
+  for (const [id, entries] of await storedSpans(spans)) if (id === (only ?? id)) await appendEntries(world.ledger, id, entries);
+}
+
+async function store(scenario: string, name: string): Promise<string> {
+  const { head, contexts } = loadRecording({ scenario, name });
+  for (const [id, entries] of contexts) await appendEntries(world.ledger, id, entries);
+  return head.context;
+}
+
+function pageOf(asked: Asked, call: ConversationCall = world.call()): Promise<ListConversationsResponse> {
+  return listConversations(call, { ...create(ListConversationsRequestSchema), joinTwins: true, ...asked });
+}
+
+/** Also reads it in pages of one, with and without the catalog, and with each in turn. */
+async function listOf(asked: Asked, ...scopes: string[]): Promise<ConversationSummary[]> {
+  const call = world.call(...scopes);
+  const live = { ...call, catalog: undefined };
+  const { conversations } = await pageOf(asked, call);
+  using _ = withValues(limits, { conversationsExaminedMax: 2, conversationsRankedMax: 3 });
+  for (const calls of [[call], [live], [live, call]]) {
+    const paged: ConversationSummary[] = [];
+    let pageToken = asked.pageToken ?? "";
+    do {
+      const page = await pageOf({ ...asked, limit: 1, pageToken }, calls.reverse()[0]);
+      paged.push(...page.conversations);
+      pageToken = page.nextPageToken;
+    } while (pageToken !== "");
+    expect(paged).toEqual(conversations);
+  }
+  return conversations;
+}
+
+async function idsOf(asked: Asked, ...scopes: string[]): Promise<string> {
+  return (await listOf(asked, ...scopes)).map(({ id }) => id.split("/").at(-1)).join(" ");
+}
+
+async function fillMonth(): Promise<void> {
+  await say("t/a", 1, 30);
+  await say("t/b", 20, 50);
+  await say("t/c", 5, 10);
+  tick();
+  await say("t/d", 7, 30);
+  await say("t/d", 8);
+  await say("t/e", 2, 40);
+  tick();
+  await say("t/a", 12);
+}
+
+test.each([
+  ["changed", "a d e c b"],
+  ["time", "b a d c e"],
+  ["duration", "a d e c b"],
+  ["tokens", "b e d a c"],
+])("sorts the whole selection by %s", async (sort, ids) => {
+  await fillMonth();
+  expect([await idsOf({ sort }), await idsOf({ sort, prefix: "t/" }, "t/*")]).toEqual([ids, ids]);
+});
+
+test("a period needs a message within it, and does not move between pages", async () => {
+  await fillMonth();
+  expect(await idsOf({ during: "2023-03-02..2023-03-07" })).toBe("e c");
+  setSystemTime(Date.UTC(2023, 2, 9));
+  const { nextPageToken } = await pageOf({ during: "1w", limit: 1 });
+  setSystemTime(Date.UTC(2023, 2, 21));
+  expect(await idsOf({ during: "1w", pageToken: nextPageToken })).toBe("e c");
+});
+
+test("takes a released token, and refuses one of another order", async () => {
+  const pageToken = formatPageToken({ appendedAtNs: world.clock.wallNs + 1_500_000_000n, contextId: "t/x" });
+  await fillMonth();
+  expect([await idsOf({ pageToken }), await idsOf({ pageToken }, "t/*")]).toEqual(["d e c b", "d e c b"]);
+  expect(await factsOf(pageOf({ pageToken, sort: "tokens" }))).toMatchObject({ reason: "PAGE_TOKEN_INVALID" });
+});
+
+test("a later page lacks what was erased after the ranking", async () => {
+  await fillMonth();
+  const live = { ...world.call(), catalog: undefined };
+  const { nextPageToken } = await pageOf({ sort: "tokens", limit: 1 }, live);
+  const erasure = { contextId: "t/e", from: undefined, to: undefined, by: "", reason: "", idempotencyKey: "" };
+  await world.ledger.erasures.erase(erasure, live.signal);
+  const page = await pageOf({ sort: "tokens", limit: 1, pageToken: nextPageToken }, live);
+  expect(page).toMatchObject({ conversations: [{ id: "t/d" }], examined: 0 });
+});
+
+test("a late span changes each conversation of its trace, for those who may read it", async () => {
+  await trace([modelCall("a", 1), modelCall("b", 2)]);
+  tick();
+  await trace([{ ...modelCall("c", 3), trace: 2 }]);
+  const lateNs = tick();
+  await trace([modelCall("a", 4)], traceContext(1));
+  for (const prefix of ["", "otel/shop/"]) {
+    expect(await idsOf({ prefix })).toBe("b a c");
+    expect([await idsOf({ prefix, sinceNs: lateNs }), await idsOf({ prefix, untilNs: lateNs })]).toEqual(["b a", "c"]);
+  }
+  expect(await idsOf({}, "otel/shop/*")).toBe("c b a");
+});
+
+test("a stored and traced chat is one row, unless the request is of version 0.4.0", async () => {
+  const id = await store("twins", "openai-agents");
+  const halves = (await pageOf({ byId: true, joinTwins: false })).conversations;
+  const traced = halves.find(({ source }) => source === "otel") ?? expect.unreachable();
+  const { turns, inputTokens, user } = traced;
+  expect(halves).toMatchObject([{ twins: [] }, { twins: [] }]);
+  expect(await listOf({ source: "otel", user })).toMatchObject([{ id, twins: [traced.id], turns, inputTokens, user }]);
+  expect(await listOf({ prefix: traced.id })).toMatchObject([{ id: traced.id, twins: [id], inputTokens }]);
+  expect(await listOf({}, id)).toEqual(halves.filter((half) => half !== traced));
+});
+
+test("a traced half is found by the user of another traced half", async () => {
+  for (const [at, service] of ["shop", "till"].entries()) {
+    const [id, content] = [`chatcmpl-8f3kQ9zLm2Xw7Rb${at}`, `The ${service} opens at nine.`];
+    const answer = { id, object: "chat.completion", choices: [{ message: { role: "assistant", content } }] };
+    await append(world.ledger, "t/a", { key: "message", payload: JSON.stringify(answer) });
+  }
+  for (const [at, service] of ["shop", "till"].entries()) {
+    const output = JSON.stringify([{ role: "assistant", parts: [{ type: "text", content: `The ${service} opens at nine.` }] }]);
+    const facts = { "gen_ai.response.id": `chatcmpl-8f3kQ9zLm2Xw7Rb${at}`, "gen_ai.output.messages": output, "user.id": at === 1 ? "user-7" : undefined };
+    await trace([{ ...modelCall("a", at + 1, facts), trace: at + 1, service }]);
+    expect(await idsOf({})).toBe("a");
+  }
+  expect(await listOf({ prefix: "otel/", user: "user-7" })).toMatchObject([{ id: "otel/shop/a", twins: ["t/a", "otel/till/a"] }]);
+});
+
+test("lists those that wait", async () => {
+  await store("approval", "in-a-node");
+  const id = await store("history", "langgraph");
+  expect(await listOf({ waiting: true })).toMatchObject([{ id }]);
+});
+
+test("an undecodable entry is a gap only for the users that it may name", async () => {
+  await trace([modelCall("a", 1)]);
+  await append(world.ledger, traceContext(1), { key: "span", payload: '{"user":"user-7"' });
+  expect((await pageOf({ user: "user-7" })).gaps).toHaveLength(1);
+  expect((await pageOf({ user: "user-8" })).gaps).toEqual([]);
+});
+
+test("odd times and numbers give valid columns", async () => {
+  for (const [day, tokens] of [[-30_000, -5], [-19_416, 0.5], [80_000, 2 ** 53 - 1], [2_000_000, 2 ** 53 - 1], [1, 1e300]] as const) {
+    await say("t/a", day, tokens);
+    const { updatedAtNs: _, ...columns } = columnsOf([(await readRow(world.call(), "t/a")).row]);
+    expect(Object.values(columns).filter((value) => !Number.isSafeInteger(value) || value < 0)).toEqual([]);
+    expect(await idsOf({ sort: "time" })).toBe("a");
+  }
+});
+
+test("during the first build only a question about much of the ledger waits", async () => {
+  await Promise.all(Array.from({ length: 210 }, (_, at) => append(world.ledger, `notes/${at}`)));
+  tick();
+  await fillMonth();
+  const call = world.call();
+  const requests: ViewRequest[] = [];
+  call.catalog.view = (_, request) => {
+    requests.push(request);
+    return Promise.resolve({ kind: "backlog", waitToken: "w1", examined: 7 });
+  };
+  for (const asked of [{}, { prefix: "t/", sort: "tokens" }])
+    expect((await pageOf({ ...asked, limit: 2 }, call)).conversations).toHaveLength(2);
+  const { conversations, examined, nextPageToken: pageToken } = await pageOf({ sort: "tokens" }, call);
+  expect([conversations, examined]).toEqual([[], 14]);
+  requests.length = 0;
+  await pageOf({ sort: "tokens", pageToken }, call);
+  expect(requests[0]?.waitToken).toBe("w1");
+  expect((await pageOf({ sort: "tokens", pageToken })).conversations).toHaveLength(5);
+});
