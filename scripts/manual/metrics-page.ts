@@ -80,6 +80,7 @@ const notes: Readonly<Record<string, string>> = {
   scrub_damaged: "A context counts if its damage is outside its entries.",
   scrub_last_pass_age_seconds: "Absent before the first pass.",
   backup_taken_timestamp_seconds: "Absent before the first [verification](backup.md#verify-a-backup).",
+  catalog_lag: "See [The catalog](catalog.md).",
   search_index_lag_entries: "See [The search index](search-operations.md#the-search-index).",
   embedding_index_lag_entries: "See [Embeddings](search-operations.md#embeddings).",
   embedding_index_entries: "These are the entries with an embedding.",

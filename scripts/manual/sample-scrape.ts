@@ -9,6 +9,7 @@ import { membershipLines, replicationLines } from "../../src/cluster/cluster-met
 import { units } from "../../src/quotas/amount.ts";
 import type { Quotas } from "../../src/quotas/quotas.ts";
 import { accessLines, PrometheusMetrics } from "../../src/rpc/metrics.ts";
+import { catalogLines } from "../../src/server/catalog.ts";
 import { consumerLines } from "../../src/server/consumers.ts";
 import { indexLines } from "../../src/server/derived-indexes.ts";
 import { endpointLines } from "../../src/server/embeddings.ts";
@@ -57,6 +58,7 @@ function featureLines(): string {
     backupLines({ takenAtMs: 0, verifiedAtMs: 0 }),
     indexLines("search", index),
     indexLines("embedding", index),
+    catalogLines({ state: "current", lag: 0, percent: 100 }),
     endpointLines({ requests: { ok: 1, failed: 0 } }, { refusedEntries: 0 }),
     cosigningLines({ size: 0, seconds: 0, isStopped: false, outcomes: [["witness", "away"]] }),
     stampLines(0),

@@ -267,7 +267,7 @@ const server = {
   indexGeneration: setting(
     wholeNumber("generations", 0, 1_000_000),
     0,
-    "change this number to have the search index built again",
+    "change this number to have the search index and the catalog built again",
   ),
   embed: setting(
     indexPatterns,

@@ -51,10 +51,7 @@ export function catalogFeature(server: Foundation): CatalogFeature | undefined {
     early: [{ name: partName, stopTimeoutMs, start: async () => job.start() }],
     started: measure,
     measure,
-    metrics: () =>
-      metricLines({
-        catalog_lag: ["Contexts and entries that the catalog has yet to read.", progress.reading?.lag],
-      }),
+    metrics: () => catalogLines(progress.reading),
     amendCheck: (check) => (check.name === partName ? withProgress(check, progress.reading) : check),
     report: () => ({ catalog: progress.reading }),
   };
@@ -74,6 +71,12 @@ function catalogOf(server: Foundation): Catalog {
     log,
   };
   return new Catalog(parts, draining);
+}
+
+export function catalogLines(reading: CatalogReading | undefined): string {
+  return metricLines({
+    catalog_lag: ["Contexts and entries that the catalog has yet to read.", reading?.lag],
+  });
 }
 
 /** A server is ready however far its catalog is. */

@@ -56,6 +56,7 @@ for (const part of [
   "scrub",
   "search-index",
   "embedding-index",
+  "catalog",
   "erasure",
   "replication",
   "servers/grpc",

@@ -27,6 +27,7 @@ test("a failure that nobody waits for restarts the part in which it happens, whi
         "ledger/log": 1,
         "ledger/scrub": 1,
         "ledger/search-index": 1,
+        "ledger/catalog": 1,
         "ledger/embedding-index": 1,
         "ledger/erasure": 1,
         "ledger/replication": 1,
