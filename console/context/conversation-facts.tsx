@@ -102,7 +102,7 @@ function TraceOmissions({
     withheld > 0 &&
       `Your token may not read ${counted(withheld, "trace")} of this conversation, so messages may be missing.`,
     erased > 0 && `Erased, with the messages in them: ${counted(erased, "entry", "entries")}.`,
-    unreadable > 0 && `${counted(unreadable, "span")} could not be read.`,
+    unreadable > 0 && `${counted(unreadable, "entry", "entries")} could not be read.`,
     ...caveats.map(caveatSentence),
   ].filter(Boolean);
   return sentences.length === 0 ? null : <p class="notice warn">{sentences.join(" ")}</p>;

@@ -16,7 +16,7 @@ import { useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
 import { contextLink, parameter } from "../shell/router.ts";
-import { EntrySource, SpanSource } from "./message-source.tsx";
+import { EntrySource, MemberSource } from "./message-source.tsx";
 import { placeOf } from "./place.ts";
 import { entriesIn, entriesOf, type Row, rowFilter, rowsOf, traceOf } from "./rows.ts";
 import { type Reading, useScrolling } from "./scrolling.ts";
@@ -73,15 +73,16 @@ export function ConversationView({ wanted, state, reading }: Props): JSX.Element
     marked?.focus({ preventScroll: true });
   }, []);
 
+  const isOwn = (entry: Entry): boolean => !state.traced || state.entries.get(entry.sequence) === entry;
   const proofOf = useProofs(
     contextId,
-    useMemo(() => (state.traced ? [] : [...new Set(shown.flatMap(({ entries }) => entries))]), [shown]),
+    useMemo(() => [...new Set(shown.flatMap(({ entries }) => entries.filter(isOwn)))], [shown]),
   );
   const source = (entries: readonly Entry[], inTrace = ""): JSX.Element =>
     inTrace === "" ? (
       <EntrySource contextId={contextId} entries={entries} proofOf={proofOf} />
     ) : (
-      <SpanSource contextId={inTrace} entries={entries} />
+      <MemberSource contextId={inTrace} entries={entries} />
     );
   const drawn = (row: Row, index: number): JSX.Element => {
     const { turn, entries } = row;

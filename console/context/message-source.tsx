@@ -3,6 +3,7 @@ import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { ProofBadge, type ProofState, useProofs } from "../proof/proofs.tsx";
 import { weaker } from "../proof/state.ts";
 import { contextLink, whyLink } from "../shell/router.ts";
+import { tracePrefixOf } from "../traces/links.ts";
 import { SequenceLink } from "./entry-row.tsx";
 
 interface SourceProps {
@@ -31,10 +32,12 @@ export function EntrySource({
   );
 }
 
-/** Checks its own proofs, because each trace is signed as a context of its own. */
-export function SpanSource({ contextId, entries }: SourceProps): JSX.Element | undefined {
+/** Checks its own proofs, because each member is signed as a context of its own. */
+export function MemberSource({ contextId, entries }: SourceProps): JSX.Element | undefined {
   const proofOf = useProofs(contextId, entries);
   const [entry, ...others] = entries;
+  if (entry?.key !== "span" && entry?.key !== "log" && tracePrefixOf(contextId) === undefined)
+    return <EntrySource contextId={contextId} entries={entries} proofOf={proofOf} />;
   return (
     entry && (
       <>

@@ -34,7 +34,8 @@ export function rowsOf(state: TranscriptState): Row[] {
       entries: messagesOf(turn).flatMap((message) => entriesOf(message, state)),
       turn,
     };
-    for (let next = others.at(-1); next && startOf(next) < startOf(row); next = others.at(-1))
+    const start = traceOf(turn.message) === "" ? startOf(row) : 0n;
+    for (let next = others.at(-1); next && startOf(next) < start; next = others.at(-1))
       rows.push(...others.splice(-1));
     rows.push(row);
   }

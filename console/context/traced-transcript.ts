@@ -8,7 +8,7 @@
 import { signal } from "@preact/signals";
 import type { ConversationPort } from "../../src/conversations/conversation.ts";
 import { conversationIdOf } from "../../src/conversations/members.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { joinedChat, readHalves } from "../../src/conversations/twins/chat.ts";
 import { HeldContexts } from "./held-contexts.ts";
 import type { TranscriptState } from "./transcript.ts";
 
@@ -22,12 +22,15 @@ const sliceMs = 20;
 export class TracedTranscript {
   readonly state = signal<TranscriptState | undefined>(undefined);
   readonly #contextId: string;
+  readonly #halves: readonly string[];
   readonly #held: HeldContexts;
   #idleCalls = 0;
   #polls = 0;
   #needsReading = true;
 
-  constructor(contextId: string, server: ConversationPort) {
+  /** `halves` has the main contexts of a chat that is also stored, the stored one first. */
+  constructor(contextId: string, server: ConversationPort, halves: readonly string[] = []) {
+    this.#halves = halves;
     this.#contextId = contextId;
     this.#held = new HeldContexts(server);
   }
@@ -50,7 +53,12 @@ export class TracedTranscript {
   #polled(): Set<string> {
     const ids = this.#held.contextIds();
     const first = (this.#polls++ * olderPolled) % Math.max(1, ids.length);
-    return new Set([this.#contextId, ...ids.slice(-newestPolled), ...ids.slice(first, first + olderPolled)]);
+    return new Set([
+      this.#contextId,
+      ...this.#halves,
+      ...ids.slice(-newestPolled),
+      ...ids.slice(first, first + olderPolled),
+    ]);
   }
 
   async #read(latest: bigint): Promise<void> {
@@ -61,19 +69,24 @@ export class TracedTranscript {
       await new Promise((resume) => setTimeout(resume));
       sliceEnd = performance.now() + sliceMs;
     };
-    const id = (await conversationIdOf(held, this.#contextId)) ?? this.#contextId;
+    const id = this.#halves[0] ?? (await conversationIdOf(held, this.#contextId)) ?? this.#contextId;
     const {
       members = [],
       users = [],
       messages = [],
       caveats = [],
       lacksBeginning = false,
-    } = (await readConversation(held, id, { marksWithheld: true, pause })) ?? {};
+    } = joinedChat(await readHalves(held, [id, ...this.#halves.slice(1)], { marksWithheld: true, pause })) ??
+    {};
+    // On the page of the stored half, its entries are the page's own, as they are without traces.
+    const own = this.#halves[0] === this.#contextId ? members[0] : undefined;
     const erased = members.reduce((sum, member) => sum + member.erased, 0);
     this.#needsReading = false;
     this.state.value = {
       conversation: {
-        messages,
+        messages: messages.map((each) =>
+          each.contextId === own?.contextId ? { ...each, contextId: "" } : each,
+        ),
         users,
         caveats,
         lacksBeginning,
@@ -81,11 +94,11 @@ export class TracedTranscript {
         gaps: [],
         updatedAtNs: 0n,
         unreadable: [],
-        foreign: [],
+        foreign: own?.foreign ?? [],
         isStale: false,
         size: latest,
       },
-      entries: new Map(),
+      entries: own ? held.entriesOf(own.contextId) : new Map(),
       traced: {
         id,
         members,

@@ -32,7 +32,7 @@ export interface TranscriptState extends Range {
   readonly conversation: Conversation;
   /** Oldest first. It grows in place until `edition` changes. */
   readonly entries: ReadonlyMap<bigint, Entry>;
-  /** Set if the messages come from traces. `entries` is empty then. */
+  /** Set if messages come from traces. `entries` is empty then, unless the context is the stored half of the chat. */
   readonly traced?: Traced;
   readonly damaged: readonly bigint[];
   /** How many entries are left out because their erasure is recorded, though they still have their contents. */

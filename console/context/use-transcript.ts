@@ -10,6 +10,7 @@ import type { Feed } from "./feed.ts";
 import { TracedTranscript } from "./traced-transcript.ts";
 import { Transcript, type TranscriptState } from "./transcript.ts";
 import { useLifetime } from "./use-feed.ts";
+import { useHalves } from "./use-halves.ts";
 
 export interface LoadedTranscript {
   readonly state: TranscriptState | undefined;
@@ -29,18 +30,11 @@ export function useTranscript(
   isPaused: boolean,
 ): LoadedTranscript {
   const [outcome, setOutcome] = useState<{ readonly of: AbortSignal; readonly problem: string }>();
-  const signal = useLifetime([contextId, format]);
+  const halves = useHalves(contextId, format);
+  const signal = useLifetime([contextId, format, JSON.stringify(halves)]);
   // The transcript outlasts the feed, which changes with every jump and search.
   const kept = useMemo(() => {
-    const transcript =
-      format === "otel"
-        ? new TracedTranscript(contextId, clientPort(ledger, { signal }))
-        : format &&
-          new Transcript({
-            get: (range) => ledger.get(contextId, { ...range, signal }),
-            openReader: () => readerOf(format),
-            bound,
-          });
+    const transcript = format && halves && transcriptOf(contextId, format, halves, signal);
     return { transcript, work: Promise.resolve() };
   }, [signal]);
   const { transcript } = kept;
@@ -68,6 +62,21 @@ export function useTranscript(
   if (!isPaused || newest?.edition !== shown.current?.edition) shown.current = newest;
   const [now = 0, before = 0] = [newest, shown.current].map((state) => state?.conversation.messages.length);
   return { state: shown.current, fresh: now - before, problem: isLoaded ? outcome.problem : "" };
+}
+
+function transcriptOf(
+  contextId: string,
+  format: ConversationSource,
+  halves: readonly string[],
+  signal: AbortSignal,
+): Transcript | TracedTranscript {
+  if (format === "otel" || halves.length > 0)
+    return new TracedTranscript(contextId, clientPort(ledger, { signal }), halves);
+  return new Transcript({
+    get: (range) => ledger.get(contextId, { ...range, signal }),
+    openReader: () => readerOf(format),
+    bound,
+  });
 }
 
 function needsParser(state: TranscriptState | undefined): boolean {

@@ -113,6 +113,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListConversations: onEach("read"),
     ListSenders: onEach("read"),
     ReadConversation: on("read"),
+    ListHalves: on("read"),
     SealExtract: on("read"),
   },
   "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },

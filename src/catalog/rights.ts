@@ -10,6 +10,7 @@ import { covers, onAll, onContext } from "../access/scopes.ts";
 import type { ContextPart } from "../search/selection.ts";
 import type { IdRange } from "./catalog-store.ts";
 import { rangeOf } from "./id-ranges.ts";
+import { chatIdOf } from "./relatives.ts";
 import { copyOf } from "./row-body.ts";
 import type { Row } from "./row.ts";
 
@@ -49,7 +50,8 @@ export class Rights {
 
   withReadableRelatives<Found extends Row>(row: Found): Found {
     if (this.readsAll) return row;
-    const twins = row.twins.filter((id) => this.mayRead(id));
+    // Traced halves belong together only through the stored one.
+    const twins = this.mayRead(chatIdOf(row)) ? row.twins.filter((id) => this.mayRead(id)) : [];
     const doubtful = row.doubtful.filter((id) => this.mayRead(id));
     const isSame = twins.length === row.twins.length && doubtful.length === row.doubtful.length;
     return isSame ? row : { ...copyOf(row), twins, doubtful };

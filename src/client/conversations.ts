@@ -10,7 +10,7 @@ import { defined } from "../core/defined.ts";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
-import { explainUnimplemented } from "./failure.ts";
+import { explainUnimplemented, readFailure } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { boundOf, type PointInTime } from "./selection.ts";
 
@@ -82,6 +82,8 @@ export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversati
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 
+export type HalfList = Readable<wire.ListHalvesResponse>;
+
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
 export type SenderList = Readable<wire.ListSendersResponse>;
 export type Sender = Readable<wire.Sender>;
@@ -95,6 +97,8 @@ export interface ConversationCalls {
   conversations(options?: ConversationsOptions): Promise<ConversationPage>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+  /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */
+  halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
   /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
   senders(options?: SendersOptions): Promise<SenderList>;
   /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
@@ -136,6 +140,8 @@ export function conversationCalls(
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
       }).catch(explain),
+    halves: (contextId, { signal } = {}) =>
+      call(signal, (how) => service.listHalves({ contextId }, how)).then(readable, noHalves),
     async senders({ prefix = "", since, signal } = {}) {
       const request = { prefix, sinceNs: boundOf("since", since) };
       return readable(await call(signal, (how) => service.listSenders(request, how)).catch(explainNoSenders));
@@ -154,7 +160,8 @@ type ListFilters = Omit<wire.ListConversationsRequest, keyof Message | "limit" |
 
 function listFiltersOf(options: ConversationsOptions): ListFilters {
   if (options.user === "") throw new RangeError("user is empty: give a user's id, or leave it out");
-  if (options.during === "") throw new RangeError("during is empty: give a period such as 7d, or leave it out");
+  if (options.during === "")
+    throw new RangeError("during is empty: give a period such as 7d, or leave it out");
   return {
     prefix: options.prefix ?? "",
     user: options.user ?? "",
@@ -175,7 +182,10 @@ function refuseIgnored({ during, waiting, sort }: ListFilters): void {
   const uses = { during: during !== "", waiting, sort: sort !== "" && sort !== "changed" };
   for (const [name, isUsed] of Object.entries(uses))
     if (isUsed)
-      throw new ConnectError(`"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`, Code.Unimplemented);
+      throw new ConnectError(
+        `"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`,
+        Code.Unimplemented,
+      );
 }
 
 export function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript {
@@ -202,6 +212,12 @@ function readableField(name: string, value: unknown): unknown {
   if (typeof value !== "bigint") return readable(value);
   if (name.endsWith("Ns")) return value === 0n ? undefined : new Date(Number(value / 1_000_000n));
   return name.endsWith("Tokens") ? Number(value) : value;
+}
+
+function noHalves(error: unknown): HalfList {
+  const { code, reason } = readFailure(error);
+  if (code === "UNIMPLEMENTED" || reason === "CONVERSATION_NOT_FOUND") return { halves: [], gaps: [] };
+  throw error;
 }
 
 const explain = explainUnimplemented(

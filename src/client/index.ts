@@ -24,6 +24,7 @@ export type {
   ConversationSummary,
   Sender,
   SenderLack,
+  HalfList,
   SenderList,
   SendersOptions,
   Transcript,

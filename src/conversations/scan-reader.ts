@@ -4,6 +4,9 @@
  * @module
  */
 
+import { RelatedRows } from "../catalog/related-rows.ts";
+import type { Row } from "../catalog/row.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { checkContextId } from "../core/validate.ts";
 import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
@@ -11,7 +14,9 @@ import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import type { ScanCall } from "../search/scan/scan.ts";
 import { LedgerPort } from "./ledger-port.ts";
 import { conversationIdOf, noConversation } from "./members.ts";
-import { readResponses } from "./transcript.ts";
+import { responsesOf } from "./transcript.ts";
+import { readHalves } from "./twins/chat.ts";
+import { orderedHalves } from "./twins/step-pairs.ts";
 
 export interface ConversationCall extends ScanCall {
   /** Restricted to the rights of the caller. */
@@ -22,14 +27,28 @@ export class ScanReader extends LedgerPort {
   readonly slot: ScanSlot;
   /** The nodes that have not answered a list. */
   readonly unanswered = new Set<string>();
+  readonly #related: RelatedRows;
 
   /** Throws UNAVAILABLE if the caller has no room. */
-  constructor({ pool, ledger, holder, signal }: ConversationCall) {
+  constructor({ pool, ledger, catalog, holder, signal }: ConversationCall) {
     const slot = pool.open(holder, signal);
     const onUnanswered = (nodes: readonly string[]): void =>
       nodes.forEach((node) => this.unanswered.add(node));
-    super({ ...slot.reading, ledger, onUnanswered });
+    const reading = { ...slot.reading, ledger, onUnanswered };
+    super(reading);
+    this.#related = new RelatedRows(reading, catalog);
     this.slot = slot;
+  }
+
+  /** Returns the main context of a member, and the ordered halves of its chat if that has several. Rejects with LedgerError. */
+  async chatOf(contextId: string): Promise<{ readonly id: string; readonly halves: readonly Row[] }> {
+    const id = await conversationIdOf(this.reads(contextId, { isOutline: true }), contextId);
+    if (id === undefined) throw noConversation(contextId);
+    // The search for relatives may need the turn of large reads itself.
+    if (this.hasTurn) this.release();
+    const rows = await this.#related.of(tracePrefixOf(id) === undefined ? [id] : []);
+    const halves = [id, ...(rows.get(id)?.twins ?? [])].flatMap((each) => rows.get(each) ?? []);
+    return { id, halves: halves.length > 1 ? orderedHalves(halves) : [] };
   }
 
   override [Symbol.dispose](): void {
@@ -62,9 +81,10 @@ async function responsesFrom(
   reader: ScanReader,
   contextId: string,
 ): Promise<Generator<ReadConversationResponse, void>> {
+  const { id, halves } = await reader.chatOf(contextId);
   const reads = reader.reads(contextId);
-  const id = await conversationIdOf(reads, contextId);
-  const responses = id === undefined ? undefined : await readResponses(reads, id, reader.options);
+  const ids = halves.length === 0 ? [id] : halves.map((half) => half.id);
+  const responses = responsesOf(await readHalves(reads, ids, reader.options));
   if (responses === undefined) throw noConversation(contextId);
   // A slow client must not keep the turn from other large reads.
   reader.release();

@@ -26,6 +26,7 @@ function summaryLine(summary: Transcript): string {
   const counts = [counted(turns, "turn"), counted(toolCalls, "tool call"), counted(failures, "failure")];
   const costText = cost === undefined ? "" : `cost ${Number(cost.toPrecision(6))}`;
   const facts = [
+    summary.twins.length === 0 ? "" : `traced in ${summary.twins.join(", ")}`,
     title && JSON.stringify(title),
     user && `user ${user}`,
     counts.join(", "),

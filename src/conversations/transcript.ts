@@ -9,16 +9,18 @@ import { textOf } from "../core/json-view.ts";
 import {
   type ConversationMessage,
   ConversationMessageSchema,
+  type ConversationSummary,
   type MessagePartSchema,
   type ReadConversationResponse,
   ReadConversationResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import type { Conversation, ConversationPort, PlacedMessage, ReadMember } from "./conversation.ts";
+import type { Conversation, PlacedMessage, ReadMember } from "./conversation.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { type Part, toolDurationOf } from "./message.ts";
-import { readConversation, type ReadOptions } from "./read-conversation.ts";
-import { summaryOf, unsigned } from "./summary.ts";
+import { joinedSummary, lineOf, unsigned } from "./summary.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
+import { joinedChat, stepsOfHalves } from "./twins/chat.ts";
+import { joinedSteps, orderedHalves } from "./twins/step-pairs.ts";
 
 export interface TranscriptItem {
   readonly message: ConversationMessage;
@@ -30,17 +32,6 @@ export interface TranscriptItem {
 const responseLength = 128 * 1024;
 const messageOverhead = 256;
 
-/** Returns undefined unless `id` is the main context of a conversation. */
-export async function readResponses(
-  port: ConversationPort,
-  id: string,
-  options: ReadOptions,
-): Promise<Generator<ReadConversationResponse, void> | undefined> {
-  const conversation = await readConversation(port, id, options);
-  if (conversation === undefined) return undefined;
-  return responsesOf(conversation, transcriptItems(conversation));
-}
-
 export function transcriptItems(conversation: Conversation): Iterable<TranscriptItem> {
   const gaps = conversation.members.flatMap((member) => [...gapsOf(member)]);
   // A span is stored long after it began, so the order of the traces places their gaps.
@@ -51,12 +42,26 @@ export function transcriptItems(conversation: Conversation): Iterable<Transcript
   return withGaps(turnsOf(conversation.messages), gaps, rankOf);
 }
 
-function* responsesOf(
+/** Takes the halves of one chat, or one conversation. Returns undefined for none. */
+export function responsesOf(
+  halves: readonly Conversation[],
+): Generator<ReadConversationResponse, void> | undefined {
+  const chat = joinedChat(halves);
+  return chat && responsesWith(chat, summaryOfHalves(halves), transcriptItems(chat));
+}
+
+function summaryOfHalves(halves: readonly Conversation[]): ConversationSummary {
+  const steps = halves.length > 1 ? joinedSteps(stepsOfHalves(halves)) : [];
+  return joinedSummary(orderedHalves(halves).map(lineOf), steps);
+}
+
+function* responsesWith(
   conversation: Conversation,
+  summary: ConversationSummary,
   items: Iterable<TranscriptItem>,
 ): Generator<ReadConversationResponse, void> {
   let response = create(ReadConversationResponseSchema, {
-    summary: summaryOf(conversation),
+    summary,
     members: conversation.members.map((member) => ({ ...member, sharedWith: [...member.sharedWith] })),
   });
   let length = 0;

@@ -165,6 +165,11 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       yield* streamConversation(callOf(parts, context), contextId);
     },
 
+    async listHalves({ contextId }, context) {
+      const { listHalves } = await import("../conversations/twins/list-halves.ts");
+      return await listHalves(callOf(parts, context), contextId);
+    },
+
     async listSenders(request, context) {
       const { listSenders } = await import("../conversations/senders/list-senders.ts");
       return await listSenders(callOf(parts, context), request);

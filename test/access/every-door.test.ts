@@ -31,7 +31,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|SealExtract)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|SealExtract)$/,
   "read:*":
     /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|ListConversations|ListSenders|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,

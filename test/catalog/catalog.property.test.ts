@@ -21,6 +21,7 @@ const recordings = [
   { scenario: "history", name: "pydantic-ai-steps" },
   { scenario: "chat", name: "claude" },
   { scenario: "chat", name: "langgraph" },
+  { scenario: "twins", name: "openai-agents" },
 ].map((name) => [...loadRecording(name).contexts]);
 
 const target = { context: fc.nat(20), count: fc.nat(12), server: fc.nat(1) };

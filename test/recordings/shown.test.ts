@@ -10,13 +10,14 @@ import { ConversationLinks } from "../../src/conversations/links.ts";
 import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { transcriptText } from "../../src/conversations/transcript-text.ts";
-import { readResponses } from "../../src/conversations/transcript.ts";
+import { responsesOf } from "../../src/conversations/transcript.ts";
+import { readHalves } from "../../src/conversations/twins/chat.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { recordingFiles } from "./recordings.ts";
 import { type Sample, sampleOf } from "./samples.ts";
 
 async function transcriptOf(id: string, sample: Sample): Promise<Transcript> {
-  return readableTranscript([...((await readResponses(portOf(sample), id, {})) ?? [])]);
+  return readableTranscript([...(responsesOf(await readHalves(portOf(sample), [id], {})) ?? [])]);
 }
 
 function nameOf({ role, contextId, sequence, timeNs }: LinkNode): string {

@@ -19,6 +19,7 @@ import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText, scopesText } from "../text.ts";
 import { Erasures } from "./erasures.ts";
+import { withOtherHalves } from "./halves.ts";
 import type { Part } from "./parts.ts";
 import { type Plan, planOf } from "./plan.ts";
 import { planJson, planText } from "./plan-output.ts";
@@ -38,8 +39,11 @@ export async function eraseConversations(session: Session, options: EraseOptions
   const gaps = new Set<string>();
   const reader = readerOf(session, (gap) => gaps.add(gap), options);
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
-  const plans =
-    user === undefined ? [await planOfGiven(reader, conversation)] : await plansOfUser(reader, user);
+  const chats =
+    user === undefined
+      ? await withOtherHalves(reader, new Map([[conversation, await planOfGiven(reader, conversation)]]))
+      : await chatsOfUser(reader, user);
+  const plans = chats.flat();
   const stays = await relatedContexts(reader, plans);
   await io.stdout.write(json ? planJson(plans, stays, [...gaps]) : planText(plans, stays));
   const tellLimits = async (): Promise<void> => {
@@ -61,7 +65,7 @@ export async function eraseConversations(session: Session, options: EraseOptions
   if (options.dryRun) return await tellLimits();
 
   const erasures = new Erasures(session, options);
-  if (plans.length > 0) await erasures.confirm(countText(plans.length, "conversation", "conversations"));
+  if (plans.length > 0) await erasures.confirm(countText(chats.length, "conversation", "conversations"));
   const carryOut = async (first: Plan): Promise<void> => {
     // Erased parts are erased again once: the answer says whether all nodes have finished.
     let parts = first.parts.filter((part) => !part.isErased || mayErase(scopes, part));
@@ -97,25 +101,27 @@ async function planOfGiven(reader: Reader, id: string): Promise<Plan> {
   throw new UsageError(`${given} is no conversation; to erase the context, leave out --conversation`);
 }
 
-async function plansOfUser(reader: Reader, user: string): Promise<Plan[]> {
-  const plans = new Map<string, Plan>();
-  for (const id of await conversationsOf(reader, user)) {
-    const plan = await planOf(reader, { id });
+async function chatsOfUser(reader: Reader, user: string): Promise<Plan[][]> {
+  const named = new Map<string, Plan>();
+  for (const id of await conversationsOf(reader, user)) named.set(id, await planOf(reader, { id }));
+  const withOtherUsers = async (plan: Plan): Promise<Plan> => {
+    const { id, source } = plan;
     // What is too damaged to be read can be erased.
     const users =
-      plan.source &&
-      (await usersOf(outlinePort(reader.port), { id, source: plan.source }).catch(() =>
-        reader.signal.throwIfAborted(),
-      ));
-    plans.set(plan.id, { ...plan, otherUsers: users?.filter((other) => other !== user) ?? [] });
-  }
-  return [...plans.values()];
+      source &&
+      (await usersOf(outlinePort(reader.port), { id, source }).catch(() => reader.signal.throwIfAborted()));
+    return { ...plan, otherUsers: users?.filter((other) => other !== user) ?? [] };
+  };
+  return await Array.fromAsync(await withOtherHalves(reader, named), (plans) =>
+    Array.fromAsync(plans, withOtherUsers),
+  );
 }
 
+/** Returns each half of a chat by itself, and only if its own entries name the user. */
 async function conversationsOf({ client, signal, io, onGap }: Reader, user: string): Promise<string[]> {
   await using bar = new BarLine(io.stderr);
   const onProgress = (examined: number): Promise<void> => bar.draw(() => `looked at ${examined} contexts`);
-  const options = { user, byId: true, limit: Infinity, signal, onProgress };
+  const options = { user, byId: true, joinTwins: false, limit: Infinity, signal, onProgress };
   const { conversations, gaps } = await client.conversations(options);
   for (const gap of gaps) onGap(gap);
   return conversations.map(({ id }) => id);

@@ -22,6 +22,8 @@ interface Start {
   readonly id: string;
   readonly source?: ConversationSource | undefined;
   readonly trace?: string | undefined;
+  /** The trace that shows best that this is the traced half of a chat. It is erased after the others. */
+  readonly lastTrace?: string | undefined;
 }
 
 export interface Plan extends Start {
@@ -49,8 +51,10 @@ export async function planOf(reader: Reader, start: Start): Promise<Plan> {
   const [service = id] = userTrace?.userAt?.includes(id) ? [] : (userTrace?.userAt ?? []);
   if (service !== id) return await planOf(reader, { id: service, source, trace: userTrace?.contextId });
   // That trace leads `--user` to the rest. A shared one does so only while its pointer exists.
-  const rank = (part: Part): number =>
-    part === userTrace ? (part.sharedWith?.length ? 1 : 3) : part.role === "main" ? 2 : 0;
+  const rank = (part: Part): number => {
+    if (part === userTrace) return part.sharedWith?.length ? 1 : 3;
+    return part.role === "main" ? 2 : Number(part.contextId === start.lastTrace);
+  };
   const copies = await copiesOf(reader, id, source, members);
   return {
     ...start,

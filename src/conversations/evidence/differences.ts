@@ -68,7 +68,12 @@ export function extractDifferencesOf(listed: Reading, today: Reading): string[] 
   const mispaired = [...resultsByCall(listed)].filter(([call, results]) =>
     pairsToday.get(call)?.isDisjointFrom(results),
   );
+  const joined = new Set(today.members.map(({ contextId }) => contextId));
+  const unjoined = listed.members.filter(
+    ({ contextId, role }) => role === "traced" && !joined.has(contextId),
+  );
   return [
+    ...unjoined.map(({ contextId }) => `The records do not show that ${contextId} is the same conversation.`),
     ...without(own, found).map((each) => `Only on the page, from ${placeText(each)}: ${shortened(each.key)}`),
     ...without(found, own).map((each) => `Not on the page, in ${placeText(each)}: ${shortened(each.key)}`),
     ...mispaired.map(([call]) => `This version finds another result for: ${shortened(call)}`),

@@ -8,10 +8,10 @@ import type { ProveOptions } from "../../client/when-cosigned.ts";
 import { counted } from "../../core/counted.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { clientPort } from "../client-port.ts";
-import type { ConversationPort } from "../conversation.ts";
+import type { ConversationPort, Member } from "../conversation.ts";
 import { conversationIdOf, membersOf, noConversation } from "../members.ts";
 import { outlinePort } from "../read-context.ts";
-import { readConversation } from "../read-conversation.ts";
+import { readProvenChat } from "../twins/chat.ts";
 import { type BeyondPage, beyondPageOf } from "./beyond-page.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
 import { citedReading, uncitedTextsOf } from "./cite.ts";
@@ -70,16 +70,55 @@ export async function proveConversation(
   if (id === undefined) throw noConversation(contextId);
   const making = { ...options, client, signal, withhold, withEarlierWordings };
   const contentsOf = options.extract ? extractOf : completeOf;
-  const { file, whole, reading, cited, contexts, keys } = await contentsOf(port, id, making);
+  const { halves, gaps } = await client.halves(id, { signal });
+  if (gaps.length > 0) throw new Error(`${gaps.join("; ")}; try again`);
+  const halfIds = halves.map((half) => half.id);
+  const ids = await provenHalves(port, id, halfIds);
+  const { file, whole, reading, cited, contexts, keys } = await contentsOf(port, ids, making);
+  const warnings = [
+    ...warningsOf(cited),
+    ...halfIds.filter((each) => !ids.includes(each)).map(leftOutHalfText),
+  ];
   const text = formatConversationFile({ ...file, page: pageOf({ reading, contexts }) });
   const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed: disclosedOf(contexts) });
-  return { text, reading, contexts, keys, missing: reading.missing, beyondPage, warnings: warningsOf(cited) };
+  return { text, reading, contexts, keys, missing: reading.missing, beyondPage, warnings };
 }
 
-async function completeOf(stored: ConversationPort, id: string, options: ExtractOptions): Promise<Contents> {
+/** Returns the main contexts of the file, the stored one first. The server may know a join from traces that the caller may not read. */
+async function provenHalves(
+  port: ConversationPort,
+  id: string,
+  halfIds: readonly string[],
+): Promise<string[]> {
+  const chat =
+    halfIds.length === 0 ? undefined : await readProvenChat(port, halfIds, { marksWithheld: true });
+  const joined = halfIds.filter((each) => chat?.members.some(({ contextId }) => contextId === each));
+  return joined.includes(id) ? joined : [id];
+}
+
+function leftOutHalfText(id: string): string {
+  return `the file lacks ${id}: the entries that you may read do not show that it is the same chat`;
+}
+
+/** Takes the conversation as it was signed. */
+function requireHalves(members: readonly Member[], ids: readonly string[]): void {
+  const lost = ids.find((id) => !members.some(({ contextId }) => contextId === id));
+  if (lost !== undefined)
+    throw new Error(`${lost} has changed, and is no longer a part of this chat; try again`);
+}
+
+async function completeOf(
+  stored: ConversationPort,
+  ids: readonly string[],
+  options: ExtractOptions,
+): Promise<Contents> {
   const { hasher, withEarlierWordings } = options;
   const { signed, port } = await signMembers(stored, options, async (from) => {
-    const members = await membersOf(outlinePort(from), id, { marksWithheld: true });
+    const found = new Map<string, Member>();
+    for (const id of ids)
+      for (const member of await membersOf(outlinePort(from), id, { marksWithheld: true }))
+        found.set(member.contextId, member);
+    const members = [...found.values()];
     // Traces were read to their ends already.
     for (const { contextId, role, isWithheld } of members)
       if (isWithheld !== true && role !== "trace") await Array.fromAsync(from.entries(contextId, 0n));
@@ -93,7 +132,8 @@ async function completeOf(stored: ConversationPort, id: string, options: Extract
   const contexts = openContexts(lines, hasher);
   const disclosed = disclosedOf(contexts);
   const whole = await readDisclosed(disclosed, { withEarlierWordings });
-  if (whole === undefined) throw noConversation(id);
+  if (whole === undefined) throw noConversation(ids[0] ?? "");
+  requireHalves(whole.conversation.members, ids);
   const cited = await citedReading(whole, disclosed);
   const reading = resolveCitations(cited, disclosed);
   if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
@@ -102,10 +142,15 @@ async function completeOf(stored: ConversationPort, id: string, options: Extract
   return { file, whole, reading, cited, contexts, keys: keysOf([...signed.values()]) };
 }
 
-async function extractOf(stored: ConversationPort, id: string, options: ExtractOptions): Promise<Contents> {
+async function extractOf(
+  stored: ConversationPort,
+  ids: readonly string[],
+  options: ExtractOptions,
+): Promise<Contents> {
   const { found, ...members } = await signMembers(stored, options, async (from) => {
-    const conversation = await readConversation(from, id, { marksWithheld: true });
-    if (conversation === undefined) throw noConversation(id);
+    const conversation = await readProvenChat(from, ids, { marksWithheld: true });
+    if (conversation === undefined) throw noConversation(ids[0] ?? "");
+    requireHalves(conversation.members, ids);
     return conversation;
   });
   const extract = await requestExtract(members, options);

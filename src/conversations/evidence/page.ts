@@ -56,6 +56,7 @@ const roleWords = new Map(
     history: "a history of the messages",
     run: "one run of the agent",
     trace: "the trace of one request",
+    traced: "the list of the traces of the same conversation",
     service: "the conversation at another service",
   }),
 );

@@ -9,9 +9,10 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../conversation.ts";
 import { ContextReads } from "../read-context.ts";
-import { readConversation, type ReadOptions } from "../read-conversation.ts";
+import type { ReadOptions } from "../read-conversation.ts";
 import { earlierWordingsOf, transcriptItems, wireMessage } from "../transcript.ts";
 import { turnOf } from "../turns.ts";
+import { readProvenChat } from "../twins/chat.ts";
 import type { Disclosed } from "./open.ts";
 import { type Payloads, payloadsInMemory } from "./payloads.ts";
 import {
@@ -61,7 +62,7 @@ export async function readContexts(
   const [id = ""] = contextIds;
   const missing = new Set<string>();
   const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, options);
-  const conversation = await readConversation(reads, id, options);
+  const conversation = await readProvenChat(reads, contextIds, options);
   if (conversation === undefined) return undefined;
   // For a reader who lacks its conversation, a trace is one of its own.
   if (tracePrefixOf(id) !== undefined)

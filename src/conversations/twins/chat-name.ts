@@ -13,7 +13,8 @@ const nameLengthMax = 256;
 /** The characters of an encoded id that remain in either kind of cut name. */
 const keptLength = 42;
 const hashAtEnd = /%?~[\da-f]{64}$/;
-const escapes = /%[0-7][\dA-F]|%[CD][\dA-F]%[\dA-F]{2}|%E[\dA-F](?:%[\dA-F]{2}){2}|%F[0-4](?:%[\dA-F]{2}){3}/g;
+const escapes =
+  /%[0-7][\dA-F]|%[CD][\dA-F]%[\dA-F]{2}|%E[\dA-F](?:%[\dA-F]{2}){2}|%F[0-4](?:%[\dA-F]{2}){3}/g;
 
 /**
  * Is equal for the main contexts of both halves of a chat, and for the last part of either id. Long ids that begin alike have one

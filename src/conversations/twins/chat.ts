@@ -9,7 +9,7 @@ import type { Conversation, ConversationPort, ReadMember } from "../conversation
 import { ContextReads } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
 import { chatNameOf } from "./chat-name.ts";
-import { joinedMessages, markedStepsOf } from "./joined-messages.ts";
+import { joinedMessages, markedStepsOf, type PairedStep } from "./joined-messages.ts";
 import { relativesAmong } from "./relatives.ts";
 import { orderedHalves } from "./step-pairs.ts";
 
@@ -45,9 +45,19 @@ export async function readProvenChat(
   const namesakeIds = others.filter((other) => !members.has(other) && chatNameOf(other) === name);
   if (namesakeIds.length === 0) return first;
   const namesakes = await readHalves(reads, namesakeIds, options);
-  const relatives = relativesAmong([first, ...namesakes].map((half) => ({ ...half, steps: markedStepsOf(half) })));
+  const relatives = relativesAmong(stepsOfHalves([first, ...namesakes]));
   await options.pause?.();
   return joinedChat([first, ...namesakes.filter((half) => relatives.get(id)?.twins.includes(half.id))]);
+}
+
+/** The steps of a trace that two services share are those of the first. */
+export function stepsOfHalves(halves: readonly Conversation[]): (Conversation & { steps: PairedStep[] })[] {
+  const taken = new Set<string>();
+  return orderedHalves(halves).map((half) => {
+    const steps = markedStepsOf(half).filter(({ message }) => !taken.has(message.contextId));
+    for (const { contextId } of half.members) taken.add(contextId);
+    return { ...half, steps };
+  });
 }
 
 /** The chat has the id and the source of its stored half. Returns undefined for no halves. */

@@ -13,7 +13,7 @@ import { marksOf } from "./step-marks.ts";
 import { type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
-type PairedStep = Step & MarkedStep;
+export type PairedStep = Step & MarkedStep;
 
 export function markedStepsOf(conversation: Told): PairedStep[] {
   return stepsOf(conversation).map((step) => ({
@@ -31,7 +31,8 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
   for (const [step, copy] of copies)
     if (step.kind === "tool") join.pairTools(step, copy);
     else join.pairMessages(step, copy);
-  for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies)) join.pairMessages(question, repeat);
+  for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies))
+    join.pairMessages(question, repeat);
   join.omitRepeats(new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOf(step)))));
   return join.messages();
 }
@@ -84,7 +85,11 @@ class MessageJoin {
     }
     if (copy.result === undefined) return;
     if (result === undefined) {
-      this.#changePart(copy.message, copy.result, { ...copy.result, callId: call?.id ?? "", name: call?.name });
+      this.#changePart(copy.message, copy.result, {
+        ...copy.result,
+        callId: call?.id ?? "",
+        name: call?.name,
+      });
       return;
     }
     const isOnlyTracedFailure = copy.status === "error" && step.status === "ok";
@@ -100,7 +105,8 @@ class MessageJoin {
     const facts = { tokens: undefined, cost: undefined, durationMs: undefined, earlier: undefined };
     this.#changedFacts.set(message, { ...facts, hasNoCall: true });
     for (const part of message.parts)
-      if (part.kind !== "call" && part.kind !== "result" && !stays(part)) this.#changePart(message, part, undefined);
+      if (part.kind !== "call" && part.kind !== "result" && !stays(part))
+        this.#changePart(message, part, undefined);
   }
 
   /** Omits the instructions, tasks, summaries and earlier answers that the stored half has too. They are no steps. */

@@ -49,7 +49,8 @@ function verdictOn(
   { copies, weight, isSimultaneous, isInterleaved }: Omit<Likeness, "verdict">,
 ): Likeness["verdict"] {
   const pairs = [...copies];
-  const conflicts = textConflicts(stored, traced, pairs) + pairs.filter((pair) => haveOtherIds(...pair)).length;
+  const conflicts =
+    textConflicts(stored, traced, pairs) + pairs.filter((pair) => haveOtherIds(...pair)).length;
   if (weight >= 2 && weight > 2 * conflicts) return "alike";
   if (conflicts > 0) return weight >= Math.max(2, conflicts) ? "unknown" : "different";
   const agreeing = pairs.filter(agreesInAnyMark).length;
@@ -62,7 +63,11 @@ function verdictOn(
  * Counts the places at which the halves say different things. Texts that only one half has at a place do not count: tracing may
  * begin late or sample, and either half may be ahead.
  */
-function textConflicts(stored: readonly MarkedStep[], traced: readonly MarkedStep[], pairs: readonly Pair[]): number {
+function textConflicts(
+  stored: readonly MarkedStep[],
+  traced: readonly MarkedStep[],
+  pairs: readonly Pair[],
+): number {
   const equal = pairs.filter((pair) => hasText(pair[0]) && sharedMark(pair, markAt.text) !== undefined);
   const anchors = new Map(equal.flatMap((pair) => pair.map((step) => [step, pair] as const)));
   const lonelyTextsOf = (steps: readonly MarkedStep[]): Map<Pair | undefined, number> => {
@@ -75,14 +80,17 @@ function textConflicts(stored: readonly MarkedStep[], traced: readonly MarkedSte
   };
   const tracedCounts = lonelyTextsOf(traced);
   let conflicts = 0;
-  for (const [anchor, count] of lonelyTextsOf(stored)) conflicts += Math.min(count, tracedCounts.get(anchor) ?? 0);
+  for (const [anchor, count] of lonelyTextsOf(stored))
+    conflicts += Math.min(count, tracedCounts.get(anchor) ?? 0);
   return conflicts;
 }
 
 function areInterleaved(pairs: readonly Pair[]): boolean {
   const firstMs = pairs.reduce((least, [{ timeMs }]) => Math.min(least, timeMs), Infinity);
   const lastMs = pairs.reduce((most, [{ timeMs }]) => Math.max(most, timeMs), 0);
-  return pairs.some(([step, copy]) => firstMs < copy.timeMs && copy.timeMs < lastMs && areSimultaneous(step, copy));
+  return pairs.some(
+    ([step, copy]) => firstMs < copy.timeMs && copy.timeMs < lastMs && areSimultaneous(step, copy),
+  );
 }
 
 function sharesUniqueId(pair: Pair): boolean {
@@ -93,7 +101,9 @@ function sharesUniqueId(pair: Pair): boolean {
 function agreesInAnyMark(pair: Pair): boolean {
   const [step, copy] = pair;
   if (step.kind === "tool") return step.tool === copy.tool && sharedMark(pair, markAt.callId) !== undefined;
-  return (sharedMark(pair, markAt.responseId) ?? sharedMark(pair, markAt.text) ?? failureMark) !== failureMark;
+  return (
+    (sharedMark(pair, markAt.responseId) ?? sharedMark(pair, markAt.text) ?? failureMark) !== failureMark
+  );
 }
 
 function hasOtherText(pair: Pair): boolean {

@@ -19,7 +19,17 @@ export interface PrefixWords {
 const commonWords = new Set([
   ...["otel", "otlp", "opentelemetry", "telemetry", "trace", "traces", "traced", "tracing", "spans", "logs"],
   ...["langgraph", "openai", "agents", "pydantic", "ai", "sdk", "adk", "claude", "codex", "gemini"],
-  ...["chat", "chats", "conversations", "histories", "sessions", "threads", "checkpoints", "stored", "streams"],
+  ...[
+    "chat",
+    "chats",
+    "conversations",
+    "histories",
+    "sessions",
+    "threads",
+    "checkpoints",
+    "stored",
+    "streams",
+  ],
 ]);
 
 /** The number of folders that a source puts between the prefix and the name. */

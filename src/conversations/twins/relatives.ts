@@ -20,7 +20,7 @@ interface Side extends Namesake {
 }
 
 /** Two conversations that may be one chat. */
-interface Match extends Pick<Likeness, "copies" | "weight"> {
+interface Match extends Pick<Likeness, "copies" | "weight" | "isInterleaved"> {
   readonly stored: Side;
   readonly traced: Side;
   readonly strength: (typeof strengths)[keyof typeof strengths];
@@ -36,12 +36,16 @@ const comparedMax = 16;
 export function relativesAmong(namesakes: readonly Namesake[]): Map<string, Relatives> {
   const matches = withoutOutranked(matchesAmong(namesakes));
   const joined = joinedMatches(matches.filter(({ strength }) => strength > strengths.doubtful));
-  const relatives = new Map(namesakes.map(({ id }) => [id, { twins: [] as string[], doubtful: [] as string[] }]));
+  const relatives = new Map(
+    namesakes.map(({ id }) => [id, { twins: [] as string[], doubtful: [] as string[] }]),
+  );
   for (const [stored, own] of Map.groupBy(joined, (match) => match.stored)) {
     const ids = [stored.id, ...own.map(({ traced }) => traced.id)];
     for (const id of ids) relatives.get(id)?.twins.push(...ids.filter((other) => other !== id));
   }
-  const twinMatches = new Map(joined.flatMap((match) => [match.stored, match.traced].map((side) => [side, match])));
+  const twinMatches = new Map(
+    joined.flatMap((match) => [match.stored, match.traced].map((side) => [side, match])),
+  );
   for (const match of matches) {
     const { stored, traced } = match;
     if (!staysInDoubt(match, twinMatches.get(stored), twinMatches.get(traced))) continue;
@@ -55,7 +59,13 @@ export function relativesAmong(namesakes: readonly Namesake[]): Map<string, Rela
 function matchesAmong(namesakes: readonly Namesake[]): Match[] {
   const sides = orderedHalves(namesakes)
     .filter(({ steps }) => steps.length > 0)
-    .map(({ id, source, users, steps }) => ({ id, source, users, steps, words: prefixWordsOf({ id, source }) }));
+    .map(({ id, source, users, steps }) => ({
+      id,
+      source,
+      users,
+      steps,
+      words: prefixWordsOf({ id, source }),
+    }));
   const allTraced = sides.filter(({ source }) => source === "otel");
   if (allTraced.length === 0) return [];
   const candidatesOf = candidateFinder(sides.filter(({ source }) => source !== "otel"));
@@ -91,7 +101,7 @@ function traitsOf({ words, users, steps }: Side): Set<unknown> {
 /** Returns undefined for two chats. */
 function matchOf(stored: Side, traced: Side): Match | undefined {
   const { verdict, copies, weight, isSimultaneous, isInterleaved } = likenessOf(stored.steps, traced.steps);
-  const match = { ...doubtfulMatchOf(stored, traced), copies, weight };
+  const match = { ...doubtfulMatchOf(stored, traced), copies, weight, isInterleaved };
   const sharesUser = !new Set(stored.users).isDisjointFrom(new Set(traced.users));
   const namesOtherUsers = !sharesUser && stored.users.length > 0 && traced.users.length > 0;
   // The same calls must not count twice, whoever they are said to belong to.
@@ -107,16 +117,26 @@ function matchOf(stored: Side, traced: Side): Match | undefined {
 
 function doubtfulMatchOf(stored: Side, traced: Side): Match {
   const nearness = nearnessOf(stored.words, traced.words);
-  return { stored, traced, nearness, strength: strengths.doubtful, copies: new Map(), weight: 0 };
+  return {
+    stored,
+    traced,
+    nearness,
+    strength: strengths.doubtful,
+    copies: new Map(),
+    weight: 0,
+    isInterleaved: false,
+  };
 }
 
-/** Drops a match if its stored steps have their copies in nearer traces. */
+/** Drops a match if its stored steps have their copies in traces that stand higher. */
 function withoutOutranked(matches: readonly Match[]): Match[] {
-  const nearest = new Map<Side, Match>();
-  for (const match of matches.toSorted(byRank).reverse()) nearest.set(match.stored, match);
+  const bestMatches = new Map<Side, Match>();
+  for (const match of matches.toSorted(byRank).reverse()) bestMatches.set(match.stored, match);
   return matches.filter((match) => {
-    const best = nearest.get(match.stored) ?? match;
-    return best.nearness <= match.nearness || !shareStoredSteps(best, match);
+    const best = bestMatches.get(match.stored) ?? match;
+    return (
+      best.strength === strengths.doubtful || byStanding(best, match) === 0 || !shareStoredSteps(best, match)
+    );
   });
 }
 
@@ -147,7 +167,14 @@ function staysInDoubt(match: Match, ofStored: Match | undefined, ofTraced: Match
 
 /** The better match comes first. */
 function byRank(a: Match, b: Match): number {
-  return b.strength - a.strength || b.nearness - a.nearness || b.weight - a.weight;
+  return byStanding(a, b) || b.weight - a.weight;
+}
+
+/** Ignores how much of the chat is traced. */
+function byStanding(a: Match, b: Match): number {
+  return (
+    b.strength - a.strength || b.nearness - a.nearness || Number(b.isInterleaved) - Number(a.isInterleaved)
+  );
 }
 
 function shareStoredSteps(one: Match, other: Match): boolean {

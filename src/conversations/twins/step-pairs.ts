@@ -57,12 +57,15 @@ export function standIns<Step extends MarkedStep>(
     if (tellsMore(step, copy)) found.set(copy, step);
     else found.set(step, copy);
   if (copies.size === traced.length) return found;
-  for (const [repeat, question] of repeatedQuestions(stored, traced, copies)) found.set(repeat, found.get(question) ?? question);
+  for (const [repeat, question] of repeatedQuestions(stored, traced, copies))
+    found.set(repeat, found.get(question) ?? question);
   return found;
 }
 
 /** Returns the stored half, then the traced ones by id. The first gives a chat its id. */
-export function orderedHalves<Half extends Pick<HalfSteps, "id" | "source">>(halves: readonly Half[]): Half[] {
+export function orderedHalves<Half extends Pick<HalfSteps, "id" | "source">>(
+  halves: readonly Half[],
+): Half[] {
   const rankOf = ({ source }: Half): number => Number(source === "otel");
   return halves.toSorted((a, b) => rankOf(a) - rankOf(b) || (a.id < b.id ? -1 : 1));
 }
@@ -102,7 +105,8 @@ function copiesInOrder<Step extends MarkedStep>(
   for (const copy of traced) {
     const step = stored[copies.size];
     const isOfSameLevel = (step?.agent === undefined) === (copy.agent === undefined);
-    if (step !== undefined && isOfSameLevel && firstMarksAgree(step.marks, copy.marks)) copies.set(step, copy);
+    if (step !== undefined && isOfSameLevel && firstMarksAgree(step.marks, copy.marks))
+      copies.set(step, copy);
     else if (copy.agent === undefined && copy.kind !== "retrieval") return undefined;
   }
   return copies.size === stored.length ? copies : undefined;

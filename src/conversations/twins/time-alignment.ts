@@ -12,7 +12,10 @@ interface Timed {
 const cellsMax = 4096;
 
 /** Gives each step of the shorter list a partner. The pairs keep the order of both lists, and are as close in time as possible. */
-export function alignedByTime<Step extends Timed>(left: readonly Step[], right: readonly Step[]): [Step, Step][] {
+export function alignedByTime<Step extends Timed>(
+  left: readonly Step[],
+  right: readonly Step[],
+): [Step, Step][] {
   if (left.length > right.length) return alignedByTime(right, left).map(([one, other]) => [other, one]);
   if (left.length === right.length) return left.map((step, at) => [step, right[at] as Step]);
   const isSmall = left.length <= 1 || left.length * (right.length - left.length) <= cellsMax;

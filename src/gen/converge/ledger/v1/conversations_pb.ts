@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIoQCChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgipgEKGUxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2USPgoNY29udmVyc2F0aW9ucxgBIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIMCgRnYXBzGAMgAygJEhAKCGV4YW1pbmVkGAQgASgNEhAKCHJldmlzaW9uGAUgASgNIqIEChNDb252ZXJzYXRpb25TdW1tYXJ5EgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIMCgR1c2VyGAMgASgJEhYKDmZpcnN0X3F1ZXN0aW9uGAQgASgJEg0KBXR1cm5zGAUgASgNEhIKCnRvb2xfY2FsbHMYBiABKA0SEAoIZmFpbHVyZXMYByABKA0SFAoMaW5wdXRfdG9rZW5zGAggASgEEhUKDW91dHB1dF90b2tlbnMYCSABKAQSEQoEY29zdBgKIAEoAUgAiAEBEhUKDXN0YXJ0ZWRfYXRfbnMYCyABKAQSFQoNdXBkYXRlZF9hdF9ucxgMIAEoBBIWCg5lcmFzZWRfZW50cmllcxgNIAEoDRIPCgdwcm9ibGVtGA4gASgJEg0KBXRpdGxlGA8gASgJEg4KBmZhaWxlZBgQIAEoCBIVCg1jYWNoZWRfdG9rZW5zGBEgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgSIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGBMgASgEEg0KBXR3aW5zGBQgAygJEhMKC2VuZGVkX2F0X25zGBUgASgEEhgKC2R1cmF0aW9uX21zGBYgASgBSAGIAQESEwoLbGFzdF9hbnN3ZXIYFyABKAkSEgoKbGFzdF9lcnJvchgYIAEoCRIRCgl3YWl0c19mb3IYGSABKAlCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zIi0KF1JlYWRDb252ZXJzYXRpb25SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiyAEKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZSKzAQoSU2VhbEV4dHJhY3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSNgoMbGFzdF9lbnRyaWVzGAIgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIyCgh3aXRoaG9sZBgDIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSHQoVd2l0aF9lYXJsaWVyX3dvcmRpbmdzGAQgASgIIjQKDEV4dHJhY3RFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEIksKE1NlYWxFeHRyYWN0UmVzcG9uc2USDwoHcmVhZGluZxgBIAEoCRIMCgRzZWFsGAIgASgJEhUKDXZlcmlmaWVyX2tleXMYAyADKAkiWQoSQ29udmVyc2F0aW9uTWVtYmVyEhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIMCgRzaXplGAMgASgEEhMKC3NoYXJlZF93aXRoGAQgAygJIqUDChNDb252ZXJzYXRpb25NZXNzYWdlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIuCgVwYXJ0cxgEIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydBIPCgd0aW1lX25zGAUgASgEEg0KBW1vZGVsGAYgASgJEg0KBWFnZW50GAcgASgJEg8KB2Ryb3BwZWQYCCABKAkSFAoMaW5wdXRfdG9rZW5zGAkgASgEEhUKDW91dHB1dF90b2tlbnMYCiABKAQSFQoNY2FjaGVkX3Rva2VucxgLIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYDCABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgNIAEoBBIYCgtkdXJhdGlvbl9tcxgOIAEoAUgAiAEBEhEKCXNpZGVfY2FsbBgPIAEoCBIzCgdlYXJsaWVyGBAgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVhcmxpZXJXb3JkaW5nQg4KDF9kdXJhdGlvbl9tcyJmCg5FYXJsaWVyV29yZGluZxISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEi4KBXBhcnRzGAMgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IpoBCgtNZXNzYWdlUGFydBIMCgRraW5kGAEgASgJEgwKBHRleHQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdjYWxsX2lkGAQgASgJEg4KBmZhaWxlZBgFIAEoCBIuCgZyZXN1bHQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuVG9vbFJlc3VsdBIQCghyZWplY3RlZBgHIAEoCCJqCgpUb29sUmVzdWx0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEdGV4dBgDIAEoCRIYCgtkdXJhdGlvbl9tcxgEIAEoAUgAiAEBQg4KDF9kdXJhdGlvbl9tcyI2ChJMaXN0U2VuZGVyc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhAKCHNpbmNlX25zGAIgASgEInMKE0xpc3RTZW5kZXJzUmVzcG9uc2USKwoHc2VuZGVycxgBIAMoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXISDwoHc2FtcGxlZBgCIAEoCBIQCghjb250ZXh0cxgDIAEoDRIMCgRnYXBzGAQgAygJIvUBCgZTZW5kZXISDgoGc291cmNlGAEgASgJEg4KBnByZWZpeBgCIAEoCRIPCgdzZXJ2aWNlGAMgASgJEj0KEGluc3RydW1lbnRhdGlvbnMYBCADKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuSW5zdHJ1bWVudGF0aW9uEhQKDGxhc3Rfc2Vlbl9ucxgFIAEoBBIVCg1jb252ZXJzYXRpb25zGAYgASgNEg4KBm90aGVycxgHIAEoDRIPCgdzYW1wbGVkGAggASgIEi0KBWxhY2tzGAkgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlckxhY2siMAoPSW5zdHJ1bWVudGF0aW9uEgwKBG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoCSJvCgpTZW5kZXJMYWNrEgwKBGtpbmQYASABKAkSDQoFY291bnQYAiABKA0SDQoFY2F1c2UYAyABKAkSDgoGcmVtZWR5GAQgASgJEg8KB2V4YW1wbGUYBSABKAkSFAoMbGFzdF9zZWVuX25zGAYgASgEMsQDChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESbwoQUmVhZENvbnZlcnNhdGlvbhIrLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVxdWVzdBosLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVzcG9uc2UwARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw");
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIoQCChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgipgEKGUxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2USPgoNY29udmVyc2F0aW9ucxgBIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIMCgRnYXBzGAMgAygJEhAKCGV4YW1pbmVkGAQgASgNEhAKCHJldmlzaW9uGAUgASgNIqIEChNDb252ZXJzYXRpb25TdW1tYXJ5EgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIMCgR1c2VyGAMgASgJEhYKDmZpcnN0X3F1ZXN0aW9uGAQgASgJEg0KBXR1cm5zGAUgASgNEhIKCnRvb2xfY2FsbHMYBiABKA0SEAoIZmFpbHVyZXMYByABKA0SFAoMaW5wdXRfdG9rZW5zGAggASgEEhUKDW91dHB1dF90b2tlbnMYCSABKAQSEQoEY29zdBgKIAEoAUgAiAEBEhUKDXN0YXJ0ZWRfYXRfbnMYCyABKAQSFQoNdXBkYXRlZF9hdF9ucxgMIAEoBBIWCg5lcmFzZWRfZW50cmllcxgNIAEoDRIPCgdwcm9ibGVtGA4gASgJEg0KBXRpdGxlGA8gASgJEg4KBmZhaWxlZBgQIAEoCBIVCg1jYWNoZWRfdG9rZW5zGBEgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgSIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGBMgASgEEg0KBXR3aW5zGBQgAygJEhMKC2VuZGVkX2F0X25zGBUgASgEEhgKC2R1cmF0aW9uX21zGBYgASgBSAGIAQESEwoLbGFzdF9hbnN3ZXIYFyABKAkSEgoKbGFzdF9lcnJvchgYIAEoCRIRCgl3YWl0c19mb3IYGSABKAlCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zIi0KF1JlYWRDb252ZXJzYXRpb25SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiyAEKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZSInChFMaXN0SGFsdmVzUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIlgKEkxpc3RIYWx2ZXNSZXNwb25zZRI0CgZoYWx2ZXMYASADKAsyJC5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uSGFsZhIMCgRnYXBzGAIgAygJIkYKEENvbnZlcnNhdGlvbkhhbGYSCgoCaWQYASABKAkSDgoGc291cmNlGAIgASgJEhYKDm1hdGNoaW5nX3RyYWNlGAMgASgJIrMBChJTZWFsRXh0cmFjdFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRI2CgxsYXN0X2VudHJpZXMYAiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5EjIKCHdpdGhob2xkGAMgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIdChV3aXRoX2VhcmxpZXJfd29yZGluZ3MYBCABKAgiNAoMRXh0cmFjdEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQiSwoTU2VhbEV4dHJhY3RSZXNwb25zZRIPCgdyZWFkaW5nGAEgASgJEgwKBHNlYWwYAiABKAkSFQoNdmVyaWZpZXJfa2V5cxgDIAMoCSJZChJDb252ZXJzYXRpb25NZW1iZXISEgoKY29udGV4dF9pZBgBIAEoCRIMCgRyb2xlGAIgASgJEgwKBHNpemUYAyABKAQSEwoLc2hhcmVkX3dpdGgYBCADKAkipQMKE0NvbnZlcnNhdGlvbk1lc3NhZ2USEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgRyb2xlGAMgASgJEi4KBXBhcnRzGAQgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0Eg8KB3RpbWVfbnMYBSABKAQSDQoFbW9kZWwYBiABKAkSDQoFYWdlbnQYByABKAkSDwoHZHJvcHBlZBgIIAEoCRIUCgxpbnB1dF90b2tlbnMYCSABKAQSFQoNb3V0cHV0X3Rva2VucxgKIAEoBBIVCg1jYWNoZWRfdG9rZW5zGAsgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgMIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGA0gASgEEhgKC2R1cmF0aW9uX21zGA4gASgBSACIAQESEQoJc2lkZV9jYWxsGA8gASgIEjMKB2VhcmxpZXIYECADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuRWFybGllcldvcmRpbmdCDgoMX2R1cmF0aW9uX21zImYKDkVhcmxpZXJXb3JkaW5nEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQimgEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0EhAKCHJlamVjdGVkGAcgASgIImoKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJEhgKC2R1cmF0aW9uX21zGAQgASgBSACIAQFCDgoMX2R1cmF0aW9uX21zIjYKEkxpc3RTZW5kZXJzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEAoIc2luY2VfbnMYAiABKAQicwoTTGlzdFNlbmRlcnNSZXNwb25zZRIrCgdzZW5kZXJzGAEgAygLMhouY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlchIPCgdzYW1wbGVkGAIgASgIEhAKCGNvbnRleHRzGAMgASgNEgwKBGdhcHMYBCADKAki9QEKBlNlbmRlchIOCgZzb3VyY2UYASABKAkSDgoGcHJlZml4GAIgASgJEg8KB3NlcnZpY2UYAyABKAkSPQoQaW5zdHJ1bWVudGF0aW9ucxgEIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5JbnN0cnVtZW50YXRpb24SFAoMbGFzdF9zZWVuX25zGAUgASgEEhUKDWNvbnZlcnNhdGlvbnMYBiABKA0SDgoGb3RoZXJzGAcgASgNEg8KB3NhbXBsZWQYCCABKAgSLQoFbGFja3MYCSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyTGFjayIwCg9JbnN0cnVtZW50YXRpb24SDAoEbmFtZRgBIAEoCRIPCgd2ZXJzaW9uGAIgASgJIm8KClNlbmRlckxhY2sSDAoEa2luZBgBIAEoCRINCgVjb3VudBgCIAEoDRINCgVjYXVzZRgDIAEoCRIOCgZyZW1lZHkYBCABKAkSDwoHZXhhbXBsZRgFIAEoCRIUCgxsYXN0X3NlZW5fbnMYBiABKAQypgQKE0NvbnZlcnNhdGlvblNlcnZpY2USdQoRTGlzdENvbnZlcnNhdGlvbnMSLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi0uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEmAKCkxpc3RIYWx2ZXMSJS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1Jlc3BvbnNlIgOQAgESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwARJjCgtMaXN0U2VuZGVycxImLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1JlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXNwb25zZSIDkAIBYgZwcm90bzM");
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -352,7 +352,7 @@ export const ConversationSummarySchema: GenMessage<ConversationSummary> = /*@__P
  */
 export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversationRequest"> & {
   /**
-   * Any context of the conversation, such as one of its traces.
+   * Any context of the conversation, such as one of its traces. A chat that is stored and traced is read whole from either half.
    *
    * @generated from field: string context_id = 1;
    */
@@ -400,6 +400,84 @@ export const ReadConversationResponseSchema: GenMessage<ReadConversationResponse
   messageDesc(file_converge_ledger_v1_conversations, 4);
 
 /**
+ * @generated from message converge.ledger.v1.ListHalvesRequest
+ */
+export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> & {
+  /**
+   * Any context of either half.
+   *
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListHalvesRequest.
+ * Use `create(ListHalvesRequestSchema)` to create a new message.
+ */
+export const ListHalvesRequestSchema: GenMessage<ListHalvesRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 5);
+
+/**
+ * @generated from message converge.ledger.v1.ListHalvesResponse
+ */
+export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"> & {
+  /**
+   * The stored half, and then the traced ones. Empty for a conversation that has no other half.
+   *
+   * @generated from field: repeated converge.ledger.v1.ConversationHalf halves = 1;
+   */
+  halves: ConversationHalf[];
+
+  /**
+   * Why halves may be lacking: a node did not answer.
+   *
+   * @generated from field: repeated string gaps = 2;
+   */
+  gaps: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListHalvesResponse.
+ * Use `create(ListHalvesResponseSchema)` to create a new message.
+ */
+export const ListHalvesResponseSchema: GenMessage<ListHalvesResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 6);
+
+/**
+ * @generated from message converge.ledger.v1.ConversationHalf
+ */
+export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & {
+  /**
+   * The id of its main context.
+   *
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * As in ConversationSummary.
+   *
+   * @generated from field: string source = 2;
+   */
+  source: string;
+
+  /**
+   * Of a traced half: the trace that agrees most with the stored half. An erasure takes it last, so that it can be repeated.
+   *
+   * @generated from field: string matching_trace = 3;
+   */
+  matchingTrace: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ConversationHalf.
+ * Use `create(ConversationHalfSchema)` to create a new message.
+ */
+export const ConversationHalfSchema: GenMessage<ConversationHalf> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 7);
+
+/**
  * @generated from message converge.ledger.v1.SealExtractRequest
  */
 export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"> & {
@@ -437,7 +515,7 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
  * Use `create(SealExtractRequestSchema)` to create a new message.
  */
 export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 5);
+  messageDesc(file_converge_ledger_v1_conversations, 8);
 
 /**
  * @generated from message converge.ledger.v1.ExtractEntry
@@ -459,7 +537,7 @@ export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
  * Use `create(ExtractEntrySchema)` to create a new message.
  */
 export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 6);
+  messageDesc(file_converge_ledger_v1_conversations, 9);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractResponse
@@ -492,7 +570,7 @@ export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractRespons
  * Use `create(SealExtractResponseSchema)` to create a new message.
  */
 export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 7);
+  messageDesc(file_converge_ledger_v1_conversations, 10);
 
 /**
  * A context that belongs to a conversation.
@@ -506,7 +584,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
   contextId: string;
 
   /**
-   * main, subagent, history, run, trace or service.
+   * main, subagent, history, run, trace, service, or traced (the main context of the traced half of a stored chat).
    *
    * @generated from field: string role = 2;
    */
@@ -532,7 +610,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 8);
+  messageDesc(file_converge_ledger_v1_conversations, 11);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -640,7 +718,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 9);
+  messageDesc(file_converge_ledger_v1_conversations, 12);
 
 /**
  * @generated from message converge.ledger.v1.EarlierWording
@@ -667,7 +745,7 @@ export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
  * Use `create(EarlierWordingSchema)` to create a new message.
  */
 export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 10);
+  messageDesc(file_converge_ledger_v1_conversations, 13);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -727,7 +805,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 11);
+  messageDesc(file_converge_ledger_v1_conversations, 14);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -763,7 +841,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 12);
+  messageDesc(file_converge_ledger_v1_conversations, 15);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersRequest
@@ -789,7 +867,7 @@ export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"
  * Use `create(ListSendersRequestSchema)` to create a new message.
  */
 export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 13);
+  messageDesc(file_converge_ledger_v1_conversations, 16);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersResponse
@@ -829,7 +907,7 @@ export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersRespons
  * Use `create(ListSendersResponseSchema)` to create a new message.
  */
 export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 14);
+  messageDesc(file_converge_ledger_v1_conversations, 17);
 
 /**
  * A traced service, or a format below a prefix.
@@ -902,7 +980,7 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
  * Use `create(SenderSchema)` to create a new message.
  */
 export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 15);
+  messageDesc(file_converge_ledger_v1_conversations, 18);
 
 /**
  * An instrumentation scope of OpenTelemetry.
@@ -926,7 +1004,7 @@ export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
  * Use `create(InstrumentationSchema)` to create a new message.
  */
 export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 16);
+  messageDesc(file_converge_ledger_v1_conversations, 19);
 
 /**
  * @generated from message converge.ledger.v1.SenderLack
@@ -974,7 +1052,7 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 17);
+  messageDesc(file_converge_ledger_v1_conversations, 20);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
@@ -1001,6 +1079,17 @@ export const ConversationService: GenService<{
     methodKind: "server_streaming";
     input: typeof ReadConversationRequestSchema;
     output: typeof ReadConversationResponseSchema;
+  },
+  /**
+   * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to
+   * version 0.4.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ConversationService.ListHalves
+   */
+  listHalves: {
+    methodKind: "unary";
+    input: typeof ListHalvesRequestSchema;
+    output: typeof ListHalvesResponseSchema;
   },
   /**
    * Selects the entries that the evidence of a conversation needs for its page, and signs that the others hold no further
