@@ -31,7 +31,8 @@ export class NameIndex {
 
   static async of(call: ReadingCall): Promise<NameIndex> {
     const index = new NameIndex(call);
-    for await (const ids of index.#pagesAfter("", limits.listContextsMax)) for (const id of ids) index.#add(id);
+    for await (const ids of index.#pagesAfter("", limits.listContextsMax))
+      for (const id of ids) index.#add(id);
     return index;
   }
 
@@ -68,7 +69,7 @@ export class NameIndex {
 
   /** Skips the traces, which are most contexts and have no name. */
   async *#pagesAfter(first: string, limit: number): AsyncGenerator<string[], void> {
-    for (let startAfter = first; ; ) {
+    for (let startAfter = first; ;) {
       await this.#call.pause();
       const page = await this.#call.ledger.list({ prefix: "", startAfter, limit });
       if (page.unanswered?.length) this.#call.onUnanswered?.(page.unanswered);

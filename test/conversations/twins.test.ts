@@ -130,7 +130,8 @@ test.each([
   ["langgraph/T/1", "otel/T/shop/1"],
   ["prod/T-chats/1", "prod/T-traces/shop/1"],
 ])("tenants with the same ids and words keep their own halves: %s", (stored, traced) => {
-  const idsOf = (tenant: number): string[] => [stored, traced].map((each) => each.replace("T", `team-${tenant}`));
+  const idsOf = (tenant: number): string[] =>
+    [stored, traced].map((each) => each.replace("T", `team-${tenant}`));
   for (const said of [ferret, ["Find it", uniqueCall]]) {
     const of = (ids: readonly string[]): string[] => relations(...ids.map((id) => half(id, said)));
     for (const length of [2, 20]) {

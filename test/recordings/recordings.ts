@@ -47,7 +47,9 @@ const files: readonly RecordingFile[] = [...new Bun.Glob(`*/*${extension}`).scan
 
 /** Without a scenario, it returns the recordings of one source: all but those of `twins`. */
 export function recordingFiles(scenario?: string): RecordingFile[] {
-  return files.filter((file) => (scenario === undefined ? file.scenario !== "twins" : file.scenario === scenario));
+  return files.filter((file) =>
+    scenario === undefined ? file.scenario !== "twins" : file.scenario === scenario,
+  );
 }
 
 export function loadRecording<Extra = object>({ scenario, name }: RecordingName): StoredRecording<Extra> {

@@ -44,7 +44,8 @@ export interface Disclosure {
  * `history` and `run` are of Pydantic AI's step store. `service` lists the traces of the same conversation at another service, and
  * `traced` those of a conversation that is also stored.
  */
-export type MemberRole = "main" | "subgraph" | "subagent" | "history" | "run" | "trace" | "service" | "traced";
+export type MemberRole =
+  "main" | "subgraph" | "subagent" | "history" | "run" | "trace" | "service" | "traced";
 
 /** A context that may belong to another. It does only if `ownerOf` says so too, because any writer can append a pointer. */
 export interface Candidate {
