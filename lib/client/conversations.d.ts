@@ -59,6 +59,7 @@ export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
+export type HalfList = Readable<wire.ListHalvesResponse>;
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
 export type SenderList = Readable<wire.ListSendersResponse>;
 export type Sender = Readable<wire.Sender>;
@@ -70,6 +71,8 @@ export interface ConversationCalls {
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+    /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */
+    halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
     /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
     senders(options?: SendersOptions): Promise<SenderList>;
     /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */

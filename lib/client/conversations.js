@@ -2,7 +2,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
-import { explainUnimplemented } from "./failure.js";
+import { explainUnimplemented, readFailure } from "./failure.js";
 import { boundOf } from "./selection.js";
 const renamed = {
     contextId: "context",
@@ -43,6 +43,7 @@ export function conversationCalls(service, call) {
                 responses.push(response);
             return readableTranscript(responses);
         }).catch(explain),
+        halves: (contextId, { signal } = {}) => call(signal, (how) => service.listHalves({ contextId }, how)).then(readable, noHalves),
         async senders({ prefix = "", since, signal } = {}) {
             const request = { prefix, sinceNs: boundOf("since", since) };
             return readable(await call(signal, (how) => service.listSenders(request, how)).catch(explainNoSenders));
@@ -107,6 +108,12 @@ function readableField(name, value) {
     if (name.endsWith("Ns"))
         return value === 0n ? undefined : new Date(Number(value / 1000000n));
     return name.endsWith("Tokens") ? Number(value) : value;
+}
+function noHalves(error) {
+    const { code, reason } = readFailure(error);
+    if (code === "UNIMPLEMENTED" || reason === "CONVERSATION_NOT_FOUND")
+        return { halves: [], gaps: [] };
+    throw error;
 }
 const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");
 const explainNoExtracts = explainUnimplemented("the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file");

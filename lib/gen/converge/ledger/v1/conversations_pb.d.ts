@@ -292,7 +292,7 @@ export declare const ConversationSummarySchema: GenMessage<ConversationSummary>;
  */
 export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversationRequest"> & {
     /**
-     * Any context of the conversation, such as one of its traces.
+     * Any context of the conversation, such as one of its traces. A chat that is stored and traced is read whole from either half.
      *
      * @generated from field: string context_id = 1;
      */
@@ -331,6 +331,72 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
  * Use `create(ReadConversationResponseSchema)` to create a new message.
  */
 export declare const ReadConversationResponseSchema: GenMessage<ReadConversationResponse>;
+/**
+ * @generated from message converge.ledger.v1.ListHalvesRequest
+ */
+export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> & {
+    /**
+     * Any context of either half.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ListHalvesRequest.
+ * Use `create(ListHalvesRequestSchema)` to create a new message.
+ */
+export declare const ListHalvesRequestSchema: GenMessage<ListHalvesRequest>;
+/**
+ * @generated from message converge.ledger.v1.ListHalvesResponse
+ */
+export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"> & {
+    /**
+     * The stored half, and then the traced ones. Empty for a conversation that has no other half.
+     *
+     * @generated from field: repeated converge.ledger.v1.ConversationHalf halves = 1;
+     */
+    halves: ConversationHalf[];
+    /**
+     * Why halves may be lacking: a node did not answer.
+     *
+     * @generated from field: repeated string gaps = 2;
+     */
+    gaps: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ListHalvesResponse.
+ * Use `create(ListHalvesResponseSchema)` to create a new message.
+ */
+export declare const ListHalvesResponseSchema: GenMessage<ListHalvesResponse>;
+/**
+ * @generated from message converge.ledger.v1.ConversationHalf
+ */
+export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & {
+    /**
+     * The id of its main context.
+     *
+     * @generated from field: string id = 1;
+     */
+    id: string;
+    /**
+     * As in ConversationSummary.
+     *
+     * @generated from field: string source = 2;
+     */
+    source: string;
+    /**
+     * Of a traced half: the trace that agrees most with the stored half. An erasure takes it last, so that it can be repeated.
+     *
+     * @generated from field: string matching_trace = 3;
+     */
+    matchingTrace: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ConversationHalf.
+ * Use `create(ConversationHalfSchema)` to create a new message.
+ */
+export declare const ConversationHalfSchema: GenMessage<ConversationHalf>;
 /**
  * @generated from message converge.ledger.v1.SealExtractRequest
  */
@@ -422,7 +488,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
      */
     contextId: string;
     /**
-     * main, subagent, history, run, trace or service.
+     * main, subagent, history, run, trace, service, or traced (the main context of the traced half of a stored chat).
      *
      * @generated from field: string role = 2;
      */
@@ -841,6 +907,17 @@ export declare const ConversationService: GenService<{
         methodKind: "server_streaming";
         input: typeof ReadConversationRequestSchema;
         output: typeof ReadConversationResponseSchema;
+    };
+    /**
+     * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to
+     * version 0.4.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.ListHalves
+     */
+    listHalves: {
+        methodKind: "unary";
+        input: typeof ListHalvesRequestSchema;
+        output: typeof ListHalvesResponseSchema;
     };
     /**
      * Selects the entries that the evidence of a conversation needs for its page, and signs that the others hold no further
