@@ -44,6 +44,8 @@ const valuesShare = 0.9;
 const fieldsMax = 16;
 /** Longer values are read for each call. */
 const valuesLengthMax = 300;
+/** Parsing so few bytes in vain costs less than reading them again. */
+const smallContextBytesMax = 4096;
 
 /** All numbers on one side of a filter's only value have the same verdict, so they need not be written as text. */
 export function keptTest(filter: FieldFilter): (kept: KeptValues) => boolean {
@@ -127,6 +129,7 @@ export class KeyTable {
         [this.through, this.#throughHash] = [entry.sequence, Uint8Array.from(stored.contentHash)];
       }
       this.#compact();
+      if (head.bytes <= smallContextBytesMax) this.#keepValuesOf(entries, source.fields);
       source.reader.slot.reading.hold(Math.max(0, this.#bytes - bytesBefore));
     } while (this.through < head.latest);
     this.#head = this.through === head.latest ? state : "";
@@ -145,6 +148,14 @@ export class KeyTable {
     row.bytes += bytes;
     // A copy, because a part of a string would keep the whole payload in memory.
     (row.values ??= [])[place] = keptValuesOf(JSON.parse(text) as TypedValue[]);
+  }
+
+  #keepValuesOf(entries: Page["entries"], fields: readonly string[]): void {
+    for (const { entry } of entries) {
+      const row = this.#current.get(entry.key);
+      if (row?.sequence !== entry.sequence || mayBeSplit(entry)) continue;
+      for (const field of fields) this.keepValues(row, entry, field);
+    }
   }
 
   /** A damaged entry may be the newest of any key, so it throws. */

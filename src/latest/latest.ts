@@ -71,6 +71,7 @@ class LatestRun implements RowSource, VersionSource {
   readonly ledger;
   readonly reader;
   readonly isVersion;
+  readonly fields;
   readonly newestFirst;
   readonly after;
   readonly #request;
@@ -86,6 +87,7 @@ class LatestRun implements RowSource, VersionSource {
     this.ledger = ledger;
     this.reader = new SelectionReader({ ledger, index }, slot, request);
     this.isVersion = versionTest(request.among);
+    this.fields = selection.filters.map(({ field }) => field);
     this.newestFirst = newestFirst;
     this.after = pageToken === "" ? undefined : parseLatestToken(pageToken, newestFirst, selection.contexts);
     this.#request = request;
@@ -184,7 +186,7 @@ class LatestRun implements RowSource, VersionSource {
   async #matching(row: KeyRow, entry: Entry): Promise<Entry | undefined> {
     if (mayBeSplit(entry)) return await new ValueJoiner(this.reader).matching(row.contextId, entry);
     await this.reader.slot.reading.pause();
-    for (const { field } of this.#tests) row.table.keepValues(row, entry, field);
+    for (const field of this.fields) row.table.keepValues(row, entry, field);
     return (this.verdictOn(row) ?? (await this.reader.matches(entry))) ? entry : undefined;
   }
 }

@@ -23,6 +23,8 @@ export interface VersionSource {
   readonly ledger: ScannedLedger;
   readonly reader: SelectionReader;
   readonly isVersion: (entry: Entry) => boolean;
+  /** Those that the call filters by. */
+  readonly fields: readonly string[];
 }
 
 export function versionTest(among: readonly FieldFilter[]): VersionSource["isVersion"] {

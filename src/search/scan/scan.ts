@@ -22,6 +22,7 @@ import { findStart, type Start } from "./find-start.ts";
 import { mayBeSplit, ValueJoiner } from "./joined-values.ts";
 import type { ScanPool, ScanSlot } from "./scan-pool.ts";
 import { lanes, type ScannedLedger, SelectionReader } from "./selection-reader.ts";
+import { stepLookUp } from "./step-candidates.ts";
 import { TimeMerge } from "./time-merge.ts";
 import { formatScanToken, parseScanToken, type Position } from "./tokens.ts";
 
@@ -100,10 +101,14 @@ class Scan {
   #bytes = 0;
   #last: Position | undefined;
 
-  constructor({ ledger, index }: ScanCall, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
+  constructor(call: ScanCall, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
     this.#bounds = bounds;
     this.#request = request;
-    this.#reader = new SelectionReader({ ledger, index }, slot, request);
+    const { ledger, index, catalog } = call;
+    this.#reader = new SelectionReader({ ledger, index, catalog }, slot, request);
+    const { steps } = this.#reader;
+    if (steps !== undefined && request.selection.contexts.isPrefix)
+      this.#reader.narrowBy(stepLookUp(call, steps, slot));
     slot.onEndWhileWaiting(() => {
       this.#table.clear();
       this.#merge?.clear();

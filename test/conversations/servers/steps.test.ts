@@ -4,7 +4,7 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { clientOf, startGuarded } from "../../access/guarded-server.ts";
-import { expectLatest } from "../../latest/across-servers.ts";
+import { expectFiltered, expectLatest } from "../../latest/across-servers.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { startServerProcess } from "../../support/server-process.ts";
@@ -69,6 +69,7 @@ test.skipIf(lacksPostgres)("on PostgreSQL (needs postgres)", async () => {
   await expectLogs(client, chats);
   await using other = await startServerProcess(settings);
   await expectLatest(createLedgerClient({ url: other.url }), client);
+  await expectFiltered(createLedgerClient({ url: other.url }), client);
 });
 
 test("at another node of a cluster", async () => {
@@ -86,4 +87,5 @@ test("at another node of a cluster", async () => {
   await storeChats(writer);
   await expectLogs(reader, chats);
   await expectLatest(writer, reader);
+  await expectFiltered(writer, reader);
 });

@@ -219,7 +219,7 @@ test("among many contexts, a rare value costs one page of the list and its own c
     contexts: 502,
   });
   expect(await withReads(call, (each) => dumped(each, rare))).toEqual({ answer, entries: 6, contexts: 1004 });
-  expect(await withReads(call, (each) => latest(each, rare))).toEqual({ answer, entries: 12, contexts: 502 });
+  expect(await withReads(call, (each) => latest(each, rare))).toEqual({ answer, entries: 9, contexts: 502 });
   expect(await counted([call], selection({ filters: [{ field: "json.late", values: ["true"] }] }))).toBe(300);
   expect(await dumped({ ...call, ledger: withSilentNode(server.ledger) }, rare)).toEqual([
     ...answer,
@@ -317,4 +317,16 @@ test.each(Object.entries(doubts))("all entries are read if %s", async (_, cause)
     answer: 1,
     entries: 50,
   });
+});
+
+test("a count that skips entries notices a replaced history", async () => {
+  const [first, second] = [new IndexWorld().start(), new IndexWorld().start()];
+  for (const [at, server] of [first, second].entries()) {
+    await append(server.ledger, "c", { ...rareEntry, key: `history ${at}` });
+    await appendMany(server.ledger, "c", 50);
+    await append(server.ledger, "c", rareEntry);
+    await server.catchUp();
+  }
+  const count = counted([indexedCall(first), indexedCall(second)], rare, 1);
+  await expect(count).rejects.toMatchObject({ facts: { reason: "HISTORY_REPLACED" } });
 });
