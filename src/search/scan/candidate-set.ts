@@ -17,7 +17,7 @@ export interface Stretch {
 }
 
 /** Reading this many unwanted entries costs less than a further read from a database or another node. */
-const skippedEntriesMax = 16;
+const skippedEntriesMax = 96;
 const rangeBytes = 160;
 
 export class CandidateSet {

@@ -59,7 +59,7 @@ const describedContexts = 256;
 /** A read costs as much as this many further entries in it. */
 const readCostEntries = 4;
 /** A read by key may find the next candidates too, however far apart they are. */
-const keyedEntriesMin = 32;
+const keyedEntriesMin = 128;
 const contextInfoBytes = 400;
 const noToken = new Uint8Array(0);
 

@@ -82,7 +82,7 @@ async function expectPlainAnswers(server: IndexServer, selection: Selection, cos
   const [plain, indexed] = [plainCall(server), indexedCall(server, costEntries)];
   expect(await dumped(indexed, selection)).toEqual(await dumped(plain, selection));
   const count = await counted([plain], selection);
-  expect([await counted([indexed], selection, 7), await counted([plain, indexed], selection, 30)]).toEqual([
+  expect([await counted([indexed], selection, 25), await counted([plain, indexed], selection, 90)]).toEqual([
     count,
     count,
   ]);
@@ -139,7 +139,7 @@ const anyPayload = fc.constantFrom(
   "rare",
 );
 const anyChange = fc.record({
-  kind: fc.constantFrom("append", "append", "append", "append", "append", "fill", "fill", "index", "erase"),
+  kind: fc.constantFrom("append", "append", "append", "append", "append", "fill", "index", "erase"),
   contextId: anyContext,
   key: fc.constantFrom("k1", "k2", "k3"),
   payload: anyPayload,
@@ -184,7 +184,7 @@ test(
         for (const { kind, contextId, key, payload, tag } of changes) {
           world.clock.wallNs += stepNs;
           await append(server.ledger, contextId, { key, payload, metadata: [["tag", tag]] });
-          if (kind === "fill") await appendMany(server.ledger, contextId, 35);
+          if (kind === "fill") await appendMany(server.ledger, contextId, 100);
           if (kind === "index") await server.catchUp();
           if (kind === "erase")
             await erase(server.ledger, contextId, (await server.ledger.describe(contextId)).head.latest);
@@ -323,7 +323,7 @@ test("a count that skips entries notices a replaced history", async () => {
   const [first, second] = [new IndexWorld().start(), new IndexWorld().start()];
   for (const [at, server] of [first, second].entries()) {
     await append(server.ledger, "c", { ...rareEntry, key: `history ${at}` });
-    await appendMany(server.ledger, "c", 50);
+    await appendMany(server.ledger, "c", 100);
     await append(server.ledger, "c", rareEntry);
     await server.catchUp();
   }
