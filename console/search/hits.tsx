@@ -67,8 +67,8 @@ function Hit({
   const place = isOfConversation
     ? conversationLink(context, entry.sequence, { words })
     : contextLink(context, entry.sequence, span.size > 0 ? {} : { words });
-  const conversation =
-    step?.["step.conversation"] ?? (span.size > 0 ? (span.get("span.conversation") ?? "") : undefined);
+  // The head of other hits shows their context already.
+  const conversation = name !== "" || hit.conversation !== context ? hit.conversation : undefined;
   const text = excerpt.startsWith(`${name} · `) ? excerpt.slice(`${name} · `.length) : excerpt;
   // A framework's bookkeeping has no text, and its copies repeat the hit. Spans are stored in order of arrival.
   // The notes beside a note are about other things.

@@ -4,6 +4,12 @@ import { type LedgerEntry } from "./entry.js";
 import { type SelectionOptions } from "./selection.js";
 import { type Embedding } from "./vector.js";
 export interface SearchOptions extends SelectionOptions {
+    /** Only this conversation: its id, any of its contexts, or the last part of its id. */
+    readonly conversation?: string | undefined;
+    /** Only the conversations that name this user. */
+    readonly user?: string | undefined;
+    /** Only the first hit of each conversation. Entries outside conversations stay hits of their own. */
+    readonly groupBy?: "conversation" | undefined;
     /** 1 to 100 hits: 10 unless given. */
     readonly limit?: number | undefined;
     /** 0 to 5 entries on each side of every hit. */
@@ -33,6 +39,12 @@ export interface FoundEntry {
 }
 export interface SearchHit extends FoundEntry {
     readonly context: string;
+    /** The id that the list of conversations shows. Missing for an entry outside conversations. */
+    readonly conversation?: string;
+    /** With `groupBy`: the conversation's title, or else its first question. */
+    readonly title?: string;
+    /** With `groupBy`: the conversation's user. */
+    readonly user?: string;
     readonly score: number;
     /** With a filter on `step.NAME`: the fields of up to 8 selected steps of the entry. */
     readonly steps?: readonly Readonly<Record<string, string>>[];

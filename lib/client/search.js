@@ -10,6 +10,9 @@ export async function search(options, send) {
     const { vector, vectorModel = "", meaning = true, current = false } = options;
     const request = {
         selection: selectionMessage(options),
+        conversation: checkedId("conversation", options.conversation),
+        user: checkedId("user", options.user),
+        groupBy: options.groupBy ?? "",
         limit,
         around,
         newest,
@@ -25,20 +28,32 @@ export async function search(options, send) {
     });
     const { hits, gaps, nextPageToken } = answer;
     if (current && !answer.current)
-        throw new ConnectError("the server is too old for the option current: update it", Code.Unimplemented);
+        throw tooOld("for the option current");
+    if (!answer.namesConversations && (request.conversation || request.user || request.groupBy) !== "")
+        throw tooOld("to search by conversation or user");
+    return { hits: hits.map(searchHit), complete: gaps.length === 0, gaps, nextPageToken };
+}
+function checkedId(option, id) {
+    if (id === "")
+        throw new RangeError(`${option} is empty: give an id, or leave the option out`);
+    return id ?? "";
+}
+function tooOld(purpose) {
+    return new ConnectError(`the server is too old ${purpose}: update it`, Code.Unimplemented);
+}
+function searchHit(hit) {
+    const { contextId, conversation, title, user, score, replacedBy, retired } = hit;
     return {
-        hits: hits.map(({ contextId, score, steps, replacedBy, retired, found, before, after }) => ({
-            context: contextId,
-            score,
-            ...stepsMember(steps),
-            ...(replacedBy !== "" && { replacedBy, retired }),
-            ...foundEntry(found, contextId),
-            before: before.map((neighbour) => foundEntry(neighbour, contextId)),
-            after: after.map((neighbour) => foundEntry(neighbour, contextId)),
-        })),
-        complete: gaps.length === 0,
-        gaps,
-        nextPageToken,
+        context: contextId,
+        ...(conversation !== "" && { conversation }),
+        ...(title !== "" && { title }),
+        ...(user !== "" && { user }),
+        score,
+        ...stepsMember(hit.steps),
+        ...(replacedBy !== "" && { replacedBy, retired }),
+        ...foundEntry(hit.found, contextId),
+        before: hit.before.map((neighbour) => foundEntry(neighbour, contextId)),
+        after: hit.after.map((neighbour) => foundEntry(neighbour, contextId)),
     };
 }
 function foundEntry(found, contextId) {

@@ -265,6 +265,8 @@ export const limits = {
     searchReadBytesMax: 64 * MiB,
     searchWorkMsMax: 3000,
     searchIndexMsMax: 10_000,
+    searchConversationsMsMax: 10_000,
+    searchNarrowedContextsMax: 30_000,
     searchEntryBytesMax: 64 * KiB,
     searchAnswerBytesMax: 1 * MiB,
     searchExcerptLengthMax: 500,

@@ -70,6 +70,6 @@ export async function sayWhyNone(
       ? noContextsText(context.slice(0, -1))
       : escapeText(`context ${context} has no entries${hint}`);
   } else if ((await session.client.last(context, { key: "trace", limit: 1 })).length > 0)
-    message += `; this context only lists traces: try "converge-ledger show CTX | grep WORD", or select its steps with --where step.conversation=CTX in place of CTX`;
+    message += `; this context only lists traces: try "converge-ledger search --conversation CTX WORD", or select its steps with --where step.conversation=CTX in place of CTX`;
   await notify(session, "empty", message);
 }

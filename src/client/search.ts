@@ -4,6 +4,7 @@ import { vectorBytes } from "../core/vector.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type {
   FoundEntry as FoundEntryMessage,
+  SearchHit as SearchHitMessage,
   SearchRequestSchema,
   SearchResponse,
 } from "../gen/converge/ledger/v1/search_pb.ts";
@@ -12,6 +13,12 @@ import { selectionMessage, type SelectionOptions, stepsMember, explainedCall } f
 import { checkedVector, type Embedding } from "./vector.ts";
 
 export interface SearchOptions extends SelectionOptions {
+  /** Only this conversation: its id, any of its contexts, or the last part of its id. */
+  readonly conversation?: string | undefined;
+  /** Only the conversations that name this user. */
+  readonly user?: string | undefined;
+  /** Only the first hit of each conversation. Entries outside conversations stay hits of their own. */
+  readonly groupBy?: "conversation" | undefined;
   /** 1 to 100 hits: 10 unless given. */
   readonly limit?: number | undefined;
   /** 0 to 5 entries on each side of every hit. */
@@ -43,6 +50,12 @@ export interface FoundEntry {
 
 export interface SearchHit extends FoundEntry {
   readonly context: string;
+  /** The id that the list of conversations shows. Missing for an entry outside conversations. */
+  readonly conversation?: string;
+  /** With `groupBy`: the conversation's title, or else its first question. */
+  readonly title?: string;
+  /** With `groupBy`: the conversation's user. */
+  readonly user?: string;
   readonly score: number;
   /** With a filter on `step.NAME`: the fields of up to 8 selected steps of the entry. */
   readonly steps?: readonly Readonly<Record<string, string>>[];
@@ -73,6 +86,9 @@ export async function search(
   const { vector, vectorModel = "", meaning = true, current = false } = options;
   const request = {
     selection: selectionMessage(options),
+    conversation: checkedId("conversation", options.conversation),
+    user: checkedId("user", options.user),
+    groupBy: options.groupBy ?? "",
     limit,
     around,
     newest,
@@ -87,21 +103,35 @@ export async function search(
     throw explainedCall(error, "search");
   });
   const { hits, gaps, nextPageToken } = answer;
-  if (current && !answer.current)
-    throw new ConnectError("the server is too old for the option current: update it", Code.Unimplemented);
+  if (current && !answer.current) throw tooOld("for the option current");
+  if (!answer.namesConversations && (request.conversation || request.user || request.groupBy) !== "")
+    throw tooOld("to search by conversation or user");
+  return { hits: hits.map(searchHit), complete: gaps.length === 0, gaps, nextPageToken };
+}
+
+/** The server would take an empty id for none, and search everybody's conversations. */
+function checkedId(option: string, id: string | undefined): string {
+  if (id === "") throw new RangeError(`${option} is empty: give an id, or leave the option out`);
+  return id ?? "";
+}
+
+function tooOld(purpose: string): ConnectError {
+  return new ConnectError(`the server is too old ${purpose}: update it`, Code.Unimplemented);
+}
+
+function searchHit(hit: SearchHitMessage): SearchHit {
+  const { contextId, conversation, title, user, score, replacedBy, retired } = hit;
   return {
-    hits: hits.map(({ contextId, score, steps, replacedBy, retired, found, before, after }) => ({
-      context: contextId,
-      score,
-      ...stepsMember(steps),
-      ...(replacedBy !== "" && { replacedBy, retired }),
-      ...foundEntry(found, contextId),
-      before: before.map((neighbour) => foundEntry(neighbour, contextId)),
-      after: after.map((neighbour) => foundEntry(neighbour, contextId)),
-    })),
-    complete: gaps.length === 0,
-    gaps,
-    nextPageToken,
+    context: contextId,
+    ...(conversation !== "" && { conversation }),
+    ...(title !== "" && { title }),
+    ...(user !== "" && { user }),
+    score,
+    ...stepsMember(hit.steps),
+    ...(replacedBy !== "" && { replacedBy, retired }),
+    ...foundEntry(hit.found, contextId),
+    before: hit.before.map((neighbour) => foundEntry(neighbour, contextId)),
+    after: hit.after.map((neighbour) => foundEntry(neighbour, contextId)),
   };
 }
 

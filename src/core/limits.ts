@@ -469,6 +469,10 @@ export const limits = {
   searchWorkMsMax: 3000,
   /** The processor time that the index works on one question of a search. */
   searchIndexMsMax: 10_000,
+  /** For a search by conversation or user, to read the conversations that the catalog does not answer for. */
+  searchConversationsMsMax: 10_000,
+  /** Of a user or of selected steps. With more, a search checks the candidates of its whole scope. */
+  searchNarrowedContextsMax: 30_000,
   /** An answer has an entry whole up to this size, and so many bytes of whole entries. */
   searchEntryBytesMax: 64 * KiB,
   searchAnswerBytesMax: 1 * MiB,

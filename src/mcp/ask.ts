@@ -24,6 +24,9 @@ export interface Question {
   readonly words?: string | undefined;
   readonly context?: string | undefined;
   readonly prefix?: string | undefined;
+  readonly conversation?: string | undefined;
+  readonly user?: string | undefined;
+  readonly group_by?: string | undefined;
   readonly key?: string | undefined;
   readonly where?: string | undefined;
   readonly since?: string | undefined;
@@ -81,7 +84,9 @@ export async function ask(call: Call, question: Question): Promise<object> {
 }
 
 async function optionsOf(call: Call, question: Question): Promise<SearchOptions> {
-  const { query = "", words = "", context, key } = question;
+  const { query = "", words = "", context, conversation, user, group_by: groupBy, key } = question;
+  if (groupBy !== undefined && groupBy !== "conversation")
+    throw wrongArgument("group_by", `is ${quote(groupBy)}`, "give conversation, or leave it empty");
   if (context !== undefined && question.prefix !== undefined)
     throw wrongArgument("prefix", "is given together with context", "leave one of them empty");
   const prefix =
@@ -92,6 +97,9 @@ async function optionsOf(call: Call, question: Question): Promise<SearchOptions>
   return {
     context: prefix === undefined ? context : undefined,
     prefix,
+    conversation,
+    user,
+    groupBy,
     text: [...required, query].join(" ").trim(),
     key,
     where: filterOf(question.where),

@@ -5,6 +5,7 @@
  */
 
 import type { FoundEntry, SearchHit } from "../client/index.ts";
+import { defined } from "../core/defined.ts";
 import { limits } from "../core/limits.ts";
 import { utf8Of } from "../core/readable-payload.ts";
 import { sentBytes } from "./answer-size.ts";
@@ -49,7 +50,7 @@ export function shownHit(
 }
 
 function shownMatch(hit: SearchHit): object {
-  const { context, entry, excerpt, shortened, steps } = hit;
+  const { context, conversation, title, user, entry, excerpt, shortened, steps } = hit;
   const { before, after } = isNote(hit) ? { before: [], after: [] } : hit;
   const neighbour = (found: FoundEntry): object => ({
     ...refField(context, found.entry.sequence),
@@ -62,6 +63,7 @@ function shownMatch(hit: SearchHit): object {
   const text = isWhole ? utf8Of(entry.payload) : undefined;
   return {
     context,
+    ...defined({ conversation, title, user }),
     ...head,
     text: text ?? excerpt,
     ...(steps !== undefined && { steps }),

@@ -125,6 +125,9 @@ export const recall = tool(
         description: `The name of a list of entries, such as projects/shop. Empty: all contexts with query, prefix, where, since or until, and otherwise ${notesContext}.`,
       },
       prefix: { type: "string", description: "Search the contexts whose names begin with this." },
+      conversation: { type: "string", description: "Search only the conversation with this id." },
+      user: { type: "string", description: "Search only the conversations of the user with this id." },
+      group_by: { type: "string", description: "conversation: one match for each. Empty: all matches." },
       where: {
         type: "string",
         maxLength: 1000,
@@ -170,8 +173,9 @@ export const recall = tool(
     literalZeros: ["after"],
   },
   async ({ sequence, offset, from_start: isFromStart, time_field, ...given }, call) => {
-    const { query, prefix, where, since, until, page, ...ofContext } = given;
-    if (sequence === undefined && (query ?? prefix ?? where ?? since ?? until ?? page) !== undefined) {
+    const { query, prefix, where, since, until, page, conversation, user, group_by, ...ofContext } = given;
+    const ofSearch = [query, prefix, where, since, until, page, conversation, user, group_by];
+    if (sequence === undefined && ofSearch.some((value) => value !== undefined)) {
       const { before, after, ...question } = given;
       if ((before ?? 0) > 0 || (after ?? 0) > 0 || isFromStart)
         throw wrongArgument(

@@ -63,6 +63,9 @@ export function queryMethods(
         near: !message.withoutNeighbours,
         vector: vector.length === 0 && vectorModel === "" ? undefined : vectorFromBytes(vectorModel, vector),
         withoutMeaning,
+        conversation: message.conversation || undefined,
+        user: message.user || undefined,
+        groupBy: message.groupBy || undefined,
         pageToken,
         hold: account.add,
       };
@@ -78,6 +81,7 @@ export function queryMethods(
         gaps: [...gaps],
         nextPageToken,
         current,
+        namesConversations: true,
       };
     },
 

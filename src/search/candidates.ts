@@ -27,7 +27,7 @@ const byRank = (a: Candidate, b: Candidate): number =>
 
 /** The candidates of one ranking. `wanted` is the number of hits that the searcher needs. */
 export function rankingSource(
-  index: EntryIndex,
+  index: Pick<EntryIndex, "find">,
   query: Omit<IndexQuery, "limit">,
   wanted: number,
 ): CandidateSource {
@@ -49,6 +49,7 @@ export class Candidates {
   last: EntryPlace | undefined;
   readonly #source: CandidateSource;
   readonly #seen = new Set<string>();
+  readonly #promoted = new Set<string>();
   #waiting: Candidate[] = [];
   #asked = 0;
   #hasAll = false;
@@ -83,6 +84,14 @@ export class Candidates {
       this.#postponedBytes = 0;
     }
     this.#waiting.sort(byRank);
+  }
+
+  /** The candidate comes next, unless it was promoted before. It may come again in its own place. */
+  promote(candidate: Candidate): void {
+    const name = `${candidate.sequence} ${candidate.contextId}`;
+    if (this.#promoted.has(name)) return;
+    this.#promoted.add(name);
+    this.#waiting.unshift(candidate);
   }
 
   async #ask(signal: AbortSignal): Promise<void> {

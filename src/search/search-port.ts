@@ -12,6 +12,12 @@ import type { Selection } from "./selection.ts";
 
 export interface SearchRequest {
   readonly selection: Selection;
+  /** Only this conversation: its id, any of its contexts, or the last part of its id. */
+  readonly conversation?: string | undefined;
+  /** Only the conversations that name this user. */
+  readonly user?: string | undefined;
+  /** `conversation` for only the first hit of each. */
+  readonly groupBy?: string | undefined;
   /** 0 means the default. */
   readonly limit: number;
   /** Entries on each side of a hit. */
@@ -48,6 +54,8 @@ export interface Match {
   readonly contextId: string;
   readonly found: FoundEntry;
   readonly score: number;
+  /** The id that the list of conversations shows. */
+  readonly conversation?: string;
   /** The first selected steps of the entry, if the selection is about steps. */
   readonly steps?: readonly StepFields[] | undefined;
   /** The current version of a replaced entry, as `CONTEXT@SEQUENCE`. */
@@ -57,6 +65,9 @@ export interface Match {
 }
 
 export interface Hit extends Match {
+  /** In a grouped search: the conversation's title or first question, and its user. */
+  readonly title?: string;
+  readonly user?: string;
   /** In the order of their sequences. */
   readonly before: readonly FoundEntry[];
   readonly after: readonly FoundEntry[];

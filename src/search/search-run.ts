@@ -4,23 +4,26 @@
  * @module
  */
 
+import type { CallerCatalog } from "../catalog/catalog-port.ts";
+import type { ReadingCall } from "../conversations/ledger-port.ts";
 import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
-import { conversationOf } from "../core/span-conversation.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
+import { HitFolding } from "./conversations/hit-folding.ts";
+import { NarrowedIndex } from "./conversations/narrowed-index.ts";
+import { SearchConversations } from "./conversations/search-conversations.ts";
 import { CurrentVersions, nameOf, type VersionParts } from "./current-versions.ts";
 import { excerptOf } from "./documents/excerpt.ts";
 import { fieldTest } from "./documents/fields.ts";
 import { beginningOf } from "./documents/gist.ts";
 import { Matcher } from "./documents/matcher.ts";
 import { isSearchable } from "./documents/searchable.ts";
-import { Repeats } from "./documents/repeats.ts";
+import type { RepeatOptions } from "./documents/repeats.ts";
 import { isPart } from "../core/split-values.ts";
 import { isAboutSteps } from "./documents/step-fields.ts";
-import { telemetryRecordOf } from "../conversations/formats/otel/telemetry-record.ts";
 import { filterGroups } from "./documents/terms.ts";
 import { isNegated } from "./documents/value-test.ts";
 import { HitReader } from "./hit-reader.ts";
@@ -31,10 +34,9 @@ import type { QuestionEmbedder } from "./meaning/question-embedder.ts";
 import { rerankedMax, type Reranker } from "./meaning/reranker.ts";
 import { parsePlaceToken, parseRankToken, placeToken, rankToken } from "./page-token.ts";
 import type { FoundEntry, Hit, Match, ReadEntry, SearchRequest, SearchResult } from "./search-port.ts";
-import type { ContextPart, FieldFilter } from "./selection.ts";
+import { type ContextPart, type FieldFilter, isInPart } from "./selection.ts";
 import { failuresIn, withErrorFirst } from "./steps/failures.ts";
 import { StepMatcher } from "./steps/step-matcher.ts";
-import { tracedRecords } from "../conversations/traced-records.ts";
 import { WorkTime } from "./work-time.ts";
 
 export interface RunParts {
@@ -45,6 +47,7 @@ export interface RunParts {
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
+  readonly catalog?: CallerCatalog | undefined;
   /** The selection's contexts that the caller may read. */
   readonly contexts: readonly ContextPart[];
   readonly readable?: VersionParts["readable"];
@@ -69,13 +72,15 @@ export class SearchRun {
   readonly #signal: AbortSignal;
   readonly #matcher: Matcher;
   readonly #steps: StepMatcher | undefined;
-  readonly #repeats: Repeats;
-  readonly #recordsIn: ReturnType<typeof tracedRecords>;
+  readonly #folding: HitFolding;
+  readonly #conversations: SearchConversations;
   readonly #reader: HitReader;
   readonly #versions: CurrentVersions | undefined;
   readonly #room = new AnswerRoom();
   readonly #hasWords: boolean;
   readonly #isRanked: boolean;
+  /** True if each page finds the hits of the earlier pages again. Otherwise it begins at a place. */
+  readonly #isPagedByRank: boolean;
   /** The entries of hits so far: several parts lead to one split value. */
   readonly #taken = new Set<string>();
   readonly #nextSlice: ReturnType<typeof timeSlices>;
@@ -85,23 +90,35 @@ export class SearchRun {
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
-    if (isAboutSteps(request.selection)) this.#steps = this.#stepMatcher(request);
+    const { ledger, holder, catalog, clock } = parts;
+    const onGap = (text: string): unknown => this.#reader.gaps.add(text);
+    const call: ReadingCall = { ledger, holder, signal, pause: () => this.#pause(), hold: request.hold };
+    if (isAboutSteps(request.selection)) {
+      const onKept = (bytes: number): void => this.#reader.countRead(bytes);
+      this.#steps = new StepMatcher({ ...call, catalog, onGap, onKept }, request.selection);
+    }
     this.#request = { ...request, selection: this.#steps?.entries ?? request.selection };
     this.#signal = signal;
     this.#matcher = new Matcher(this.#request.selection);
-    this.#repeats = new Repeats(this.#matcher.query);
-    this.#recordsIn = tracedRecords({ ...parts, pause: () => this.#pause(), hold: request.hold, signal });
+    this.#folding = new HitFolding(call, this.#matcher.query, this.#time);
+    this.#conversations = new SearchConversations(
+      { call, catalog, clock, steps: this.#steps?.filter, onGap },
+      request,
+    );
     this.#reader = new HitReader(parts.ledger, request.hold, signal);
     if (request.current === true)
       this.#versions = new CurrentVersions({ ...parts, reader: this.#reader, byKey: request.newest, signal });
     this.#hasWords = this.#matcher.query.words.length > 0;
     this.#isRanked = this.#hasWords || request.vector !== undefined;
+    this.#isPagedByRank = this.#isRanked || request.groupBy !== undefined;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
   }
 
   async answer(): Promise<SearchResult> {
     const limit = this.#request.limit || limits.searchHitsDefault;
-    const { skipped, order: earlierOrder } = parseRankToken(this.#isRanked ? this.#request.pageToken : "");
+    const { skipped, order: earlierOrder } = parseRankToken(
+      this.#isPagedByRank ? this.#request.pageToken : "",
+    );
     const query = this.#indexQuery();
     if (query.contexts.length === 0 || (this.#matcher.matchesNothing && !this.#isRanked))
       return { hits: [], gaps: [], nextPageToken: "" };
@@ -112,29 +129,25 @@ export class SearchRun {
     const surrounded: Hit[] = [];
     for (const hit of found) surrounded.push(await this.#withNeighbours(hit));
     const hits = (await this.#versions?.withCurrentNeighbours(surrounded)) ?? surrounded;
-    const advice = this.#isRanked ? "add words or filters, or search fewer contexts" : "read the next page";
+    const advice = this.#isPagedByRank
+      ? "add words or filters, or search fewer contexts"
+      : "read the next page";
     const gaps = [...(isCut ? [`${cutText}: ${advice}`] : []), ...candidates.gaps, ...this.#reader.gaps];
     const { last } = candidates;
     const hasMore = this.#waiting.length > 0 || !candidates.isExhausted;
-    const hasNext = last !== undefined && hasMore && !(isCut && this.#isRanked);
+    const hasNext = last !== undefined && hasMore && !(isCut && this.#isPagedByRank);
     const nextPageToken = !hasNext
       ? ""
-      : this.#isRanked
+      : this.#isPagedByRank
         ? rankToken({ skipped: skipped + limit, order })
         : placeToken(last);
     return { hits, gaps: gaps.slice(0, gapsMax), nextPageToken };
   }
 
-  #stepMatcher({ selection, hold }: SearchRequest): StepMatcher {
-    const onGap = (text: string): unknown => this.#reader.gaps.add(text);
-    const onKept = (bytes: number): void => this.#reader.countRead(bytes);
-    const call = { ...this.#parts, signal: this.#signal, pause: () => this.#pause(), hold, onGap, onKept };
-    return new StepMatcher(call, selection);
-  }
-
   /** Words are fused with the caller's vector, or else with the operator's embedding of the text. */
   async #sourceFor(query: Omit<IndexQuery, "limit">, wanted: number): Promise<CandidateSource> {
-    const { index, questions } = this.#parts;
+    const { questions } = this.#parts;
+    const index = new NarrowedIndex(this.#parts.index, (usedUp) => this.#conversations.contexts(usedUp));
     const { selection, near, vector: given, withoutMeaning = false } = this.#request;
     const embeds = this.#hasWords && given === undefined && !withoutMeaning;
     const question = embeds
@@ -155,7 +168,7 @@ export class SearchRun {
     const { near, vector, pageToken } = this.#request;
     if (this.#hasWords) return { kind: "words", words: this.#matcher.query.words, near };
     if (vector !== undefined) return { kind: "vector", vector };
-    return { kind: "newest", before: parsePlaceToken(pageToken) };
+    return { kind: "newest", before: parsePlaceToken(this.#isPagedByRank ? "" : pageToken) };
   }
 
   #indexQuery(): Omit<IndexQuery, "limit"> {
@@ -235,7 +248,15 @@ export class SearchRun {
     const { contextId, found, steps } = match;
     const failures = steps ?? (await failuresIn(contextId, found.entry));
     const fitted = this.#room.fit(found, withErrorFirst(found.excerpt, failures, this.#isRanked || !steps));
-    return { ...match, found: fitted, steps: steps?.slice(0, hitStepsMax), before: [], after: [] };
+    const heading = await this.#conversations.headingOf(match.conversation);
+    return {
+      ...match,
+      ...heading,
+      found: fitted,
+      steps: steps?.slice(0, hitStepsMax),
+      before: [],
+      after: [],
+    };
   }
 
   /** Returns fewer than `count` only at the end of the candidates, or at a limit of the search. */
@@ -245,10 +266,12 @@ export class SearchRun {
     while (matches.length < count && !this.#isSpent) {
       const batch = await candidates.next(Math.min(lanesMax, count - matches.length), this.#signal);
       if (batch.length === 0) break;
-      const reads = await Promise.all(batch.map((each) => this.#reader.at(each.contextId, each.sequence)));
+      const upcoming = await candidates.next(lanesMax, this.#signal);
+      this.#conversations.names.expect(upcoming.map(({ contextId }) => contextId));
+      const reads = await Promise.all(batch.map((each) => this.#read(each)));
       for (const [at, candidate] of batch.entries()) {
         if (this.#time.isSpent || (this.#steps !== undefined && this.#isSpent)) break;
-        // A postponed candidate may have come between.
+        // A postponed or promoted candidate may have come between.
         if ((await candidates.next(1, this.#signal))[0] !== candidate) break;
         candidates.pass();
         const read = reads[at];
@@ -263,10 +286,15 @@ export class SearchRun {
     return matches;
   }
 
+  async #read(candidate: Candidate): Promise<ReadEntry | undefined> {
+    if (!this.#conversations.mayHave(candidate)) return undefined;
+    return await this.#reader.at(candidate.contextId, candidate.sequence);
+  }
+
   /** Returns undefined if the candidate is no hit. */
   async #accept(candidate: Candidate, read: ReadEntry, candidates: Candidates): Promise<Match | undefined> {
     const { contextId, score, isByMeaning = false, isPostponed } = candidate;
-    const { entry, stored } = read;
+    const { entry } = read;
     const needsWord = this.#hasWords && !isByMeaning;
     const matches = (): boolean =>
       needsWord ? this.#matcher.matches(entry) : this.#matcher.passesFilters(entry);
@@ -285,19 +313,31 @@ export class SearchRun {
     // Words may be in the arguments of a tool call as well as in its result.
     const steps = await this.#steps?.stepsAt(contextId, value.entry.sequence, this.#isRanked);
     if (steps?.length === 0) return undefined;
-    const traced = this.#isRanked ? (await this.#recordsIn(contextId)).get(entry.sequence) : undefined;
-    const postpone = isPostponed ? undefined : () => candidates.postpone(candidate, stored.wire.length);
-    if (traced?.isHistory === true && postpone !== undefined) return postpone();
-    // Log records without a trace share one context, whatever session they name.
-    const { attributes, resourceAttributes } = telemetryRecordOf(entry) ?? {};
-    const scope = traced?.conversation ?? `${contextId}\0${conversationOf(attributes, resourceAttributes)}`;
+    const admitted = await this.#conversations.admit(contextId, entry);
+    if (admitted === undefined) return undefined;
+    const postpone =
+      this.#isRanked && !isPostponed ? this.#postponing(candidate, read, candidates) : undefined;
+    if (postpone !== undefined && (await this.#conversations.names.isHistory(contextId, entry)))
+      return postpone();
     const excerpt = this.#isRanked
-      ? this.#time.count(() => this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, postpone))
+      ? await this.#folding.take({ contextId, entry, ...admitted }, postpone)
       : this.#beginningOf(read);
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
     // A large entry is shortened at once, because its bytes are given back while the hit waits.
-    return { contextId, score, steps, found: new AnswerRoom().fit(value, excerpt) };
+    const match = { contextId, score, steps, found: new AnswerRoom().fit(value, excerpt) };
+    if (admitted.name === undefined) return match;
+    this.#conversations.countHit(admitted.name);
+    return { ...match, conversation: admitted.name.id };
+  }
+
+  /** The original takes the rank of its copy. The copy comes again, in case a filter leaves the original out. */
+  #postponing(copy: Candidate, { stored }: ReadEntry, candidates: Candidates): RepeatOptions["postpone"] {
+    return (original) => {
+      candidates.postpone(copy, stored.wire.length);
+      if (original !== undefined && this.#parts.contexts.some((part) => isInPart(part, original.contextId)))
+        candidates.promote({ ...copy, contextId: original.contextId, sequence: original.sequence });
+    };
   }
 
   async #withNeighbours(hit: Hit): Promise<Hit> {
@@ -328,7 +368,7 @@ export class SearchRun {
   }
 
   get #isSpent(): boolean {
-    return this.#reader.hasReadEnough || this.#time.isSpent;
+    return this.#reader.hasReadEnough || this.#time.isSpent || this.#conversations.isSpent;
   }
 
   async #pause(): Promise<void> {

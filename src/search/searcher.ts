@@ -6,18 +6,22 @@
 
 import type { Pass } from "../access/pass.ts";
 import { readableParts } from "../access/readable-list.ts";
+import type { Catalog } from "../catalog/catalog.ts";
+import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
 import { Turns } from "../tasks/turns.ts";
-import { checkSelection } from "./documents/check-selection.ts";
+import { checkSelection, filterLimits } from "./documents/check-selection.ts";
 import type { CallerIndex, Histogram, Periods } from "./index-port.ts";
 import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
 
-export type SearcherParts = Pick<RunParts, "index" | "questions" | "reranker" | "clock">;
+export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
+  readonly catalog?: Pick<Catalog, "of"> | undefined;
+}
 
 const locateCostEntries = 1000;
 
@@ -37,12 +41,14 @@ export class Searcher {
     checkAtMost("limit", request.limit, limits.searchHitsMax);
     checkAtMost("around", request.around, limits.searchAroundMax);
     checkVector(request);
+    checkConversationOptions(request);
     const contexts = readableParts(pass, request.selection.contexts);
     const { id } = request.selection.contexts;
     const readable =
       request.current && id !== "" ? readableParts(pass, { id: "", isPrefix: true }) : undefined;
     const clock = this.#turns.clockOf(pass.caller);
-    const parts = { ...this.#parts, clock, ledger: pass.ledger, contexts, readable, holder: pass.caller };
+    const ofCaller = { ledger: pass.ledger, catalog: this.#parts.catalog?.of(pass), holder: pass.caller };
+    const parts = { ...this.#parts, ...ofCaller, clock, contexts, readable };
     return await this.#running.run(pass.caller, signal, (ended) =>
       new SearchRun(parts, request, ended).answer(),
     );
@@ -72,6 +78,23 @@ function checkAtMost(field: string, value: number, limit: number): void {
   if (value <= limit) return;
   const facts = { field, value, limit, remedy: `give at most ${limit}` };
   throw refused("LIMIT_TOO_LARGE", `${field} is ${value}, more than ${limit}`, facts);
+}
+
+function checkConversationOptions({ conversation, user, groupBy }: SearchRequest): void {
+  checkId("conversation", conversation, limits.contextIdBytesMax);
+  checkId("user", user, filterLimits.valueLengthMax);
+  if (groupBy === undefined || groupBy === "conversation") return;
+  const value = groupBy.slice(0, 64);
+  const facts = { field: "group_by", value, remedy: "give conversation, or use count for other groups" };
+  throw refused("PARAMETER_INVALID", `a search cannot group by ${quote(value)}`, facts);
+}
+
+function checkId(field: string, id: string | undefined, limit: number): void {
+  if (id === undefined) return;
+  const value = checkText(field, id);
+  if (value > 0 && value <= limit) return;
+  const facts = { field, value, limit, remedy: `give an id of 1 to ${limit} bytes, or leave ${field} out` };
+  throw refused("PARAMETER_INVALID", `${field} has ${value} bytes`, facts);
 }
 
 function checkVector({ vector, withoutMeaning = false }: SearchRequest): void {

@@ -302,7 +302,7 @@ test("a search in one traced conversation points to show", async () => {
   await send(url, turnOf({ trace: "pointed", conversation: "pointed", word: "pointedword" }));
   for (const flag of ["--context", "--conversation"]) {
     const { err } = await cli(url, ["search", "pointedword", flag, "otel/shop/pointed"]);
-    expect(err).toContain("show CTX | grep WORD");
+    expect(err).toContain("search --conversation CTX WORD");
   }
 });
 

@@ -63,8 +63,8 @@ test("each traced conversation has one hit for a message, also if its spans inhe
 });
 
 test("a trace that is too large to read keeps its hit", async () => {
-  await send(server.url, [...turn("1", "ann", first), ...turn("2", "ann", second)], "large/");
-  for (let count = 0; count < 9; count += 1)
+  await send(server.url, [...turn("1", "ann", first), ...turn("2", "bob", second)], "large/");
+  for (let count = 0; count < 10; count += 1)
     await ledger.append(`large/traces/${"2".repeat(32)}`, "file", new Uint8Array(2 ** 20));
   expect(await tracedHits("large/")).toEqual(["1@1", "2@1"]);
 });

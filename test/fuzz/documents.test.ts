@@ -101,7 +101,7 @@ test("a match has the query's terms in the index, and a well-formed excerpt with
         expect(isCandidate).toBe(matcher.matches(entry));
       for (const excerpt of [
         excerptOf(entry, query, lengthMax),
-        new Repeats(query).take("c", entry, lengthMax),
+        new Repeats(query).take({ id: "c" }, entry, lengthMax),
       ])
         expect(excerpt !== undefined && excerpt.isWellFormed() && excerpt.length <= lengthMax).toBe(true);
     }),

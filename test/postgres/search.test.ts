@@ -3,6 +3,7 @@ import { expectOverview, expectOverviewOfTenant } from "../search/overview/overv
 import {
   expectCurrentVersions,
   expectErasedEntriesGone,
+  expectSearchByConversation,
   expectTenantsApart,
   expectWordsAndFilters,
 } from "../search/search-checks.ts";
@@ -27,5 +28,6 @@ describePostgres("servers on one database", (database) => {
     await expectTenantsApart({ writeUrl: first.url, searchUrl: second.url });
     await expectOverview({ writeUrl: first.url, searchUrl: second.url });
     await expectOverviewOfTenant({ writeUrl: first.url, searchUrl: second.url });
+    await expectSearchByConversation({ writeUrl: first.url, searchUrl: second.url });
   });
 });

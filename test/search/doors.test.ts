@@ -1,13 +1,18 @@
 /** Search over plain HTTP, on the command line and in MCP. */
 
+import { create } from "@bufbuild/protobuf";
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
-import { createLedgerClient } from "../../src/client/index.ts";
+import { createLedgerClient, vectorMetadata } from "../../src/client/index.ts";
+import { search as searchWith } from "../../src/client/search.ts";
+import { SearchResponseSchema } from "../../src/gen/converge/ledger/v1/search_pb.ts";
 import { clientTools } from "../cli/client-tools.ts";
+import { cli as runCommand } from "../conversations/erasing.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { memoryIo } from "../support/memory-io.ts";
 import { patienceMs } from "../support/until.ts";
+import { expectSearchByConversation } from "./search-checks.ts";
 
 setDefaultTimeout(patienceMs);
 
@@ -201,5 +206,45 @@ describe("recall", () => {
       next = answer.next;
     }
     expect([names.length, new Set(names).size, pages > 1]).toEqual([60, 60, true]);
+  });
+});
+
+describe("by conversation", () => {
+  test("every door names, limits and groups", async () => {
+    await expectSearchByConversation({ writeUrl: url, searchUrl: url });
+    const hit = { conversation: "otel/shop/kettle-1", user: "customer-1", title: "Is kettle 4711 paid?" };
+    const answer = await fetch(`${url}/v1/search?q=kettle&user=customer-1&group_by=conversation`);
+    expect(await answer.json()).toMatchObject({ hits: [hit] });
+    const question = { query: "kettle", conversation: "kettle-1", group_by: "conversation" };
+    expect(JSON.parse(await callTool({ url }, "recall", question))).toMatchObject({ entries: [hit] });
+    const printed = async (flags: string): Promise<string> =>
+      (await runCommand(url, `search paid ${flags}`.split(" "))).out;
+    expect(await printed("--conversation kettle-1")).toEndWith(`\tconversation=${hit.conversation}\n`);
+    const grouped = "--user customer-1 --group-by conversation";
+    expect(await printed(grouped)).toStartWith(`${Object.values(hit).join("\t")}\n  otel/traces/`);
+    expect(JSON.parse(await printed(`${grouped} --json`))).toMatchObject(hit);
+  });
+
+  test("a search by meaning is limited too", async () => {
+    const metadata = vectorMetadata([1, 0], "small");
+    for (const user of ["a", "b"])
+      await client.append(
+        `meant/${user}`,
+        "message",
+        { role: "user", content: "tea", user_id: user },
+        { metadata },
+      );
+    for (const text of ["", "drink"]) {
+      const { hits } = await client.search({ text, vector: [1, 0], vectorModel: "small", user: "a" });
+      expect(hits.map(({ conversation }) => conversation)).toEqual(["meant/a"]);
+    }
+  });
+
+  test("an empty id, or a server that would ignore the option, never widens the search", async () => {
+    expect((await fetch(`${url}/v1/search?q=kettle&user=`)).status).toBe(400);
+    expect((await runCommand(url, ["search", "kettle", "--user", ""])).err).toContain("the id is empty");
+    await expect(client.search({ conversation: "" })).rejects.toThrow("conversation is empty");
+    for (const options of [{ user: "a" }, { conversation: "a" }, { groupBy: "conversation" }] as const)
+      await expect(searchWith(options, async () => create(SearchResponseSchema))).rejects.toThrow("too old");
   });
 });

@@ -6,6 +6,7 @@
 
 import { expect } from "bun:test";
 import { createLedgerClient, type LedgerClient, type SearchOptions } from "../../src/client/index.ts";
+import { sendChat } from "../conversations/erasing.ts";
 
 export interface SearchedServers {
   readonly writeUrl: string;
@@ -75,6 +76,19 @@ export async function expectCurrentVersions(servers: SearchedServers): Promise<v
   await writer.erase("v/b", 1);
   expect(await found(asker, { ...question, current: true })).toEqual(["v/a@2", "v/a@1"]);
   expect(await found(asker, question)).toEqual(["v/a@1"]);
+}
+
+export async function expectSearchByConversation(servers: SearchedServers): Promise<void> {
+  const [, asker] = clientsOf(servers);
+  for (const n of [1, 2]) await sendChat(servers.writeUrl, `kettle-${n}`, "kettle", `customer-${n}`);
+  const named = async (options: SearchOptions): Promise<unknown[]> => {
+    const { hits, gaps } = await asker.search("kettle", { groupBy: "conversation", ...options });
+    return [...hits.map(({ conversation, user }) => `${conversation} ${user}`).toSorted(), ...gaps];
+  };
+  const [first, second] = ["otel/shop/kettle-1 customer-1", "otel/shop/kettle-2 customer-2"];
+  expect(await named({ prefix: "otel/traces/" })).toEqual([first, second]);
+  expect(await named({ conversation: "kettle-1" })).toEqual([first]);
+  expect(await named({ user: "customer-2" })).toEqual([second]);
 }
 
 export async function expectTenantsApart(servers: SearchedServers): Promise<void> {

@@ -46,6 +46,17 @@ def test_search_for_current_versions(filled: Ledger, prefix: str) -> None:
     assert [(hit.replaced_by, hit.retired) for hit in hits] == [(None, False), (f"{prefix}a@3", True)]
 
 
+def test_search_by_conversation(ledger: Ledger, prefix: str) -> None:
+    for chat in ("1", "2"):
+        for text in ("Where is my kettle?", "The kettle, please."):
+            ledger.append(prefix + chat, "message", {"role": "user", "content": text, "user_id": f"customer-{chat}"})
+    assert [hit.conversation for hit in ledger.search("kettle", conversation=prefix + "1")] == [prefix + "1"] * 2
+    [hit] = ledger.search("kettle", prefix=prefix, user="customer-2", group_by="conversation")
+    assert (hit.conversation, hit.title, hit.user) == (prefix + "2", "Where is my kettle?", "customer-2")
+    with pytest.raises(ValueError, match="user is empty"):
+        ledger.search("kettle", user="")
+
+
 def test_search_in_pages(filled: Ledger, prefix: str) -> None:
     first = filled.search(prefix=prefix, limit=2)
     second = filled.search(prefix=prefix, limit=2, page_token=first.next_page_token)

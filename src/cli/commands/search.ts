@@ -1,9 +1,10 @@
-import type { FoundEntry, SearchHit, SearchResult } from "../../client/search.ts";
+import type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "../../client/search.ts";
 import { isRetirement } from "../../core/corrections.ts";
 import { causesMetadataName } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { readableLamport } from "../../json-lines/readable-line.ts";
 import { type Grammar, serverCommand } from "../command.ts";
+import { UsageError } from "../errors.ts";
 import { readText } from "../input.ts";
 import { notify } from "../notices.ts";
 import { count } from "../options.ts";
@@ -18,6 +19,15 @@ const grammar = {
   options: {
     "--context <CTX>": "only this context, or those of a pattern such as 'agents/*'",
     "--prefix <PREFIX>": { help: "only contexts whose ids begin with this", conflicts: ["context"] },
+    "--conversation <ID>": {
+      help: "only this conversation: its id, any of its contexts, or the last part of its id",
+      parse: checkedId,
+    },
+    "--user <ID>": { help: "only the conversations of this user", parse: checkedId },
+    "--group-by <WHAT>": {
+      help: "only the first hit of each conversation, with its user and title",
+      choices: ["conversation"],
+    },
     ...selectionOptions,
     "-n, --limit <N>": { help: "at most this many hits", parse: count, default: limits.searchHitsDefault },
     "--around <N>": {
@@ -36,24 +46,30 @@ const grammar = {
 Examples:
   converge-ledger search invoice 4711
   converge-ledger search '"invoice 4711"' --prefix users/ --around 1
+  converge-ledger search refund --user customer-42 --group-by conversation
   converge-ledger search --by planner --since 2026-12-24T14:00 --until 2026-12-24T15:00
   converge-ledger search --where json.status=failed -n 50 --json
 
 Any word may match, and a phrase in double quotes must. The best hits come first; without words, the newest.
-Text columns, separated by tabs: CTX@SEQUENCE as why and prove take it, time, key, excerpt, and any causes. Neighbours are indented.`,
+Text columns, separated by tabs: CTX@SEQUENCE as why and prove take it, time, key, excerpt, any causes, and the conversation
+unless CTX is its id. Neighbours are indented. With --group-by, a line with the conversation, its user and its title precedes the hit.`,
 } as const satisfies Grammar;
 
 /** `search [WORDS...]`: finds entries. */
 export const searchCommand = serverCommand(grammar, async (session, words, flags) => {
   const { client, signal } = session;
   const { listedPrefix } = await import("../../client/context-pattern.ts");
-  const selected = await selectionOf(session, flags.context ?? "*", words.join(" "), flags);
+  const { conversation, user, groupBy, ...filters } = flags;
+  const selected = await selectionOf(session, flags.context ?? "*", words.join(" "), filters);
   const prefix = flags.prefix === undefined ? selected.prefix : await listedPrefix(session, flags.prefix);
   const { around, newest, current, near, vectorFile, vectorModel, meaning } = flags;
   const vector = vectorFile === undefined ? undefined : embeddingOf(await readText(session.io, vectorFile));
   const options = {
     ...selected,
     prefix,
+    conversation,
+    user,
+    groupBy,
     around,
     newest,
     current,
@@ -67,7 +83,7 @@ export const searchCommand = serverCommand(grammar, async (session, words, flags
   let page: SearchResult | undefined;
   while (left > 0 && page?.nextPageToken !== "") {
     page = await client.search({ ...options, pageToken, limit: Math.min(left, limits.searchHitsMax) });
-    const lines = page.hits.map((hit) => (session.json ? hitJson(hit) : hitLines(hit, current)));
+    const lines = page.hits.map((hit) => (session.json ? hitJson(hit) : hitLines(hit, options)));
     await session.io.stdout.write(lines.join(""));
     left -= page.hits.length;
     pageToken = page.nextPageToken;
@@ -88,7 +104,16 @@ export const searchCommand = serverCommand(grammar, async (session, words, flags
     });
 });
 
-function hitLines(hit: SearchHit, showsCorrections = false): string {
+function checkedId(id: string): string {
+  if (id === "") throw new UsageError("the id is empty; give one, or leave the option out");
+  return id;
+}
+
+function hitLines(hit: SearchHit, { current: showsCorrections = false, groupBy }: SearchOptions): string {
+  const { conversation, user = "-", title = "-" } = hit;
+  const hasHeading = groupBy !== undefined && conversation !== undefined;
+  const heading = hasHeading ? row([conversation, user, title].map((text) => escapeText(text))) : "";
+  const margin = hasHeading ? "  " : "";
   const line = (
     { entry, excerpt }: FoundEntry,
     indent: string,
@@ -96,7 +121,7 @@ function hitLines(hit: SearchHit, showsCorrections = false): string {
     marks: string[] = [],
   ): string =>
     row([
-      `${indent}${escapeText(hit.context)}@${entry.sequence}`,
+      `${margin}${indent}${escapeText(hit.context)}@${entry.sequence}`,
       timeText(entry.appendedAtNs),
       escapeText(key),
       escapeText(excerpt),
@@ -111,7 +136,9 @@ function hitLines(hit: SearchHit, showsCorrections = false): string {
     : [];
   if (showsCorrections && isRetirement({ metadata: Object.entries(hit.entry.metadata) }))
     marks.push("correction=retires");
-  return `${beside(hit.before)}${line(hit, "", kinds, marks)}${beside(hit.after)}`;
+  if (!hasHeading && conversation !== undefined && conversation !== hit.context)
+    marks.push(`conversation=${escapeText(conversation)}`);
+  return `${heading}${beside(hit.before)}${line(hit, "", kinds, marks)}${beside(hit.after)}`;
 }
 
 function causesColumn(stored: string | undefined): string[] {
@@ -120,13 +147,14 @@ function causesColumn(stored: string | undefined): string[] {
 
 /** The form of `GET /v1/search`. */
 function hitJson(hit: SearchHit): string {
-  const { context, score, steps, before, after } = hit;
+  const { context, conversation, title, user, score, steps, before, after } = hit;
   const mark = { replaced_by: hit.replacedBy, retired: hit.retired || undefined };
   const neighbours = before.length + after.length > 0 && {
     before: before.map(readable),
     after: after.map(readable),
   };
-  return `${JSON.stringify({ context, score, steps, ...mark, ...readable(hit), ...neighbours })}\n`;
+  const head = { context, conversation, title, user, score, steps, ...mark };
+  return `${JSON.stringify({ ...head, ...readable(hit), ...neighbours })}\n`;
 }
 
 function readable({ entry, excerpt, shortened }: FoundEntry): object {

@@ -1,24 +1,36 @@
 import type { Passage } from "./passage-writer.ts";
 
+/** The entries among which a message is shown once. */
+export interface MessageScope {
+  /** A conversation, or a context outside of any. */
+  readonly id: string;
+  /** The entry's half of a chat that is stored and traced. Each half has its own ids for the same messages. */
+  readonly half?: string | undefined;
+}
+
+/** The id of one shown message in each half. */
+type Showing = Map<MessageScope["half"], string>;
+
 /** The passages that hits have shown. Equal texts are one message, unless their ids or scopes differ. */
 export class ShownMessages {
-  readonly #showings = new Map<string, { messageId: string }[]>();
+  readonly #showings = new Map<string, Showing[]>();
 
   /** A passage that was shown without an id takes the first id that it is seen with, and is then no copy of other messages. */
-  has(scope: string, passage: Passage): boolean {
+  has(scope: MessageScope, passage: Passage): boolean {
     const { id } = passage.message;
-    const showings = this.#showings.get(keyOf(scope, passage)) ?? [];
+    const showings = this.#showings.get(keyOf(scope.id, passage)) ?? [];
+    if (id === "") return showings.length > 0;
     const same =
-      showings.find(({ messageId }) => id === "" || messageId === id) ??
-      showings.find(({ messageId }) => messageId === "");
-    if (same === undefined) return false;
-    same.messageId ||= id;
-    return true;
+      showings.find((ids) => ids.get(scope.half) === id) ?? showings.find((ids) => !ids.has(scope.half));
+    same?.set(scope.half, id);
+    return same !== undefined;
   }
 
-  add(scope: string, passage: Passage): void {
+  add(scope: MessageScope, passage: Passage): void {
     if (this.has(scope, passage)) return;
-    this.#showings.getOrInsert(keyOf(scope, passage), []).push({ messageId: passage.message.id });
+    const { id } = passage.message;
+    const showing: Showing = new Map(id === "" ? [] : [[scope.half, id]]);
+    this.#showings.getOrInsert(keyOf(scope.id, passage), []).push(showing);
   }
 }
 

@@ -51,8 +51,10 @@ export async function planFresh(
   signal: AbortSignal,
 ): Promise<FreshPlan> {
   const { patterns } = view;
-  const leftOut = scope.filter(({ id, isPrefix }) => !isPrefix && !coversContext(patterns, id));
-  const covered = patterns.length === 0 ? [] : scope.filter((part) => !leftOut.includes(part));
+  const { leftOut = [], others = [] } = Object.groupBy(scope, ({ id, isPrefix }) =>
+    isPrefix || coversContext(patterns, id) ? "others" : "leftOut",
+  );
+  const covered = patterns.length === 0 ? [] : others;
   const { added, removed } = await unindexed(parts, view, covered, signal);
   const whole = (await storedContexts(parts, leftOut, Infinity)) ?? [];
   return {
@@ -124,8 +126,10 @@ async function newestChanges(
   signal: AbortSignal,
 ): Promise<OrderedChange[]> {
   const prefix = commonPrefix(scope);
+  const ids = new Set(scope.map(({ id }) => id));
+  const prefixes = scope.filter(({ isPrefix }) => isPrefix);
   const isWanted = (contextId: string): boolean =>
-    scope.some(({ id, isPrefix }) => (isPrefix ? contextId.startsWith(id) : contextId === id)) &&
+    (ids.has(contextId) || prefixes.some(({ id }) => contextId.startsWith(id))) &&
     coversContext(view.patterns, contextId);
   const pause = timeSlices(clock);
   const windows: OrderedChange[][] = [];

@@ -20,7 +20,7 @@ export interface FusedQuery {
 /** Fused scores depend on the length of the rankings, so every page of a search begins with the same. */
 const firstCount = 256;
 
-export function fusedSource(index: EntryIndex, query: FusedQuery): CandidateSource {
+export function fusedSource(index: Pick<EntryIndex, "find">, query: FusedQuery): CandidateSource {
   return {
     firstCount,
     isNewestFirst: false,

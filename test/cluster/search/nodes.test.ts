@@ -6,6 +6,7 @@ import { createLedgerClient, type LedgerClient, type SearchOptions } from "../..
 import { rebalancerTiming } from "../../../src/cluster/replication/rebalancer.ts";
 import { dataPaths } from "../../../src/store/data-directory.ts";
 import { expectOverview } from "../../search/overview/overview-checks.ts";
+import { expectSearchByConversation } from "../../search/search-checks.ts";
 import { workerUrl } from "../../store/sample-rows.ts";
 import { type InProcessServer, startInProcessServer } from "../../support/in-process-server.ts";
 import { patienceMs, until } from "../../support/until.ts";
@@ -149,6 +150,9 @@ test("an erasure takes a vector out of the index of every node", async () => {
 
 test("an overview covers the entries of all nodes, each once", () =>
   expectOverview({ writeUrl: a.server.url, searchUrl: b.server.url }));
+
+test("a search by conversation covers its traces on all nodes", () =>
+  expectSearchByConversation({ writeUrl: a.server.url, searchUrl: b.server.url }));
 
 test("without one node the others cover its contexts, and two missing nodes are named", async () => {
   await untilBalanced();

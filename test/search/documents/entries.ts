@@ -35,6 +35,6 @@ export function hitsOf(text: string, entries: readonly Entry[]): string[] {
   const matcher = new Matcher(selectionOf({ text }));
   const repeats = new Repeats(matcher.query);
   return entries.flatMap((entry) =>
-    matcher.matches(entry) ? (repeats.take("context", entry, 200) ?? []) : [],
+    matcher.matches(entry) ? (repeats.take({ id: "context" }, entry, 200) ?? []) : [],
   );
 }

@@ -31,7 +31,7 @@ test("a checkpoint stands for its newest message, which is shown once", () => {
   const write = entryWith(messages.slice(1), "write:a", { call: "1", channel: "messages" });
   expect([gistOf(checkpoint, 99), gistOf(write, 9)]).toEqual(["the puppy sleeps", "the puppy"]);
   const repeats = new Repeats(parseQueryText("pet"));
-  expect([repeats.take("c", checkpoint, 99), repeats.take("c", write, 99)]).toEqual([
+  expect([repeats.take({ id: "c" }, checkpoint, 99), repeats.take({ id: "c" }, write, 99)]).toEqual([
     "the puppy sleeps",
     undefined,
   ]);

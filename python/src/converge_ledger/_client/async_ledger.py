@@ -33,7 +33,7 @@ from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
 from .scan import GapTeller, scan
-from .search import SearchResult, read_result
+from .search import SearchResult, checked_id, read_result
 from .selection import PointInTime, Selection, selection_message
 from .senders import SenderList, list_senders
 from .split_value import part_list_of
@@ -226,6 +226,9 @@ class AsyncLedger:
         self,
         text: str | None = None,
         *,
+        conversation: str | None = None,
+        user: str | None = None,
+        group_by: Literal["conversation"] | None = None,
         limit: int = 10,
         around: int = 0,
         newest: bool = False,
@@ -241,6 +244,9 @@ class AsyncLedger:
 
         Args:
             text: Any word may occur, and a "quoted phrase" must.
+            conversation: Only this conversation: its id, any of its contexts, or the last part of its id.
+            user: Only the conversations that name this user.
+            group_by: Only the first hit of each conversation, with its `title` and `user`.
             limit: 1 to 100 hits.
             around: 0 to 5 entries on each side of every hit.
             newest: Only the newest entry of each key in a context.
@@ -253,6 +259,9 @@ class AsyncLedger:
         """
         request = {
             "selection": selection_message(text, selection),
+            "conversation": checked_id("conversation", conversation),
+            "user": checked_id("user", user),
+            "groupBy": optional_text("group_by", group_by),
             "limit": checked_number("limit", limit, least=1, most=100),
             "around": checked_number("around", around, most=5),
             "newest": bool(newest),
@@ -263,7 +272,7 @@ class AsyncLedger:
             "withoutMeaning": not meaning,
             "pageToken": optional_text("page_token", page_token),
         }
-        return read_result(await self._transport.call(LEDGER_SERVICE + "Search", request), current)
+        return read_result(await self._transport.call(LEDGER_SERVICE + "Search", request), request)
 
     def scan(
         self,

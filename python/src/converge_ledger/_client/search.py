@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from .._errors import client_error
 from .._wire.protobuf import Message
+from .arguments import optional_text
 from .entry import Entry, read_entry
 
 
@@ -31,6 +32,12 @@ class SearchHit(FoundEntry):
     """With `current`: the current version of a replaced entry, as `CONTEXT@SEQUENCE`."""
     retired: bool = False
     """True if that version only withdraws the entry."""
+    conversation: str | None = None
+    """The id that the list of conversations shows. None for an entry outside conversations."""
+    title: str | None = None
+    """With `group_by`: the conversation's title, or else its first question."""
+    user: str | None = None
+    """With `group_by`: the conversation's user."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,8 +65,17 @@ class SearchResult:
         return self.hits[index]
 
 
-def read_result(answer: Message, current: bool = False) -> SearchResult:
-    if current and not answer.get("current"):
+def checked_id(name: str, value: str | None) -> str:
+    """The server would take an empty id for none, and search everybody's conversations."""
+    if value == "":
+        raise ValueError(f"{name} is empty: give an id, or None")
+    return optional_text(name, value)
+
+
+def read_result(answer: Message, request: Message) -> SearchResult:
+    if any(request.get(name) for name in ("conversation", "user", "groupBy")) and not answer.get("namesConversations"):
+        raise client_error("UNIMPLEMENTED", "the server is too old to search by conversation or user", "update it")
+    if request.get("current") and not answer.get("current"):
         raise client_error("UNIMPLEMENTED", "the server is too old for the option current", "update it")
     hits = [_read_hit(hit) for hit in answer.get("hits", ())]
     return SearchResult(hits, answer.get("gaps", []), answer.get("nextPageToken", ""))
@@ -68,9 +84,19 @@ def read_result(answer: Message, current: bool = False) -> SearchResult:
 def _read_hit(hit: Message) -> SearchHit:
     context = hit["contextId"]
     before, after = ([FoundEntry(*_found(context, each)) for each in hit.get(side, ())] for side in ("before", "after"))
-    steps = [step.get("fields", {}) for step in hit.get("steps", ())]
-    mark = hit.get("replacedBy") or None, hit.get("retired", False)
-    return SearchHit(*_found(context, hit["found"]), context, float(hit.get("score", 0)), before, after, steps, *mark)
+    return SearchHit(
+        *_found(context, hit["found"]),
+        context=context,
+        score=float(hit.get("score", 0)),
+        before=before,
+        after=after,
+        steps=[step.get("fields", {}) for step in hit.get("steps", ())],
+        replaced_by=hit.get("replacedBy") or None,
+        retired=hit.get("retired", False),
+        conversation=hit.get("conversation") or None,
+        title=hit.get("title") or None,
+        user=hit.get("user") or None,
+    )
 
 
 def _found(context: str, message: Message) -> tuple[Entry, str, bool]:

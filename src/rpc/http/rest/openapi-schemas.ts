@@ -219,6 +219,9 @@ export const schemas = {
   }),
   Hit: extension("Found", {
     context: text,
+    "conversation?": { ...text, description: "The id that the list of conversations shows." },
+    "title?": { ...text, description: "With group_by: the conversation's title or first question." },
+    "user?": { ...text, description: "With group_by: the conversation's user." },
     score: { type: "number" },
     "steps?": list(pairs),
     "before?": list(ref("Found")),

@@ -19,6 +19,18 @@ import { safeJson } from "../../../core/utf8.ts";
 const searchParameters: readonly QueryParameter[] = [
   ...selectionParameters,
   {
+    name: "conversation",
+    guesses: ["conversation_id", "thread", "thread_id", "session", "session_id"],
+    description: "only this conversation: its id, any of its contexts, or the last part of its id",
+  },
+  { name: "user", guesses: ["user_id"], description: "only the conversations of this user" },
+  {
+    name: "group_by",
+    schema: { type: "string", enum: ["conversation"] },
+    guesses: ["group", "groupBy", "per"],
+    description: "only the first hit of each conversation, with its title and user",
+  },
+  {
     name: "limit",
     schema: upTo(limits.searchHitsMax, limits.searchHitsDefault),
     guesses: ["n", "k", "top_k", "count", "size", "max"],
@@ -74,6 +86,9 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
   using account = asked.answers.open();
   const request = {
     selection: await readSelection(asked.ledger, query),
+    conversation: query.text("conversation"),
+    user: query.text("user"),
+    groupBy: query.text("group_by"),
     limit: query.number("limit") ?? 0,
     around: query.number("around") ?? 0,
     newest: query.text("newest") === "true",
@@ -106,12 +121,14 @@ async function search(asked: Asked, query: QueryValues): Promise<Response> {
 }
 
 function hitJson(hit: Hit, hasNeighbours: boolean): string {
-  const { contextId, found, score, steps, replacedBy, retired, before, after } = hit;
+  const { contextId, conversation, title, user, found, score, steps, replacedBy, retired, before, after } =
+    hit;
   const mark = { replaced_by: replacedBy, retired: retired || undefined };
   const list = (entries: readonly FoundEntry[]): string =>
     entries.map((each) => `{${foundMembers(each)}}`).join(",");
   const neighbours = hasNeighbours ? `,"before":[${list(before)}],"after":[${list(after)}]` : "";
-  return `{${membersOf({ context: contextId, score, steps, ...mark })},${foundMembers(found)}${neighbours}}`;
+  const head = { context: contextId, conversation, title, user, score, steps, ...mark };
+  return `{${membersOf(head)},${foundMembers(found)}${neighbours}}`;
 }
 
 function foundMembers({ entry, stored, excerpt, isShortened }: FoundEntry): string {

@@ -174,6 +174,24 @@ export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
      * @generated from field: bool current = 10;
      */
     current: boolean;
+    /**
+     * Only the entries of one conversation: its id, any of its contexts, or the last part of its id.
+     *
+     * @generated from field: string conversation = 11;
+     */
+    conversation: string;
+    /**
+     * Only the entries of the conversations that name this user.
+     *
+     * @generated from field: string user = 12;
+     */
+    user: string;
+    /**
+     * "conversation" for only the first hit of each. Entries outside conversations stay hits of their own.
+     *
+     * @generated from field: string group_by = 13;
+     */
+    groupBy: string;
 };
 /**
  * Describes the message converge.ledger.v1.SearchRequest.
@@ -208,6 +226,12 @@ export type SearchResponse = Message<"converge.ledger.v1.SearchResponse"> & {
      * @generated from field: bool current = 4;
      */
     current: boolean;
+    /**
+     * False from a server up to version 0.4.0, which ignores conversation, user and group_by.
+     *
+     * @generated from field: bool names_conversations = 5;
+     */
+    namesConversations: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.SearchResponse.
@@ -258,6 +282,24 @@ export type SearchHit = Message<"converge.ledger.v1.SearchHit"> & {
      * @generated from field: bool retired = 8;
      */
     retired: boolean;
+    /**
+     * The id that the list of conversations shows. Empty for an entry outside conversations, or if the search could not tell.
+     *
+     * @generated from field: string conversation = 9;
+     */
+    conversation: string;
+    /**
+     * With group_by: the conversation's title, or else its first question.
+     *
+     * @generated from field: string title = 10;
+     */
+    title: string;
+    /**
+     * With group_by: the conversation's user.
+     *
+     * @generated from field: string user = 11;
+     */
+    user: string;
 };
 /**
  * Describes the message converge.ledger.v1.SearchHit.

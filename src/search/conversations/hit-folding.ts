@@ -1,0 +1,106 @@
+/**
+ * Makes one hit of the entries that have the same message of a conversation.
+ *
+ * @module
+ */
+
+import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
+import { telemetryRecordOf } from "../../conversations/formats/otel/telemetry-record.ts";
+import { LedgerPort, type ReadingCall } from "../../conversations/ledger-port.ts";
+import { readConversation } from "../../conversations/read-conversation.ts";
+import type { Entry } from "../../core/entry.ts";
+import { limits } from "../../core/limits.ts";
+import { conversationOf } from "../../core/span-conversation.ts";
+import { segmentStartOf, tracePrefixOf } from "../../core/trace-contexts.ts";
+import { Originals } from "../documents/originals.ts";
+import { type RepeatOptions, Repeats } from "../documents/repeats.ts";
+import type { MessageScope } from "../documents/shown-messages.ts";
+import type { QueryText } from "../text/query-text.ts";
+import type { WorkTime } from "../work-time.ts";
+import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
+import type { ConversationName } from "./conversation-names.ts";
+
+export interface NamedEntry {
+  readonly contextId: string;
+  readonly entry: Entry;
+  readonly name: ConversationName | undefined;
+}
+
+interface Reading {
+  readonly bytesMax: number;
+  /** Undefined if the conversation is larger, or damaged. */
+  readonly originals: Originals | undefined;
+}
+
+const MiB = 2 ** 20;
+/** For its first hit, reading a conversation only finds the better entry. For later ones it prevents repeats. */
+const readBytesMax = { firstHit: MiB / 2, laterHits: 32 * MiB } as const;
+/** Of one conversation while it is read, and of the originals of all. */
+const keptBytesMax = 4 * MiB;
+
+export class HitFolding {
+  readonly #call: ReadingCall;
+  readonly #query: QueryText;
+  readonly #time: WorkTime;
+  readonly #repeats: Repeats;
+  /** By the main context of a traced conversation. */
+  readonly #readings = new Map<string, Reading>();
+  readonly #scopesWithHits = new Set<string>();
+  #keptBytes = 0;
+
+  constructor(call: ReadingCall, query: QueryText, time: WorkTime) {
+    this.#call = boundedCall(call, limits.searchReadBytesMax);
+    this.#query = query;
+    this.#time = time;
+    this.#repeats = new Repeats(query);
+  }
+
+  /** Returns the excerpt of a hit; undefined if the entry repeats earlier hits, or was passed to `postpone`. */
+  async take(named: NamedEntry, postpone: RepeatOptions["postpone"]): Promise<string | undefined> {
+    const { contextId, entry } = named;
+    const originals = (await this.#originalsFor(named, postpone !== undefined))?.of(contextId, entry);
+    const { id, half } = scopeOf(named);
+    // The ids of messages that were shown before their conversation was read were guesses.
+    const scope = { id, half: originals === undefined ? half : `${half}\0read` };
+    const excerpt = this.#time.count(() =>
+      this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, { postpone, originals }),
+    );
+    if (excerpt !== undefined) this.#scopesWithHits.add(scope.id);
+    return excerpt;
+  }
+
+  /** Plain history folds without a read, and most of it never becomes a hit. */
+  async #originalsFor({ entry, name }: NamedEntry, mayPostpone: boolean): Promise<Originals | undefined> {
+    if (name === undefined || this.#query.words.length === 0 || telemetryRecordOf(entry) === undefined)
+      return undefined;
+    const isHistory = entry.key === "span" && this.#time.count(() => this.#repeats.matchesOnlyHistory(entry));
+    const mayBeSecondHit = !isHistory && this.#scopesWithHits.has(name.id);
+    if (!isHistory || !mayPostpone)
+      await this.#read(name.half, mayBeSecondHit ? readBytesMax.laterHits : readBytesMax.firstHit);
+    return this.#readings.get(name.half)?.originals;
+  }
+
+  async #read(half: string, bytesMax: number): Promise<void> {
+    const earlier = this.#readings.get(half);
+    if (earlier !== undefined && (earlier.originals !== undefined || earlier.bytesMax >= bytesMax)) return;
+    if (this.#keptBytes >= keptBytesMax) return;
+    using port = new LedgerPort(boundedCall(this.#call, bytesMax));
+    const read = readConversation(port.reads(half, { bytes: keptBytesMax }), half, port.options);
+    const conversation = await unlessUnreadable(this.#call, read);
+    const originals =
+      conversation && (await Originals.among(conversation.messages, this.#query, this.#call.pause));
+    this.#keptBytes += originals?.length ?? 0;
+    this.#readings.set(half, { bytesMax, originals });
+  }
+}
+
+/** Log records without a trace may share one context, whatever session they name. */
+function scopeOf({ contextId, entry, name }: NamedEntry): MessageScope {
+  const { attributes, resourceAttributes } = telemetryRecordOf(entry) ?? {};
+  const session = segmentStartOf(conversationOf(attributes, resourceAttributes));
+  const isOfContext =
+    session === undefined ||
+    tracePrefixOf(contextId) !== undefined ||
+    session === conversationSegmentOf(contextId);
+  return name !== undefined && isOfContext ? name : { id: `${contextId}\0${session}` };
+}
