@@ -7,7 +7,7 @@ import { Tally, totalRow } from "../../src/core/tally.ts";
 import { countEntries, type CountRequest } from "../../src/search/scan/count.ts";
 import type { ScanCall } from "../../src/search/scan/scan.ts";
 import type { Selection } from "../../src/search/selection.ts";
-import { loadRecording } from "../recordings/recordings.ts";
+import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { damage, selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";
 import { catalogWorld } from "./catalog-world.ts";
@@ -129,4 +129,21 @@ test("a damaged conversation fails only the counts that are about it", async () 
       expect([counts.count, counts.notices]).toEqual([1, undefined]);
     }
   }
+});
+
+test.each(recordingFiles("twins"))("a chat that is stored and traced counts once: $name", async (file) => {
+  const { head, contexts } = loadRecording<{ log: { modelCalls: { input: number }[] } }>(file);
+  const own = catalogWorld();
+  for (const [contextId, entries] of contexts) await appendEntries(own.ledger, contextId, entries);
+  const call = own.call();
+  const parts = { groupBy: ["step.conversation", "step.user"], sums: ["step.input_tokens"] };
+  const counts = await count([call], parts);
+  const logged = head.log.modelCalls.reduce((sum, { input }) => sum + input, 0);
+  expect(counts.groups).toMatchObject([{ group: { "step.conversation": head.context }, sums: { "step.input_tokens": logged } }]);
+  expect(await count([live(call)], parts)).toEqual(counts);
+  expect(await count([call, live(call)], parts, 1)).toEqual(counts);
+  for (const id of contexts.keys().filter((each) => each.split("/").at(-1) === head.context.split("/").at(-1)))
+    expect(await count([call], { ...parts, ...where("step.conversation", id) })).toEqual(counts);
+  const traces = { selection: selection({ contexts: { id: "otel/", isPrefix: true } }) };
+  expect(await count([call], traces)).toEqual(await count([live(call)], traces));
 });

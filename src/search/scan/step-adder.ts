@@ -61,9 +61,9 @@ export class StepAdder {
     }
   }
 
-  /** A stored step that counts as its traced copy is not selected, and keeps its forks from counting. */
-  #selects(step: StepRow, { chat, copies }: Comparison): boolean {
-    const copy = copies?.get(step);
+  /** A step that counts as its copy in the other half is not selected, and keeps its forks from counting. */
+  #selects(step: StepRow, { chat, standIns }: Comparison): boolean {
+    const copy = standIns?.get(step);
     if (copy === undefined) return this.#passes(step, chat);
     if (step.origin !== undefined && (this.#passes(step, chat) || this.#passes(copy, chat)))
       this.#origins.addTraced(step.origin);
@@ -76,9 +76,9 @@ export class StepAdder {
   }
 
   /** Returns false if the step has been counted in a fork. */
-  #claims(step: StepRow, { chat, tracedKinds }: Comparison): boolean {
+  #claims(step: StepRow, { chat, overlapping }: Comparison): boolean {
     if (step.origin !== undefined && !this.#origins.add(step.origin)) return false;
-    if (tracedKinds?.has(step.kind) === true) this.#tellOverlap(chat);
+    if (overlapping?.has(step) === true) this.#tellOverlap(chat);
     return true;
   }
 

@@ -7,10 +7,12 @@
 
 import type { Backlog, CatalogView } from "../../catalog/catalog-port.ts";
 import type { RowPosition } from "../../catalog/catalog-store.ts";
+import { chatIdOf } from "../../catalog/relatives.ts";
 import type { Row } from "../../catalog/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { isInPart } from "../selection.ts";
+import { halvesOf, neededRelatives } from "../steps/chat-pairing.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import { chatOf, type Half } from "../steps/step-values.ts";
 import type { CountPart } from "./count-part.ts";
@@ -72,28 +74,24 @@ export class StepCount {
 
   async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
     const [part, matcher] = [this.#part, this.#matcher];
-    const { slot, request } = part.options;
-    const prefix = request.selection.contexts.id;
+    const { slot } = part.options;
     const query = { ...matcher.filter.narrowing(), order: "id", limit: pageRows } as const;
     let { afterRow } = this.#from;
     let after: RowPosition | undefined = afterRow === undefined ? undefined : { id: afterRow, rank: 0n };
     do {
       if (slot.mustPause) await slot.pause();
       const page = await view.rows({ ...query, after });
-      const rows = page.rows.map(({ row }) => row);
+      const rows = page.rows.map(({ row }) => row).filter((row) => this.#hasMemberIn(row));
       const relatives = await this.#relativesOf(rows, view);
       for (const row of rows) {
         if (slot.mustPause) await slot.pause();
         if (part.isSpent) return { afterRow, waitToken: this.#from.waitToken };
         part.spend(1);
         afterRow = row.id;
-        if (!row.id.startsWith(prefix) && !row.members.some((id) => id.startsWith(prefix))) continue;
-        const comparison = hasTraces(row)
-          ? await matcher.compare(row, relatives)
-          : { chat: chatOf(row, relatives) };
         if (row.gap !== undefined && (await this.#hasAny(row.members)))
-          matcher.tellGap(row.id, comparison.chat, row.gap);
-        const adding = this.#adder.add(row, comparison);
+          matcher.tellGap(row.id, chatOf(row, relatives), row.gap);
+        if (this.#countsWithTwin(row)) continue;
+        const adding = hasRelatives(row) ? this.#addChat(row, relatives) : this.#adder.add(row, { chat: row });
         if (adding !== undefined) await adding;
       }
       after = page.next;
@@ -101,14 +99,36 @@ export class StepCount {
     return undefined;
   }
 
-  /** Fetches only the relatives that can change the answer. */
+  #hasMemberIn(row: Row): boolean {
+    const { contexts } = this.#part.reader.selection;
+    return isInPart(contexts, row.id) || row.members.some((id) => isInPart(contexts, id));
+  }
+
+  /** The row of a chat's stored half brings the traced ones, so that their steps are decoded and paired once. */
+  #countsWithTwin(half: Half): boolean {
+    const chatId = chatIdOf(half);
+    return chatId !== half.id && isInPart(this.#part.reader.selection.contexts, chatId);
+  }
+
+  async #addChat(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> {
+    const comparison = await this.#matcher.compare(row, relatives);
+    await this.#adder.add(row, comparison);
+    for (const twin of halvesOf(row.twins, relatives))
+      if (this.#countsWithTwin(twin) && this.#hasMemberIn(twin))
+        await this.#adder.add(twin, { chat: chatOf(twin, relatives), standIns: comparison.standIns });
+  }
+
+  /** Returns the rows that have relatives, and those that they need. */
   async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
-    const ids: string[] = [];
-    for (const row of rows) {
-      if (hasTraces(row)) ids.push(...row.twins, ...row.doubtful);
-      else if (this.#usesUser && row.twins.length > 0 && row.users.length === 0) ids.push(...row.twins);
+    const related = rows.filter((row) => hasRelatives(row) && (row.gap !== undefined || !this.#countsWithTwin(row)));
+    const found = new Map(related.map((row) => [row.id, row]));
+    // A traced half finds the other traces of its chat only through the stored one.
+    for (const asking of [related, related.filter(({ source }) => source === "otel")]) {
+      const ids = asking.flatMap((row) => neededRelatives(row, found)).filter((id) => !found.has(id));
+      await this.#part.options.slot.reading.pause();
+      if (ids.length > 0) for (const row of await view.rowsOf(ids)) found.set(row.id, row);
     }
-    return new Map(ids.length === 0 ? [] : (await view.rowsOf(ids)).map((row) => [row.id, row]));
+    return found;
   }
 
   async #countContexts(): Promise<CountPlace | undefined> {
@@ -137,15 +157,17 @@ export class StepCount {
     const owner = await matcher.ownerOf(contextId);
     if (owner === undefined || (await countsElsewhere(owner))) return;
     for await (const half of matcher.conversationsIn(contextId)) {
-      if (compareCodePoints(half.id, this.#from.afterRow ?? "") <= 0) continue;
       if (half.id !== owner && (await countsElsewhere(half.id))) continue;
       const comparison = this.#mayNeedRelatives(half) ? await matcher.comparisonOf(half) : { chat: half };
+      const { id } = isInPart(this.#part.reader.selection.contexts, comparison.chat.id) ? comparison.chat : half;
+      // An earlier part has taken it from the catalog.
+      if (compareCodePoints(id, this.#from.afterRow ?? "") <= 0) continue;
       await this.#adder.add(half, comparison, half.id === contextId ? undefined : contextId);
     }
   }
 
   #mayNeedRelatives({ source, users }: Half): boolean {
-    const mayHaveCopies = source !== "otel" && this.#part.options.request.selection.contexts.isPrefix;
+    const mayHaveCopies = source === "otel" || this.#part.options.request.selection.contexts.isPrefix;
     return mayHaveCopies || this.#usesId || (this.#usesUser && users.length === 0);
   }
 
@@ -163,6 +185,6 @@ export class StepCount {
   }
 }
 
-function hasTraces({ source, twins, doubtful }: Half): boolean {
-  return twins.length + doubtful.length > 0 && source !== "otel";
+function hasRelatives({ twins, doubtful }: Half): boolean {
+  return twins.length + doubtful.length > 0;
 }

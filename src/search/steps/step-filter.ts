@@ -93,13 +93,13 @@ export class StepFilter {
   /** Returns conditions that hold for each row of the catalog that has a selected step. */
   narrowing(): Pick<ViewQuery, "users" | "conversations" | "during" | "flags"> {
     const users = this.#valuesOf("step.user");
-    // The columns of the catalog have no time before 1970.
-    const firstMs = Math.max(this.#since?.timeMs ?? 0, 0);
-    const lastMs = Math.max(this.#until?.timeMs ?? Number.MAX_SAFE_INTEGER, 0);
+    // The columns of the catalog leave out the times up to 0.
+    const firstMs = this.#since?.timeMs ?? 0;
+    const lastMs = Math.max(this.#until?.timeMs ?? Number.MAX_SAFE_INTEGER, firstMs);
     return {
       users: users?.every(({ length }) => length < valueLengthMax) === true ? users : undefined,
       conversations: this.#valuesOf("step.conversation"),
-      during: (this.#since ?? this.#until) && { firstMs, lastMs },
+      during: firstMs > 0 ? { firstMs, lastMs } : undefined,
     };
   }
 

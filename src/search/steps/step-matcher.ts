@@ -9,7 +9,6 @@ import { RelatedRows } from "../../catalog/related-rows.ts";
 import { noRelatives, type Row, type RowGap } from "../../catalog/row.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { ReadingCall } from "../../conversations/ledger-port.ts";
-import { tracedCopies } from "../../conversations/twins/step-pairs.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
@@ -20,6 +19,7 @@ import { Matcher } from "../documents/matcher.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
+import { type ChatPairing, halvesOf, neededRelatives, pairingOf } from "./chat-pairing.ts";
 import { PartialRows } from "./partial-rows.ts";
 import { StepFilter } from "./step-filter.ts";
 import { conversationSteps, keptText, type StepRow } from "./step-rows.ts";
@@ -36,10 +36,10 @@ export interface StepCall extends ReadingCall {
 /** The result of comparing a conversation with its relatives. */
 export interface Comparison {
   readonly chat: Chat;
-  /** The stored steps whose traced copy stands in their place, with that copy. */
-  readonly copies?: ReadonlyMap<StepRow, StepRow>;
-  /** The kinds of the selected traced steps that have no stored copy. */
-  readonly tracedKinds?: ReadonlySet<StepRow["kind"]>;
+  /** The steps of either half that do not count, each with the step that counts in its place. */
+  readonly standIns?: ReadonlyMap<StepRow, StepRow> | undefined;
+  /** The stored steps that a selected traced step may repeat, although they do not match. */
+  readonly overlapping?: ReadonlySet<StepRow> | undefined;
 }
 
 /** A conversation that was read from its entries. Its relatives are looked up by `comparisonOf`. */
@@ -141,8 +141,8 @@ export class StepMatcher {
       for (const step of half.byPlace.get(`${contextId}@${sequence}`) ?? []) {
         if (step.sequence !== sequence && !withRequests) continue;
         if (!filter.isInPeriod(step) || !filter.passesStep(step, half)) continue;
-        const { chat, copies } = await this.comparisonOf(half);
-        if (filter.passesChat(chat) && copies?.has(step) !== true) found.push(stepFieldsOf(step, chat));
+        const { chat, standIns } = await this.comparisonOf(half);
+        if (filter.passesChat(chat) && standIns?.has(step) !== true) found.push(stepFieldsOf(step, chat));
       }
     }
     return found;
@@ -163,41 +163,33 @@ export class StepMatcher {
 
   async comparisonOf(half: ReadHalf): Promise<Comparison> {
     if (half.comparison !== undefined) return half.comparison;
-    const relatives = await this.#related.of(tracePrefixOf(half.id) === undefined ? [half.id] : []);
+    const relatives: Map<string, Half> = await this.#related.of(tracePrefixOf(half.id) === undefined ? [half.id] : []);
     const { twins, doubtful } = relatives.get(half.id) ?? noRelatives;
-    half.comparison = await this.compare({ ...half, twins, doubtful }, relatives);
+    const related = { ...half, twins, doubtful };
+    if (neededRelatives(related, relatives).some((id) => !relatives.has(id)))
+      for (const [id, row] of await this.#related.of(twins)) relatives.set(id, row);
+    half.comparison = await this.compare(related, relatives.set(half.id, related));
     return half.comparison;
   }
 
   /**
-   * Compares a stored conversation with its traces. Filters do not decide which step of a pair counts, or a filter and its
-   * negation would each find one. Words do, because a trace may lack the text.
+   * `relatives` has the `neededRelatives`, and a traced half itself. Filters do not decide which step of a pair counts, or a filter
+   * and its negation would each find one. Contexts do, and words, because a trace may lack the text.
    */
   async compare(half: Half, relatives: ReadonlyMap<string, Half>): Promise<Comparison> {
-    const { filter } = this;
     const chat = chatOf(half, relatives);
-    if (half.source === "otel" || !filter.passesChat(chat)) return { chat };
-    const traces: Half[] = [];
-    let traced: readonly StepRow[] = [];
-    for (const id of half.twins.concat(half.doubtful)) {
-      const trace = relatives.get(id);
-      if (trace === undefined) continue;
-      traces.push(trace);
-      traced = traced.concat(trace.steps);
-    }
-    if (traced.length === 0) return { chat };
-    const copies = tracedCopies(half.steps, traced);
-    const tracedKinds = new Set<StepRow["kind"]>();
-    if (copies.size < traced.length) {
-      const paired = new Set(copies.values());
-      for (const trace of traces) await this.#addKinds(tracedKinds, trace, chatOf(trace, relatives), paired);
-    }
-    for (const [step, copy] of copies) {
-      const words = this.#wordMatcher;
-      if (!filter.hasContextOf(copy) || (words && !(await this.matchingEntry(copy, words))))
-        copies.delete(step);
-    }
-    return { chat, copies, tracedKinds };
+    const stored = half.source === "otel" ? halvesOf(half.twins, relatives)[0] : half;
+    if (stored === undefined || stored.twins.length + stored.doubtful.length === 0) return { chat };
+    const pairing = pairingOf(stored, relatives);
+    const { standIns, suspects } = pairing;
+    const words = this.#wordMatcher;
+    standIns.forEach((standIn, step) => {
+      if (!this.filter.hasContextOf(standIn)) standIns.delete(step);
+    });
+    if (words !== undefined)
+      for (const [step, standIn] of standIns) if (!(await this.matchingEntry(standIn, words))) standIns.delete(step);
+    const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
+    return { chat, standIns, overlapping };
   }
 
   /** Tells of a conversation that cannot be read, unless the selection is not about it. */
@@ -209,18 +201,15 @@ export class StepMatcher {
     else if (verdict !== "excluded") onGap(`the steps of ${quote(id)} are missing: ${text}`, failure);
   }
 
-  /** Adds the kinds of the selected steps of `trace` that are not `paired`. */
-  async #addKinds(
-    kinds: Set<StepRow["kind"]>,
-    trace: Half,
-    chat: Chat,
-    paired: ReadonlySet<StepRow>,
-  ): Promise<void> {
-    if (!this.filter.passesChat(chat)) return;
-    for (const step of trace.steps) {
-      if (paired.has(step) || kinds.has(step.kind) || !this.filter.passesStep(step, chat)) continue;
+  async #overlapping({ unpaired, suspects }: ChatPairing, relatives: ReadonlyMap<string, Half>): Promise<Set<StepRow>> {
+    const { filter } = this;
+    const kinds = new Set<StepRow["kind"]>();
+    for (const { trace, step } of suspects) {
+      const chat = chatOf(trace, relatives);
+      if (kinds.has(step.kind) || !filter.passesChat(chat) || !filter.passesStep(step, chat)) continue;
       if (!this.needsEntry || (await this.matchingEntry(step))) kinds.add(step.kind);
     }
+    return new Set(unpaired.filter(({ kind }) => kinds.has(kind)));
   }
 }
 
