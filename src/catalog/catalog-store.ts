@@ -27,8 +27,8 @@ export interface WrittenMark extends StaleMark {
   readonly key: number;
 }
 
-/** The bits of `RowColumns.flags`. A row without `conversation` only has keys. */
-export const rowFlags = { conversation: 1, failed: 2, waiting: 4 } as const;
+/** The bits of `RowColumns.flags`. A row without `conversation` only has keys. Unlike `failed`, `errors` includes routine ones. */
+export const rowFlags = { conversation: 1, failed: 2, waiting: 4, errors: 8 } as const;
 
 /** The values that select and order rows. All are integers from 0 on. */
 export interface RowColumns {

@@ -8,7 +8,10 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { joinedSummary, latestOf, ownTimesOf } from "../conversations/summary.ts";
 import { joinedSteps, orderedHalves } from "../conversations/twins/step-pairs.ts";
-import { type ConversationSummary, ConversationSummarySchema } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import {
+  type ConversationSummary,
+  ConversationSummarySchema,
+} from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { type RowColumns, rowFlags } from "./catalog-store.ts";
 import { hasUnreadParts, isUndecided } from "./keys.ts";
 import type { Line, ListedRow } from "./row.ts";
@@ -35,11 +38,18 @@ export function columnsOf(halves: readonly ListedRow[]): RowColumns {
   const hasGap = halves.some(isUndecided);
   const isUncertain = halves.some(hasUnreadParts);
   const mayHaveFailed = isUncertain || summaries.some(({ failed }) => failed);
+  const mayHaveErrors =
+    isUncertain ||
+    halves.some(({ steps, notices }) => notices.length > 0 || steps.some(({ status }) => status === "error"));
   const mayWait = isUncertain || summaries.some(({ waitsFor }) => waitsFor !== "");
   const endsMs = summaries.map(({ endedAtNs }) => Number(endedAtNs / 1_000_000n));
   const lastMs = hasGap ? Number.MAX_SAFE_INTEGER : Math.max(...endsMs);
   return {
-    flags: rowFlags.conversation | (mayHaveFailed ? rowFlags.failed : 0) | (mayWait ? rowFlags.waiting : 0),
+    flags:
+      rowFlags.conversation |
+      (mayHaveFailed ? rowFlags.failed : 0) |
+      (mayWait ? rowFlags.waiting : 0) |
+      (mayHaveErrors ? rowFlags.errors : 0),
     updatedAtNs: latestOf(summaries.map(({ updatedAtNs }) => updatedAtNs)),
     firstMs: hasGap ? 0 : timesMs.reduce((a, b) => Math.min(a, b), lastMs),
     lastMs,

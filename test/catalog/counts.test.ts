@@ -134,15 +134,23 @@ test("a damaged conversation fails only the counts that are about it", async () 
 test.each(recordingFiles("twins"))("a chat that is stored and traced counts once: $name", async (file) => {
   const { head, contexts } = loadRecording<{ log: { modelCalls: { input: number }[] } }>(file);
   const own = catalogWorld();
-  for (const [contextId, entries] of contexts) await appendEntries(own.ledger, contextId, entries);
+  for (const [contextId, entries] of contexts)
+    for (const entry of entries) {
+      own.clock.wallNs = entry.appendedAtNs;
+      await appendEntries(own.ledger, contextId, [entry]);
+    }
   const call = own.call();
   const parts = { groupBy: ["step.conversation", "step.user"], sums: ["step.input_tokens"] };
   const counts = await count([call], parts);
   const logged = head.log.modelCalls.reduce((sum, { input }) => sum + input, 0);
-  expect(counts.groups).toMatchObject([{ group: { "step.conversation": head.context }, sums: { "step.input_tokens": logged } }]);
+  expect(counts.groups).toMatchObject([
+    { group: { "step.conversation": head.context }, sums: { "step.input_tokens": logged } },
+  ]);
   expect(await count([live(call)], parts)).toEqual(counts);
   expect(await count([call, live(call)], parts, 1)).toEqual(counts);
-  for (const id of contexts.keys().filter((each) => each.split("/").at(-1) === head.context.split("/").at(-1)))
+  for (const id of contexts
+    .keys()
+    .filter((each) => each.split("/").at(-1) === head.context.split("/").at(-1)))
     expect(await count([call], { ...parts, ...where("step.conversation", id) })).toEqual(counts);
   const traces = { selection: selection({ contexts: { id: "otel/", isPrefix: true } }) };
   expect(await count([call], traces)).toEqual(await count([live(call)], traces));

@@ -91,7 +91,9 @@ export class StepCount {
         if (row.gap !== undefined && (await this.#hasAny(row.members)))
           matcher.tellGap(row.id, chatOf(row, relatives), row.gap);
         if (this.#countsWithTwin(row)) continue;
-        const adding = hasRelatives(row) ? this.#addChat(row, relatives) : this.#adder.add(row, { chat: row });
+        const adding = hasRelatives(row)
+          ? this.#addChat(row, relatives)
+          : this.#adder.add(row, { chat: row });
         if (adding !== undefined) await adding;
       }
       after = page.next;
@@ -120,7 +122,9 @@ export class StepCount {
 
   /** Returns the rows that have relatives, and those that they need. */
   async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
-    const related = rows.filter((row) => hasRelatives(row) && (row.gap !== undefined || !this.#countsWithTwin(row)));
+    const related = rows.filter(
+      (row) => hasRelatives(row) && (row.gap !== undefined || !this.#countsWithTwin(row)),
+    );
     const found = new Map(related.map((row) => [row.id, row]));
     // A traced half finds the other traces of its chat only through the stored one.
     for (const asking of [related, related.filter(({ source }) => source === "otel")]) {
@@ -159,7 +163,9 @@ export class StepCount {
     for await (const half of matcher.conversationsIn(contextId)) {
       if (half.id !== owner && (await countsElsewhere(half.id))) continue;
       const comparison = this.#mayNeedRelatives(half) ? await matcher.comparisonOf(half) : { chat: half };
-      const { id } = isInPart(this.#part.reader.selection.contexts, comparison.chat.id) ? comparison.chat : half;
+      const { id } = isInPart(this.#part.reader.selection.contexts, comparison.chat.id)
+        ? comparison.chat
+        : half;
       // An earlier part has taken it from the catalog.
       if (compareCodePoints(id, this.#from.afterRow ?? "") <= 0) continue;
       await this.#adder.add(half, comparison, half.id === contextId ? undefined : contextId);

@@ -28,14 +28,18 @@ export function pairingOf(stored: Half, relatives: ReadonlyMap<string, Half>): C
 
   const doubtful = halvesOf(stored.doubtful, relatives);
   const rest = stored.steps.filter((step) => !copies.has(step));
-  if (doubtful.length > 0) for (const [step, copy] of tracedCopies(rest, stepsOf(doubtful))) found.set(step, copy);
+  if (doubtful.length > 0)
+    for (const [step, copy] of tracedCopies(rest, stepsOf(doubtful))) found.set(step, copy);
   const paired = new Set(found.values());
   const unmatchedIn = (trace: Half): ChatPairing["suspects"] =>
     trace.steps.filter((step) => !paired.has(step) && !found.has(step)).map((step) => ({ trace, step }));
   return {
     standIns: found,
     unpaired: rest.filter((step) => !found.has(step)),
-    suspects: [...twins.flatMap(unmatchedIn).filter(({ step }) => isFeatureless(step)), ...doubtful.flatMap(unmatchedIn)],
+    suspects: [
+      ...twins.flatMap(unmatchedIn).filter(({ step }) => isFeatureless(step)),
+      ...doubtful.flatMap(unmatchedIn),
+    ],
   };
 }
 
@@ -46,7 +50,10 @@ export function neededRelatives(half: Half, known: ReadonlyMap<string, Half>): r
   return half.twins.concat(siblings.filter((id) => id !== half.id));
 }
 
-export function halvesOf<Found extends Half>(ids: readonly string[], relatives: ReadonlyMap<string, Found>): Found[] {
+export function halvesOf<Found extends Half>(
+  ids: readonly string[],
+  relatives: ReadonlyMap<string, Found>,
+): Found[] {
   return ids.map((id) => relatives.get(id)).filter((half) => half !== undefined);
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { ViewQuery } from "../../catalog/catalog-port.ts";
+import { rowFlags } from "../../catalog/catalog-store.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import { isNegated, valueTest } from "../documents/value-test.ts";
@@ -93,12 +94,14 @@ export class StepFilter {
   /** Returns conditions that hold for each row of the catalog that has a selected step. */
   narrowing(): Pick<ViewQuery, "users" | "conversations" | "during" | "flags"> {
     const users = this.#valuesOf("step.user");
+    const needsError = this.#valuesOf("step.status")?.every((status) => status === "error") === true;
     // The columns of the catalog leave out the times up to 0.
     const firstMs = this.#since?.timeMs ?? 0;
     const lastMs = Math.max(this.#until?.timeMs ?? Number.MAX_SAFE_INTEGER, firstMs);
     return {
       users: users?.every(({ length }) => length < valueLengthMax) === true ? users : undefined,
       conversations: this.#valuesOf("step.conversation"),
+      flags: needsError ? rowFlags.errors : undefined,
       during: firstMs > 0 ? { firstMs, lastMs } : undefined,
     };
   }

@@ -163,7 +163,9 @@ export class StepMatcher {
 
   async comparisonOf(half: ReadHalf): Promise<Comparison> {
     if (half.comparison !== undefined) return half.comparison;
-    const relatives: Map<string, Half> = await this.#related.of(tracePrefixOf(half.id) === undefined ? [half.id] : []);
+    const relatives: Map<string, Half> = await this.#related.of(
+      tracePrefixOf(half.id) === undefined ? [half.id] : [],
+    );
     const { twins, doubtful } = relatives.get(half.id) ?? noRelatives;
     const related = { ...half, twins, doubtful };
     if (neededRelatives(related, relatives).some((id) => !relatives.has(id)))
@@ -187,7 +189,8 @@ export class StepMatcher {
       if (!this.filter.hasContextOf(standIn)) standIns.delete(step);
     });
     if (words !== undefined)
-      for (const [step, standIn] of standIns) if (!(await this.matchingEntry(standIn, words))) standIns.delete(step);
+      for (const [step, standIn] of standIns)
+        if (!(await this.matchingEntry(standIn, words))) standIns.delete(step);
     const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
     return { chat, standIns, overlapping };
   }
@@ -201,7 +204,10 @@ export class StepMatcher {
     else if (verdict !== "excluded") onGap(`the steps of ${quote(id)} are missing: ${text}`, failure);
   }
 
-  async #overlapping({ unpaired, suspects }: ChatPairing, relatives: ReadonlyMap<string, Half>): Promise<Set<StepRow>> {
+  async #overlapping(
+    { unpaired, suspects }: ChatPairing,
+    relatives: ReadonlyMap<string, Half>,
+  ): Promise<Set<StepRow>> {
     const { filter } = this;
     const kinds = new Set<StepRow["kind"]>();
     for (const { trace, step } of suspects) {

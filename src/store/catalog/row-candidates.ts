@@ -21,16 +21,20 @@ export interface Candidates {
 }
 
 /** Returns undefined if each index has more than about `few`. The candidates of a query with ids are the rows of these. */
-export async function fewCandidates(run: RunSql, query: PartQuery, few: number): Promise<Candidates | undefined> {
+export async function fewCandidates(
+  run: RunSql,
+  query: PartQuery,
+  few: number,
+): Promise<Candidates | undefined> {
   const { ids, keys, flags, during } = query;
   const upTo = async (count: number, numbers: Sql): Promise<bigint[] | undefined> => {
     const beyond = await run(sql`${numbers} LIMIT 1 OFFSET ${count}`);
     return beyond.length > 0 ? undefined : numbersOf(await run(numbers));
   };
   if (ids !== undefined) {
-const rows = await run(sql`SELECT number FROM catalog_body WHERE id IN ${listSql(ids)}`);
-return { numbers: numbersOf(rows) };
-}
+    const rows = await run(sql`SELECT number FROM catalog_body WHERE id IN ${listSql(ids)}`);
+    return { numbers: numbersOf(rows) };
+  }
   if (keys !== undefined) {
     // A walk would look up each key for each row.
     const count = few * Math.ceil(keys.length / keysPerRow);
@@ -48,7 +52,9 @@ return { numbers: numbersOf(rows) };
 /** Leaves out the conditions that bound a walk of the query's order. */
 function* columnSelections({ flags, range, order, updatedSinceNs }: PartQuery): Generator<Sql, void> {
   if (flags > rowFlags.conversation) {
-    const values = [2, 3, 4, 5, 6, 7].filter((value) => (value & flags) === flags);
+    const values = [...Array(2 ** Object.keys(rowFlags).length).keys()].filter(
+      (value) => (value & flags) === flags,
+    );
     yield sql`SELECT number FROM catalog_row INDEXED BY catalog_row_by_flags WHERE flags > 1 AND flags IN ${listSql(values)}`;
   }
   if (order !== "id" && range !== allIds)
@@ -58,11 +64,17 @@ function* columnSelections({ flags, range, order, updatedSinceNs }: PartQuery): 
 }
 
 /** Any row that ends later may have begun in time, so the rest of the index is read, in steps. */
-async function ofPeriod(run: RunSql, during: PartQuery["during"], few: number): Promise<Candidates | undefined> {
+async function ofPeriod(
+  run: RunSql,
+  during: PartQuery["during"],
+  few: number,
+): Promise<Candidates | undefined> {
   const found: bigint[] = [];
-  for (let fromMs = during.firstMs; fromMs <= allTimes.lastMs; ) {
+  for (let fromMs = during.firstMs; fromMs <= allTimes.lastMs;) {
     const rest = sql`catalog_row INDEXED BY catalog_row_by_time WHERE flags & 1 AND last_ms >= ${fromMs}`;
-    const [end] = await run(sql`SELECT last_ms FROM ${rest} ORDER BY last_ms LIMIT 1 OFFSET ${few * indexEntriesPerRow}`);
+    const [end] = await run(
+      sql`SELECT last_ms FROM ${rest} ORDER BY last_ms LIMIT 1 OFFSET ${few * indexEntriesPerRow}`,
+    );
     const throughMs = Number(end?.[0] ?? allTimes.lastMs);
     const rows = await run(
       sql`SELECT number FROM ${rest} AND last_ms <= ${throughMs} AND first_ms <= ${during.lastMs} LIMIT ${few + 1}`,
