@@ -12,13 +12,13 @@ import type { Entry } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { conversationOf } from "../../core/span-conversation.ts";
 import { segmentStartOf, tracePrefixOf } from "../../core/trace-contexts.ts";
-import { Originals } from "../documents/originals.ts";
 import { type RepeatOptions, Repeats } from "../documents/repeats.ts";
 import type { MessageScope } from "../documents/shown-messages.ts";
 import type { QueryText } from "../text/query-text.ts";
 import type { WorkTime } from "../work-time.ts";
 import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
 import type { ConversationName } from "./conversation-names.ts";
+import { Originals } from "./originals.ts";
 
 export interface NamedEntry {
   readonly contextId: string;

@@ -9,10 +9,29 @@ import type { QueryText } from "../text/query-text.ts";
 import { excerptOf, excerptOfPassages } from "./excerpt.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import { gistPassages } from "./gist.ts";
-import type { Original, Originals } from "./originals.ts";
 import type { Passage, PassageMessage } from "./passage-writer.ts";
 import { type MessageScope, ShownMessages } from "./shown-messages.ts";
 import { ShownStreams } from "./shown-streams.ts";
+
+/** One text of a traced message, at the record that brought it. */
+export interface Original {
+  readonly contextId: string;
+  readonly sequence: number;
+  readonly text: string;
+  /** The query's words that it has. */
+  readonly words: readonly string[];
+}
+
+interface Attribution {
+  readonly original: Original;
+  /** True if the passage's own record has brought it. */
+  readonly isOwn: boolean;
+  /** Tells equal texts of different turns apart. Empty in the other traces, where a copy may be of either. */
+  readonly messageId: string;
+}
+
+/** `words` are the query's words in the passage. */
+export type OriginalOf = (passage: Passage, words: readonly string[]) => Attribution | undefined;
 
 interface Match {
   readonly passage: Passage;
@@ -27,7 +46,7 @@ export interface RepeatOptions {
   /** Gets a copy whose original may still come. */
   readonly postpone?: ((original?: Original) => undefined) | undefined;
   /** For a record of a trace whose conversation was read. */
-  readonly originals?: ReturnType<Originals["of"]> | undefined;
+  readonly originals?: OriginalOf | undefined;
 }
 
 export class Repeats {
@@ -116,7 +135,7 @@ export class Repeats {
 }
 
 /** Lets each passage stand for the message that it holds. A wrapped text is left out if the record also has it as it was said. */
-function withOriginals(matches: readonly Match[], originalOf: RepeatOptions["originals"]): readonly Match[] {
+function withOriginals(matches: readonly Match[], originalOf: OriginalOf | undefined): readonly Match[] {
   if (originalOf === undefined) return matches;
   const texts = new Set(matches.map(({ passage }) => passage.text));
   return matches.flatMap((match): Match[] => {

@@ -10,27 +10,11 @@ import { spanKindOf } from "../../conversations/formats/otel/span-kind.ts";
 import { telemetryRecordOf } from "../../conversations/formats/otel/telemetry-record.ts";
 import { contentsOf } from "../../conversations/formats/words.ts";
 import type { Entry } from "../../core/entry.ts";
+import { PassageWriter } from "../documents/passage-writer.ts";
+import type { Original, OriginalOf } from "../documents/repeats.ts";
 import type { QueryText } from "../text/query-text.ts";
 import { TextMatch } from "../text/text-match.ts";
 import { newWordCursor, visitWordsUntil } from "../text/words.ts";
-import { type Passage, PassageWriter } from "./passage-writer.ts";
-
-/** One text of a message. */
-export interface Original {
-  readonly contextId: string;
-  readonly sequence: number;
-  readonly text: string;
-  /** The query's words that it has. */
-  readonly words: readonly string[];
-}
-
-interface Attribution {
-  readonly original: Original;
-  /** True if the passage's own record has brought it. */
-  readonly isOwn: boolean;
-  /** Tells equal texts of different turns apart. Empty in the other traces, where a copy may be of either. */
-  readonly messageId: string;
-}
 
 type Pause = () => Promise<void> | undefined;
 
@@ -73,11 +57,8 @@ export class Originals {
     return new Originals(originals);
   }
 
-  /** Returns a look-up for the matching passages of one record. `words` are the query's words in the passage. */
-  of(
-    contextId: string,
-    entry: Entry,
-  ): (passage: Passage, words: readonly string[]) => Attribution | undefined {
+  /** Returns a look-up for the matching passages of one record. */
+  of(contextId: string, entry: Entry): OriginalOf {
     const record = telemetryRecordOf(entry);
     const hasHistory = record !== undefined && kindsWithHistory.has(spanKindOf(record));
     const isOfTrace = (original: Original): boolean => original.contextId === contextId;
