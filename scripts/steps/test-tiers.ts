@@ -201,6 +201,7 @@ const longFiles = [
   "store/open-errors",
   "store/power-loss",
   "store/reserve",
+  "store/sqlite-catalog",
   "store/sqlite-store",
   "store/wipe",
   "store/writer-death",

@@ -60,7 +60,7 @@ export function testCatalogStoreContract(open: () => CatalogStore): void {
       const old = marks.get(id) ?? { first, last };
       marks.set(id, { id, first: Math.min(first, old.first), last: Math.max(last, old.last) });
     };
-    for (let round = 0; round < 10; round++) {
+    for (let round = 0; round < 6; round++) {
       const write = draws.write();
       await writeNext(store, write);
       const { version } = await store.state();

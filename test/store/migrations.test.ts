@@ -90,6 +90,6 @@ describe("migrations", () => {
   test("are never edited once released", () => {
     using db = memory();
     migrate(db, "ledger.db");
-    expect(appliedMigrations(db)).toMatchSnapshot();
+    expect([...appliedMigrations(db), ...appliedMigrations(db, "compatible_migration")]).toMatchSnapshot();
   });
 });

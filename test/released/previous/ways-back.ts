@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe } from "bun:test";
 import type { Target } from "../../../scripts/record-release/calls.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { filesWith } from "../../support/file-contents.ts";
 import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 export interface Storage {
@@ -19,6 +20,8 @@ export interface Storage {
   readonly verifyFlags: readonly string[];
   /** Returns the values of `index_state.manifest`. */
   manifests(): Promise<Uint8Array[]>;
+  /** Searches the files that hold the rows of the catalog, dead ones too. */
+  catalogFilesHave(text: string): Promise<boolean>;
 }
 
 export interface Suite<Written> {
@@ -42,6 +45,7 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
         keyFile: `${data}/node.key`,
         storeFlags: [],
         verifyFlags: ["--data", data],
+        catalogFilesHave: async (text) => filesWith(data, text).length > 0,
         async manifests() {
           using db = new Database(`${data}/ledger.db`);
           return db.query("SELECT manifest FROM index_state").values().flat() as Uint8Array[];
@@ -55,7 +59,22 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
         const verifyFlags = ["--store", url];
         const manifests = async (): Promise<Uint8Array[]> =>
           (await server().sql("SELECT manifest FROM ledger.index_state", url)).flat() as Uint8Array[];
-        return { data, keyFile, storeFlags: [...verifyFlags, "--key-file", keyFile], verifyFlags, manifests };
+        const catalogFilesHave = async (text: string): Promise<boolean> => {
+          await server().sql("CHECKPOINT");
+          const file = await server().sql(
+            "SELECT pg_read_binary_file(pg_relation_filepath('ledger.catalog_row'))",
+            url,
+          );
+          return (file.flat()[0] as Buffer).includes(text);
+        };
+        return {
+          data,
+          keyFile,
+          storeFlags: [...verifyFlags, "--key-file", keyFile],
+          verifyFlags,
+          manifests,
+          catalogFilesHave,
+        };
       });
     });
   });
