@@ -177,6 +177,7 @@ const longFiles = [
   "search/scan/doors",
   "search/scan/scan",
   "search/scan/servers",
+  "search/scan/step-candidates",
   "search/segments/engine-property",
   "server/reader-thread",
   "server/uncaught-errors",

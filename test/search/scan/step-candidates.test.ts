@@ -44,11 +44,11 @@ test("recorded chats give the same steps", async () => {
   for (const asked of [
     where("step.status", "error"),
     { ...models, contexts: { id: "otel/traces/", isPrefix: true } },
-    { ...models, untilNs: BigInt(Date.parse(steps[2]?.["step.time"] ?? "")) * 1_000_000n },
+    { ...models, untilNs: BigInt(Date.parse(steps[2]?.["step.time"] ?? "") + 1) * 1_000_000n },
     ...["step.user", "step.conversation"].flatMap(byEachValue),
   ]) {
     const expected = await dumped(live, asked);
-    expect(expected).not.toBeEmpty();
+    expect(expected, Bun.inspect(asked)).not.toBeEmpty();
     expect(await dumped(world.call(), asked)).toEqual(expected);
   }
 }, 30_000);
