@@ -190,6 +190,7 @@ const longFiles = [
   "store/bad-files",
   "store/blocks-model",
   "store/catalog-file",
+  "catalog/counts",
   "store/context-size",
   "store/damaged-pages",
   "store/disk-full",

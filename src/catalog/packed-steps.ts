@@ -6,7 +6,7 @@
  */
 
 import type { Tokens } from "../conversations/message.ts";
-import type { StepRow } from "../search/steps/step-rows.ts";
+import type { StepCursor, StepRow } from "../search/steps/step-rows.ts";
 import type { Packer, Unpacker } from "./packing.ts";
 
 /** The parts of steps that most questions do not use. The row decodes them on demand. */
@@ -90,46 +90,70 @@ function bitsOf(step: StepRow): number {
   );
 }
 
-export function unpackSteps(unpacker: Unpacker, details: StepDetails): StepRow[] {
-  const steps: StepRow[] = [];
+/** Unless `isKept`, all steps are one object: allocating them takes longer than decoding them. */
+export function unpackSteps(unpacker: Unpacker, details: StepDetails, isKept: boolean): StepCursor {
   const names: string[] = [];
-  let previous: PackedStep | undefined;
-  for (let left = unpacker.varint(); left > 0; left -= 1) {
-    previous = new PackedStep(unpacker, names, details, previous);
-    steps.push(previous);
-  }
-  return steps;
+  let left = unpacker.varint();
+  let step = new PackedStep(details);
+  return () => {
+    if (left === 0) return undefined;
+    left -= 1;
+    const previous = step;
+    if (isKept) step = new PackedStep(details);
+    step.read(unpacker, names, previous);
+    return step;
+  };
 }
 
-/** The fields are only declared: defining them first would write each twice. */
+/** The fields are only declared: the engine sizes an object by the assignments in its constructor. */
 class PackedStep implements StepRow {
-  declare readonly sequence: number;
-  declare readonly requestSequence: number | undefined;
-  declare readonly timeMs: number;
-  declare readonly restNs: number;
-  declare readonly kind: StepRow["kind"];
-  declare readonly status: StepRow["status"];
-  declare readonly isRoutine: boolean;
-  declare readonly tool: string | undefined;
-  declare readonly model: string | undefined;
-  declare readonly agent: string | undefined;
-  declare readonly error: string | undefined;
-  declare readonly tokens: Tokens | undefined;
-  declare readonly cost: number | undefined;
-  declare readonly durationMs: number | undefined;
-  declare readonly origin: number | undefined;
+  declare sequence: number;
+  declare requestSequence: number | undefined;
+  declare timeMs: number;
+  declare restNs: number;
+  declare kind: StepRow["kind"];
+  declare status: StepRow["status"];
+  declare isRoutine: boolean;
+  declare tool: string | undefined;
+  declare model: string | undefined;
+  declare agent: string | undefined;
+  declare error: string | undefined;
+  declare tokens: Tokens | undefined;
+  declare cost: number | undefined;
+  declare durationMs: number | undefined;
+  declare origin: number | undefined;
+  declare private position: number;
+  declare private contextIndex: number;
   declare private readonly details: StepDetails;
-  declare private readonly position: number;
-  declare private readonly contextIndex: number;
 
-  constructor(unpacker: Unpacker, names: string[], details: StepDetails, previous: PackedStep | undefined) {
-    const bits = unpacker.varint();
+  constructor(details: StepDetails) {
+    this.sequence = 0;
+    this.requestSequence = undefined;
+    this.timeMs = 0;
+    this.restNs = 0;
+    this.kind = "run";
+    this.status = "ok";
+    this.isRoutine = false;
+    this.tool = undefined;
+    this.model = undefined;
+    this.agent = undefined;
+    this.error = undefined;
+    this.tokens = undefined;
+    this.cost = undefined;
+    this.durationMs = undefined;
+    this.origin = undefined;
+    this.position = -1;
+    this.contextIndex = 0;
     this.details = details;
-    this.position = (previous?.position ?? -1) + 1;
-    this.contextIndex = bits & hasOtherContext ? unpacker.varint() : (previous?.contextIndex ?? 0);
-    this.sequence = (previous?.sequence ?? 0) + unpacker.number();
+  }
+
+  read(unpacker: Unpacker, names: string[], previous: PackedStep): void {
+    const bits = unpacker.varint();
+    this.position = previous.position + 1;
+    this.contextIndex = bits & hasOtherContext ? unpacker.varint() : previous.contextIndex;
+    this.sequence = previous.sequence + unpacker.number();
     this.requestSequence = bits & hasRequest ? this.sequence - unpacker.number() : undefined;
-    this.timeMs = (previous?.timeMs ?? 0) + unpacker.number();
+    this.timeMs = previous.timeMs + unpacker.number();
     this.restNs = bits & hasRestNs ? unpacker.varint() : 0;
     this.kind = kinds[bits & kindMask] ?? "run";
     this.status = statuses[bits >> statusShift] ?? "ok";
@@ -181,7 +205,7 @@ export function packMarks(packer: Packer, steps: readonly StepRow[]): void {
 export function unpackMarks(unpacker: Unpacker): StepRow["marks"] {
   const marks: (number | undefined)[] = [];
   for (let bits = unpacker.varint(); bits > 1; bits >>= 1)
-    marks.push(bits & 1 ? unpacker.uint32() : undefined);
+    marks.push(bits & 1 ? unpacker.int32() >>> 0 : undefined);
   return marks;
 }
 

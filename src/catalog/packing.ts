@@ -5,7 +5,7 @@
  */
 
 import { encodeUtf8 } from "../core/utf8.ts";
-import { VarintReader, VarintWriter } from "../search/segments/format/varints.ts";
+import { VarintWriter } from "../search/segments/format/varints.ts";
 
 /** The two lowest bits of a packed number. Durations in milliseconds and costs are mostly millionths. */
 const numberForms = { whole: 0, negative: 1, millionths: 2, double: 3 } as const;
@@ -16,7 +16,7 @@ const magnitudeMax = 2 ** 50;
 const traceIdBytes = 16;
 
 const double = new Float64Array(1);
-const doubleHalves = new Uint32Array(double.buffer);
+const doubleHalves = new Int32Array(double.buffer);
 
 /** The names that were read last, by a hash of their bytes. Few names of models and tools fill most rows. */
 const knownNames: string[] = Array.from({ length: 1024 }, () => "");
@@ -85,25 +85,43 @@ export class Packer extends VarintWriter {
   }
 }
 
-export class Unpacker extends VarintReader {
-  number(): number {
-    const packed = this.varint();
-    const magnitude = packed <= 0x7fff_ffff ? packed >> 2 : Math.floor(packed / forms);
-    const form = packed & (forms - 1);
-    if (form === numberForms.whole) return magnitude;
-    if (form === numberForms.negative) return -magnitude;
-    return form === numberForms.millionths ? magnitude / 1e6 : this.double();
+/** Reads bytes whose checksum was right. The usual cases are short methods, which the compiler can inline. */
+export class Unpacker {
+  declare readonly bytes: Uint8Array;
+  declare at: number;
+
+  constructor(bytes: Uint8Array, at: number) {
+    this.bytes = bytes;
+    this.at = at;
   }
 
-  uint32(): number {
+  /** Takes one below 2^31, so that it is computed in integers. */
+  varint(): number {
+    let value = 0;
+    for (let shift = 0; ; shift += 7) {
+      const byte = this.bytes[this.at++] ?? 0;
+      value |= (byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+  }
+
+  number(): number {
+    const { at } = this;
+    const packed = this.varint();
+    return (packed & (forms - 1)) === numberForms.whole && this.at - at <= 4
+      ? packed >> 2
+      : this.#numberFrom(at);
+  }
+
+  int32(): number {
     let value = 0;
     for (let shift = 0; shift < 32; shift += 8) value |= (this.bytes[this.at++] ?? 0) << shift;
-    return value >>> 0;
+    return value;
   }
 
   double(): number {
-    doubleHalves[0] = this.uint32();
-    doubleHalves[1] = this.uint32();
+    doubleHalves[0] = this.int32();
+    doubleHalves[1] = this.int32();
     return double[0] ?? 0;
   }
 
@@ -155,6 +173,17 @@ export class Unpacker extends VarintReader {
     const length = this.varint();
     this.at += length;
     return this.at - length;
+  }
+
+  /** Decodes the number whose varint has just been passed. */
+  #numberFrom(start: number): number {
+    let packed = 0;
+    for (let at = this.at - 1; at >= start; at -= 1) packed = packed * 128 + ((this.bytes[at] ?? 0) & 127);
+    const form = (this.bytes[start] ?? 0) & (forms - 1);
+    const magnitude = (packed - form) / forms;
+    if (form === numberForms.whole) return magnitude;
+    if (form === numberForms.negative) return -magnitude;
+    return form === numberForms.millionths ? magnitude / 1e6 : this.double();
   }
 
   /** A view of the bytes would cost more than their decoding. */

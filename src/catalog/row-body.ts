@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { StepRow } from "../search/steps/step-rows.ts";
+import type { StepCursor, StepRow } from "../search/steps/step-rows.ts";
 import {
   copyOfStep,
   packMarks,
@@ -69,6 +69,14 @@ export function copyOf<Copied extends Row>(row: Copied): Copied {
   return { ...row, users, members, probed, listed, steps: steps.map(copyOfStep) };
 }
 
+/** Is faster than `steps` for a stored row. Once `steps` has been used, it gives those objects. */
+export function stepCursorOf(row: Pick<Row, "steps">): StepCursor {
+  const packed = row instanceof PackedRow ? row.packedSteps() : undefined;
+  if (packed !== undefined) return packed;
+  let position = 0;
+  return () => row.steps[position++];
+}
+
 class PackedRow implements Row, StepDetails {
   readonly kind: Row["kind"];
   readonly id: string;
@@ -77,7 +85,7 @@ class PackedRow implements Row, StepDetails {
   readonly twins: readonly string[];
   readonly doubtful: readonly string[];
   readonly notices: readonly string[];
-  readonly #unpacker: Unpacker;
+  readonly #bytes: Uint8Array;
   readonly #usersAt: number;
   readonly #contextsAt: number;
   readonly #stepsAt: number;
@@ -88,7 +96,7 @@ class PackedRow implements Row, StepDetails {
   #marks: readonly StepRow["marks"][] | undefined;
 
   constructor(id: string, bytes: Uint8Array) {
-    const unpacker = new Unpacker(bytes);
+    const unpacker = new Unpacker(bytes, 0);
     const bits = unpacker.varint();
     this.kind = kinds[bits & kindMask] ?? "emptied";
     this.id = id;
@@ -98,7 +106,7 @@ class PackedRow implements Row, StepDetails {
     this.twins = bits & hasRelatives ? unpacker.ids(id) : none;
     this.doubtful = bits & hasRelatives ? unpacker.ids(id) : none;
     this.notices = bits & hasNotices ? unpacker.texts() : none;
-    this.#unpacker = unpacker;
+    this.#bytes = bytes;
     this.#usersAt = unpacker.skipSection();
     this.#contextsAt = unpacker.skipSection();
     this.#stepsAt = unpacker.skipSection();
@@ -122,7 +130,18 @@ class PackedRow implements Row, StepDetails {
   }
 
   get steps(): readonly StepRow[] {
-    return (this.#steps ??= unpackSteps(this.#from(this.#stepsAt), this));
+    if (this.#steps === undefined) {
+      const next = unpackSteps(this.#from(this.#stepsAt), this, true);
+      const steps: StepRow[] = [];
+      for (let step = next(); step !== undefined; step = next()) steps.push(step);
+      this.#steps = steps;
+    }
+    return this.#steps;
+  }
+
+  /** Returns undefined if the steps are decoded. */
+  packedSteps(): StepCursor | undefined {
+    return this.#steps === undefined ? unpackSteps(this.#from(this.#stepsAt), this, false) : undefined;
   }
 
   contextAt(index: number): string {
@@ -149,7 +168,6 @@ class PackedRow implements Row, StepDetails {
   }
 
   #from(offset: number): Unpacker {
-    this.#unpacker.at = offset;
-    return this.#unpacker;
+    return new Unpacker(this.#bytes, offset);
   }
 }

@@ -34,13 +34,25 @@ export class GroupNumbers {
   /** An estimate of its memory. */
   bytes = 0;
   readonly #levels: Level[] = [];
+  /** Steps that follow each other are often in one group. */
+  readonly #last: (string | null)[] = [];
+  #lastNumber = 0;
 
   /** All calls give the same number of values. */
   numberOf(group: GroupValues): number {
+    let isLast = true;
+    for (let depth = 0; isLast && depth < group.length; depth += 1)
+      isLast = group[depth] === this.#last[depth];
+    if (!isLast) this.#lastNumber = this.#lookUp(group);
+    return this.#lastNumber;
+  }
+
+  #lookUp(group: GroupValues): number {
     let number = 0;
     for (let depth = 0; depth < group.length; depth += 1) {
       const { values, pairs } = (this.#levels[depth] ??= { values: new Numbering(), pairs: new Numbering() });
       const value = group[depth] ?? null;
+      this.#last[depth] = value;
       const pair = number * pairBase + (values.numbers.get(value) ?? this.#addValue(values, value));
       number = depth === 0 ? pair : (pairs.numbers.get(pair) ?? this.#addPair(pairs, pair));
     }

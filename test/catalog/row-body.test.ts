@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { copyOf, decodeBody, encodeBody } from "../../src/catalog/row-body.ts";
+import { copyOfStep } from "../../src/catalog/packed-steps.ts";
+import { copyOf, decodeBody, encodeBody, stepCursorOf } from "../../src/catalog/row-body.ts";
 import type { Row } from "../../src/catalog/row.ts";
 import type { StepRow } from "../../src/search/steps/step-rows.ts";
 import { stepTimeOf, timeNsOf } from "../../src/search/steps/step-values.ts";
@@ -71,6 +72,9 @@ test("a row is decoded as it was, whichever part is used first and whatever foll
       const body = encodeBody(written);
       const decoded = decodeBody(written.id, Uint8Array.of(0, ...body, ...following).subarray(1));
       for (const part of used) expect(decoded[part]).toBeDefined();
+      const next = stepCursorOf(decoded);
+      for (const each of written.steps) expect(copyOfStep(next() ?? expect.unreachable())).toEqual(each);
+      expect(next()).toBeUndefined();
       expect(copyOf(decoded)).toEqual(written);
       expect(encodeBody(decoded)).toEqual(body);
     }),

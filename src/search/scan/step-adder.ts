@@ -4,13 +4,14 @@
  * @module
  */
 
+import { stepCursorOf } from "../../catalog/row-body.ts";
 import type { Entry } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { fieldValues } from "../documents/fields.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
-import type { StepRow } from "../steps/step-rows.ts";
+import type { StepCursor, StepRow } from "../steps/step-rows.ts";
 import { type Chat, type Half, stepReader, timeNsOf } from "../steps/step-values.ts";
 import type { CountPart } from "./count-part.ts";
 import type { CountedOrigins } from "./counted-origins.ts";
@@ -39,18 +40,21 @@ export class StepAdder {
     if (!filter.passesChat(chat)) return undefined;
     if (half.notices.length > 0 && filter.mayOverlapPeriod(half.steps))
       for (const notice of half.notices) this.#part.notices.add(notice);
-    const steps =
-      contextId === undefined ? half.steps : half.steps.filter((step) => step.contextId === contextId);
-    if (this.#needsEntry || steps.length > stepsAtOnceMax) return this.#addWithPauses(steps, comparison);
+    const next = stepCursorOf(
+      contextId === undefined ? half : { steps: half.steps.filter((step) => step.contextId === contextId) },
+    );
     const { counter } = this.#part.options;
-    for (const step of steps)
+    for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
+      const step = next();
+      if (step === undefined) return undefined;
       if (this.#selects(step, comparison) && this.#claims(step, comparison)) counter.addStep(step, chat);
-    return undefined;
+    }
+    return this.#addWithPauses(next, comparison);
   }
 
-  async #addWithPauses(steps: readonly StepRow[], comparison: Comparison): Promise<void> {
+  async #addWithPauses(next: StepCursor, comparison: Comparison): Promise<void> {
     const { slot, counter } = this.#part.options;
-    for (const step of steps) {
+    for (let step = next(); step !== undefined; step = next()) {
       if (slot.mustPause) await slot.pause();
       if (!this.#selects(step, comparison)) continue;
       if (this.#needsEntry) {

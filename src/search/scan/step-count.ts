@@ -21,7 +21,7 @@ import { StepAdder } from "./step-adder.ts";
 import type { CountPlace } from "./tokens.ts";
 
 const catalogWaitMs = 5000;
-const pageRows = 512;
+const pageRows = 1024;
 
 export class StepCount {
   readonly #part: CountPart;

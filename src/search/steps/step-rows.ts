@@ -36,6 +36,9 @@ export interface StepRow {
   readonly origin: number | undefined;
 }
 
+/** Returns the next step, or undefined at the end. A step is valid only until the next call. */
+export type StepCursor = () => StepRow | undefined;
+
 export interface ConversationSteps {
   readonly rows: readonly StepRow[];
   /** Why steps or their tokens may be lacking. */
