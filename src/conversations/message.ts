@@ -41,6 +41,8 @@ export interface Message {
   readonly isSideCall?: boolean | undefined;
   /** True for an answer that stands for no recorded call of a model: the application's own, or one that only a history has. */
   readonly hasNoCall?: boolean | undefined;
+  /** True for an interrupt that the run has left behind, with or without an answer. */
+  readonly isPassed?: boolean | undefined;
   /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */
   readonly dropped?: "removed" | "branch" | undefined;
   /**

@@ -23,7 +23,7 @@ const branchingSources: readonly ConversationSource[] = ["langgraph", "adk"];
 /** Returns texts such as `approval of refund` or `input: Which size?`, the oldest first. */
 export function openRequestsOf(conversation: Conversation, steps: readonly Step[]): string[] {
   const { source, messages } = conversation;
-  const current = messages.filter(({ dropped }) => dropped === undefined);
+  const current = messages.filter(({ dropped, isPassed }) => dropped === undefined && isPassed !== true);
   // A new question abandons the requests before it.
   const turn = current.slice(current.findLastIndex(({ role }) => role === "user") + 1);
   const requests =
@@ -44,7 +44,7 @@ function requestsOfNotices(source: ConversationSource, turn: readonly Message[])
       else if (part.kind === "result") {
         const wasHeld = calls.get(part.callId) === true;
         calls.delete(part.callId);
-        // A run can go on without a stored answer, as after an edit of its state.
+        // A run can go on without a stored answer, as when the application gives the result itself.
         if (wasHeld && calls.size === 0) open.clear();
       } else if (part.kind === "notice" && part.pause?.isAnswer === true) open.delete(part.pause.question);
       else if (part.kind === "notice" && part.pause !== undefined) {

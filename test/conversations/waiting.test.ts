@@ -7,7 +7,8 @@ import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.
 async function waitsOf(scenario: string, name: string): Promise<string[]> {
   const { head, contexts } = loadRecording({ scenario, name });
   const whole = await conversationIn(contexts, head.context);
-  const waits = whole.messages.map((_, at) => summaryOf({ ...whole, messages: whole.messages.slice(0, at + 1) }).waitsFor);
+  const messages = whole.messages.map((message) => ({ ...message, isPassed: false }));
+  const waits = whole.messages.map((_, at) => summaryOf({ ...whole, messages: messages.slice(0, at + 1) }).waitsFor);
   return waits.filter((each, at) => each !== (waits[at - 1] ?? ""));
 }
 
@@ -27,6 +28,13 @@ test.each<[string, string, unknown[]]>([
   ["ferry", "claude", []],
 ])("%s of %s waits only while a request is open", async (scenario, name, expected) => {
   expect<unknown[]>(await waitsOf(scenario, name)).toEqual(expected);
+});
+
+test("an interrupt is closed by a later checkpoint, also without an answer", async () => {
+  const { head, contexts } = loadRecording({ scenario: "approval", name: "in-a-node" });
+  const whole = await conversationIn(contexts, head.context);
+  const messages = whole.messages.filter(({ parts: [part] }) => part?.kind !== "notice" || part.pause?.isAnswer !== true);
+  expect(summaryOf({ ...whole, messages }).waitsFor).toBe("");
 });
 
 test("a session of OpenAI Agents waits if it ends with a call", async () => {

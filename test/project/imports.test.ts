@@ -105,7 +105,7 @@ const rules: Readonly<Record<string, Rule>> = {
       ...["core", "access", "conversations", "derived", "gen", "ledger", "search", "tasks"],
       ...["adapters/names.ts", "erasure/derived-data.ts", "store/end-of-prefix.ts", "system/in-lanes.ts"],
     ],
-    packages: ["@bufbuild/protobuf", "node:"],
+    packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/", "node:"],
   },
   search: {
     mayUse: [

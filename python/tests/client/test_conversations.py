@@ -39,7 +39,8 @@ def test_list(filled: Ledger, prefix: str) -> None:
     assert sources(until="1h") == sources(during="2001-03", time_zone="Asia/Tokyo") == sources(waiting=True) == []
     tokens = [each.input_tokens + each.output_tokens for each in filled.conversations(prefix, sort="tokens")]
     assert tokens == sorted(tokens, reverse=True)
-    assert [bool(each.last_answer and each.ended) for each in filled.conversations(prefix, during="2001-03..")] == [True, True]
+    assert sources(during="2001-03..") == ["adk", "langgraph"]
+    assert all(each.last_answer and each.ended for each in filled.conversations(prefix))
     with pytest.raises(ValueError, match="user is empty"):
         sources(user="")
 

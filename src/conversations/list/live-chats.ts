@@ -29,7 +29,8 @@ export class LiveChats {
   constructor(call: ListCall, question: Question) {
     this.#call = call;
     this.#question = question;
-    this.#related = new RelatedRows(call, call.catalog);
+    // A catalog that is being built would make each batch wait.
+    this.#related = new RelatedRows(call, undefined);
   }
 
   /** Returns the chats that are listed under these ids. It reads them side by side. */

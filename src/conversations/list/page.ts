@@ -1,5 +1,5 @@
 /**
- * Fills one page of a list from a source. It ends when it is full, after a second, or after a number of contexts.
+ * Fills one page of a list from a source. It ends when it is full, after some time, or after a number of contexts.
  *
  * @module
  */
@@ -15,6 +15,12 @@ import type { Chat, ChatSource, ListCall } from "./source.ts";
 import { verdictOf } from "./verdict.ts";
 
 const candidatesPerRead = 50;
+const fillMsMax = 4000;
+
+/** Each page repeats the set-up of a source's first read, so a slow one makes the page longer. */
+function fillMsAfter(firstReadMs: number): number {
+  return Math.min(Math.max(silenceMs, 4 * firstReadMs), fillMsMax);
+}
 
 export class Page {
   readonly conversations: ConversationSummary[] = [];
@@ -33,14 +39,15 @@ export class Page {
   }
 
   async fill(ranking: Ranking): Promise<void> {
+    const { slot } = this.#call;
+    const startMs = slot.ageMs;
     let endMs: number | undefined;
     do {
       if (ranking.settledCount === 0) await this.#readBatch(ranking);
       await this.#add(ranking.takeSettled(Math.min(this.#room, candidatesPerRead)));
       const hasReachedCursor = ranking.settledCount === 0 && ranking.state === "open";
       if (this.#source.cursors === "exact" && hasReachedCursor) this.#advance(ranking.cursor);
-      // The first read of a source may be much slower than the others.
-      endMs ??= this.#call.slot.ageMs + silenceMs;
+      endMs ??= slot.ageMs + fillMsAfter(slot.ageMs - startMs);
     } while (ranking.state === "open" && this.#room > 0 && !this.#mustEnd(endMs));
   }
 

@@ -28,9 +28,10 @@ export class Signals {
   /** The outermost steps with an error that is no cancellation. */
   readonly #failed = new Set<Step>();
 
-  noticeOf({ step, outer }: Event, write: Write): Message | undefined {
+  noticeOf({ step, next, outer }: Event, write: Write): Message | undefined {
     if (write.signal === undefined || isErrorOf(controlFlow, write)) return undefined;
-    const notice = this.#newNotice(step.id, write);
+    const isPassed = write.channel === signals.interrupt && next !== undefined;
+    const notice = { ...this.#newNotice(step.id, write), ...(isPassed && { isPassed }) };
     const isError = write.channel === signals.error;
     if (isError && !isErrorOf(cancellation, write)) this.#failed.add(outer);
     const owner = isError ? write.task : step.namespace;
