@@ -59,11 +59,17 @@ function requestsOfNotices(source: ConversationSource, turn: readonly Message[])
 /** LangChain's middleware asks for approvals with an interrupt that lists the calls. The text may be cut, so it is not parsed. */
 function requestsIn({ text }: Notice): string[] {
   const request = text.replace(/^The run waits for |\.$/g, "");
-  const calls = /^input: \{"action_?requests"/i.test(request) ? [...request.matchAll(/\{"name":"([^"]+)","args"/g)] : [];
+  const calls = /^input: \{"action_?requests"/i.test(request)
+    ? [...request.matchAll(/\{"name":"([^"]+)","args"/g)]
+    : [];
   return calls.length === 0 ? [request] : calls.map(([, tool]) => `approval of ${tool}`);
 }
 
-function requestsOfCalls(source: ConversationSource, turn: readonly Message[], steps: readonly Step[]): string[] {
+function requestsOfCalls(
+  source: ConversationSource,
+  turn: readonly Message[],
+  steps: readonly Step[],
+): string[] {
   const sinceLastAnswer = new Set(turn.slice(Math.max(0, turn.findLastIndex(isAnswer))));
   return steps.flatMap(({ status, message, tool = "a tool" }) => {
     if (status !== "pending" || !sinceLastAnswer.has(message)) return [];

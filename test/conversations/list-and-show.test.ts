@@ -219,30 +219,70 @@ describe("the list", () => {
   });
 
   test("takes a period at each door, as counts of steps do", async () => {
-    await client.append("own/old", "message", { role: "user", content: "hello", timestamp: "2025-03-31T23:00:00Z" });
+    await client.append("own/old", "message", {
+      role: "user",
+      content: "hello",
+      timestamp: "2025-03-31T23:00:00Z",
+    });
     expect(await idsOf({ during: "2025-03" })).toEqual(["own/old"]);
-    expect(await jsonAt("/v1/conversations?during=2025-04&time_zone=Asia/Tokyo")).toMatchObject({ conversations: [{ id: "own/old" }] });
-    expect((await cli("conversations", "--during", "2025-04", "--time-zone", "Asia/Tokyo")).out).toStartWith("own/old\t");
-    const counted = await cli("count", "--during", "2025-04", "--time-zone", "Asia/Tokyo", "--group-by", "step.kind", "--json");
+    expect(await jsonAt("/v1/conversations?during=2025-04&time_zone=Asia/Tokyo")).toMatchObject({
+      conversations: [{ id: "own/old" }],
+    });
+    expect((await cli("conversations", "--during", "2025-04", "--time-zone", "Asia/Tokyo")).out).toStartWith(
+      "own/old\t",
+    );
+    const counted = await cli(
+      "count",
+      "--during",
+      "2025-04",
+      "--time-zone",
+      "Asia/Tokyo",
+      "--group-by",
+      "step.kind",
+      "--json",
+    );
     expect(JSON.parse(counted.out)).toMatchObject({ count: 1 });
     expect(await jsonAt("/v1/count?during=2025-03&step.kind=user")).toMatchObject({ count: 1 });
-    expect((await cli("dump", "--during", "2025-03", "--columns", "step.conversation")).out).toContain("own/old");
-    expect(await cli("dump", "--during", "2025-03")).toMatchObject({ code: 2, err: expect.stringContaining("--time-field step.time") });
-    expect(await jsonAt("/v1/count?during=1w&since=1d&time=step.time")).toMatchObject({ status: 400, field: "during" });
+    expect((await cli("dump", "--during", "2025-03", "--columns", "step.conversation")).out).toContain(
+      "own/old",
+    );
+    expect(await cli("dump", "--during", "2025-03")).toMatchObject({
+      code: 2,
+      err: expect.stringContaining("--time-field step.time"),
+    });
+    expect(await jsonAt("/v1/count?during=1w&since=1d&time=step.time")).toMatchObject({
+      status: 400,
+      field: "during",
+    });
   });
 
   test("has the outcome below each row in a terminal, as harmless text", async () => {
-    await client.append("own/shop", "message", { role: "user", content: "Open?", timestamp: "2025-03-01T09:00:00Z" });
-    await client.append("own/shop", "message", { role: "assistant", content: "\u{1B}[2J\nYes", timestamp: "2025-03-01T09:05:00Z" });
+    await client.append("own/shop", "message", {
+      role: "user",
+      content: "Open?",
+      timestamp: "2025-03-01T09:00:00Z",
+    });
+    await client.append("own/shop", "message", {
+      role: "assistant",
+      content: "\u{1B}[2J\nYes",
+      timestamp: "2025-03-01T09:05:00Z",
+    });
     const { conversations } = await client.conversations({ prefix: "own/" });
     expect(terminalTableOf(conversations).split("\n").slice(1)).toEqual([
-      expect.stringMatching(/^own\/shop +2025-03-01T09:00:00Z +5 min +plain/), "  Open?", expect.stringMatching(/^ {2}answer: \\\S+\[2J Yes$/), "",
+      expect.stringMatching(/^own\/shop +2025-03-01T09:00:00Z +5 min +plain/),
+      "  Open?",
+      expect.stringMatching(/^ {2}answer: \\\S+\[2J Yes$/),
+      "",
     ]);
   });
 
   test("is refused by the client if the server would ignore a filter", async () => {
     const headers = { "content-type": "application/proto" };
-    await using old = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response("", { headers }) });
+    await using old = Bun.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      fetch: () => new Response("", { headers }),
+    });
     const oldClient = createLedgerClient({ url: old.url.origin });
     expect(await oldClient.conversations({ sort: "changed" })).toMatchObject({ conversations: [] });
     for (const filter of [{ during: "1d" }, { waiting: true }, { sort: "tokens" }])
@@ -250,7 +290,15 @@ describe("the list", () => {
   });
 
   test("refuses wrong parameters", async () => {
-    const wrong = { source: "langchain", user: "", after: "x", since: "soon", limit: "1001", during: "March", sort: "size" };
+    const wrong = {
+      source: "langchain",
+      user: "",
+      after: "x",
+      since: "soon",
+      limit: "1001",
+      during: "March",
+      sort: "size",
+    };
     for (const [field, value] of Object.entries(wrong))
       expect(await jsonAt(`/v1/conversations?${field}=${value}`)).toMatchObject({ status: 400, field });
   });

@@ -32,16 +32,30 @@ const tick = (): bigint => (world.clock.wallNs += 1_000_000_000n);
 
 async function say(id: string, day: number, tokens = 0): Promise<void> {
   const usage = { input_tokens: tokens, output_tokens: 0 };
-  const message = { role: "assistant", content: `On day ${day}`, timestamp: new Date(Date.UTC(2023, 2, day)), usage };
+  const message = {
+    role: "assistant",
+    content: `On day ${day}`,
+    timestamp: new Date(Date.UTC(2023, 2, day)),
+    usage,
+  };
   await append(world.ledger, id, { key: "message", payload: JSON.stringify(message) });
 }
 
 function modelCall(chat: string, id: number, more: Record<string, unknown> = {}): WrittenSpan {
-  return { id, attributes: { "gen_ai.operation.name": "chat", "gen_ai.conversation.id": chat, "gen_ai.request.model": "small-1", ...more } };
+  return {
+    id,
+    attributes: {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.conversation.id": chat,
+      "gen_ai.request.model": "small-1",
+      ...more,
+    },
+  };
 }
 
 async function trace(spans: readonly WrittenSpan[], only?: string): Promise<void> {
-  for (const [id, entries] of await storedSpans(spans)) if (id === (only ?? id)) await appendEntries(world.ledger, id, entries);
+  for (const [id, entries] of await storedSpans(spans))
+    if (id === (only ?? id)) await appendEntries(world.ledger, id, entries);
 }
 
 async function store(scenario: string, name: string): Promise<string> {
@@ -112,14 +126,23 @@ test("takes a released token, and refuses one of another order", async () => {
   const pageToken = formatPageToken({ appendedAtNs: world.clock.wallNs + 1_500_000_000n, contextId: "t/x" });
   await fillMonth();
   expect([await idsOf({ pageToken }), await idsOf({ pageToken }, "t/*")]).toEqual(["d e c b", "d e c b"]);
-  expect(await factsOf(pageOf({ pageToken, sort: "tokens" }))).toMatchObject({ reason: "PAGE_TOKEN_INVALID" });
+  expect(await factsOf(pageOf({ pageToken, sort: "tokens" }))).toMatchObject({
+    reason: "PAGE_TOKEN_INVALID",
+  });
 });
 
 test("a later page lacks what was erased after the ranking", async () => {
   await fillMonth();
   const live = { ...world.call(), catalog: undefined };
   const { nextPageToken } = await pageOf({ sort: "tokens", limit: 1 }, live);
-  const erasure = { contextId: "t/e", from: undefined, to: undefined, by: "", reason: "", idempotencyKey: "" };
+  const erasure = {
+    contextId: "t/e",
+    from: undefined,
+    to: undefined,
+    by: "",
+    reason: "",
+    idempotencyKey: "",
+  };
   await world.ledger.erasures.erase(erasure, live.signal);
   const page = await pageOf({ sort: "tokens", limit: 1, pageToken: nextPageToken }, live);
   expect(page).toMatchObject({ conversations: [{ id: "t/d" }], examined: 0 });
@@ -133,7 +156,10 @@ test("a late span changes each conversation of its trace, for those who may read
   await trace([modelCall("a", 4)], traceContext(1));
   for (const prefix of ["", "otel/shop/"]) {
     expect(await idsOf({ prefix })).toBe("b a c");
-    expect([await idsOf({ prefix, sinceNs: lateNs }), await idsOf({ prefix, untilNs: lateNs })]).toEqual(["b a", "c"]);
+    expect([await idsOf({ prefix, sinceNs: lateNs }), await idsOf({ prefix, untilNs: lateNs })]).toEqual([
+      "b a",
+      "c",
+    ]);
   }
   expect(await idsOf({}, "otel/shop/*")).toBe("c b a");
 });
@@ -144,7 +170,9 @@ test("a stored and traced chat is one row, unless the request is of version 0.4.
   const traced = halves.find(({ source }) => source === "otel") ?? expect.unreachable();
   const { turns, inputTokens, user } = traced;
   expect(halves).toMatchObject([{ twins: [] }, { twins: [] }]);
-  expect(await listOf({ source: "otel", user })).toMatchObject([{ id, twins: [traced.id], turns, inputTokens, user }]);
+  expect(await listOf({ source: "otel", user })).toMatchObject([
+    { id, twins: [traced.id], turns, inputTokens, user },
+  ]);
   expect(await listOf({ prefix: traced.id })).toMatchObject([{ id: traced.id, twins: [id], inputTokens }]);
   expect(await listOf({}, id)).toEqual(halves.filter((half) => half !== traced));
 });
@@ -156,12 +184,20 @@ test("a traced half is found by the user of another traced half", async () => {
     await append(world.ledger, "t/a", { key: "message", payload: JSON.stringify(answer) });
   }
   for (const [at, service] of ["shop", "till"].entries()) {
-    const output = JSON.stringify([{ role: "assistant", parts: [{ type: "text", content: `The ${service} opens at nine.` }] }]);
-    const facts = { "gen_ai.response.id": `chatcmpl-8f3kQ9zLm2Xw7Rb${at}`, "gen_ai.output.messages": output, "user.id": at === 1 ? "user-7" : undefined };
+    const output = JSON.stringify([
+      { role: "assistant", parts: [{ type: "text", content: `The ${service} opens at nine.` }] },
+    ]);
+    const facts = {
+      "gen_ai.response.id": `chatcmpl-8f3kQ9zLm2Xw7Rb${at}`,
+      "gen_ai.output.messages": output,
+      "user.id": at === 1 ? "user-7" : undefined,
+    };
     await trace([{ ...modelCall("a", at + 1, facts), trace: at + 1, service }]);
     expect(await idsOf({})).toBe("a");
   }
-  expect(await listOf({ prefix: "otel/", user: "user-7" })).toMatchObject([{ id: "otel/shop/a", twins: ["t/a", "otel/till/a"] }]);
+  expect(await listOf({ prefix: "otel/", user: "user-7" })).toMatchObject([
+    { id: "otel/shop/a", twins: ["t/a", "otel/till/a"] },
+  ]);
 });
 
 test("lists those that wait", async () => {
@@ -178,7 +214,13 @@ test("an undecodable entry is a gap only for the users that it may name", async 
 });
 
 test("odd times and numbers give valid columns", async () => {
-  for (const [day, tokens] of [[-30_000, -5], [-19_416, 0.5], [80_000, 2 ** 53 - 1], [2_000_000, 2 ** 53 - 1], [1, 1e300]] as const) {
+  for (const [day, tokens] of [
+    [-30_000, -5],
+    [-19_416, 0.5],
+    [80_000, 2 ** 53 - 1],
+    [2_000_000, 2 ** 53 - 1],
+    [1, 1e300],
+  ] as const) {
     await say("t/a", day, tokens);
     const { updatedAtNs: _, ...columns } = columnsOf([(await readRow(world.call(), "t/a")).row]);
     expect(Object.values(columns).filter((value) => !Number.isSafeInteger(value) || value < 0)).toEqual([]);

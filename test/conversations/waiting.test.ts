@@ -8,7 +8,9 @@ async function waitsOf(scenario: string, name: string): Promise<string[]> {
   const { head, contexts } = loadRecording({ scenario, name });
   const whole = await conversationIn(contexts, head.context);
   const messages = whole.messages.map((message) => ({ ...message, isPassed: false }));
-  const waits = whole.messages.map((_, at) => summaryOf({ ...whole, messages: messages.slice(0, at + 1) }).waitsFor);
+  const waits = whole.messages.map(
+    (_, at) => summaryOf({ ...whole, messages: messages.slice(0, at + 1) }).waitsFor,
+  );
   return waits.filter((each, at) => each !== (waits[at - 1] ?? ""));
 }
 
@@ -33,7 +35,9 @@ test.each<[string, string, unknown[]]>([
 test("an interrupt is closed by a later checkpoint, also without an answer", async () => {
   const { head, contexts } = loadRecording({ scenario: "approval", name: "in-a-node" });
   const whole = await conversationIn(contexts, head.context);
-  const messages = whole.messages.filter(({ parts: [part] }) => part?.kind !== "notice" || part.pause?.isAnswer !== true);
+  const messages = whole.messages.filter(
+    ({ parts: [part] }) => part?.kind !== "notice" || part.pause?.isAnswer !== true,
+  );
   expect(summaryOf({ ...whole, messages }).waitsFor).toBe("");
 });
 

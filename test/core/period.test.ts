@@ -4,7 +4,8 @@ import { parsePeriod } from "../../src/core/period.ts";
 
 const nowMs = Date.parse("2026-03-29T22:30:00Z");
 const msOf = (ns: bigint | undefined): number => Number((ns ?? 0n) / 1_000_000n);
-const minuteOf = (ns: bigint | undefined): string => (ns === undefined ? "" : new Date(msOf(ns)).toISOString().slice(0, 16));
+const minuteOf = (ns: bigint | undefined): string =>
+  ns === undefined ? "" : new Date(msOf(ns)).toISOString().slice(0, 16);
 
 test.each([
   ["7d", "", "2026-03-22T22:30", "2026-03-29T23:30"],
@@ -24,12 +25,29 @@ test.each([
   expect([minuteOf(sinceNs), minuteOf(untilNs)]).toEqual([since, until]);
 });
 
-test.each(["", "..", "week", "2026-13", "2026-02-30", "2026-03-01T10:00", "1d..2d", "today..today", "3d..2d..1d", "x..1d"])("%p is refused", (text) => {
+test.each([
+  "",
+  "..",
+  "week",
+  "2026-13",
+  "2026-02-30",
+  "2026-03-01T10:00",
+  "1d..2d",
+  "today..today",
+  "3d..2d..1d",
+  "x..1d",
+])("%p is refused", (text) => {
   expect(() => parsePeriod(text, nowMs)).toThrow("during");
 });
 
 test("a day or month has exactly the times at which the zone's calendar shows it", () => {
-  const zones = fc.constantFrom("UTC", "Europe/Berlin", "America/Santiago", "Australia/Lord_Howe", "Asia/Kathmandu");
+  const zones = fc.constantFrom(
+    "UTC",
+    "Europe/Berlin",
+    "America/Santiago",
+    "Australia/Lord_Howe",
+    "Asia/Kathmandu",
+  );
   const times = fc.integer({ min: Date.UTC(2000, 0), max: Date.UTC(2036, 0) });
   const property = fc.property(zones, times, fc.constantFrom(7, 10), (timeZone, timeMs, length) => {
     const format = new Intl.DateTimeFormat("sv-SE", { timeZone });
@@ -42,7 +60,22 @@ test("a day or month has exactly the times at which the zone's calendar shows it
 });
 
 test("any text is a period that is not empty, or is refused with its field", () => {
-  const piece = fc.constantFrom("..", ".", "0000-01", "9999-12", "-31", "T24:00", "+14:00", "today", "now", "9".repeat(15), "1", "d", "w", " ");
+  const piece = fc.constantFrom(
+    "..",
+    ".",
+    "0000-01",
+    "9999-12",
+    "-31",
+    "T24:00",
+    "+14:00",
+    "today",
+    "now",
+    "9".repeat(15),
+    "1",
+    "d",
+    "w",
+    " ",
+  );
   const property = fc.property(fc.string({ unit: piece, maxLength: 5 }), (text) => {
     try {
       const { sinceNs = -Infinity, untilNs = Infinity } = parsePeriod(text, nowMs, "Europe/Berlin");

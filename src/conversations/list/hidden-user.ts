@@ -12,7 +12,11 @@ import { LedgerPort, type ReadingCall } from "../ledger-port.ts";
 
 const decoder = new TextDecoder();
 
-export async function mayHideUser(call: ReadingCall, halves: readonly ListedRow[], user: string): Promise<boolean> {
+export async function mayHideUser(
+  call: ReadingCall,
+  halves: readonly ListedRow[],
+  user: string,
+): Promise<boolean> {
   using port = new LedgerPort(call);
   try {
     for (const contextId of halves.flatMap(({ line, members }) => (line.unread === "" ? [] : members)))
@@ -32,7 +36,8 @@ async function mayName(port: LedgerPort, contextId: string, user: string): Promi
   for await (const { key, metadata, payload } of port.entries(contextId, 0n)) {
     const text = decoder.decode(payload);
     const isJson = /^(?:[[{"]|(?:null|true|false|[\d.-]*)$)/.test(text) && !text.includes("\uFFFD");
-    if (!isJson || key.startsWith(partsKeyPrefix) || isIn(text) || Object.values(metadata).some(isIn)) return true;
+    if (!isJson || key.startsWith(partsKeyPrefix) || isIn(text) || Object.values(metadata).some(isIn))
+      return true;
   }
   return false;
 }

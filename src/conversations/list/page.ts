@@ -57,7 +57,8 @@ export class Page {
 
   #mustEnd(endMs: number): boolean {
     const wouldRepeat = this.#source.cursors === "exact" && this.after === this.#question.token.after;
-    const isLarge = this.examined >= this.#source.examinedMax || this.#call.gaps.size >= limits.conversationsMax;
+    const isLarge =
+      this.examined >= this.#source.examinedMax || this.#call.gaps.size >= limits.conversationsMax;
     return !wouldRepeat && (isLarge || this.#call.slot.ageMs >= endMs);
   }
 
