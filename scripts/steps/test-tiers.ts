@@ -112,6 +112,7 @@ const longFiles = [
   "conversations/evidence-edits",
   "conversations/evidence-pinned",
   "conversations/hits",
+  "conversations/list",
   "conversations/long",
   "conversations/mcp",
   "conversations/odd-entries",
