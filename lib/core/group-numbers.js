@@ -12,11 +12,22 @@ class Numbering {
 export class GroupNumbers {
     bytes = 0;
     #levels = [];
+    #last = [];
+    #lastNumber = 0;
     numberOf(group) {
+        let isLast = true;
+        for (let depth = 0; isLast && depth < group.length; depth += 1)
+            isLast = group[depth] === this.#last[depth];
+        if (!isLast)
+            this.#lastNumber = this.#lookUp(group);
+        return this.#lastNumber;
+    }
+    #lookUp(group) {
         let number = 0;
         for (let depth = 0; depth < group.length; depth += 1) {
             const { values, pairs } = (this.#levels[depth] ??= { values: new Numbering(), pairs: new Numbering() });
             const value = group[depth] ?? null;
+            this.#last[depth] = value;
             const pair = number * pairBase + (values.numbers.get(value) ?? this.#addValue(values, value));
             number = depth === 0 ? pair : (pairs.numbers.get(pair) ?? this.#addPair(pairs, pair));
         }
