@@ -10,12 +10,16 @@ export interface FeedPage {
   readonly position: string;
   /** About the number of entries after `position`. 0 means that no change which was acknowledged before the call is left. */
   readonly behind: number;
+  /** Set on a last page that may lack changes, as when nodes are down. Its contexts are marked, but no row may answer. */
+  readonly failure?: Error | undefined;
 }
 
 /** The contexts that have changed. The empty position is before the first entry. */
 export interface CatalogFeed {
   /** Returns undefined if the position is not of this history, as after a restore. */
   page(after: string): Promise<FeedPage | undefined>;
+  /** Like `page`, for a position that the catalog has passed. It waits for no other node, and returns undefined if it would have to. */
+  replay(after: string): Promise<FeedPage | undefined>;
   /** Estimates the entries after a position, without reading changes. */
   behind(position: string): Promise<number>;
 }
@@ -25,6 +29,10 @@ export interface CatalogParts {
   readonly feed: CatalogFeed;
   /** With the rights of the server. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
+  /** True while the catalog must be neither read nor written, although its store is usable. */
+  readonly isPaused?: () => boolean;
+  /** As `Store.wipe`. */
+  readonly wipe?: () => Promise<void>;
   /** The operator changes it to have the catalog built again. */
   readonly generation: number;
   /** The contexts that are read side by side: more than one if a read waits for a database or another node. */

@@ -7,8 +7,8 @@
 import { isOwnContext } from "../core/own-contexts.ts";
 import { randomId } from "../derived/manifest.ts";
 import { SerialQueue, singleFlight } from "../tasks/serial.ts";
-import type { CatalogParts } from "./catalog-parts.ts";
-import type { CatalogWrite } from "./catalog-store.ts";
+import type { CatalogParts, FeedPage } from "./catalog-parts.ts";
+import type { CatalogState, CatalogWrite } from "./catalog-store.ts";
 import { Keys } from "./keys.ts";
 import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
 
@@ -41,8 +41,15 @@ export class CatalogWriter {
     this.#parts = parts;
   }
 
+  /** A paused catalog is not usable. */
+  async state(): Promise<CatalogState> {
+    const { store, isPaused } = this.#parts;
+    const state = await store.state();
+    return isPaused?.() === true ? { ...state, isUsable: false } : state;
+  }
+
   async snapshot(): Promise<Snapshot | undefined> {
-    const { version, manifest: bytes, isUsable } = await this.#parts.store.state();
+    const { version, manifest: bytes, isUsable } = await this.state();
     const manifest = decodeManifest(bytes);
     if (!isUsable || manifest?.revision !== catalogRevision || this.#isOutdated(manifest)) return undefined;
     return { version, manifest, keys: new Keys(manifest.seed) };
@@ -83,18 +90,20 @@ export class CatalogWriter {
 
   /** The feed is read outside the queue, so that an erasure waits for no other node. */
   async #follow(): Promise<Followed | undefined> {
-    const { feed, log } = this.#parts;
+    const { feed, wipe, log } = this.#parts;
     for (;;) {
       const base = (await this.snapshot()) ?? (await this.#queue.run(() => this.#begin()));
       if (base === undefined) return undefined;
       const page = await feed.page(base.manifest.position);
       if (page === undefined) {
-        log.info("the catalog is built again", { reason: "the ledger was restored or has lost commits" });
+        log.info("the catalog is built again", { reason: "the ledger was restored, or has lost commits or nodes" });
         await this.clear();
+        // No erasure reaches the text of entries that the ledger no longer has.
+        await wipe?.();
         continue;
       }
-      const { position, behind } = page;
-      if (position === base.manifest.position && page.contextIds.length === 0) return { ...base, behind };
+      const { position } = page;
+      if (position === base.manifest.position && page.contextIds.length === 0) return followedTo(page, base);
       const ids = page.contextIds.filter((id) => !isOwnContext(id));
       const marked = await this.edit(async ({ version, manifest, keys }) => {
         if (manifest.seed !== base.manifest.seed || manifest.position !== base.manifest.position)
@@ -102,13 +111,13 @@ export class CatalogWriter {
         const marks = ids.map((id) => keys.mark(id, version + 1, version + 1));
         return { manifest: { ...manifest, position }, marks, staleKeys: keys.dependents(ids) };
       });
-      if (marked?.manifest.position === position) return { ...marked, behind };
+      if (marked?.manifest.position === position) return followedTo(page, marked);
     }
   }
 
   async #begin(): Promise<Snapshot | undefined> {
     const { store, feed, generation, random, log } = this.#parts;
-    const { version, manifest: bytes, isUsable } = await store.state();
+    const { version, manifest: bytes, isUsable } = await this.state();
     if (!isUsable || (version === 0 && (await feed.behind("")) === 0)) return undefined;
     const stored = decodeManifest(bytes);
     if ((stored === undefined || this.#isOutdated(stored)) && (await store.clear(version))) {
@@ -128,4 +137,9 @@ export class CatalogWriter {
     const differs = revision !== catalogRevision || generation !== this.#parts.generation;
     return revision < catalogRevision || (differs && seed === this.#foundSeed);
   }
+}
+
+function followedTo({ behind, failure }: FeedPage, snapshot: Snapshot): Followed {
+  if (failure !== undefined) throw failure;
+  return { ...snapshot, behind };
 }

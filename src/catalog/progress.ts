@@ -37,7 +37,7 @@ export class CatalogProgress {
   async measure(): Promise<CatalogReading> {
     const { writer, parts } = this.#catalog;
     const snapshot = await writer.snapshot();
-    if (snapshot === undefined && !(await parts.store.state()).isUsable)
+    if (snapshot === undefined && !(await writer.state()).isUsable)
       return (this.reading = { state: "paused", lag: 0, percent: 0 });
     const behind = await parts.feed.behind(snapshot?.manifest.position ?? "");
     const stale = snapshot === undefined ? 0 : await parts.store.countMarks();

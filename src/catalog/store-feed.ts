@@ -17,6 +17,10 @@ export interface StoreFeedParts extends IndexSource {
   readonly readableSizeOf: (contextId: string) => number | undefined;
 }
 
+export interface StoredChanges extends Pick<FeedPage, "position" | "behind"> {
+  readonly changes: readonly OrderedChange[];
+}
+
 const pageChanges = 512;
 /** A page goes on over changes of the same few contexts. */
 const readsPerPageMax = 16;
@@ -30,25 +34,15 @@ export class StoreFeed implements CatalogFeed {
   }
 
   async page(after: string): Promise<FeedPage | undefined> {
-    const { store, clock } = this.#parts;
-    const order = await store.order();
-    const from = placeOf(after, order);
-    if (!(await followsOrder(this.#parts, from, order))) return undefined;
-    if (from.position === order.end) return { contextIds: [], position: after, behind: 0 };
-    const latest = new Map<string, OrderedChange>();
-    let { position } = from;
-    for (let reads = 0; position < order.end && reads < readsPerPageMax; reads += 1) {
-      const page = await store.changes({ after: position, prefix: "", limit: pageChanges });
-      if (page.end < order.end) return undefined;
-      for (const change of page.changes) latest.set(change.contextId, change);
-      position = page.searched;
-      if (latest.size >= pageChanges / 2) break;
-      await clock.yield();
-    }
+    const page = await changesAfter(this.#parts, after);
+    if (page === undefined) return undefined;
+    const latest = new Map(page.changes.map((change) => [change.contextId, change]));
     await this.#untilVisible([...latest.values()]);
-    const place: OrderPlace = { ...from, position, mark: await markAt(this.#parts, position) };
-    const behind = Math.max(0, order.end - position);
-    return { contextIds: [...latest.keys()], position: JSON.stringify(place), behind };
+    return { contextIds: [...latest.keys()], position: page.position, behind: page.behind };
+  }
+
+  replay(after: string): Promise<FeedPage | undefined> {
+    return this.page(after);
   }
 
   async behind(after: string): Promise<number> {
@@ -68,6 +62,36 @@ export class StoreFeed implements CatalogFeed {
       await (waitedMs === 0 ? clock.yield() : delay(clock, 1));
     }
   }
+}
+
+/** Returns the changes of one page, whether reads see them or not; undefined if the position is not of this history. */
+export async function changesAfter(source: IndexSource, after: string): Promise<StoredChanges | undefined> {
+  const { store, clock } = source;
+  const order = await store.order();
+  const from = placeOf(after, order);
+  if (!(await followsOrder(source, from, order))) return undefined;
+  if (from.position === order.end) return { changes: [], position: after, behind: 0 };
+  const changes: OrderedChange[] = [];
+  const contextIds = new Set<string>();
+  let { position } = from;
+  for (let reads = 0; position < order.end && reads < readsPerPageMax; reads += 1) {
+    const page = await store.changes({ after: position, prefix: "", limit: pageChanges });
+    if (page.end < order.end) return undefined;
+    for (const change of page.changes) {
+      changes.push(partAfter(position, change));
+      contextIds.add(change.contextId);
+    }
+    position = page.searched;
+    if (contextIds.size >= pageChanges / 2) break;
+    await clock.yield();
+  }
+  const place: OrderPlace = { ...from, position, mark: await markAt(source, position) };
+  return { changes, position: JSON.stringify(place), behind: Math.max(0, order.end - position) };
+}
+
+/** The first change of a page may begin before it. */
+function partAfter(position: number, change: OrderedChange): OrderedChange {
+  return { ...change, after: Math.max(change.after, change.through - (change.position - position)) };
 }
 
 function placeOf(position: string, order: CommitOrder): OrderPlace {

@@ -115,7 +115,7 @@ class Plan {
     const { keys, manifest } = this.#now;
     const changed = new Set<number>();
     for (let [after, pages] = [position, 0]; pages < feedPagesMax; pages += 1) {
-      const page = await this.#feed.page(after);
+      const page = await this.#feed.replay(after);
       if (page === undefined) break;
       for (const key of keys.dependents(page.contextIds)) changed.add(key);
       if (page.behind === 0 || page.position === manifest.position) return changed;

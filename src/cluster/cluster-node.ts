@@ -1,3 +1,4 @@
+import { ClusterCatalog } from "./catalog/cluster-catalog.ts";
 import type { ReplicationReading } from "./cluster-metrics.ts";
 import { ClusterConsumers } from "./forwarding/cluster-consumers.ts";
 import { ClusterErasures } from "./forwarding/cluster-erasures.ts";
@@ -6,6 +7,8 @@ import { type ClusterParts, clusterTiming, type ContextRouting } from "./forward
 import { ClusterGroups } from "./groups/cluster-groups.ts";
 import type { GossipCluster } from "./membership/gossip-cluster.ts";
 import type { KeyHolder } from "./membership/key-holder.ts";
+import type { Member } from "./membership/member.ts";
+import { catalogProtocol } from "./peers/hello.ts";
 import { PeerNetwork } from "./peers/peer-network.ts";
 import { type CountsAsNode, peerAddressOf, type PeerHandlers } from "./peers/peers.ts";
 import { Relays } from "./peers/relays.ts";
@@ -54,6 +57,7 @@ export class ClusterNode {
   readonly erasures: ClusterErasures;
   readonly consumers: ClusterConsumers;
   readonly index: ClusterIndex;
+  readonly catalog: ClusterCatalog;
   readonly groups: Groups = {
     join: async (request, sink, signal) => await this.#current.groups.join(request, sink, signal),
     view: async (contextId, signal) => await this.#current.groups.view(contextId, signal),
@@ -65,6 +69,8 @@ export class ClusterNode {
   readonly #cluster: GossipCluster;
   readonly #keys: KeyHolder;
   #running: Running | undefined;
+  /** Undefined after a change of the members. */
+  #hasOlderNodes: boolean | undefined;
 
   constructor(
     server: ServerInside,
@@ -98,7 +104,15 @@ export class ClusterNode {
         return running().view;
       },
     };
-    this.erasures = new ClusterErasures(parts, local);
+    this.catalog = new ClusterCatalog({
+      cluster: parts,
+      rules: server.config,
+      local,
+      store: server.ledgerParts.store,
+      ledger: () => this.ledger,
+      isPaused: () => cluster.hasLeft || (this.#hasOlderNodes ??= cluster.members().some(lacksCatalog)),
+    });
+    this.erasures = new ClusterErasures(parts, local, this.catalog);
     const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
     this.consumers = new ClusterConsumers(parts, ownRows, server.config.writeCopies);
     this.index = new ClusterIndex(parts, new NodeIndex(parts, local.replicas), server.config);
@@ -106,8 +120,10 @@ export class ClusterNode {
       ...this.erasures.answers,
       ...this.consumers.answers,
       ...this.index.answers,
+      ...this.catalog.answers,
     ]);
     cluster.onChange(({ member }) => {
+      this.#hasOlderNodes = undefined;
       this.#running?.view.changed();
       const { nodeId } = member.tags;
       if (nodeId !== undefined && member.state === "alive") this.#running?.network.peerChanged(nodeId);
@@ -297,6 +313,10 @@ export class ClusterNode {
       },
     };
   }
+}
+
+function lacksCatalog({ state, tags: { nodeId, protocolMax = catalogProtocol } }: Member): boolean {
+  return state !== "left" && nodeId !== undefined && protocolMax < catalogProtocol;
 }
 
 function restarting(): LedgerError {

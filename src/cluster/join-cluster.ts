@@ -70,6 +70,8 @@ export function joinCluster(server: ServerInside): Extension {
     },
     groups: node?.groups,
     consumers: node?.consumers,
+    catalogSource: node?.catalog,
+    isShared: (contextId) => shared?.isShared(contextId) === true,
     searchIndex: (ofStore) => node?.index.over(ofStore) ?? ofStore,
     peerKeys: node && peerKeysOf(cluster, node, ledgerParts.clock),
     services: clusterServices(cluster, replication, draining),

@@ -37,7 +37,7 @@ export class SharedLedger extends Ledger {
         const replica = await this.#kept.replica(state.id);
         if (replica !== undefined) this.replicas.share(state, replica);
       },
-      visible: (stored) => this.#visible(stored),
+      visible: (stored) => this.visible(stored),
       hasForkAfter: async (contextId, sequence) => {
         const forks = await this.#kept.forks(contextId, limits.forksPerContextMax);
         return forks.some(({ after }) => after === sequence);
@@ -74,6 +74,11 @@ export class SharedLedger extends Ledger {
     await this.inside.appender.append(contextId, inputs);
   }
 
+  /** True if a context that is in memory was ever kept with other nodes. */
+  isShared(contextId: string): boolean {
+    return this.inside.contexts.peek(contextId)?.shared !== undefined;
+  }
+
   /** Returns what changes in a superseded record, so that it names only entries that both histories have. Behind them are other entries now. */
   async #standing(contextId: string, record: StoredEntry, erasure: Erasure): Promise<Partial<Entry>> {
     const { contexts } = this.inside;
@@ -86,8 +91,8 @@ export class SharedLedger extends Ledger {
     return erasureRecord({ ...erasure, to, lastAtNs, isWhole: false });
   }
 
-  /** Does not put contexts in memory. */
-  async #visible(stored: readonly StoredContext[]): Promise<readonly StoredContext[]> {
+  /** Returns the committed part of stored contexts. Does not put them in memory. */
+  async visible(stored: readonly StoredContext[]): Promise<readonly StoredContext[]> {
     if (!(await this.replicas.mayHaveAny())) return stored;
     const visible: StoredContext[] = [];
     for (const { contextId, head: local } of stored) {

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { CatalogParts } from "../catalog/catalog-parts.ts";
+import type { Catalog } from "../catalog/catalog.ts";
 import type { ConfigError, ServerConfig } from "../config.ts";
 import type { ConsumerTable } from "../consumers/consumer-table.ts";
 import type { LedgerError } from "../core/errors.ts";
@@ -17,6 +19,7 @@ import type { LastingStore } from "../store/replaceable-store.ts";
 import type { Groups } from "../groups/groups-port.ts";
 import type { Renewals } from "../system/renewals.ts";
 import type { NodeIdentity } from "../proofs/keys/node-signer.ts";
+import type { BackgroundJob } from "../tasks/background-job.ts";
 import type { Feature } from "./feature.ts";
 
 /** What the server tells an extension. Functions are called once the server runs, or its storage at least. */
@@ -38,6 +41,17 @@ export interface ServerInside {
   readonly draining: AbortSignal;
 }
 
+/** The changes and entries for a catalog that has more than this node's store. */
+export interface CatalogSource {
+  readonly parts: Pick<CatalogParts, "feed" | "ledger" | "isPaused">;
+  /** Takes the catalog that was made of `parts`, before the server starts. */
+  attach(catalog: Catalog): void;
+  /** Starts to follow the feed. */
+  start(): BackgroundJob;
+  /** Calls `listener` when the catalog may have new marks, until the returned function is called. */
+  onNews(listener: () => void): () => void;
+}
+
 /** A feature that also takes the place of the ledger of a server alone. */
 export interface Extension extends Feature {
   /** Made from `ServerInside.ledgerParts`. */
@@ -53,12 +67,16 @@ export interface Extension extends Feature {
   readonly groups: Groups | undefined;
   /** Takes the place of the table of a server alone. */
   readonly consumers: ConsumerTable | undefined;
+  /** Undefined on a server alone. */
+  readonly catalogSource: CatalogSource | undefined;
   /** A stop may take this long, whatever the grace of open calls is. */
   readonly goodByeMs: number;
   /** Resolves if the server cannot go on with its settings, and why. */
   readonly misfit: Promise<ConfigError>;
   /** Takes the search index of this node's store, and returns the one that answers clients. */
   searchIndex(ofStore: EntryIndex): EntryIndex;
+  /** True if other nodes decide which entries of a context in memory are committed. */
+  isShared(contextId: string): boolean;
   /** Ends watches that did not begin at the ledger of this node. */
   endWatches(error: LedgerError): void;
 }

@@ -23,8 +23,10 @@ import {
   ErasedRequestSchema,
   RecordErasureSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
+import { rethrowForClient } from "../../ledger/store-failure.ts";
 import { eraseMessage } from "../../rpc/erasure-service.ts";
 import { within } from "../../tasks/within.ts";
+import type { ClusterCatalog } from "../catalog/cluster-catalog.ts";
 import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
@@ -56,7 +58,13 @@ const forwardedErase: ForwardedCall<EraseInput, Recorded> = {
   ),
 };
 
-const askedErased: ForwardedCall<EntryReference, boolean> = {
+/** The record of an erasure. */
+interface ErasedPlace extends EntryReference {
+  /** True in the second round. */
+  readonly ofCatalog: boolean;
+}
+
+const askedErased: ForwardedCall<ErasedPlace, boolean> = {
   method: "erased",
   question: plain(ErasedRequestSchema),
   answer: mapped(
@@ -80,19 +88,21 @@ export class ClusterErasures implements Erasures {
   ];
   readonly #parts: ClusterParts;
   readonly #local: SharedLedger;
+  readonly #catalog: ClusterCatalog;
   readonly #forwarder: Forwarder;
   /** Nodes that know erasure. Their data directories cannot go back to an older version. */
   readonly #upgraded = new Set<string>();
   readonly #finishing = new Map<string, Promise<true>>();
 
-  constructor(parts: ClusterParts, local: SharedLedger) {
+  constructor(parts: ClusterParts, local: SharedLedger, catalog: ClusterCatalog) {
+    this.#catalog = catalog;
     this.#parts = parts;
     this.#local = local;
     this.#forwarder = new Forwarder(parts);
     local.erasures.olderServers = () => this.#olderNodes();
   }
 
-  /** Asks all nodes: one that has given its copy away may have remains of it in its file. */
+  /** Asks all nodes: each has a catalog, and one that has given its copy away may have remains of it in its file. */
   async erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult> {
     checkErase(input);
     // The leader may be such a one.
@@ -100,18 +110,12 @@ export class ClusterErasures implements Erasures {
     const recorded = await this.#record(input, { hops: 0, signal });
     const place = { contextId: input.contextId, sequence: recorded.recordSequence };
     const { view } = this.#parts;
-    const answers = view.roster().map(async (nodeId) => {
-      const node = view.nameOf(nodeId);
-      try {
-        while (view.isAlive(nodeId) && !signal.aborted)
-          if (await this.#ask(nodeId, place, workMs + wayMs)) return [];
-        return [{ node, why: "it does not answer" }];
-      } catch (error) {
-        const isBehind = hasReason(error, "MIN_SEQUENCE_NOT_REACHED");
-        return [{ node, why: isBehind ? "its copy is behind" : asError(error).message }];
-      }
-    });
-    return { ...recorded, pending: (await Promise.all(answers)).flat() };
+    const pending = await this.#askAll(view.roster(), { ...place, ofCatalog: false }, signal);
+    // Until now, a catalog could read the entries again from a replica that still had them.
+    const others = view.roster().filter((nodeId) => !pending.has(nodeId));
+    const inCatalogs = await this.#askAll(others, { ...place, ofCatalog: true }, signal);
+    const all = [...pending, ...inCatalogs];
+    return { ...recorded, pending: all.map(([nodeId, why]) => ({ node: view.nameOf(nodeId), why })) };
   }
 
   async leads(contextId: string): Promise<boolean> {
@@ -149,7 +153,23 @@ export class ClusterErasures implements Erasures {
     });
   }
 
-  async #ask(nodeId: string, place: EntryReference, timeoutMs: number): Promise<boolean> {
+  /** Returns the nodes that have not finished, with the reason of each. */
+  async #askAll(nodeIds: readonly string[], place: ErasedPlace, signal: AbortSignal): Promise<Map<string, string>> {
+    const { view } = this.#parts;
+    const answers = nodeIds.map(async (nodeId): Promise<[string, string][]> => {
+      try {
+        while (view.isAlive(nodeId) && !signal.aborted)
+          if (await this.#ask(nodeId, place, workMs + wayMs)) return [];
+        return [[nodeId, "it does not answer"]];
+      } catch (error) {
+        const isBehind = hasReason(error, "MIN_SEQUENCE_NOT_REACHED");
+        return [[nodeId, isBehind ? "its copy is behind" : asError(error).message]];
+      }
+    });
+    return new Map((await Promise.all(answers)).flat());
+  }
+
+  async #ask(nodeId: string, place: ErasedPlace, timeoutMs: number): Promise<boolean> {
     if (nodeId === this.#parts.view.selfId) return await this.#isErasedHere(place);
     return await askNode(this.#parts.relays, nodeId, askedErased, place, { timeoutMs });
   }
@@ -159,7 +179,7 @@ export class ClusterErasures implements Erasures {
     const unknown = othersAlive(view, view.roster()).filter((nodeId) => !this.#upgraded.has(nodeId));
     const answers = unknown.map(async (nodeId) => {
       try {
-        await this.#ask(nodeId, { contextId: "", sequence: 0 }, wayMs);
+        await this.#ask(nodeId, { contextId: "", sequence: 0, ofCatalog: false }, wayMs);
         this.#upgraded.add(nodeId);
         return [];
       } catch (cause) {
@@ -172,16 +192,17 @@ export class ClusterErasures implements Erasures {
   }
 
   /** Resolves with false if the work goes on. */
-  async #isErasedHere(place: EntryReference): Promise<boolean> {
+  async #isErasedHere(place: ErasedPlace): Promise<boolean> {
     if (place.contextId === "") return true;
-    const name = `${place.sequence} ${place.contextId}`;
+    const name = `${place.ofCatalog} ${place.sequence} ${place.contextId}`;
     const finishing = this.#finishing.getOrInsertComputed(name, () =>
       this.#finish(place).finally(() => this.#finishing.delete(name)),
     );
     return await within(this.#parts.clock, workMs, finishing, () => false);
   }
 
-  async #finish({ contextId, sequence }: EntryReference): Promise<true> {
+  async #finish({ contextId, sequence, ofCatalog }: ErasedPlace): Promise<true> {
+    if (ofCatalog) return await this.#catalog.erase(contextId).then(() => true, rethrowForClient);
     const { routing, view, clock } = this.#parts;
     const { replicas, erasures } = this.#local;
     const state = await replicas.acquire(contextId);

@@ -43,6 +43,8 @@ export interface GossipClusterOptions extends Pick<
   readonly onMisfit: (outcome: JoinOutcome) => void;
   /** Returns how many contexts need this node still, at most `max`. */
   readonly copiesLeft: (max?: number) => Promise<number>;
+  /** Called when this node has left. `leave` waits for it. */
+  readonly onLeft?: () => Promise<void>;
   /** What the data directory knows of processes; unless given, each of them counts as its node. */
   readonly runs?: RunFile;
   /** How long it waits, when it is to leave, for others to take over its contexts; 10 s if not given. */
@@ -156,6 +158,10 @@ export class GossipCluster implements Cluster {
     return this.#life?.driver.bound;
   }
 
+  get hasLeft(): boolean {
+    return this.#hasLeft;
+  }
+
   /** False as well once this node has left: what it began without the others might exist there. */
   hasExchanged(): boolean {
     return !this.#hasLeft && this.#entry.isOver;
@@ -195,6 +201,7 @@ export class GossipCluster implements Cluster {
     this.#describe();
     await this.#handOver.wait(signal);
     await this.#turns.run(() => this.#leave());
+    await this.#options.onLeft?.();
   }
 
   async #leave(): Promise<void> {

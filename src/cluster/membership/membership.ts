@@ -2,6 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import { resolve } from "node:path";
 import { ConfigError, formatHostPort, type HostPort } from "../../config.ts";
 import { asError } from "../../core/errors.ts";
+import { rethrowForClient } from "../../ledger/store-failure.ts";
 import type { JoinOutcome, Member, MemberTags } from "./member.ts";
 import { peerProtocol } from "../peers/hello.ts";
 import { KeyHolder } from "./key-holder.ts";
@@ -77,6 +78,7 @@ export function createMembership(
     onPeerConnection: (socket, first, from) => node()?.accept(socket, first, from),
     onKeysChanged: () => node()?.keysChanged(),
     copiesLeft: async (max) => (await node()?.copiesLeft(max)) ?? 0,
+    onLeft: async () => await node()?.catalog.empty().catch(rethrowForClient),
   });
   return { cluster, gossip: { cluster, keys }, misfit: misfit.promise };
 }

@@ -144,7 +144,10 @@ export interface VersionRange {
 }
 
 /** The versions that this node speaks; `proto/converge/peer/v1/peer.proto` says how two nodes agree on one. */
-export const peerProtocol: VersionRange = { min: 1, max: 1 };
+export const peerProtocol: VersionRange = { min: 1, max: 2 };
+
+/** The first version whose nodes feed the catalogs of the others, and erase from them. */
+export const catalogProtocol: number = 2;
 
 /** Returns the highest version that is in both ranges; undefined if there is none. */
 export function commonVersion(one: VersionRange, other: VersionRange): number | undefined {

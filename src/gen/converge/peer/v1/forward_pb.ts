@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIjUKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIcCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCCI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAkiQQoNQ29uc3VtZXJSYW5nZRIMCgRuYW1lGAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNIj4KDENvbnN1bWVyUm93cxIuCgRyb3dzGAEgAygLMiAuY29udmVyZ2UucGVlci52MS5TdG9yZWRDb25zdW1lciJ0Cg5TdG9yZWRDb25zdW1lchIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJEhMKC3NhdmVkX2F0X25zGAUgASgEEhIKCmlzX2RlbGV0ZWQYBiABKAgioQEKDU9yZGVyUXVlc3Rpb24SEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSEAoIb25seV9uZXcYBCABKAgSDgoGcHJlZml4GAUgASgJEgsKA2tleRgGIAEoCRITCgtjb250ZXh0X2lkcxgHIAMoCRITCgt3aXRoX2VyYXNlZBgIIAEoCCJkCgpPcmRlclN0YXJ0EhAKCG9yZGVyX2lkGAEgASgJEhAKCHBvc2l0aW9uGAIgASgEEhMKC2hhc2hfcHJlZml4GAMgASgMEgsKA2VuZBgEIAEoBBIQCghyZXBsYWNlZBgFIAEoCCJrCglPcmRlclBhZ2USKgoFaXRlbXMYASADKAsyGy5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbRIQCghzZWFyY2hlZBgCIAEoBBILCgNlbmQYAyABKAQSEwoLaGFzaF9wcmVmaXgYBCABKAwirwIKCU9yZGVySXRlbRIuCgRraW5kGAEgASgOMiAuY29udmVyZ2UucGVlci52MS5PcmRlckl0ZW0uS2luZBIQCghwb3NpdGlvbhgCIAEoBBISCgpjb250ZXh0X2lkGAMgASgJEg0KBWFmdGVyGAQgASgEEg8KB3Rocm91Z2gYBSABKAQSFAoMY29udGVudF9oYXNoGAYgASgMEgwKBHdpcmUYByABKAwihwEKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEg4KCktJTkRfRU5UUlkQARIQCgxLSU5EX1JFTU9WQUwQAhINCglLSU5EX0ZPUksQAxITCg9LSU5EX1VOUkVBREFCTEUQBBIUChBLSU5EX1VOQ09NTUlUVEVEEAUSDQoJS0lORF9HT05FEAYiZwoKT3JkZXJTaXplcxIyCgVzaXplcxgBIAMoCzIjLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJTaXplcy5Cb3VuZHMaJQoGQm91bmRzEg0KBWxlYXN0GAEgASgBEgwKBG1vc3QYAiABKAEiRgoIT3JkZXJMYWcSDwoHZW50cmllcxgBIAEoBBITCgtsb3dlcl9ib3VuZBgCIAEoCBIUCgxvbGRlc3RfYXRfbnMYAyABKAQiHAoJT3JkZXJOZXdzEg8KB2NoYW5nZXMYASABKARiBnByb3RvMw", [file_converge_context_v1_context]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKMAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAlCBwoFX2Zyb21CBQoDX3RvIkkKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBISCgpvZl9jYXRhbG9nGAMgASgIIhwKDEVyYXNlZEFuc3dlchIMCgRkb25lGAEgASgIIjsKDVN0cmVhbVJlcXVlc3QSDAoEaG9wcxgBIAEoDRIOCgZtZXRob2QYAiABKAkSDAoEYm9keRgDIAEoDCKbAQoJV2F0Y2hPcGVuEhIKCmNvbnRleHRfaWQYASABKAkSCwoDa2V5GAIgASgJEg4KBmxhdGVzdBgDIAEoCBIQCghzZXF1ZW5jZRgEIAEoBBITCgtoYXNoX3ByZWZpeBgFIAEoDBIUCgxoZWFydGJlYXRfbXMYBiABKA0SDgoGcmVzZXRzGAcgASgIEhAKCGZyb250aWVyGAggASgIItEBCgxXYXRjaE1lc3NhZ2USKAoFYmVndW4YASABKAsyFy5jb252ZXJnZS5wZWVyLnYxLkJlZ3VuSAASLAoHZW50cmllcxgCIAEoCzIZLmNvbnZlcmdlLnBlZXIudjEuRW50cmllc0gAEhMKCWhlYXJ0YmVhdBgDIAEoBEgAEhMKCWNhdWdodF91cBgEIAEoBEgAEg8KBXJlc2V0GAUgASgESAASJgoEZWRnZRgGIAEoCzIWLmNvbnZlcmdlLnBlZXIudjEuRWRnZUgAQgYKBG5ld3MiBwoFQmVndW4iGgoHRW50cmllcxIPCgdlbnRyaWVzGAEgAygMIiYKBEVkZ2USDAoEc2l6ZRgBIAEoBBIQCghzdWJ0cmVlcxgCIAEoDCIuCgpTdG9yZWRLZXlzEhIKCmNvbnRleHRfaWQYASABKAkSDAoEa2V5cxgCIAMoCSJGChZDaGFuZ2VkQ29udGV4dHNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRINCgVzaW5jZRgCIAEoCRINCgVsaW1pdBgDIAEoDSJYChVDaGFuZ2VkQ29udGV4dHNBbnN3ZXISDAoEbWFyaxgBIAEoCRINCgVrbm93bhgCIAEoCBIPCgdjaGFuZ2VkGAMgAygJEhEKCXVuc2V0dGxlZBgEIAMoCSJUCglOb2RlUGxhY2USEAoIcG9zaXRpb24YASABKAkSNQoJdW5zZXR0bGVkGAIgAygLMiIuY29udmVyZ2UucGVlci52MS5VbnNldHRsZWRDb250ZXh0IjUKEFVuc2V0dGxlZENvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRINCgVhZnRlchgCIAEoBCKcAQoLTm9kZUNoYW5nZXMSEAoIcG9zaXRpb24YASABKAkSNQoJdW5zZXR0bGVkGAIgAygLMiIuY29udmVyZ2UucGVlci52MS5VbnNldHRsZWRDb250ZXh0Eg8KB2NoYW5nZWQYAyADKAkSDgoGZXJhc2VkGAQgAygJEg4KBmJlaGluZBgFIAEoBBITCgtpc19yZXBsYWNlZBgGIAEoCCJBCg1Db25zdW1lclJhbmdlEgwKBG5hbWUYASABKAkSEwoLc3RhcnRfYWZ0ZXIYAiABKAkSDQoFbGltaXQYAyABKA0iPgoMQ29uc3VtZXJSb3dzEi4KBHJvd3MYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLlN0b3JlZENvbnN1bWVyInQKDlN0b3JlZENvbnN1bWVyEgwKBG5hbWUYASABKAkSDgoGcHJlZml4GAIgASgJEgsKA2tleRgDIAEoCRIOCgZjdXJzb3IYBCABKAkSEwoLc2F2ZWRfYXRfbnMYBSABKAQSEgoKaXNfZGVsZXRlZBgGIAEoCCKhAQoNT3JkZXJRdWVzdGlvbhIQCghvcmRlcl9pZBgBIAEoCRIQCghwb3NpdGlvbhgCIAEoBBITCgtoYXNoX3ByZWZpeBgDIAEoDBIQCghvbmx5X25ldxgEIAEoCBIOCgZwcmVmaXgYBSABKAkSCwoDa2V5GAYgASgJEhMKC2NvbnRleHRfaWRzGAcgAygJEhMKC3dpdGhfZXJhc2VkGAggASgIImQKCk9yZGVyU3RhcnQSEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSCwoDZW5kGAQgASgEEhAKCHJlcGxhY2VkGAUgASgIImsKCU9yZGVyUGFnZRIqCgVpdGVtcxgBIAMoCzIbLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJJdGVtEhAKCHNlYXJjaGVkGAIgASgEEgsKA2VuZBgDIAEoBBITCgtoYXNoX3ByZWZpeBgEIAEoDCKvAgoJT3JkZXJJdGVtEi4KBGtpbmQYASABKA4yIC5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbS5LaW5kEhAKCHBvc2l0aW9uGAIgASgEEhIKCmNvbnRleHRfaWQYAyABKAkSDQoFYWZ0ZXIYBCABKAQSDwoHdGhyb3VnaBgFIAEoBBIUCgxjb250ZW50X2hhc2gYBiABKAwSDAoEd2lyZRgHIAEoDCKHAQoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASDgoKS0lORF9FTlRSWRABEhAKDEtJTkRfUkVNT1ZBTBACEg0KCUtJTkRfRk9SSxADEhMKD0tJTkRfVU5SRUFEQUJMRRAEEhQKEEtJTkRfVU5DT01NSVRURUQQBRINCglLSU5EX0dPTkUQBiJnCgpPcmRlclNpemVzEjIKBXNpemVzGAEgAygLMiMuY29udmVyZ2UucGVlci52MS5PcmRlclNpemVzLkJvdW5kcxolCgZCb3VuZHMSDQoFbGVhc3QYASABKAESDAoEbW9zdBgCIAEoASJGCghPcmRlckxhZxIPCgdlbnRyaWVzGAEgASgEEhMKC2xvd2VyX2JvdW5kGAIgASgIEhQKDG9sZGVzdF9hdF9ucxgDIAEoBCIcCglPcmRlck5ld3MSDwoHY2hhbmdlcxgBIAEoBGIGcHJvdG8z", [file_converge_context_v1_context]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -353,6 +353,13 @@ export type ErasedRequest = Message<"converge.peer.v1.ErasedRequest"> & {
    * @generated from field: uint64 sequence = 2;
    */
   sequence: bigint;
+
+  /**
+   * True in the second round, which takes the context out of the node's catalog. Version 1 repeats the first round.
+   *
+   * @generated from field: bool of_catalog = 3;
+   */
+  ofCatalog: boolean;
 };
 
 /**
@@ -671,6 +678,104 @@ export const ChangedContextsAnswerSchema: GenMessage<ChangedContextsAnswer> = /*
   messageDesc(file_converge_peer_v1_forward, 20);
 
 /**
+ * Asks for the next page of a node's changed contexts, with the fields of its last answer. From version 2.
+ *
+ * @generated from message converge.peer.v1.NodePlace
+ */
+export type NodePlace = Message<"converge.peer.v1.NodePlace"> & {
+  /**
+   * Empty for the start of its commit order.
+   *
+   * @generated from field: string position = 1;
+   */
+  position: string;
+
+  /**
+   * @generated from field: repeated converge.peer.v1.UnsettledContext unsettled = 2;
+   */
+  unsettled: UnsettledContext[];
+};
+
+/**
+ * Describes the message converge.peer.v1.NodePlace.
+ * Use `create(NodePlaceSchema)` to create a new message.
+ */
+export const NodePlaceSchema: GenMessage<NodePlace> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 21);
+
+/**
+ * A context with a pending erasure, or with entries that are not committed yet, after a sequence.
+ *
+ * @generated from message converge.peer.v1.UnsettledContext
+ */
+export type UnsettledContext = Message<"converge.peer.v1.UnsettledContext"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 after = 2;
+   */
+  after: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.UnsettledContext.
+ * Use `create(UnsettledContextSchema)` to create a new message.
+ */
+export const UnsettledContextSchema: GenMessage<UnsettledContext> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 22);
+
+/**
+ * @generated from message converge.peer.v1.NodeChanges
+ */
+export type NodeChanges = Message<"converge.peer.v1.NodeChanges"> & {
+  /**
+   * @generated from field: string position = 1;
+   */
+  position: string;
+
+  /**
+   * @generated from field: repeated converge.peer.v1.UnsettledContext unsettled = 2;
+   */
+  unsettled: UnsettledContext[];
+
+  /**
+   * @generated from field: repeated string changed = 3;
+   */
+  changed: string[];
+
+  /**
+   * Contexts that have lost entries, by an erasure or a removal.
+   *
+   * @generated from field: repeated string erased = 4;
+   */
+  erased: string[];
+
+  /**
+   * Entries after `position`.
+   *
+   * @generated from field: uint64 behind = 5;
+   */
+  behind: bigint;
+
+  /**
+   * True if the place was not of this node's history. The position is then its start.
+   *
+   * @generated from field: bool is_replaced = 6;
+   */
+  isReplaced: boolean;
+};
+
+/**
+ * Describes the message converge.peer.v1.NodeChanges.
+ * Use `create(NodeChangesSchema)` to create a new message.
+ */
+export const NodeChangesSchema: GenMessage<NodeChanges> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 23);
+
+/**
  * Asks for a node's own rows of consumers: that of one name, or without a name a page.
  *
  * @generated from message converge.peer.v1.ConsumerRange
@@ -697,7 +802,7 @@ export type ConsumerRange = Message<"converge.peer.v1.ConsumerRange"> & {
  * Use `create(ConsumerRangeSchema)` to create a new message.
  */
 export const ConsumerRangeSchema: GenMessage<ConsumerRange> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 21);
+  messageDesc(file_converge_peer_v1_forward, 24);
 
 /**
  * The answer to ConsumerRange, or rows to store unless the node has newer ones.
@@ -716,7 +821,7 @@ export type ConsumerRows = Message<"converge.peer.v1.ConsumerRows"> & {
  * Use `create(ConsumerRowsSchema)` to create a new message.
  */
 export const ConsumerRowsSchema: GenMessage<ConsumerRows> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 22);
+  messageDesc(file_converge_peer_v1_forward, 25);
 
 /**
  * @generated from message converge.peer.v1.StoredConsumer
@@ -758,7 +863,7 @@ export type StoredConsumer = Message<"converge.peer.v1.StoredConsumer"> & {
  * Use `create(StoredConsumerSchema)` to create a new message.
  */
 export const StoredConsumerSchema: GenMessage<StoredConsumer> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 23);
+  messageDesc(file_converge_peer_v1_forward, 26);
 
 /**
  * A question about the commit order of a node, at a follower's position in it. Each operation uses some of the fields.
@@ -816,7 +921,7 @@ export type OrderQuestion = Message<"converge.peer.v1.OrderQuestion"> & {
  * Use `create(OrderQuestionSchema)` to create a new message.
  */
 export const OrderQuestionSchema: GenMessage<OrderQuestion> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 24);
+  messageDesc(file_converge_peer_v1_forward, 27);
 
 /**
  * Where a follower begins in the order.
@@ -857,7 +962,7 @@ export type OrderStart = Message<"converge.peer.v1.OrderStart"> & {
  * Use `create(OrderStartSchema)` to create a new message.
  */
 export const OrderStartSchema: GenMessage<OrderStart> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 25);
+  messageDesc(file_converge_peer_v1_forward, 28);
 
 /**
  * @generated from message converge.peer.v1.OrderPage
@@ -891,7 +996,7 @@ export type OrderPage = Message<"converge.peer.v1.OrderPage"> & {
  * Use `create(OrderPageSchema)` to create a new message.
  */
 export const OrderPageSchema: GenMessage<OrderPage> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 26);
+  messageDesc(file_converge_peer_v1_forward, 29);
 
 /**
  * One entry, whose sequence is `through`, or the entries after `after` up to `through`, or a cut from `after` entries to `through`.
@@ -940,7 +1045,7 @@ export type OrderItem = Message<"converge.peer.v1.OrderItem"> & {
  * Use `create(OrderItemSchema)` to create a new message.
  */
 export const OrderItemSchema: GenMessage<OrderItem> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 27);
+  messageDesc(file_converge_peer_v1_forward, 30);
 
 /**
  * @generated from enum converge.peer.v1.OrderItem.Kind
@@ -986,7 +1091,7 @@ export enum OrderItem_Kind {
  * Describes the enum converge.peer.v1.OrderItem.Kind.
  */
 export const OrderItem_KindSchema: GenEnum<OrderItem_Kind> = /*@__PURE__*/
-  enumDesc(file_converge_peer_v1_forward, 27, 0);
+  enumDesc(file_converge_peer_v1_forward, 30, 0);
 
 /**
  * For each context that was asked for, how many entries it had at the position.
@@ -1005,7 +1110,7 @@ export type OrderSizes = Message<"converge.peer.v1.OrderSizes"> & {
  * Use `create(OrderSizesSchema)` to create a new message.
  */
 export const OrderSizesSchema: GenMessage<OrderSizes> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 28);
+  messageDesc(file_converge_peer_v1_forward, 31);
 
 /**
  * @generated from message converge.peer.v1.OrderSizes.Bounds
@@ -1029,7 +1134,7 @@ export type OrderSizes_Bounds = Message<"converge.peer.v1.OrderSizes.Bounds"> & 
  * Use `create(OrderSizes_BoundsSchema)` to create a new message.
  */
 export const OrderSizes_BoundsSchema: GenMessage<OrderSizes_Bounds> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 28, 0);
+  messageDesc(file_converge_peer_v1_forward, 31, 0);
 
 /**
  * @generated from message converge.peer.v1.OrderLag
@@ -1056,7 +1161,7 @@ export type OrderLag = Message<"converge.peer.v1.OrderLag"> & {
  * Use `create(OrderLagSchema)` to create a new message.
  */
 export const OrderLagSchema: GenMessage<OrderLag> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 29);
+  messageDesc(file_converge_peer_v1_forward, 32);
 
 /**
  * A node's count of changes. The answer comes when it differs from that of the question, or after a few seconds.
@@ -1075,5 +1180,5 @@ export type OrderNews = Message<"converge.peer.v1.OrderNews"> & {
  * Use `create(OrderNewsSchema)` to create a new message.
  */
 export const OrderNewsSchema: GenMessage<OrderNews> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 30);
+  messageDesc(file_converge_peer_v1_forward, 33);
 

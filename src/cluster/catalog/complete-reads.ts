@@ -1,0 +1,62 @@
+/**
+ * The reads from which rows are made. Without enough replicas the cluster answers from a copy that may be short, and a row must
+ * not keep that.
+ *
+ * @module
+ */
+
+import type { ContextPage, GetRequest, LedgerApi } from "../../ledger/ledger-api.ts";
+import type { GetResult } from "../../ledger/reader.ts";
+import type { ListRange } from "../../ledger/store-port.ts";
+import { canDoWithout } from "../forwarding/cluster-census.ts";
+import type { ClusterParts } from "../forwarding/cluster-parts.ts";
+import { notExchanged } from "../replication/refusals.ts";
+import type { CopyRules } from "../rules/view.ts";
+import { type NodeContacts, nodesMissing } from "./node-contacts.ts";
+
+export interface CompleteReadsParts {
+  readonly cluster: ClusterParts;
+  readonly rules: CopyRules;
+  readonly contacts: NodeContacts;
+  readonly ledger: () => Pick<LedgerApi, "get" | "list">;
+}
+
+/** Methods reject with UNAVAILABLE if the answer may lack acknowledged entries, or would wait for a node that hangs. */
+export class CompleteReads implements Pick<LedgerApi, "get" | "list"> {
+  readonly #parts: CompleteReadsParts;
+
+  constructor(parts: CompleteReadsParts) {
+    this.#parts = parts;
+  }
+
+  async get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
+    this.#checkNodes();
+    const result = await this.#parts.ledger().get(request, signal);
+    this.#checkNodes();
+    return result;
+  }
+
+  /** A dead node whose contexts the others have does not count as unanswered. */
+  async list(range: ListRange): Promise<ContextPage> {
+    this.#checkNodes();
+    const { view } = this.#parts.cluster;
+    const dead = this.#dead.map((nodeId) => view.nameOf(nodeId));
+    const { unanswered = [], ...page } = await this.#parts.ledger().list(range);
+    return { ...page, unanswered: unanswered.filter((name) => !dead.includes(name)) };
+  }
+
+  get #dead(): string[] {
+    const { view } = this.#parts.cluster;
+    return view.roster().filter((nodeId) => !view.isAlive(nodeId));
+  }
+
+  #checkNodes(): void {
+    const { cluster, rules, contacts } = this.#parts;
+    const { view } = cluster;
+    if (!view.hasExchanged) throw notExchanged();
+    const { unresponsive } = contacts;
+    if (unresponsive.length > 0) throw nodesMissing(view, unresponsive);
+    const unable = view.roster().filter((nodeId) => !view.isAlive(nodeId) || !view.canWrite(nodeId));
+    if (unable.length > 1 || !canDoWithout(this.#dead, view, rules)) throw nodesMissing(view, unable);
+  }
+}

@@ -1,0 +1,33 @@
+import type { Store } from "../../ledger/store-port.ts";
+
+/** The wipe that emptied rows need. Questions do not wait for it, and many erasures share one. */
+export class OwedWipe {
+  readonly #store: Pick<Store, "wipe">;
+  #requested = 0;
+  #done = 0;
+
+  constructor(store: Pick<Store, "wipe">) {
+    this.#store = store;
+  }
+
+  get isOwed(): boolean {
+    return this.#done < this.#requested;
+  }
+
+  request(): void {
+    this.#requested += 1;
+  }
+
+  /** Takes over a wipe that an earlier process may have left. */
+  inherit(): void {
+    this.#requested ||= 1;
+  }
+
+  /** Rejects with StoreError. */
+  async carryOut(): Promise<void> {
+    if (!this.isOwed) return;
+    const requested = this.#requested;
+    await this.#store.wipe();
+    this.#done = Math.max(this.#done, requested);
+  }
+}
