@@ -20,7 +20,7 @@ import { findStored, marksIn } from "./stored-rows.ts";
 
 export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
   /** As `LedgerApi.onChange`. */
-  readonly onChange: (listener: (contextId: string) => void) => () => void;
+  readonly onChange: (listener: (contextId?: string) => void) => () => void;
   /** True if contexts may change without `onChange`. */
   readonly hasOthers: boolean;
   /** False while another server on the same database does the work. */

@@ -96,7 +96,9 @@ export class CatalogWriter {
       if (base === undefined) return undefined;
       const page = await feed.page(base.manifest.position);
       if (page === undefined) {
-        log.info("the catalog is built again", { reason: "the ledger was restored, or has lost commits or nodes" });
+        log.info("the catalog is built again", {
+          reason: "the ledger was restored, or has lost commits or nodes",
+        });
         await this.clear();
         // No erasure reaches the text of entries that the ledger no longer has.
         await wipe?.();

@@ -69,8 +69,6 @@ export class ClusterNode {
   readonly #cluster: GossipCluster;
   readonly #keys: KeyHolder;
   #running: Running | undefined;
-  /** Undefined after a change of the members. */
-  #hasOlderNodes: boolean | undefined;
 
   constructor(
     server: ServerInside,
@@ -110,7 +108,7 @@ export class ClusterNode {
       local,
       store: server.ledgerParts.store,
       ledger: () => this.ledger,
-      isPaused: () => cluster.hasLeft || (this.#hasOlderNodes ??= cluster.members().some(lacksCatalog)),
+      isPaused: () => cluster.hasLeft || cluster.members().some(lacksCatalog),
     });
     this.erasures = new ClusterErasures(parts, local, this.catalog);
     const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
@@ -123,7 +121,6 @@ export class ClusterNode {
       ...this.catalog.answers,
     ]);
     cluster.onChange(({ member }) => {
-      this.#hasOlderNodes = undefined;
       this.#running?.view.changed();
       const { nodeId } = member.tags;
       if (nodeId !== undefined && member.state === "alive") this.#running?.network.peerChanged(nodeId);

@@ -13,6 +13,7 @@ import { metricLines } from "../rpc/exposition.ts";
 import type { Check } from "../rpc/health-service.ts";
 import { SqliteCatalog } from "../store/catalog/sqlite-catalog.ts";
 import { systemRandom } from "../system/system-clock.ts";
+import { allJobs } from "../tasks/background-job.ts";
 import { singleFlight } from "../tasks/serial.ts";
 import { within } from "../tasks/within.ts";
 import { cpuMs, measureMs, stopTimeoutMs } from "./derived-indexes.ts";
@@ -26,20 +27,22 @@ export interface CatalogFeature extends Feature {
 const partName = "catalog";
 const remoteLanes = 4;
 
-export function catalogFeature(server: Foundation): CatalogFeature | undefined {
-  const { config, storage, postgres, ledger, local, clock, notices } = server;
-  if (config.gossip !== undefined) return undefined;
+export function catalogFeature(server: Foundation): CatalogFeature {
+  const { storage, postgres, local, clock, notices } = server;
   const catalog = catalogOf(server);
+  const cluster = server.extension?.catalogSource;
+  cluster?.attach(catalog);
   local.erasures.addDerived(catalog);
   const job = new CatalogJob(catalog, {
-    onChange: (listener) => local.onChange(listener),
-    hasOthers: ledger.hasOthers,
+    onChange: (listener) => cluster?.onNews(listener) ?? local.onChange(listener),
+    hasOthers: postgres !== undefined,
     isOnDuty: () => postgres?.doesUpkeep !== false,
     entries: async () => (await storage.store.order()).end,
     notices,
     cpuMs,
     cores: availableParallelism(),
   });
+  const jobs = cluster === undefined ? [job] : [job, cluster];
   const { progress } = job;
   // The job reports a store that fails.
   const refresh = singleFlight(async () => {
@@ -48,7 +51,7 @@ export function catalogFeature(server: Foundation): CatalogFeature | undefined {
   const measure = (): Promise<void> => within(clock, measureMs, refresh(), () => {});
   return {
     catalog,
-    early: [{ name: partName, stopTimeoutMs, start: async () => job.start() }],
+    early: [{ name: partName, stopTimeoutMs, start: async () => allJobs(jobs.map((each) => each.start())) }],
     started: measure,
     measure,
     metrics: () => catalogLines(progress.reading),
@@ -58,14 +61,20 @@ export function catalogFeature(server: Foundation): CatalogFeature | undefined {
 }
 
 function catalogOf(server: Foundation): Catalog {
-  const { config, storage, postgres, ledger, local, clock, hasher, log, draining } = server;
+  const { config, storage, postgres, extension, ledger, local, clock, hasher, log, draining } = server;
   const source = { store: storage.store, others: postgres, hasRemovals: false, clock, hasher };
+  const cluster = extension?.catalogSource;
+  // Without gossip, the uncommitted entries of a former node's replicas never become readable.
+  const readableSizeOf = (contextId: string): number | undefined =>
+    extension?.isShared(contextId) === true ? undefined : local.readableSizeOf(contextId);
   const parts = {
     store: postgres?.catalog ?? new SqliteCatalog(storage.store),
-    feed: new StoreFeed({ ...source, readableSizeOf: (contextId) => local.readableSizeOf(contextId) }),
+    feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
+    ...cluster?.parts,
+    wipe: () => storage.store.wipe(),
     generation: config.indexGeneration,
-    lanes: ledger.hasOthers ? remoteLanes : 1,
+    lanes: cluster === undefined && postgres === undefined ? 1 : remoteLanes,
     clock,
     random: systemRandom,
     log,
@@ -84,7 +93,7 @@ function withProgress(check: Check, reading: CatalogReading | undefined): Check 
   if (!check.ok || reading === undefined || reading.state === "current") return check;
   const detail =
     reading.state === "paused"
-      ? "paused until the upgrade is complete: questions about conversations read the entries"
+      ? "paused during an upgrade, or after leaving a cluster: questions about conversations read the entries"
       : `catching up: ${reading.percent}% read, ${reading.lag} to go`;
   return { ...check, detail };
 }

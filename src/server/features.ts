@@ -30,7 +30,7 @@ export interface Features {
   readonly consumers: ConsumersFeature["consumers"];
   readonly searcher: Searcher;
   readonly walker: Walker;
-  readonly catalog: Catalog | undefined;
+  readonly catalog: Catalog;
 }
 
 /** Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -76,7 +76,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
       catalog: conversations?.catalog,
       clock: server.clock,
     }),
-    catalog: conversations?.catalog,
+    catalog: conversations.catalog,
     walker: new Walker({ index, clock: server.clock }),
   };
 }

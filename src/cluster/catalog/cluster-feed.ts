@@ -145,5 +145,7 @@ function behindOf(places: readonly FollowedPlace[]): number {
 /** True if rows may have entries that no node has any more. No commit order tells of those, and no erasure reaches them. */
 function mayHaveLostEntries(steps: readonly NodeStep[]): boolean {
   const absent = steps.filter(({ outcome }) => outcome !== "answered");
-  return absent.some(({ outcome, before }) => outcome !== "silent" && (before.keepsAlone || absent.length > 1));
+  return absent.some(
+    ({ outcome, before }) => outcome !== "silent" && (before.keepsAlone || absent.length > 1),
+  );
 }

@@ -84,7 +84,14 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
   if (unsettled.length > unsettledMax)
     throw refused("SCAN_INCOMPLETE", `more than ${unsettledMax} contexts wait for a commit or an erasure`);
   const { position, behind } = page;
-  return { position, unsettled, changed: [...settled.keys()], erased: [...erased], behind, isReplaced: false };
+  return {
+    position,
+    unsettled,
+    changed: [...settled.keys()],
+    erased: [...erased],
+    behind,
+    isReplaced: false,
+  };
 }
 
 async function settlementOf(
@@ -100,6 +107,7 @@ async function settlementOf(
   const firstRecord = { log, after, through, key: erasureKey, entriesMax: 1, bytesMax: 1 };
   const hasErasure = through > after && (await store.read(firstRecord)).length > 0;
   const [pending] = hasErasure ? await store.pendingErasures({ log, sequence: after }, 1) : [];
-  if (pending?.log === log && pending.sequence <= through) return { hasErasure: false, unsettledAfter: after };
+  if (pending?.log === log && pending.sequence <= through)
+    return { hasErasure: false, unsettledAfter: after };
   return { hasErasure, unsettledAfter: through < latest ? through : undefined };
 }

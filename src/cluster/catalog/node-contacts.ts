@@ -55,5 +55,8 @@ export class NodeContacts {
 
 export function nodesMissing(view: ClusterView, nodeIds: readonly string[]): LedgerError {
   const names = nodeIds.map((nodeId) => view.nameOf(nodeId)).join(", ");
-  return refused("SCAN_INCOMPLETE", `node ${names} is unavailable, and may have entries that the others lack`);
+  return refused(
+    "SCAN_INCOMPLETE",
+    `node ${names} is unavailable, and may have entries that the others lack`,
+  );
 }

@@ -154,7 +154,11 @@ export class ClusterErasures implements Erasures {
   }
 
   /** Returns the nodes that have not finished, with the reason of each. */
-  async #askAll(nodeIds: readonly string[], place: ErasedPlace, signal: AbortSignal): Promise<Map<string, string>> {
+  async #askAll(
+    nodeIds: readonly string[],
+    place: ErasedPlace,
+    signal: AbortSignal,
+  ): Promise<Map<string, string>> {
     const { view } = this.#parts;
     const answers = nodeIds.map(async (nodeId): Promise<[string, string][]> => {
       try {

@@ -1,11 +1,12 @@
-import { clusterTiming } from "../../../src/cluster/forwarding/cluster-parts.ts";
-import { ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
+import { type ClusterParts, clusterTiming } from "../../../src/cluster/forwarding/cluster-parts.ts";
+import { type Answer, ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
 import type { Peers } from "../../../src/cluster/peers/peers.ts";
 import { type PeerAnswers, Replication } from "../../../src/cluster/replication/replication.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
+import type { Store } from "../../../src/ledger/store-port.ts";
 import { createZstd, inflate } from "../../../src/system/decoders.ts";
 import { systemRandom } from "../../../src/system/system-clock.ts";
 import { createClusterStore } from "./shared-world.ts";
@@ -22,6 +23,13 @@ export interface ReplicatedNode {
   readonly view: ClusterView;
 }
 
+/** Builds further parts of a node, and returns their answers to other nodes. */
+export type FurtherParts = (
+  parts: ClusterParts,
+  local: SharedLedger,
+  store: Store,
+) => readonly [string, Answer][];
+
 /** Nodes that really keep copies of each other's contexts, in one process. */
 export class ReplicatedWorld implements Disposable {
   readonly nodes: readonly ReplicatedNode[];
@@ -30,14 +38,20 @@ export class ReplicatedWorld implements Disposable {
   readonly #listeners = new Set<() => void>();
   readonly #streams = new Set<{ readonly nodeId: string; readonly abort: AbortController }>();
 
-  constructor(options: { nodes: number; replicas: number; writeCopies: WriteCopies }) {
+  constructor(options: {
+    nodes: number;
+    replicas: number;
+    writeCopies: WriteCopies;
+    further?: FurtherParts;
+  }) {
     const { replicas, writeCopies } = options;
     const ids = Array.from({ length: options.nodes }, (_, index) => String(index + 1).padStart(32, "0"));
     const zstd = createZstd();
     const clock = turnClock;
     this.nodes = ids.map((nodeId) => {
+      const store = createClusterStore();
       const local = new SharedLedger({
-        ...{ store: createClusterStore(), clock, random: systemRandom, hasher, zstd, inflate, scrubRate: 0 },
+        ...{ store, clock, random: systemRandom, hasher, zstd, inflate, scrubRate: 0 },
         ...{ signer: new FakeSigner(), observer: { commit() {}, found() {}, healed() {}, scrubFailed() {} } },
       });
       const peers = this.#peersOf(nodeId);
@@ -47,10 +61,11 @@ export class ReplicatedWorld implements Disposable {
         random: Math.random,
         appendMoved: (contextId, lost) => local.appendMoved(contextId, lost),
       });
-      const ledger = new ClusterLedger({
+      const parts: ClusterParts = {
         ...common,
         ...{ relays: peers, local, routing: replication, random: Math.random, timing: clusterTiming },
-      });
+      };
+      const ledger = new ClusterLedger(parts, options.further?.(parts, local, store));
       return { nodeId, local, replication, ledger, view: common.view };
     });
   }
