@@ -85,7 +85,7 @@ const longFiles = [
   "client/values",
   "client/verified-client",
   "client/watch-all",
-  "cluster/catalog/processes",
+  "cluster/catalog/*",
   "cluster/following/cluster-walk",
   "cluster/forwarding/latest-reads",
   "cluster/forwarding/older-answers",

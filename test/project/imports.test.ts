@@ -233,7 +233,7 @@ const rules: Readonly<Record<string, Rule>> = {
       ...["erasure", "system", "supervisor", "access", "gen", "server/extension.ts", "server/repeatedly.ts"],
       "server/feature.ts",
       "consumers/consumer-table.ts",
-      "search",
+      ...["search", "catalog", "derived"],
       "tasks",
     ],
     packages: [...connect, "bun:sqlite", "node:"],

@@ -3,6 +3,7 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
+import { releaseTest } from "../../support/release-tier.ts";
 import { runExecutable } from "../../support/server-process.ts";
 import { patienceMs, until } from "../../support/until.ts";
 import { listed, type NodeProcess, say, startAlone, startNode, untilBalanced } from "./node-processes.ts";
@@ -13,7 +14,7 @@ function has({ data }: NodeProcess, text: string): boolean {
   return filesWith(data, text).length > 0;
 }
 
-test("three nodes answer for a server that was alone, also while one hangs or is dead", async () => {
+releaseTest("three nodes answer for a server that was alone, also while one hangs or is dead", async () => {
   using folder = temporaryDirectory();
   const data = `${folder.path}/a`;
   await using alone = await startAlone({ data });

@@ -12,10 +12,17 @@ export interface BuiltRelease {
 }
 
 /** Builds a release from the git history, once. */
-export async function builtRelease({ version, commit }: { version: string; commit: string }): Promise<BuiltRelease> {
+export async function builtRelease({
+  version,
+  commit,
+}: {
+  version: string;
+  commit: string;
+}): Promise<BuiltRelease> {
   const checkout = `${projectRoot}/dist/.releases/${commit}`;
   const release = new Release(version, checkout, `${checkout}/dist/converge-ledger`);
-  const isLacking = Bun.which("git") === null || (await capture(["git", "cat-file", "-e", commit])).exitCode !== 0;
+  const isLacking =
+    Bun.which("git") === null || (await capture(["git", "cat-file", "-e", commit])).exitCode !== 0;
   if (!isLacking) await build(release, commit);
   return { release, isLacking, needs: `(needs git, and commit ${commit.slice(0, 7)} in the history)` };
 }

@@ -8,32 +8,38 @@ import { builtRelease } from "./built-release.ts";
 
 setDefaultTimeout(6 * patienceMs);
 
-const { release, isLacking, needs } = await builtRelease({ version: "0.4.0", commit: "74a3728d0789b380fba9578623b8e1acf5041530" });
-
-test.skipIf(isLacking)(`the catalog is paused beside a node of 0.4.0, and keeps nothing erased ${needs}`, async () => {
-  const flags = ["--replicas", "1"];
-  const numbers = [1, 2, 3, 4, 5, 6, 7, 8];
-  await using current = await startNode("current", undefined, { flags });
-  for (const number of [0, ...numbers]) await say(current, `chats/${number}`, `customer-${number}`);
-  expect(await listed(current)).toHaveLength(9);
-
-  await using old = await startNode("old", current, { flags, executable: release.executable });
-  await untilBalanced([current, old]);
-  await until("it is paused", async () => (await readiness(current)).includes('"paused"'));
-  expect(await listed(current)).toHaveLength(9);
-  for (const number of numbers) {
-    const { client } = number % 2 === 1 ? old : current;
-    expect((await client.erase(`chats/${number}`, { all: true })).pending).toEqual([]);
-    expect(filesWith(current.data, `customer-${number}`)).toEqual([]);
-  }
-  expect(current.stderr()).not.toContain("the catalog is not updated");
-
-  old.signal("SIGTERM");
-  await old.exited;
-  await using upgraded = await startNode("old", current, { flags, data: old.data });
-  for (const node of [current, upgraded]) {
-    await until("its job has read the rest", () => filesWith(node.data, "customer-0").length > 0);
-    await until("it goes on", async () => !(await readiness(node)).includes("paused"));
-    expect(await listed(node)).toEqual(["chats/0"]);
-  }
+const { release, isLacking, needs } = await builtRelease({
+  version: "0.4.0",
+  commit: "74a3728d0789b380fba9578623b8e1acf5041530",
 });
+
+test.skipIf(isLacking)(
+  `the catalog is paused beside a node of 0.4.0, and keeps nothing erased ${needs}`,
+  async () => {
+    const flags = ["--replicas", "1"];
+    const numbers = [1, 2, 3, 4, 5, 6, 7, 8];
+    await using current = await startNode("current", undefined, { flags });
+    for (const number of [0, ...numbers]) await say(current, `chats/${number}`, `customer-${number}`);
+    expect(await listed(current)).toHaveLength(9);
+
+    await using old = await startNode("old", current, { flags, executable: release.executable });
+    await untilBalanced([current, old]);
+    await until("it is paused", async () => (await readiness(current)).includes('"paused"'));
+    expect(await listed(current)).toHaveLength(9);
+    for (const number of numbers) {
+      const { client } = number % 2 === 1 ? old : current;
+      expect((await client.erase(`chats/${number}`, "all")).pending).toEqual([]);
+      expect(filesWith(current.data, `customer-${number}`)).toEqual([]);
+    }
+    expect(current.stderr()).not.toContain("the catalog is not updated");
+
+    old.signal("SIGTERM");
+    await old.exited;
+    await using upgraded = await startNode("old", current, { flags, data: old.data });
+    for (const node of [current, upgraded]) {
+      await until("its job has read the rest", () => filesWith(node.data, "customer-0").length > 0);
+      await until("it goes on", async () => !(await readiness(node)).includes("paused"));
+      expect(await listed(node)).toEqual(["chats/0"]);
+    }
+  },
+);

@@ -12,5 +12,9 @@ import { builtRelease } from "./built-release.ts";
 
 const released = { version: "0.3.0", commit: "e21632ecbadea1133f2cacb5e9721a98d44a43c2" };
 
-export const { release: previous, isLacking: lacksPrevious, needs: needsPrevious } = await builtRelease(released);
+export const {
+  release: previous,
+  isLacking: lacksPrevious,
+  needs: needsPrevious,
+} = await builtRelease(released);
 export const current: Release = new Release(version, projectRoot, await builtExecutable());
