@@ -4,6 +4,7 @@ import { LedgerSaver } from "../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { countingGraph, onThread } from "../adapters/langgraph/graphs.ts";
 import { supportGraph } from "../adapters/langgraph/support-graph.ts";
+import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { isReleaseTier, releaseTest } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
@@ -30,6 +31,22 @@ async function enter(page: Page, label: string, text: string): Promise<void> {
 }
 
 describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", () => {
+  test("a chat that is stored and traced has one page by either id", async () => {
+    const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
+    await storeSample(server.url, sample);
+    const { messages, twins } = await client.conversation(id);
+    const totals = `User user-42 · ${messages.length} messages · 6 tool calls · 28,627 tokens in`;
+    const answer = messages.find(({ parts }) => parts[0]?.text.startsWith("Order 7 was lost"));
+    await using tab = await open(`${contextPage(id)}#${answer?.sequence}`);
+    const { page } = tab;
+    await shows(page, totals);
+    await page.locator(".message:focus", { hasText: "Order 7 was lost" }).waitFor();
+    await page.goto(contextPage(twins[0] ?? ""));
+    await shows(page, totals);
+    const last = page.locator(".message", { hasText: "Support knows." });
+    expect(await last.locator(".sequence").getAttribute("href")).toContain(encodeURIComponent(id));
+  });
+
   test("a thread of LangGraph shows each message once, live, with tools, tokens and its subgraph", async () => {
     const [id, graph] = ["langgraph/t%2F1", supportGraph(saver)];
     const say = (content: string) => graph.invoke({ messages: [{ role: "user", content }] }, onThread("t/1"));
