@@ -62,6 +62,8 @@ const leadLengthMax = 200;
 const gapsMax = 8;
 const hitStepsMax = 8;
 const cutText = "the search ended at its limit of entries to check, and there may be more hits";
+const conversationsCutText =
+  "the search ended at its limit of time to read conversations, and there may be more hits: add words, or ask again when the catalog has caught up";
 const neighboursCutText =
   "the search ended at its limit of bytes to read or of time, and the later hits lack their neighbours: ask for fewer hits";
 const nsPerMs = 1_000_000n;
@@ -132,7 +134,8 @@ export class SearchRun {
     const advice = this.#isPagedByRank
       ? "add words or filters, or search fewer contexts"
       : "read the next page";
-    const gaps = [...(isCut ? [`${cutText}: ${advice}`] : []), ...candidates.gaps, ...this.#reader.gaps];
+    const cut = this.#conversations.isCut ? conversationsCutText : `${cutText}: ${advice}`;
+    const gaps = [...(isCut ? [cut] : []), ...candidates.gaps, ...this.#reader.gaps];
     const { last } = candidates;
     const hasMore = this.#waiting.length > 0 || !candidates.isExhausted;
     const hasNext = last !== undefined && hasMore && !(isCut && this.#isPagedByRank);
@@ -248,7 +251,14 @@ export class SearchRun {
     const { contextId, found, steps } = match;
     const failures = steps ?? (await failuresIn(contextId, found.entry));
     const fitted = this.#room.fit(found, withErrorFirst(found.excerpt, failures, this.#isRanked || !steps));
-    const heading = await this.#conversations.headingOf(match.conversation);
+    // A current version was no candidate, and has no name yet.
+    const conversation =
+      match.conversation ??
+      (this.#versions && (await this.#conversations.names.of(contextId, found.entry)))?.id;
+    const heading =
+      conversation === undefined
+        ? {}
+        : { conversation, ...(await this.#conversations.headingOf(conversation)) };
     return {
       ...match,
       ...heading,
@@ -326,9 +336,8 @@ export class SearchRun {
     this.#taken.add(name);
     // A large entry is shortened at once, because its bytes are given back while the hit waits.
     const match = { contextId, score, steps, found: new AnswerRoom().fit(value, excerpt) };
-    if (admitted.name === undefined) return match;
-    this.#conversations.countHit(admitted.name);
-    return { ...match, conversation: admitted.name.id };
+    this.#conversations.countHit(contextId, admitted.name);
+    return admitted.name === undefined ? match : { ...match, conversation: admitted.name.id };
   }
 
   /** The original takes the rank of its copy. The copy comes again, in case a filter leaves the original out. */
@@ -347,17 +356,21 @@ export class SearchRun {
       this.#reader.gaps.add(neighboursCutText);
       return hit;
     }
-    const side = async (name: "before" | "after"): Promise<FoundEntry[]> => {
-      const reads = await this.#reader.beside(hit.contextId, hit.found.entry.sequence, name, around);
+    const [earlier, later] = await Promise.all([
+      this.#reader.beside(hit.contextId, hit.found.entry.sequence, "before", around),
+      this.#reader.beside(hit.contextId, hit.found.entry.sequence, "after", around),
+    ]);
+    const side = async (reads: readonly ReadEntry[]): Promise<FoundEntry[]> => {
       const found: FoundEntry[] = [];
       for (const read of reads) {
         if (!isSearchable(read.entry) || isPart(read.entry)) continue;
+        if (!(await this.#conversations.admitsNeighbour(hit.contextId, read.entry))) continue;
         found.push(this.#room.fit(read, this.#beginningOf(read)));
         await this.#pause();
       }
       return found;
     };
-    const [before, after] = await Promise.all([side("before"), side("after")]);
+    const [before, after] = [await side(earlier), await side(later)];
     this.#reader.release();
     await this.#pause();
     return { ...hit, before: before.toReversed(), after };
@@ -368,7 +381,7 @@ export class SearchRun {
   }
 
   get #isSpent(): boolean {
-    return this.#reader.hasReadEnough || this.#time.isSpent || this.#conversations.isSpent;
+    return this.#reader.hasReadEnough || this.#time.isSpent || this.#conversations.isCut;
   }
 
   async #pause(): Promise<void> {

@@ -138,6 +138,8 @@ describe.each([
       expect(await ledger.names("parcel", { conversation })).toEqual([a, a]);
     expect(await ledger.names("parcel", { user: "user-b" })).toEqual([b]);
     expect(await ledger.names("parcel", { user: "user-b", conversation: a })).toEqual([]);
+    const [hit] = await ledger.hits("parcel", { conversation: b, around: 5 });
+    expect([hit?.before.length, hit?.after.length]).toEqual([0, 1]);
     await expect(ledger.page("parcel", { conversation: "c" })).rejects.toThrow("no conversation");
   });
 
@@ -145,6 +147,7 @@ describe.each([
     const ledger = await ledgerWith(chats);
     for (const text of ["parcel", ""]) {
       const hits = await ledger.hits(text, { groupBy: "conversation", limit: 1 });
+      expect(hits.filter(({ contextId }) => contextId === "otel/shop").length).toBeLessThan(2);
       const groups = hits.flatMap(({ conversation, user, title }) =>
         conversation === undefined ? [] : `${conversation} ${user} ${title}`,
       );

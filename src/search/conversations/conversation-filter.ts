@@ -40,6 +40,11 @@ export class ConversationFilter {
     this.#wanted = wanted;
   }
 
+  /** True if it has run out of time before it knew all selected conversations. */
+  get isCut(): boolean {
+    return !this.#hasAll && this.#parts.rows.isSpent;
+  }
+
   /** A `Narrowing`. */
   async contexts(usedUp: number): Promise<Iterable<string> | undefined> {
     const { conversation, user = "" } = this.#wanted;
@@ -58,16 +63,9 @@ export class ConversationFilter {
     return name === undefined || this.#verdicts.get(name.half) !== false;
   }
 
-  /** Takes the conversation of an entry as far as it is known, and returns it if it is selected. */
-  async select(contextId: string, name: ConversationName | undefined): Promise<ConversationName | undefined> {
-    const { rows, names, onGap } = this.#parts;
-    if (name === undefined) {
-      if (names.isUnread(contextId))
-        onGap(
-          `the search could not read enough of ${quote(contextId)} to tell its conversation, and left it out`,
-        );
-      return undefined;
-    }
+  /** Returns the name as the rows give it, or undefined if the conversation is not selected. */
+  async select(name: ConversationName): Promise<ConversationName | undefined> {
+    const { rows, names } = this.#parts;
     if (!this.#hasAll && !this.#verdicts.has(name.half)) this.#check(await rows.halvesOf(name.half));
     return this.#verdicts.get(name.half) === true ? names.known(name.half) : undefined;
   }
@@ -78,7 +76,7 @@ export class ConversationFilter {
     this.#check((await unlessDenied(rows.halvesOf(id), mayBeName)) ?? []);
     if (this.#verdicts.size === 0 && mayBeName)
       for await (const namesake of this.#namesakesOf(id)) {
-        if (rows.isSpent) break;
+        if (rows.isSpent) return;
         if (!this.#verdicts.has(namesake)) this.#check(await rows.halvesOf(namesake));
       }
     if (this.#verdicts.size === 0) throw noConversation(id);

@@ -7,6 +7,8 @@
 import { summaryOfRows } from "../../catalog/line.ts";
 import { defined } from "../../core/defined.ts";
 import type { Entry } from "../../core/entry.ts";
+import { quote } from "../../core/errors.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { EntryPlace } from "../index-port.ts";
 import type { Hit, SearchRequest } from "../search-port.ts";
 import type { StepFilter } from "../steps/step-filter.ts";
@@ -31,7 +33,7 @@ export class SearchConversations {
   readonly #onGap: (text: string) => void;
   readonly #filter: ConversationFilter | undefined;
   readonly #places: StepPlaces | undefined;
-  /** In a grouped search: the conversations that have their hit. */
+  /** In a grouped search: the conversations, and the contexts outside of any, that have their hit. */
   readonly #groups: Set<string> | undefined;
 
   constructor(parts: ConversationParts, request: SearchRequest) {
@@ -49,8 +51,8 @@ export class SearchConversations {
     if (request.groupBy !== undefined) this.#groups = new Set();
   }
 
-  get isSpent(): boolean {
-    return this.#rows.isSpent;
+  get isCut(): boolean {
+    return this.#filter?.isCut === true;
   }
 
   /** A `Narrowing`. */
@@ -60,7 +62,9 @@ export class SearchConversations {
 
   /** False if the entry is known to be no hit, so that it need not be read. */
   mayHave(place: EntryPlace): boolean {
-    if (this.#hasGroup(this.names.known(place.contextId))) return false;
+    const known = this.names.known(place.contextId);
+    const mayBeShared = known === undefined && tracePrefixOf(place.contextId) !== undefined;
+    if (!mayBeShared && this.#hasGroup(place.contextId, known)) return false;
     return this.#filter?.mayHave(place.contextId) !== false && this.#places?.mayHave(place) !== false;
   }
 
@@ -70,21 +74,30 @@ export class SearchConversations {
     entry: Entry,
   ): Promise<{ readonly name: ConversationName | undefined } | undefined> {
     let name = await this.names.of(contextId, entry);
+    if (name === undefined && (this.#filter ?? this.#groups) !== undefined && this.names.isUnread(contextId))
+      this.#onGap(`the search could not read enough of ${quote(contextId)} to tell its conversation`);
     if (this.#filter !== undefined) {
-      name = await this.#filter.select(contextId, name);
+      name &&= await this.#filter.select(name);
       if (name === undefined) return undefined;
     }
-    return this.#hasGroup(name) ? undefined : { name };
+    return this.#hasGroup(contextId, name) ? undefined : { name };
   }
 
-  countHit({ id }: ConversationName): void {
-    this.#groups?.add(id);
+  /** In a shared trace, the neighbour of a hit may be of a conversation that is not selected. */
+  async admitsNeighbour(contextId: string, entry: Entry): Promise<boolean> {
+    if (this.#filter === undefined) return true;
+    const name = await this.names.of(contextId, entry);
+    return name !== undefined && (await this.#filter.select(name)) !== undefined;
+  }
+
+  countHit(contextId: string, name: ConversationName | undefined): void {
+    this.#groups?.add(name?.id ?? contextId);
   }
 
   /** Returns nothing unless the search is grouped. */
-  async headingOf(id: string | undefined): Promise<Pick<Hit, "title" | "user">> {
-    if (id === undefined || this.#groups === undefined) return {};
-    if (this.isSpent) {
+  async headingOf(id: string): Promise<Pick<Hit, "title" | "user">> {
+    if (this.#groups === undefined) return {};
+    if (this.#rows.isSpent) {
       this.#onGap(titlesCutText);
       return {};
     }
@@ -94,7 +107,7 @@ export class SearchConversations {
     return defined({ title: title || firstQuestion || undefined, user: user || undefined });
   }
 
-  #hasGroup(name: ConversationName | undefined): boolean {
-    return name !== undefined && this.#groups?.has(name.id) === true;
+  #hasGroup(contextId: string, name: ConversationName | undefined): boolean {
+    return this.#groups?.has(name?.id ?? contextId) === true;
   }
 }

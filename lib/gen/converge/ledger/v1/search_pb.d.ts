@@ -187,7 +187,7 @@ export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
      */
     user: string;
     /**
-     * "conversation" for only the first hit of each. Entries outside conversations stay hits of their own.
+     * "conversation" for only the first hit of each. A context outside conversations has one hit too.
      *
      * @generated from field: string group_by = 13;
      */
