@@ -19,6 +19,7 @@ async function runRows(rows: readonly string[], messages?: string): Promise<read
     const { report } = await capture([
       ...[bun, "scripts/bench/main.ts", ...rows, "--server", await builtExecutable(), "--json", json],
       ...["--agent-contexts", "130", "--agent-seconds", "0.05", "--rounds", "1"],
+      ...["--conversations", "100", "--catalog-parts", "memory"],
       ...(messages === undefined ? [] : ["--messages", messagesFile]),
     ]);
     expect(report).not.toContain("failed");
@@ -99,3 +100,11 @@ test.each([
     expected,
   );
 });
+
+test.skipIf(Bun.which("gcc") === null)(
+  "the server gives the true answers about the generated month (needs gcc)",
+  async () => {
+    expect(await runRows(["catalog"])).toMatchObject([{ what: "peak memory of all questions among 100" }]);
+  },
+  300_000,
+);

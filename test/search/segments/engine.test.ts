@@ -44,7 +44,8 @@ describe("building", () => {
     }));
     const entry = sourceEntry("b", 1, 1, "plum");
     expect(await builder.build(seed, others)).toBeUndefined();
-    expect(await builder.build(seed, [...others, entry, entry])).toEqual(await builder.build(seed, [entry]));
+    const alone = (await builder.build(seed, [entry])) ?? expect.unreachable();
+    expect(await builder.build(seed, [...others, entry, entry])).toEqual({ ...alone, lacksDamaged: true });
   });
 
   test("makes one row of a small segment, and small rows of a large one", async () => {
