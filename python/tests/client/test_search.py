@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from converge_ledger import Ledger, NewEntry, vector_metadata
+from converge_ledger import Ledger, LedgerError, NewEntry, vector_metadata
 from support.fake_peer import fake_peer, message, stream
 
 
