@@ -30,8 +30,8 @@ export interface LeanReading extends LeanProgress {
 }
 
 const abridgersOf = { whole: () => undefined, lossless: losslessAbridgers, brief: briefAbridgers };
-/** An entry counts as at least so many bytes. */
-const entryBytesMin = 320;
+/** An entry or a message counts as at least so many bytes, for its objects and its step. */
+const entryBytesMin = 256;
 
 const comparedByEnds: Caveat = {
   kind: "cut",
@@ -74,7 +74,7 @@ async function readFrom(
   const reads = port.reads(id, {
     progress,
     bytes: detail === "whole" ? Math.min(shares.smallReadBytes, port.options.bytes) : port.options.bytes,
-    entries: Math.max(port.options.entries, Math.floor(port.options.bytes / entryBytesMin)),
+    entries: Math.floor(port.options.bytes / entryBytesMin),
     cutsAtLimit: cutsAtLimit && detail === "brief",
   });
   await port.options.hold(progress.kept.bytes);

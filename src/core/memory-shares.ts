@@ -65,7 +65,7 @@ export function sharesOf(limitBytes: number) {
     tailBytes: share(limits.tailBytesMax, 4),
     readCacheBytes: share(64 * MiB, 16),
     /** The readers of large active conversations, counted like `conversationBytes`. */
-    keptReadersBytes: share(96 * MiB, 8),
+    keptReadersBytes: share(128 * MiB, 8),
     contextsCached: share(limits.contextsCachedMax, 8),
     writerCacheBytes: share(16 * MiB, 4),
     keyTablesBytes: share(64 * MiB, 8),

@@ -95,7 +95,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   /** The number of entries of which anything is kept. */
   get keptEntries(): number {
-    return this.#keptEntries;
+    return Math.max(this.#keptEntries, this.format.keptMessages ?? 0);
   }
 
   /** Ignores an entry that is not newer than the last one. */

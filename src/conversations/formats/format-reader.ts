@@ -45,6 +45,8 @@ export interface FormatReader {
    * this. Without it, they count every value in full. A payload is a view of a larger buffer, so such a reader keeps copies.
    */
   readonly keptBytes?: number | undefined;
+  /** Of an abridging reader whose entries may have many messages. Limits count them like entries. */
+  readonly keptMessages?: number | undefined;
   add(value: StoredValue): Outcome;
   history(options?: HistoryOptions): History;
 }

@@ -42,6 +42,10 @@ class AdkReader implements FormatReader {
     this.#abridger = abridger;
   }
 
+  get keptMessages(): number | undefined {
+    return this.#abridger && this.#messages.length;
+  }
+
   get keptBytes(): number | undefined {
     if (this.#abridger === undefined) return undefined;
     return [...this.#large.values()].reduce((sum, { payload }) => sum + payload.length, this.#abridgedBytes);

@@ -45,6 +45,10 @@ export class Timeline {
     return this.#settledBytes;
   }
 
+  get settledCount(): number {
+    return this.#settled.length;
+  }
+
   get unsettled(): readonly Occurrence[] {
     return this.#unsettled;
   }

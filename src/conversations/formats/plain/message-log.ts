@@ -40,6 +40,10 @@ export class MessageLog {
   #opening: Occurrence | undefined;
   #credit = 0;
 
+  get keptMessages(): number {
+    return this.#timeline.settledCount;
+  }
+
   get keptBytes(): number {
     return this.#timeline.settledBytes;
   }

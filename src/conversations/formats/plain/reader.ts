@@ -79,6 +79,10 @@ export class PlainReader implements FormatReader {
     this.#abridger = abridger;
   }
 
+  get keptMessages(): number | undefined {
+    return this.#abridger && this.#log.keptMessages;
+  }
+
   get keptBytes(): number {
     return this.#log.keptBytes + this.#treeBytes;
   }
