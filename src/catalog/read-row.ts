@@ -18,6 +18,7 @@ import {
   unlessDenied,
 } from "../conversations/members.ts";
 import type { ContextReads } from "../conversations/read-context.ts";
+import { stepsOf } from "../conversations/steps.ts";
 import { LedgerError } from "../core/errors.ts";
 import { conversationSteps } from "../search/steps/step-rows.ts";
 import type { KeptReaders } from "./kept-readers.ts";
@@ -90,15 +91,16 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
   const owners = new Map<string, Promise<string | undefined>>();
   const ownerOf = (contextId: string): Promise<string | undefined> =>
     owners.getOrInsertComputed(contextId, () => conversationIdOf(port.outlines(reads), contextId));
-  const { rows: steps, notices } = await conversationSteps(conversation, { ownerOf }, port.options.pause);
+  const steps = stepsOf(conversation);
+  const { rows, notices } = await conversationSteps(conversation, { ownerOf }, port.options.pause, steps);
   return {
     ...emptyRow("conversation", id),
     source,
     users,
     members: members.map(({ contextId }) => contextId),
-    steps,
+    steps: rows,
     notices,
-    line: copyOfData(lineOf(conversation)),
+    line: copyOfData(lineOf(conversation, steps)),
   };
 }
 

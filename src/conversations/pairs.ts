@@ -24,6 +24,7 @@ interface Queue {
 
 export function pairsOf(messages: readonly Message[]): Pairs {
   const pairs = new Map<ToolResult, ToolCall>();
+  if (!messages.some(({ parts }) => parts.some(({ kind }) => kind === "result"))) return pairs;
   // A result on an abandoned branch must not take the call of the result that replaced it.
   addPairs(pairs, messages, ({ dropped }) => dropped ?? "");
   // A shortened history may have dropped only one of the two.

@@ -138,9 +138,12 @@ export class ContextReads implements ConversationPort {
 
   async #traceOf(contextId: string, reader: ConversationReader<TraceReader>): Promise<ReadTrace> {
     const records: PlacedRecord[] = [];
+    const segments = new Map<unknown, string | undefined>();
     for (const record of reader.format.records) {
-      const named = await segmentOf(record.conversationName);
-      const service = serviceSegmentOf(await segmentOf(record.serviceName));
+      for (const name of [record.conversationName, record.serviceName])
+        if (!segments.has(name)) segments.set(name, await segmentOf(name));
+      const named = segments.get(record.conversationName);
+      const service = serviceSegmentOf(segments.get(record.serviceName));
       records.push({ ...record, contextId, named, service });
     }
     return { ...reader.conversation(), ...traceOf(contextId, records, this.#options.apart) };

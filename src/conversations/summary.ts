@@ -39,9 +39,8 @@ const nsPerMs = 1_000_000n;
 const timeMsMax = Math.floor(2 ** 63 / 1e6);
 
 /** Its numbers are those of the steps, so that the list, `show` and `count` agree. */
-export function lineOf(conversation: Conversation): Line {
+export function lineOf(conversation: Conversation, steps: readonly Step[] = stepsOf(conversation)): Line {
   const { id, source, user = "", title = "", members, messages, caveats } = conversation;
-  const steps = stepsOf(conversation);
   const said = messages.filter(isSaid);
   const stepTimesMs = new Set(steps.map(({ message }) => timeMsOf(message)));
   const otherTimesMs = [...new Set(said.map(timeMsOf))].filter((ms) => isTime(ms) && !stepTimesMs.has(ms));

@@ -20,7 +20,20 @@ export const failureMark = 0;
 /** Greetings and words of consent are shorter. */
 const distinctiveTextLengthMin = 12;
 
-export function marksOf({ kind, id, error, message, continuation = [] }: Step): StepMarks {
+/** By the parts of the message. A kept reader gives the same parts whenever its conversation has grown. */
+const knownMarks = new WeakMap<object, Pick<Step, "kind" | "id"> & { readonly marks: StepMarks }>();
+
+export function marksOf(step: Step): StepMarks {
+  const { kind, id, error, message, continuation } = step;
+  if (kind === "tool" || error !== undefined || continuation !== undefined) return newMarksOf(step);
+  const known = knownMarks.get(message.parts);
+  if (known?.kind === kind && known.id === id) return known.marks;
+  const marks = newMarksOf(step);
+  knownMarks.set(message.parts, { kind, id, marks });
+  return marks;
+}
+
+function newMarksOf({ kind, id, error, message, continuation = [] }: Step): StepMarks {
   if (kind === "tool") return [undefined, idMarkOf(kind, id), undefined];
   const parts = [message, ...continuation].flatMap((piece) => piece.parts);
   const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");

@@ -51,13 +51,16 @@ export async function conversationSteps(
   conversation: Conversation,
   owners: Pick<KeptConversations<unknown>, "ownerOf">,
   pause: () => Promise<void> | undefined,
+  steps: readonly Step[] = stepsOf(conversation),
 ): Promise<ConversationSteps> {
   const { id, members } = conversation;
   const hasServices = members.some(({ role }) => role === "service");
   const rows: StepRow[] = [];
   const occurrences = new Map<string, number>();
-  for (const step of stepsOf(conversation)) {
-    await pause();
+  for (const step of steps) {
+    // An await for each of many steps adds up.
+    const paused = pause();
+    if (paused !== undefined) await paused;
     // Each service of a trace has a context for the conversation. The trace counts for one of them.
     const owner = (hasServices ? await owners.ownerOf(step.message.contextId) : undefined) ?? id;
     if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;

@@ -44,16 +44,21 @@ export interface Trace {
   readonly innerIds: ReadonlyMap<string, string>;
 }
 
+/** A shared getter gives all spans one shape, which makes each access to them faster. */
+const spanPrototype: object = Object.defineProperty({}, "contents", { get: contentsWithLogs });
+const unlinked = { facts: undefined, parent: undefined, outerUser: undefined };
+
 export function traceOf(contextId: string, stored: readonly PlacedRecord[], apart?: string): Trace {
   const records = withLoggedCalls(stored);
   const logs = records.filter(({ facts }) => facts === undefined);
   const bySpan = Map.groupBy(logs, ({ spanId }) => spanId);
-  const parsed = records.flatMap(({ facts, ...record }): Span[] => {
+  const parsed = records.flatMap((record): Span[] => {
+    const { facts } = record;
     if (facts === undefined) return [];
     const own = bySpan.get(facts.id) ?? [];
     bySpan.delete(facts.id);
     const conversation = record.named ?? own.find(({ named }) => named !== undefined)?.named;
-    return [withContents({ ...record, ...facts, parent: undefined, conversation, logs: own })];
+    return [spanOf(record, facts, { conversation, logs: own })];
   });
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
   const prefix = tracePrefixOf(contextId);
@@ -79,11 +84,12 @@ function withLoggedCalls(records: readonly PlacedRecord[]): readonly PlacedRecor
   );
 }
 
-function withContents(span: Omit<Span, "contents">): Span {
-  return Object.defineProperty(span, "contents", { get: contentsWithLogs }) as Span;
+function spanOf(record: PlacedRecord, facts: SpanFacts, own: Pick<Span, "conversation" | "logs">): Span {
+  return Object.assign(Object.create(spanPrototype) as Span, record, facts, own, unlinked);
 }
 
 function contentsWithLogs(this: Span): SpanContents {
+  if (this.logs.length === 0) return this.readContents();
   return withLogs(
     this.readContents(),
     this.logs.map((log) => log.readContents()),

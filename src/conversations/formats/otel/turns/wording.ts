@@ -18,6 +18,7 @@ const keptWords = new WeakMap<Message, string>();
 const keptKeys = new WeakMap<Message, readonly string[]>();
 
 export function textOf({ parts }: Message): string {
+  if (parts.length === 1 && parts[0]?.kind === "text") return parts[0].text;
   return parts.flatMap((part) => (part.kind === "text" ? part.text : [])).join("\n");
 }
 
