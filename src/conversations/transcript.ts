@@ -52,7 +52,10 @@ export function responsesOf(
 
 function summaryOfHalves(halves: readonly Conversation[]): ConversationSummary {
   const steps = halves.length > 1 ? joinedSteps(stepsOfHalves(halves)) : [];
-  return joinedSummary(orderedHalves(halves).map(lineOf), steps);
+  return joinedSummary(
+    orderedHalves(halves).map((half) => lineOf(half)),
+    steps,
+  );
 }
 
 function* responsesWith(
