@@ -169,9 +169,14 @@ describe("a wipe", () => {
       const ledger = new MarkedLedger(2);
       ledger.writeReleased(source.path, 400);
       const firstPage = 30;
+      let schemaPages: number[];
       {
         using open = openWriter(source.path, "OFF");
         open.writer.erase(ledger.erase(0.3));
+        using pages = open.db.prepare(
+          "SELECT pageno - 1 FROM dbstat WHERE name IN ('sqlite_schema', 'compatible_migration')",
+        );
+        schemaPages = pages.values().flat().map(Number);
       }
       const random = new SeededRandom(1);
       let refused = 0;
@@ -183,6 +188,8 @@ describe("a wipe", () => {
           round % 4 === 0
             ? bytes.readUInt32BE(32) - 1
             : firstPage + random.below(bytes.length / 4096 - firstPage);
+        // Without these the file does not open.
+        if (schemaPages.includes(page)) continue;
         const at = 4096 * page + random.below(16);
         bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << random.below(8)), at);
         writeFileSync(join(directory.path, "ledger.db"), bytes);
