@@ -149,7 +149,9 @@ describe("the statements of the store", () => {
     const seen = [...statements];
     const written = [
       // test/postgres/store.test.ts looks at the plans of the other engine, and catalog-file.test.ts at those of the catalog.
-      ...(await readSources("src/store")).filter(({ path }) => !/^src\/store\/(postgres|catalog)\//.test(path)),
+      ...(await readSources("src/store")).filter(
+        ({ path }) => !/^src\/store\/(postgres|catalog)\//.test(path),
+      ),
       ...(await readSources("src/cluster/store")),
     ].flatMap(({ path, text }) => statementsIn(text).map((pattern) => ({ path, pattern })));
     expect(written.length).toBeGreaterThan(60);

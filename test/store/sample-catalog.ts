@@ -122,7 +122,7 @@ export class Draws {
       ranges: this.#seldom(this.ranges()),
       ids: this.#seldom(this.ids(this.#pick([5, 200]))),
       keys: this.#seldom(this.keys(this.#pick([2, 400]))),
-      flags: (this.#seldom(this.#below(8)) ?? 0) | (order === "id" ? this.#below(2) : rowFlags.conversation),
+      flags: (this.#seldom(this.#below(16)) ?? 0) | (order === "id" ? this.#below(2) : rowFlags.conversation),
       updatedSinceNs: this.#seldom(firstNs + BigInt(this.#below(100))),
       during: this.#seldom({ firstMs, lastMs: firstMs + this.#pick([0, 9, Infinity]) }),
       limit: this.#pick([5, 20, 500]),
@@ -136,7 +136,7 @@ export class Draws {
       new Uint8Array(this.#pick([0, 9, 9, 9, 1500, 5000])).fill(this.#below(256));
     return {
       id,
-      flags: this.#pick([0, 1, 1, 1, 1, 3, 5, 7]),
+      flags: this.#pick([0, 1, 1, 1, 3, 5, 9, 15]),
       updatedAtNs: firstNs + BigInt(this.#below(100)),
       firstMs,
       lastMs: firstMs + this.#below(10),
