@@ -59,6 +59,8 @@ export const nodeStart: NodePlace = { position: "", unsettled: [] };
 
 /** The caller stores the list with each write to its catalog. */
 const unsettledMax = 2048;
+/** On a busy node each turn of the event loop is long, and a page of many turns would miss its deadline every time. */
+const sliceMs = 3;
 
 /** Returns the next page. Rejects with StoreError or LedgerError. */
 export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Promise<NodeChanges> {
@@ -73,7 +75,7 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
   for (const { contextId, after, through } of page.changes)
     settled.set(contextId, Math.min(settled.get(contextId) ?? after, after, through));
   const unsettled: UnsettledContext[] = [];
-  const pause = timeSlices(parts.clock);
+  const pause = timeSlices(parts.clock, sliceMs);
   for (const [contextId, after] of settled) {
     await pause();
     const damaged: Settlement = { hasErasure: false, unsettledAfter: after };

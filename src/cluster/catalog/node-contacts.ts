@@ -11,7 +11,8 @@ import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { type ClusterView, othersAlive } from "../rules/view.ts";
 import { forwardedNodeChanges, type NodeChanges, type NodePlace } from "./node-changes.ts";
 
-const answerMs = 2000;
+/** A call that fails sooner delays no question, and is repeated by the next. */
+const hangMsMin = 500;
 /** A node that hangs is not asked for so long, so that few questions wait for it. */
 const restMs = 5000;
 
@@ -33,7 +34,7 @@ export class NodeContacts {
 
   /** Returns undefined if another node does not answer. Rejects with StoreError or LedgerError if this one fails. */
   async changesOf(nodeId: string, place: NodePlace): Promise<NodeChanges | undefined> {
-    const { view, relays, clock } = this.#parts;
+    const { view, relays, clock, timing } = this.#parts;
     if (nodeId === view.selfId) return await this.#ownChanges(place);
     if (!view.isAlive(nodeId)) {
       this.#retryAtMs.delete(nodeId);
@@ -42,12 +43,14 @@ export class NodeContacts {
     const beganMs = clock.monotonicMs();
     if (beganMs < (this.#retryAtMs.get(nodeId) ?? beganMs)) return undefined;
     try {
-      const changes = await askNode(relays, nodeId, forwardedNodeChanges, place, { timeoutMs: answerMs });
+      const changes = await askNode(relays, nodeId, forwardedNodeChanges, place, {
+        timeoutMs: timing.listMs,
+      });
       this.#retryAtMs.delete(nodeId);
       return changes;
     } catch {
       const nowMs = clock.monotonicMs();
-      this.#retryAtMs.set(nodeId, nowMs - beganMs < answerMs / 4 ? nowMs : nowMs + restMs);
+      this.#retryAtMs.set(nodeId, nowMs - beganMs < hangMsMin ? nowMs : nowMs + restMs);
       return undefined;
     }
   }
