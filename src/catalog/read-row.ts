@@ -39,7 +39,6 @@ const keptFromBytes = { conversation: 2 ** 20, part: 8 * 2 ** 20 };
 const convincingEntries = 8;
 
 const undecodable: RowGap = { cause: "undecodable", text: "its entries cannot be decoded" };
-const tooLarge: RowGap = { cause: "too-large", text: "it is large, and only its beginning was read" };
 
 /**
  * A fault of the conversation becomes the row's gap, and the row has all that can still be read. Rejects with any other failure,
@@ -72,7 +71,10 @@ async function readEntries(port: RowPort, id: string, keptReaders?: KeptReaders)
   const loan = keptReaders?.borrow(id);
   const lean = await readLean(port, id, { from: loan?.readers, cutsAtLimit: true });
   const { conversation, reads, detail, progress } = lean;
-  if (reads.isCut) return alone(withGap(await beginningOf(port, id, lean), tooLarge));
+  if (reads.excess !== undefined) {
+    const text = `${reads.excess}, and only its beginning was read`;
+    return alone(withGap(await beginningOf(port, id, lean), { cause: "too-large", text }));
+  }
   const reading =
     conversation === undefined
       ? alone(emptyRow("part", id))

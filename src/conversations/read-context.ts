@@ -65,7 +65,7 @@ export class ContextReads implements ConversationPort {
   readonly #traces = new Map<string, ReadTrace>();
   readonly #progress: ReadProgress;
   readonly #kept: ReadProgress["kept"];
-  #isCut = false;
+  #excess: string | undefined;
 
   /** `id` names the conversation in a refusal. */
   constructor(port: ConversationPort, id: string, options: ContextReadOptions = {}) {
@@ -82,7 +82,12 @@ export class ContextReads implements ConversationPort {
   }
 
   get isCut(): boolean {
-    return this.#isCut;
+    return this.#excess !== undefined;
+  }
+
+  /** Names the limit at which the reads were cut. */
+  get excess(): string | undefined {
+    return this.#excess;
   }
 
   get keptBytes(): number {
@@ -158,7 +163,7 @@ export class ContextReads implements ConversationPort {
     const before = { ...this.#kept };
     const isResumed = progress.last !== undefined;
     if (!isResumed) await this.#count(0, contextBytes);
-    if (!this.#isCut) await this.#addEntries(contextId, progress, pointerIn);
+    if (!this.isCut) await this.#addEntries(contextId, progress, pointerIn);
     const { isStale } = progress.reader.conversation();
     if (isStale && isResumed) throw new OutdatedProgress();
     if (isStale || this.#options.isOutline === true)
@@ -188,7 +193,7 @@ export class ContextReads implements ConversationPort {
       if (reader.keptBytes === keptBytes) continue;
       const held = this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
       if (held !== undefined) await held;
-      if (this.#isCut) break;
+      if (this.isCut) break;
     }
     // The hash may be a view of its whole page.
     progress.last = last && { sequence: last.sequence, contentHash: new Uint8Array(last.contentHash) };
@@ -214,8 +219,8 @@ export class ContextReads implements ConversationPort {
     for (const unit of ["entries", "bytes"] as const) {
       const limit = this.#options[unit];
       if (this.#kept[unit] <= limit) continue;
-      this.#isCut = true;
       const text = `the conversation ${quote(this.#id)} has more than ${limit} ${unit} without its repeats`;
+      this.#excess = text;
       if (this.#options.cutsAtLimit !== true) throw refused("CONVERSATION_TOO_LARGE", text, { limit });
     }
     return this.#options.hold?.(bytes);

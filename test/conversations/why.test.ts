@@ -298,12 +298,13 @@ test("the request of a long turn is within the bounds, which are named", async (
 test("a conversation past the limit is a gap in walks, searches and counts", async () => {
   await chat("large", user("go"), ...round("a", "ok"), answer("done"));
   const usual = { ...readLimits };
-  Object.assign(readLimits, { entries: 3 });
+  // For searches and counts, the limit on entries follows from that on bytes.
+  Object.assign(readLimits, { entries: 3, bytes: 1000 });
   try {
     const gap = expect.stringContaining('"large" has more than 3 entries');
     expect(await lines("large@4")).toEqual(["large@4 stored", gap]);
     const steps = { context: "large", where: { "step.kind": "user" } };
-    expect(await ledger.search(steps)).toMatchObject({ hits: [], gaps: [gap] });
+    expect(await ledger.search(steps)).toMatchObject({ hits: [{ excerpt: "user · go" }], gaps: [gap] });
     await expect(ledger.count(steps)).rejects.toThrow('the steps of "large" are missing');
   } finally {
     Object.assign(readLimits, usual);
