@@ -141,10 +141,15 @@ export class ContextCursor {
   seekId(id: Uint8Array): boolean {
     const { bytes } = this.#reader;
     this.#skipGroups((_, idStart, idLength) => compareIds(bytes, idStart, idLength, id, id.length) <= 0);
-    while (this.next()) {
+    return this.next() && this.advanceTo(id);
+  }
+
+  /** Like `seekId`, from the current context on. */
+  advanceTo(id: Uint8Array): boolean {
+    do {
       const order = compareIds(this.id, 0, this.idLength, id, id.length);
       if (order >= 0) return order === 0;
-    }
+    } while (this.next());
     return false;
   }
 

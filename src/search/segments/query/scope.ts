@@ -4,15 +4,9 @@ import { sections } from "../format.ts";
 import { ContextCursor } from "../format/context-pages.ts";
 import type { Pace } from "../pace.ts";
 import { inBatches, numbersBetween } from "../read/batches.ts";
-import { contextRange, type OrdinalRange } from "../read/ordinals.ts";
+import { contextRange, contextRanges, type OrdinalRange } from "../read/ordinals.ts";
 import type { Segment } from "../read/segment.ts";
 import { EntrySet } from "./entry-set.ts";
-
-interface EncodedPart {
-  readonly id: Uint8Array;
-  /** Of a prefix: bytes above every id that begins with it, and below all later ids. */
-  readonly end: Uint8Array | undefined;
-}
 
 /** A page has up to about 2,000 ids, and as strings they take the memory of this many pages. */
 const sharePageWeight = 16;
@@ -24,12 +18,14 @@ export async function entriesInScope(
   pace: Pace,
 ): Promise<EntrySet[]> {
   const { share } = scope;
-  const parts = scope.contexts.map(({ id, isPrefix }): EncodedPart => {
-    const bytes = encodeUtf8(id);
-    return { id: bytes, end: isPrefix ? Uint8Array.of(...bytes, 0xff) : undefined };
-  });
-  const sets = await inBatches(segments, pace, 2 * parts.length, async (segment) => {
-    const ranges = await inBatches(parts, pace, 2, (part) => rangeOfPart(segment, part));
+  const prefixes = scope.contexts.filter(({ isPrefix }) => isPrefix).map(({ id }) => encodeUtf8(id));
+  const ids = scope.contexts.filter(({ isPrefix }) => !isPrefix).map(({ id }) => encodeUtf8(id));
+  ids.sort((a, b) => Buffer.compare(a, b));
+  const sets = await inBatches(segments, pace, 2 * scope.contexts.length, async (segment) => {
+    const ranges = [
+      ...(await inBatches(prefixes, pace, 2, (prefix) => rangeOfPrefix(segment, prefix))),
+      ...(await contextRanges(segment, ids, pace)),
+    ];
     return unionOf(
       segment,
       ranges.filter(({ from, to }) => from < to),
@@ -40,10 +36,11 @@ export async function entriesInScope(
   return (await withinShare(found, share, pace)).filter((set) => !set.isEmpty);
 }
 
-async function rangeOfPart(segment: Segment, { id, end }: EncodedPart): Promise<OrdinalRange> {
-  if (end === undefined) return contextRange(segment, id);
-  if (id.length === 0) return { from: 0, to: segment.header.entries };
-  const [first, after] = await Promise.all([contextRange(segment, id), contextRange(segment, end)]);
+async function rangeOfPrefix(segment: Segment, prefix: Uint8Array): Promise<OrdinalRange> {
+  if (prefix.length === 0) return { from: 0, to: segment.header.entries };
+  // These bytes are above every id that has the prefix, and below all later ids.
+  const end = Uint8Array.of(...prefix, 0xff);
+  const [first, after] = await Promise.all([contextRange(segment, prefix), contextRange(segment, end)]);
   return { from: first.from, to: after.from };
 }
 

@@ -9,6 +9,7 @@ import type { SequenceRange } from "../../../derived/segments.ts";
 import { ContextCursor } from "../format/context-pages.ts";
 import { entryPageShift } from "../format/entry-pages.ts";
 import type { Pace } from "../pace.ts";
+import { inBatches } from "./batches.ts";
 import type { Segment } from "./segment.ts";
 
 /** The ordinals `from` to before `to`. */
@@ -28,6 +29,25 @@ export async function contextRange(segment: Segment, id: Uint8Array): Promise<Or
   cursor.open(bytes, directory.firstOrdinals[page] ?? 0);
   const isFound = cursor.seekId(id);
   return { from: cursor.from, to: isFound ? cursor.to : cursor.from };
+}
+
+/** Returns the entries of those of the contexts that the segment has. It reads each page once, and passes over it once. */
+export async function contextRanges(
+  segment: Segment,
+  ascendingIds: readonly Uint8Array[],
+  pace: Pace,
+): Promise<OrdinalRange[]> {
+  const directory = segment.header.contextDirectory;
+  const byPage = Map.groupBy(ascendingIds, (id) => directory.pageOfId(id));
+  const ranges: OrdinalRange[] = [];
+  await inBatches([...byPage], pace, 1, async ([page, ids]) => {
+    const bytes = await segment.contextPage(page);
+    cursor.open(bytes, directory.firstOrdinals[page] ?? 0);
+    for (const [at, id] of ids.entries())
+      if (at === 0 ? cursor.seekId(id) : cursor.advanceTo(id))
+        ranges.push({ from: cursor.from, to: cursor.to });
+  });
+  return ranges;
 }
 
 /** Returns the first ordinal in the range of one context whose sequence is at least `sequence`, or the end of the range. */
