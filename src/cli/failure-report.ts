@@ -103,7 +103,7 @@ const habits: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     "--input FILE": ["--file"],
     "tail CTX -n N": ["--last"],
     "--limit N": ["--count"],
-    "show CTX to read a conversation, or show CTX | grep WORD to search it": ["--conversation"],
+    "show CTX to read a conversation, or search --conversation CTX WORD to search it": ["--conversation"],
   },
 };
 

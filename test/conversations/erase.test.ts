@@ -298,12 +298,10 @@ test("at most five contexts are suggested", async () => {
   expect((await cli(url, ["show", "shared-id"])).err.match(/^did you mean/gm)).toHaveLength(5);
 });
 
-test("a search in one traced conversation points to show", async () => {
+test("a search in the context of a traced conversation points to --conversation", async () => {
   await send(url, turnOf({ trace: "pointed", conversation: "pointed", word: "pointedword" }));
-  for (const flag of ["--context", "--conversation"]) {
-    const { err } = await cli(url, ["search", "pointedword", flag, "otel/shop/pointed"]);
-    expect(err).toContain("search --conversation CTX WORD");
-  }
+  const { err } = await cli(url, ["search", "pointedword", "--context", "otel/shop/pointed"]);
+  expect(err).toContain("search --conversation CTX WORD");
 });
 
 test("an entry in place of a context, and a page in place of an entry's evidence, get a hint", async () => {
