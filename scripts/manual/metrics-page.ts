@@ -37,7 +37,7 @@ const sections: readonly Section[] = [
   },
   {
     heading: "Search",
-    names: /^(?:search|embedding)/,
+    names: /^(?:search|embedding|catalog)/,
     text: "The embedding metrics exist only with `--embed`.",
   },
   { heading: "Tenant limits", names: /^limit/, text: "These describe the [limits for tenants](limits.md)." },
