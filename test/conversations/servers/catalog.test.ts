@@ -83,7 +83,8 @@ test("in a file, which has no byte of an erased user", async () => {
 
 describePostgres("the catalog", (database) => {
   test("is shared by two servers", async () => {
-    const flags = ["--store", await database().newDatabase()];
+    using folder = temporaryDirectory();
+    const flags = ["--store", await database().newDatabase(), "--key-file", `${folder.path}/key`];
     await play([() => startServerProcess({ flags }), () => startServerProcess({ flags })]);
   });
 });
