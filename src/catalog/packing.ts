@@ -4,6 +4,7 @@
  * @module
  */
 
+import { conversationSegmentOf } from "../conversations/formats/otel/pointers.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { VarintWriter } from "../search/segments/format/varints.ts";
 
@@ -52,7 +53,7 @@ export class Packer extends VarintWriter {
 
   /** Leaves out the beginning that each id shares with the one before it, and the last part of `mainId`. */
   ids(ids: readonly string[], mainId: string): void {
-    const name = lastPartOf(mainId);
+    const name = conversationSegmentOf(mainId);
     this.varint(ids.length);
     let previous = mainId;
     for (const id of ids) {
@@ -162,7 +163,7 @@ export class Unpacker {
       const packed = this.varint();
       id = id.slice(0, packed >> 2) + this.text();
       if (packed % forms === idForms.traceId) id += this.#decoded("hex", traceIdBytes);
-      if (packed % forms === idForms.name) id += lastPartOf(mainId) + this.text();
+      if (packed % forms === idForms.name) id += conversationSegmentOf(mainId) + this.text();
       ids.push(id);
     }
     return ids;
@@ -192,10 +193,6 @@ export class Unpacker {
     this.at += length;
     return (Buffer.prototype as Buffer).toString.call(this.bytes, encoding, this.at - length, this.at);
   }
-}
-
-function lastPartOf(id: string): string {
-  return id.slice(id.lastIndexOf("/") + 1);
 }
 
 /** It does not end within a character. */

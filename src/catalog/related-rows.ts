@@ -9,7 +9,7 @@ import type { CallerCatalog } from "./catalog-port.ts";
 import { NameIndex } from "./name-index.ts";
 import { readRow } from "./read-row.ts";
 import { chatNameOf, relativesAmong } from "./relatives.ts";
-import type { ListedRow, Relatives } from "./row.ts";
+import { type ListedRow, noRelatives, relativeIdsOf, type Relatives } from "./row.ts";
 
 /** The relatives of a name with so many conversations are kept, or each of them would read all others. */
 const commonNameRowsMin = 5;
@@ -69,6 +69,6 @@ export class RelatedRows {
 
 /** Returns none for a conversation without relatives. */
 function withRelatives(id: string, relatives: Relatives | undefined): string[] {
-  const others = [...(relatives?.twins ?? []), ...(relatives?.doubtful ?? [])];
+  const others = relativeIdsOf(relatives ?? noRelatives);
   return others.length === 0 ? [] : [id, ...others];
 }

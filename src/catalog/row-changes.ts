@@ -12,17 +12,13 @@ import { rangeOf } from "./id-ranges.ts";
 import { foldersOf, type Keys, sideOf } from "./keys.ts";
 import { chatNameOf, relativesAmong } from "./relatives.ts";
 import { copyOf } from "./row-body.ts";
-import { type ListedRow, noRelatives, type Relatives, type Row } from "./row.ts";
+import { type ListedRow, noRelatives, relativeIdsOf, type Row } from "./row.ts";
 import { findRows, writtenRow } from "./stored-rows.ts";
 
 /** The rows of one name that are compared with each other. Of more, only those of the same folder are. */
 export const namesakesMax = 64;
 /** The rows of other folders that a row is then compared with, if its own has none of the other side. */
 const distantNamesakesMax = 1024;
-
-export function relativeIdsOf({ twins, doubtful }: Relatives): string[] {
-  return [...twins, ...doubtful];
-}
 
 export class RowChanges {
   readonly #store: CatalogStore;
@@ -60,7 +56,7 @@ export class RowChanges {
     for (const [id, row] of this.#changed) {
       await this.#pause();
       if (row === undefined) deleted.push(id);
-      else rows.push(writtenRow(row, await this.#otherHalvesOf(row), this.#keys));
+      else rows.push(writtenRow(row, await this.#rowsOf(row.twins), this.#keys));
     }
     return { rows, deleted };
   }
@@ -128,13 +124,6 @@ export class RowChanges {
     return [...stored.filter((row) => !this.#changed.has(row.id)), ...this.#changed.values()]
       .filter((row) => row !== undefined)
       .filter((row) => row.kind !== "part" && row.id.startsWith(folder) && chatNameOf(row.id) === name);
-  }
-
-  /** A traced half names only the stored one. */
-  async #otherHalvesOf({ id, twins }: ListedRow): Promise<ListedRow[]> {
-    const near = await this.#rowsOf(twins);
-    const further = near.flatMap((twin) => twin.twins).filter((other) => other !== id);
-    return [...near, ...(await this.#rowsOf(further))];
   }
 
   async #rowsOf(ids: readonly string[]): Promise<ListedRow[]> {

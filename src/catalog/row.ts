@@ -18,6 +18,10 @@ export interface Relatives {
 
 export const noRelatives: Relatives = { twins: [], doubtful: [] };
 
+export function relativeIdsOf({ twins, doubtful }: Relatives): string[] {
+  return [...twins, ...doubtful];
+}
+
 /** The reason why a row lacks steps. */
 export interface RowGap {
   readonly cause: "damaged" | "too-large" | "undecodable";

@@ -75,11 +75,6 @@ export class LedgerPort implements ConversationPort, Disposable {
     return this.reads("", { isOutline: true, outlineBytes, known, entries: Infinity, bytes: Infinity });
   }
 
-  /** Returns a port of the same call, for a conversation that is read beside this one's. */
-  another(): LedgerPort {
-    return new LedgerPort(this.#call);
-  }
-
   async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
     await this.#call.pause();
     let page =

@@ -73,7 +73,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
       index,
       questions: embeddings.questions,
       reranker: rerankerOf(server),
-      catalog: conversations?.catalog,
+      catalog: conversations.catalog,
       clock: server.clock,
     }),
     catalog: conversations.catalog,

@@ -126,12 +126,9 @@ export class StepCount {
       (row) => hasRelatives(row) && (row.gap !== undefined || !this.#countsWithTwin(row)),
     );
     const found = new Map(related.map((row) => [row.id, row]));
-    // A traced half finds the other traces of its chat only through the stored one.
-    for (const asking of [related, related.filter(({ source }) => source === "otel")]) {
-      const ids = asking.flatMap((row) => neededRelatives(row, found)).filter((id) => !found.has(id));
-      await this.#part.options.slot.reading.pause();
-      if (ids.length > 0) for (const row of await view.rowsOf(ids)) found.set(row.id, row);
-    }
+    const ids = related.flatMap(neededRelatives).filter((id) => !found.has(id));
+    await this.#part.options.slot.reading.pause();
+    if (ids.length > 0) for (const row of await view.rowsOf(ids)) found.set(row.id, row);
     return found;
   }
 

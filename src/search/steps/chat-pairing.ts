@@ -43,11 +43,9 @@ export function pairingOf(stored: Half, relatives: ReadonlyMap<string, Half>): C
   };
 }
 
-/** Returns the ids of the rows that decide which steps of `half` count. Those of its stored twin's other traces follow from that twin. */
-export function neededRelatives(half: Half, known: ReadonlyMap<string, Half>): readonly string[] {
-  if (half.source !== "otel") return half.twins.concat(half.doubtful);
-  const siblings = halvesOf(half.twins, known).flatMap(({ twins }) => twins);
-  return half.twins.concat(siblings.filter((id) => id !== half.id));
+/** Returns the ids of the rows that decide which steps of `half` count. */
+export function neededRelatives({ source, twins, doubtful }: Half): readonly string[] {
+  return source === "otel" ? twins : twins.concat(doubtful);
 }
 
 export function halvesOf<Found extends Half>(

@@ -19,7 +19,7 @@ import { Matcher } from "../documents/matcher.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
-import { type ChatPairing, halvesOf, neededRelatives, pairingOf } from "./chat-pairing.ts";
+import { type ChatPairing, halvesOf, pairingOf } from "./chat-pairing.ts";
 import { PartialRows } from "./partial-rows.ts";
 import { StepFilter } from "./step-filter.ts";
 import { conversationSteps, keptText, type StepRow } from "./step-rows.ts";
@@ -168,8 +168,6 @@ export class StepMatcher {
     );
     const { twins, doubtful } = relatives.get(half.id) ?? noRelatives;
     const related = { ...half, twins, doubtful };
-    if (neededRelatives(related, relatives).some((id) => !relatives.has(id)))
-      for (const [id, row] of await this.#related.of(twins)) relatives.set(id, row);
     half.comparison = await this.compare(related, relatives.set(half.id, related));
     return half.comparison;
   }

@@ -5,6 +5,7 @@
  */
 
 import type { Conversation } from "../../conversations/conversation.ts";
+import { copyOfData } from "../../conversations/formats/otel/plain-data.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import type { KeptConversations } from "../../conversations/kept-conversations.ts";
 import { type Step, stepsOf } from "../../conversations/steps.ts";
@@ -97,7 +98,7 @@ function rowOf(step: Step, occurrences: Map<string, number>): StepRow {
 
 /** Returns a copy, because a text may be a slice that keeps its whole payload in memory. */
 export function keptText<Text extends string | undefined>(text: Text): Text {
-  return text && (JSON.parse(JSON.stringify(text.slice(0, valueLengthMax).toWellFormed())) as Text);
+  return text && (copyOfData(text.slice(0, valueLengthMax).toWellFormed()) as Text);
 }
 
 /** Steps of one conversation never have the same origin, even if they look alike. */
