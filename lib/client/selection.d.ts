@@ -41,6 +41,8 @@ export interface SelectionOptions {
 interface CountedFields {
     readonly groupBy?: string | readonly string[] | undefined;
     readonly sum?: string | readonly string[] | undefined;
+    readonly median?: string | readonly string[] | undefined;
+    readonly p95?: string | readonly string[] | undefined;
     readonly timeZone?: string | undefined;
 }
 /** Throws RangeError for a time or a bound that cannot be used, and TypeError for an unknown operator or a cause that names no entry. */

@@ -21,10 +21,11 @@ export function selectionMessage(options) {
     };
 }
 export function boundsOf(options, columns = []) {
-    const { during, since, until, where = {}, groupBy = [], sum = [], timeField, timeZone } = options;
+    const { during, since, until, where = {}, timeField, timeZone } = options;
     if (during === undefined)
         return { since, until };
-    const fields = [Object.keys(where), groupBy, sum, columns].flat();
+    const { groupBy = [], sum = [], median = [], p95 = [] } = options;
+    const fields = [Object.keys(where), groupBy, sum, median, p95, columns].flat();
     const hasSinceOrUntil = (since ?? until) !== undefined;
     try {
         const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {

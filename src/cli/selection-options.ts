@@ -19,6 +19,8 @@ import { escapeText } from "./text.ts";
 interface SelectionFlags extends Values<typeof selectionOptions> {
   readonly groupBy?: readonly string[] | undefined;
   readonly sum?: readonly string[] | undefined;
+  readonly median?: readonly string[] | undefined;
+  readonly p95?: readonly string[] | undefined;
   readonly columns?: readonly string[] | undefined;
   readonly timeZone?: string | undefined;
 }

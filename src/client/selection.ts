@@ -52,6 +52,8 @@ export interface SelectionOptions {
 interface CountedFields {
   readonly groupBy?: string | readonly string[] | undefined;
   readonly sum?: string | readonly string[] | undefined;
+  readonly median?: string | readonly string[] | undefined;
+  readonly p95?: string | readonly string[] | undefined;
   readonly timeZone?: string | undefined;
 }
 
@@ -78,9 +80,10 @@ export function boundsOf(
   options: SelectionOptions & CountedFields,
   columns: readonly string[] = [],
 ): Pick<SelectionOptions, "since" | "until"> {
-  const { during, since, until, where = {}, groupBy = [], sum = [], timeField, timeZone } = options;
+  const { during, since, until, where = {}, timeField, timeZone } = options;
   if (during === undefined) return { since, until };
-  const fields = [Object.keys(where), groupBy, sum, columns].flat();
+  const { groupBy = [], sum = [], median = [], p95 = [] } = options;
+  const fields = [Object.keys(where), groupBy, sum, median, p95, columns].flat();
   const hasSinceOrUntil = (since ?? until) !== undefined;
   try {
     const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {

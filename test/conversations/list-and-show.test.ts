@@ -243,6 +243,13 @@ describe("the list", () => {
     );
     expect(JSON.parse(counted.out)).toMatchObject({ count: 1 });
     expect(await jsonAt("/v1/count?during=2025-03&step.kind=user")).toMatchObject({ count: 1 });
+    const { count } = await jsonAt("/v1/count?during=2025-03&sum=step.duration_ms");
+    expect(count).toBeGreaterThan(0);
+    for (const name of ["median", "p95"]) {
+      expect(await jsonAt(`/v1/count?during=2025-03&${name}=step.duration_ms`)).toMatchObject({ count });
+      const printed = await cli("count", "--during", "2025-03", `--${name}`, "step.duration_ms", "--json");
+      expect(JSON.parse(printed.out)).toMatchObject({ count });
+    }
     expect((await cli("dump", "--during", "2025-03", "--columns", "step.conversation")).out).toContain(
       "own/old",
     );

@@ -71,7 +71,7 @@ export async function readSelection(ledger: LedgerApi, query: QueryValues): Prom
 function periodOf(query: QueryValues, filters: readonly FieldFilter[]): Period {
   const [during, sinceNs, untilNs] = [query.text("during"), timeOf(query, "since"), timeOf(query, "until")];
   if (during === undefined) return { sinceNs, untilNs };
-  const asked = ["group_by", "sum", "columns"].flatMap((name) => listValues(query, name));
+  const asked = ["group_by", "sum", "median", "p95", "columns"].flatMap((name) => listValues(query, name));
   return periodOfSelection(during, Date.now(), {
     fields: [...filters.map(({ field }) => field), ...asked],
     timeField: query.text("time"),
