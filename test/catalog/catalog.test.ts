@@ -1,9 +1,9 @@
 /** What a question reads and waits for, and what the catalog does with rights, erasures, damage and other servers. */
 
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
 import { catalogRevision, decodeManifest, encodeManifest } from "../../src/catalog/manifest.ts";
-import { nextTurn } from "../support/ledger-clock.ts";
+import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import { ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { eraseAll, say, storeTraced, tracedId, traceIds } from "./chats.ts";
@@ -122,6 +122,17 @@ describe("a question", () => {
     await catalog.writer.clear();
     await expect(rowsIn(view)).rejects.toThrow("was emptied");
   });
+});
+
+test("the feed gives a change only once reads see it", async () => {
+  const { ledger, clock, catalog } = catalogWorld();
+  await say(ledger, "a", "hello");
+  using readable = spyOn(ledger, "readableSizeOf").mockReturnValue(0);
+  const page = catalog.parts.feed.page("");
+  expect(await outcomeOf(page)).toBe("still waiting");
+  readable.mockReturnValue(1);
+  await clock.advance(1);
+  expect(await page).toMatchObject({ contextIds: ["a"] });
 });
 
 describe("rights", () => {
