@@ -69,7 +69,7 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
         positions.set(part, steps.push({ kind: "tool", status: "pending", ...call }) - 1);
       } else if (part.kind === "result") {
         const position = positions.get(pairs.get(part)) ?? steps.length;
-        steps[position] = resultStep(part, message, steps[position]);
+        steps[position] = resultStep(source, part, message, steps[position]);
       }
     }
   }
@@ -116,13 +116,18 @@ function joined(first: Step | undefined, next: Step): Step | undefined {
   };
 }
 
-function resultStep(result: ToolResult, message: PlacedMessage, called: Step | undefined): Step {
+function resultStep(
+  source: string,
+  result: ToolResult,
+  message: PlacedMessage,
+  called: Step | undefined,
+): Step {
   return {
     ...called,
     kind: "tool",
     status: result.isError ? "error" : result.isRejected === true ? "rejected" : "ok",
     durationMs: toolDurationOf(message),
-    isRoutine: result.isRoutine && (called?.tool === undefined || isWorkspaceTool(called.tool)),
+    isRoutine: result.isRoutine && (called?.tool === undefined || isWorkspaceTool(source, called.tool)),
     message,
     result,
     tool: called?.tool ?? result.name,

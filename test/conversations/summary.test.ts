@@ -7,6 +7,7 @@ test.each([
   ["Read", false],
   ["Bash", false],
   ["refund", true],
+  ["read_file", true],
   ["mcp__shop__refund", true],
 ])("a coding agent whose tool %s fails is a failed conversation: %p", async (tool, failed) => {
   const entries = readRecording("claude-python-subagent").entries.map((entry) => ({

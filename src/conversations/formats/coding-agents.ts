@@ -78,46 +78,53 @@ export function withStatus(part: Part, status: ToolStatus): Part {
 }
 
 /** The built-in tools of Claude Code, Codex and Gemini CLI that try commands, files and pages. */
-const workspaceTools: ReadonlySet<string> = new Set([
-  "Bash",
-  "PowerShell",
-  "BashOutput",
-  "KillShell",
-  "TaskOutput",
-  "TaskStop",
-  "WebFetch",
-  "Read",
-  "Write",
-  "Edit",
-  "MultiEdit",
-  "NotebookEdit",
-  "Glob",
-  "Grep",
-  "LS",
-  "LSP",
-  "exec",
-  "exec_command",
-  "shell",
-  "shell_command",
-  "local_shell_call",
-  "write_stdin",
-  "apply_patch",
-  "run_shell_command",
-  "read_file",
-  "read_many_files",
-  "write_file",
-  "replace",
-  "list_directory",
-  "glob",
-  "grep_search",
-  "search_file_content",
-  "web_fetch",
-  "view_image",
-]);
+const workspaceTools: Readonly<Record<string, readonly string[]>> = {
+  claude: [
+    "Bash",
+    "PowerShell",
+    "BashOutput",
+    "KillShell",
+    "TaskOutput",
+    "TaskStop",
+    "WebFetch",
+    "Read",
+    "Write",
+    "Edit",
+    "MultiEdit",
+    "NotebookEdit",
+    "Glob",
+    "Grep",
+    "LS",
+    "LSP",
+  ],
+  codex: [
+    "exec",
+    "exec_command",
+    "shell",
+    "shell_command",
+    "local_shell_call",
+    "write_stdin",
+    "apply_patch",
+    "read_file",
+    "view_image",
+  ],
+  gemini: [
+    "run_shell_command",
+    "read_file",
+    "read_many_files",
+    "write_file",
+    "replace",
+    "list_directory",
+    "glob",
+    "grep_search",
+    "search_file_content",
+    "web_fetch",
+  ],
+};
 
 /** Only their errors are routine. Those of other tools, such as an application's own, make a failed conversation. */
-export function isWorkspaceTool(name: string): boolean {
-  return workspaceTools.has(name);
+export function isWorkspaceTool(source: string, name: string): boolean {
+  return workspaceTools[source]?.includes(name) === true;
 }
 
 export function unknownMessage(value: unknown): Message {
