@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, setDefaultTimeout, spyOn, test } from "bun
 import { cpSync, existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { fillContexts, filledContextId, openStore } from "../../scripts/bench/run/fill-contexts.ts";
+import { CatalogJob } from "../../src/catalog/catalog-job.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { createReaderThread } from "../../src/server/reader-thread.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
@@ -39,6 +40,9 @@ async function reaches({ url }: InProcessServer, metric: string, least: number):
 
 test("the scrub and the index read on another thread, which outlasts no erasure and no stop, and may die", async () => {
   using directory = copyOfLedger();
+  // The catalog reads on this thread, and its reads would count as those of the scrub and the index.
+  const idleJob = { crashed: new Promise<Error>(() => {}), stop: () => Promise.resolve() };
+  using _ = spyOn(CatalogJob.prototype, "start").mockReturnValue(idleJob);
   using reads = spyOn(SqliteReader.prototype, "read");
   using messages = spyOn(Worker.prototype, "postMessage");
   {
