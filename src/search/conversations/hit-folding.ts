@@ -62,8 +62,9 @@ export class HitFolding {
     const { id, half } = scopeOf(named);
     // The ids of messages that were shown before their conversation was read were guesses.
     const scope = { id, half: originals === undefined ? half : `${half}\0read` };
+    const hasStoredHalf = half !== undefined && half !== id;
     const excerpt = this.#time.count(() =>
-      this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, { postpone, originals }),
+      this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, { postpone, originals, hasStoredHalf }),
     );
     if (excerpt !== undefined) this.#scopesWithHits.add(scope.id);
     return excerpt;

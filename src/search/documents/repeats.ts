@@ -47,6 +47,8 @@ export interface RepeatOptions {
   readonly postpone?: ((original?: Original) => undefined) | undefined;
   /** For a record of a trace whose conversation was read. */
   readonly originals?: OriginalOf | undefined;
+  /** True in the traces of a chat that is also stored, whose entries are the better hits. */
+  readonly hasStoredHalf?: boolean;
 }
 
 export class Repeats {
@@ -68,7 +70,7 @@ export class Repeats {
     scope: MessageScope,
     entry: Entry,
     lengthMax: number,
-    { postpone, originals }: RepeatOptions = {},
+    { postpone, originals, hasStoredHalf = false }: RepeatOptions = {},
   ): string | undefined {
     const findings = findingsOf(entry, this.#query);
     const { passages, source } = findings.text;
@@ -91,6 +93,7 @@ export class Repeats {
     const best = unseen.filter(({ passage }) => passage.message === message);
     // The entry that brought the message is the better hit, since `why` explains an entry's own message.
     const isCopy = ({ compared, original }: Match): boolean =>
+      hasStoredHalf ||
       original !== undefined ||
       source.copies === "all" ||
       (source.copies === "unnamed" && compared.message.id === "");
