@@ -30,13 +30,13 @@ export interface LeanReading extends LeanProgress {
 }
 
 const abridgersOf = { whole: () => undefined, lossless: losslessAbridgers, brief: briefAbridgers };
-/** An entry or a message counts as at least so many bytes, for its objects and its step. */
+/** The memory for the objects and the step of an entry or a message. It only raises the number of entries that any server reads. */
 const entryBytesMin = 256;
 
 const comparedByEnds: Caveat = {
   kind: "cut",
   text: "it is so large that edits and quotations were found only by the ends of long texts: give the server more memory",
-  affectsSums: false,
+  affectsSums: true,
 };
 
 export function startWith(detail: Detail): LeanProgress {
@@ -74,7 +74,7 @@ async function readFrom(
   const reads = port.reads(id, {
     progress,
     bytes: detail === "whole" ? Math.min(shares.smallReadBytes, port.options.bytes) : port.options.bytes,
-    entries: Math.floor(port.options.bytes / entryBytesMin),
+    entries: Math.max(port.options.entries, Math.floor(port.options.bytes / entryBytesMin)),
     cutsAtLimit: cutsAtLimit && detail === "brief",
   });
   await port.options.hold(progress.kept.bytes);

@@ -86,8 +86,18 @@ describe("a conversation above the limit of the server", () => {
     expect(await rowOf(ledger)).toEqual(whole);
     Object.assign(shares, { conversationBytes: 10_000 });
     const brief = await rowOf(ledger);
-    expect({ ...brief, line: whole.line }).toEqual(whole);
+    expect({ ...brief, line: whole.line, notices: [] }).toEqual(whole);
+    expect(brief.notices).toEqual([expect.stringContaining("by the ends of long texts")]);
     expect(brief.line.summary.problem).toContain("by the ends of long texts");
+  });
+
+  test("may have as many short messages as a whole reading takes", async () => {
+    const { ledger } = ledgerWorld();
+    await storeChat(ledger, 100);
+    const whole = await rowOf(ledger);
+    // The smallest server has about 168 bytes for each of 100,000 entries.
+    Object.assign(shares, { conversationBytes: 200 * 168 });
+    expect(await rowOf(ledger)).toEqual(whole);
   });
 
   test("has a gap with all users and the last change if its messages are too many", async () => {
