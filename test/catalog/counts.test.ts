@@ -155,3 +155,37 @@ test.each(recordingFiles("twins"))("a chat that is stored and traced counts once
   const traces = { selection: selection({ contexts: { id: "otel/", isPrefix: true } }) };
   expect(await count([call], traces)).toEqual(await count([live(call)], traces));
 });
+
+test.each([
+  ["a/fork", "b/"],
+  ["a/fork", "z/"],
+  ["c/fork", "b/"],
+  ["y/fork", "z/"],
+])("the copy %s of a traced thread in %s adds nothing", async (forkId, folder) => {
+  const { head, contexts } = loadRecording({ scenario: "twins", name: "langchain+openinference" });
+  const own = catalogWorld();
+  for (const [id, entries] of contexts)
+    await appendEntries(own.ledger, id.startsWith("otel/") ? id : folder + id, entries);
+  const parts = { groupBy: [], sums: ["step.input_tokens"] };
+  const expected = await count([own.call()], parts);
+  await appendEntries(own.ledger, forkId, contexts.get(head.context) ?? []);
+  for (const call of [own.call(), live(own.call())]) expect(await count([call], parts, 1)).toEqual(expected);
+});
+
+test("since takes steps that are dated far ahead of their append, or has a notice", async () => {
+  const own = catalogWorld();
+  const { head, contexts } = loadRecording({ scenario: "chat", name: "claude" });
+  const sinceNs = BigInt(Date.UTC(2020, 0)) * 1_000_000n;
+  own.clock.wallNs = sinceNs / 2n;
+  await appendEntries(own.ledger, head.context, contexts.get(head.context) ?? []);
+  const call = own.call();
+  for (const groupBy of [["step.kind"], ["step.kind", "key"]]) {
+    const expected = await count([call], { groupBy });
+    for (const isPrefix of [true, false]) {
+      const selected = selection({ sinceNs, contexts: { id: head.context, isPrefix } });
+      expect(await count([call], { groupBy, selection: selected })).toEqual(expected);
+    }
+  }
+  const { notices } = await count([live(call)], { selection: selection({ sinceNs }) });
+  expect(notices).toEqual([expect.stringContaining("after their append")]);
+});

@@ -19,6 +19,7 @@ import { loadRecording } from "../recordings/recordings.ts";
 import type { Sample } from "../recordings/samples.ts";
 import { appendBatch } from "../support/ledger-world.ts";
 import { selectionOf } from "./documents/entries.ts";
+import { damage } from "./scan/scanning.ts";
 
 interface Question extends Partial<SearchRequest> {
   readonly filters?: readonly FieldFilter[];
@@ -169,6 +170,22 @@ describe.each([
     ledger.damaged = a;
     const { hits } = await ledger.page("parcel", { groupBy: "conversation" });
     expect(hits.map(({ conversation }) => conversation)).toEqual([b, a]);
+  });
+
+  test("a search by steps tells the gap of a conversation only if it has a matching entry", async () => {
+    const ledger = await ledgerWith(chats);
+    const contents = ["lighthouse", "unreadable"];
+    const payloads = contents.map((content) => JSON.stringify({ role: "user", content, user_id: "user-b" }));
+    await appendBatch(
+      ledger.world.ledger,
+      "torn",
+      payloads.map((payload) => ({ payload })),
+    );
+    damage(ledger.world, "unreadable");
+    ledger.addCandidates("torn", 1);
+    const filters = [{ field: "step.user", values: ["user-b"] }];
+    expect((await ledger.page("parcel", { filters })).gaps).toEqual([]);
+    expect((await ledger.page("lighthouse", { filters })).gaps).toEqual([expect.stringContaining('"torn"')]);
   });
 
   test("better candidates of other contexts do not use up a limited search", async () => {

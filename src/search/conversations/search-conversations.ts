@@ -47,7 +47,7 @@ export class SearchConversations {
     this.#onGap = onGap;
     if (isLimited)
       this.#filter = new ConversationFilter({ rows: this.#rows, names: this.names, onGap }, request);
-    if (steps !== undefined && contexts.isPrefix) this.#places = new StepPlaces(this.#rows, steps, onGap);
+    if (steps !== undefined && contexts.isPrefix) this.#places = new StepPlaces(this.#rows, steps);
     if (request.groupBy !== undefined) this.#groups = new Set();
   }
 

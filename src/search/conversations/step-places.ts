@@ -5,7 +5,6 @@
  */
 
 import type { Row } from "../../catalog/row.ts";
-import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { EntryPlace } from "../index-port.ts";
 import type { StepFilter } from "../steps/step-filter.ts";
@@ -17,15 +16,15 @@ const stepsMax = 200_000;
 export class StepPlaces {
   readonly #rows: ChatRows;
   readonly #filter: StepFilter;
-  readonly #onGap: (text: string) => void;
+  /** The members of rows with a gap. Any of their entries may bring a step, and the matcher tells the gap if the search meets one. */
+  readonly #undecided = new Set<string>();
   /** By context. Undefined while they are unknown. */
   #sequences: ReadonlyMap<string, readonly number[]> | undefined;
   #hasLooked = false;
 
-  constructor(rows: ChatRows, filter: StepFilter, onGap: (text: string) => void) {
+  constructor(rows: ChatRows, filter: StepFilter) {
     this.#rows = rows;
     this.#filter = filter;
-    this.#onGap = onGap;
   }
 
   /** A `Narrowing`. Without a user or a conversation it reads all rows, so it lets the first candidates show that steps are rare. */
@@ -40,7 +39,8 @@ export class StepPlaces {
   }
 
   mayHave({ contextId, sequence }: EntryPlace): boolean {
-    return this.#sequences === undefined || this.#sequences.get(contextId)?.includes(sequence) === true;
+    if (this.#sequences === undefined || this.#undecided.has(contextId)) return true;
+    return this.#sequences.get(contextId)?.includes(sequence) === true;
   }
 
   /** Returns undefined without the catalog, or if the steps are too common to narrow a search. */
@@ -52,7 +52,11 @@ export class StepPlaces {
     let steps = 0;
     for await (const page of this.#rows.pages(view, filter.narrowing())) {
       for (const row of page.filter((each) => this.#mayBeSelected(each))) {
-        if (row.gap !== undefined) this.#onGap(`the steps of ${quote(row.id)} are missing: ${row.gap.text}`);
+        if (row.gap !== undefined)
+          for (const member of row.members) {
+            this.#undecided.add(member);
+            sequences.getOrInsert(member, []);
+          }
         for (const step of row.steps) {
           if (!filter.passesStep(step, row) || !filter.isInPeriod(step)) continue;
           sequences
@@ -68,6 +72,7 @@ export class StepPlaces {
 
   /** A half may have its user from its twin. */
   #mayBeSelected(row: Row): boolean {
+    if (!this.#filter.hasMemberOf(row)) return false;
     if (row.gap !== undefined) return this.#filter.verdictOnPartial(row) !== "excluded";
     return row.twins.length > 0 || this.#filter.passesChat(row);
   }

@@ -19,7 +19,7 @@ const lostNotice =
 const fullNotice =
   "calls of forked or copied conversations may count twice, since the server has no memory for more steps: select fewer conversations, or give it more memory";
 const tracedNotice =
-  "calls of a forked or copied conversation count twice, since its original is also traced: filter by step.source";
+  "calls of a forked or copied conversation may count twice, since its original is also traced: filter by step.source";
 
 interface Kept {
   readonly origins: OriginSet;
@@ -89,7 +89,18 @@ export class CountedOrigins {
     return true;
   }
 
-  /** Takes the origin of a stored step that counts as its traced copy. */
+  /** Keeps the origin of a stored step for its copy in a traced twin, unless a fork has counted it. */
+  reserve(origin: number): void {
+    if (this.add(origin)) this.add(reservationOf(origin));
+    else if (this.#origins.has(reservationOf(origin))) this.notice = tracedNotice;
+  }
+
+  /** Like `add`, for that copy. */
+  addReserved(origin: number): boolean {
+    return this.#origins.has(reservationOf(origin)) || this.add(origin);
+  }
+
+  /** Takes the origin of a stored step whose traced copy counts in any case. */
   addTraced(origin: number): void {
     if (!this.add(origin)) this.notice = tracedNotice;
   }
@@ -101,4 +112,9 @@ export class CountedOrigins {
     this.#store.keep(hex(key), { origins: this.#origins, previous: this.#key && hex(this.#key) });
     return key;
   }
+}
+
+/** The sign of an origin is a bit of its hash, so the negative is as unlikely to be taken as any other number. */
+function reservationOf(origin: number): number {
+  return -origin;
 }

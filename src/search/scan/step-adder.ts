@@ -66,11 +66,12 @@ export class StepAdder {
   }
 
   /** A step that counts as its copy in the other half is not selected, and keeps its forks from counting. */
-  #selects(step: StepRow, { chat, standIns }: Comparison): boolean {
+  #selects(step: StepRow, { chat, standIns, storedOrigins }: Comparison): boolean {
     const copy = standIns?.get(step);
     if (copy === undefined) return this.#passes(step, chat);
-    if (step.origin !== undefined && (this.#passes(step, chat) || this.#passes(copy, chat)))
-      this.#origins.addTraced(step.origin);
+    if (step.origin === undefined || !(this.#passes(step, chat) || this.#passes(copy, chat))) return false;
+    if (storedOrigins?.has(copy) === true) this.#origins.reserve(step.origin);
+    else this.#origins.addTraced(step.origin);
     return false;
   }
 
@@ -80,7 +81,9 @@ export class StepAdder {
   }
 
   /** Returns false if the step has been counted in a fork. */
-  #claims(step: StepRow, { chat, overlapping }: Comparison): boolean {
+  #claims(step: StepRow, { chat, storedOrigins, overlapping }: Comparison): boolean {
+    const storedOrigin = storedOrigins?.get(step);
+    if (storedOrigin !== undefined && !this.#origins.addReserved(storedOrigin)) return false;
     if (step.origin !== undefined && !this.#origins.add(step.origin)) return false;
     if (overlapping?.has(step) === true) this.#tellOverlap(chat);
     return true;

@@ -22,6 +22,8 @@ import type { CountPlace } from "./tokens.ts";
 
 const catalogWaitMs = 5000;
 const pageRows = 1024;
+const datedAheadNotice =
+  "steps that are dated more than an hour after their append may be lacking, since this count could not use the catalog: filter by step.time in place of since to have them";
 
 export class StepCount {
   readonly #part: CountPart;
@@ -32,6 +34,8 @@ export class StepCount {
   /** True if the count uses a field that a half may take from its twin. */
   readonly #usesUser: boolean;
   readonly #usesId: boolean;
+  /** Without the catalog, contexts whose last change is earlier are not read. */
+  readonly #changedFromNs: bigint;
 
   constructor(part: CountPart, matcher: StepMatcher, from: CountPlace) {
     const { call, slot, request, counter } = part.options;
@@ -47,6 +51,7 @@ export class StepCount {
     this.#adder = new StepAdder(part, matcher, this.#origins);
     this.#usesUser = fields.includes("step.user");
     this.#usesId = fields.includes("step.conversation");
+    this.#changedFromNs = request.selection.contexts.isPrefix ? part.reader.times.fromNs : 0n;
   }
 
   /** Returns the place at which it was cut, or undefined at the end. */
@@ -81,14 +86,14 @@ export class StepCount {
     do {
       if (slot.mustPause) await slot.pause();
       const page = await view.rows({ ...query, after });
-      const rows = page.rows.map(({ row }) => row).filter((row) => this.#hasMemberIn(row));
+      const rows = page.rows.map(({ row }) => row).filter((row) => matcher.filter.hasMemberOf(row));
       const relatives = await this.#relativesOf(rows, view);
       for (const row of rows) {
         if (slot.mustPause) await slot.pause();
         if (part.isSpent) return { afterRow, waitToken: this.#from.waitToken };
         part.spend(1);
         afterRow = row.id;
-        if (row.gap !== undefined && (await this.#hasAny(row.members)))
+        if (row.gap !== undefined && (await this.#mayReachPeriod(row)))
           matcher.tellGap(row.id, chatOf(row, relatives), row.gap);
         if (this.#countsWithTwin(row)) continue;
         const adding = hasRelatives(row)
@@ -101,9 +106,9 @@ export class StepCount {
     return undefined;
   }
 
-  #hasMemberIn(row: Row): boolean {
-    const { contexts } = this.#part.reader.selection;
-    return isInPart(contexts, row.id) || row.members.some((id) => isInPart(contexts, id));
+  /** Takes a row with a gap. Its known steps tell if the clock of its writer is ahead. */
+  async #mayReachPeriod({ steps, members }: Row): Promise<boolean> {
+    return steps.some((step) => this.#matcher.filter.isInPeriod(step)) || (await this.#hasAny(members));
   }
 
   /** The row of a chat's stored half brings the traced ones, so that their steps are decoded and paired once. */
@@ -116,8 +121,8 @@ export class StepCount {
     const comparison = await this.#matcher.compare(row, relatives);
     await this.#adder.add(row, comparison);
     for (const twin of halvesOf(row.twins, relatives))
-      if (this.#countsWithTwin(twin) && this.#hasMemberIn(twin))
-        await this.#adder.add(twin, { chat: chatOf(twin, relatives), standIns: comparison.standIns });
+      if (this.#countsWithTwin(twin) && this.#matcher.filter.hasMemberOf(twin))
+        await this.#adder.add(twin, { ...comparison, chat: chatOf(twin, relatives) });
   }
 
   /** Returns the rows that have relatives, and those that they need. */
@@ -137,12 +142,13 @@ export class StepCount {
     const { reader } = part;
     const { afterRow, unread } = this.#from;
     let last = unread;
+    if (this.#changedFromNs > 0n) part.notices.add(datedAheadNotice);
     for await (const contexts of reader.contexts(unread?.contextId))
       for (const { contextId, head } of contexts) {
         if (part.isSpent) return { afterRow, unread: last };
         part.spend(1);
         last = { contextId, after: head.latest, through: head.latest };
-        if (head.appendedAtNs >= reader.times.fromNs) await this.#countContext(contextId);
+        if (head.appendedAtNs >= this.#changedFromNs) await this.#countContext(contextId);
       }
     return undefined;
   }
@@ -182,7 +188,7 @@ export class StepCount {
       await options.slot.reading.pause();
       this.#part.spend(1);
       const [first] = (await options.call.ledger.list({ prefix, startAfter: "", limit: 1 })).contexts;
-      if (first?.contextId === prefix && first.head.appendedAtNs >= reader.times.fromNs) return true;
+      if (first?.contextId === prefix && first.head.appendedAtNs >= this.#changedFromNs) return true;
     }
     return false;
   }

@@ -12,6 +12,8 @@ import type { Half } from "./step-values.ts";
 export interface ChatPairing {
   /** The steps of either half that do not count, each with the step that counts in its place. */
   readonly standIns: Map<StepRow, StepRow>;
+  /** By the step of a traced twin: the origin of the stored step of which it is a copy. */
+  readonly storedOrigins: ReadonlyMap<StepRow, number>;
   /** The stored steps without a traced copy. */
   readonly unpaired: readonly StepRow[];
   /** The traced steps that match nothing, but may be copies of those. */
@@ -24,7 +26,10 @@ export function pairingOf(stored: Half, relatives: ReadonlyMap<string, Half>): C
   const traced = stepsOf(twins);
   const copies = tracedCopies(stored.steps, traced);
   const found = standIns(stored.steps, traced, copies);
-  if (copies.size === stored.steps.length) return { standIns: found, unpaired: [], suspects: [] };
+  const storedOrigins = new Map<StepRow, number>();
+  for (const [{ origin }, copy] of copies) if (origin !== undefined) storedOrigins.set(copy, origin);
+  if (copies.size === stored.steps.length)
+    return { standIns: found, storedOrigins, unpaired: [], suspects: [] };
 
   const doubtful = halvesOf(stored.doubtful, relatives);
   const rest = stored.steps.filter((step) => !copies.has(step));
@@ -35,6 +40,7 @@ export function pairingOf(stored: Half, relatives: ReadonlyMap<string, Half>): C
     trace.steps.filter((step) => !paired.has(step) && !found.has(step)).map((step) => ({ trace, step }));
   return {
     standIns: found,
+    storedOrigins,
     unpaired: rest.filter((step) => !found.has(step)),
     suspects: [
       ...twins.flatMap(unmatchedIn).filter(({ step }) => isFeatureless(step)),

@@ -6,6 +6,7 @@
 
 import type { ViewQuery } from "../../catalog/catalog-port.ts";
 import { rowFlags } from "../../catalog/catalog-store.ts";
+import type { Row } from "../../catalog/row.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import { isNegated, valueTest } from "../documents/value-test.ts";
@@ -68,6 +69,12 @@ export class StepFilter {
 
   hasContextOf(step: StepRow): boolean {
     return this.#contexts === undefined || isInPart(this.#contexts, step.contextId);
+  }
+
+  hasMemberOf(row: Pick<Row, "id" | "members">): boolean {
+    const contexts = this.#contexts;
+    if (contexts === undefined || isInPart(contexts, row.id)) return true;
+    return row.members.some((id) => isInPart(contexts, id));
   }
 
   isInPeriod(step: StepRow): boolean {

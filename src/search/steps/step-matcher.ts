@@ -38,6 +38,8 @@ export interface Comparison {
   readonly chat: Chat;
   /** The steps of either half that do not count, each with the step that counts in its place. */
   readonly standIns?: ReadonlyMap<StepRow, StepRow> | undefined;
+  /** For each step of a traced twin that counts in the place of a stored one: the origin of that, which its forks have too. */
+  readonly storedOrigins?: ReadonlyMap<StepRow, number> | undefined;
   /** The stored steps that a selected traced step may repeat, although they do not match. */
   readonly overlapping?: ReadonlySet<StepRow> | undefined;
 }
@@ -57,8 +59,9 @@ const unknownUserNotice =
   "steps of the selected users may be lacking, since the user of a conversation that cannot be read is unknown: count without step.user to see which";
 
 export class StepMatcher {
-  /** The entries that can bring a selected step. */
+  /** The entries that can bring a selected step, unless that is dated far ahead of its append. */
   readonly entries: Selection;
+  /** The test for the entry of a selected step. */
   readonly entryMatcher: Matcher;
   readonly filter: StepFilter;
   /** True if a step is selected only together with its entry. */
@@ -79,7 +82,7 @@ export class StepMatcher {
     const times = { timeField: "", sinceNs: fromNs, untilNs: undefined };
     this.entries = { ...selection, filters, ...(usesStepTime && times) };
     this.needsEntry = text !== "" || filters.length > 0 || !usesStepTime;
-    this.entryMatcher = new Matcher(this.entries);
+    this.entryMatcher = new Matcher(usesStepTime ? { ...this.entries, sinceNs: undefined } : this.entries);
     if (text !== "")
       this.#wordMatcher = new Matcher({ ...selection, filters: [], sinceNs: undefined, untilNs: undefined });
     this.#call = {
@@ -190,7 +193,7 @@ export class StepMatcher {
       for (const [step, standIn] of standIns)
         if (!(await this.matchingEntry(standIn, words))) standIns.delete(step);
     const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
-    return { chat, standIns, overlapping };
+    return { chat, standIns, storedOrigins: pairing.storedOrigins, overlapping };
   }
 
   /** Tells of a conversation that cannot be read, unless the selection is not about it. */
