@@ -4,14 +4,11 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { listed, readiness, say, startNode, untilBalanced } from "../../cluster/catalog/node-processes.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { patienceMs, until } from "../../support/until.ts";
-import { builtRelease } from "./built-release.ts";
+import { beforeCatalog } from "./before-catalog.ts";
 
 setDefaultTimeout(6 * patienceMs);
 
-const { release, isLacking, needs } = await builtRelease({
-  version: "0.4.0",
-  commit: "74a3728d0789b380fba9578623b8e1acf5041530",
-});
+const { release, isLacking, needs } = beforeCatalog;
 
 test.skipIf(isLacking)(
   `the catalog is paused beside a node of 0.4.0, and keeps nothing erased ${needs}`,

@@ -10,6 +10,7 @@ import type { Target } from "../../../scripts/record-release/calls.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
+import type { BuiltRelease } from "./built-release.ts";
 import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 export interface Storage {
@@ -25,6 +26,8 @@ export interface Storage {
 }
 
 export interface Suite<Written> {
+  /** The previous release by default. */
+  readonly backTo?: BuiltRelease;
   /** Fills the storage with this checkout, and calls `backUp` before the last stop. */
   write(storage: Storage, folder: string, backUp: (server: Target) => Promise<void>): Promise<Written>;
   /** Declares the tests of one way back. */
@@ -38,7 +41,8 @@ export interface Ledger<Written> {
 }
 
 export function describeWaysBack<Written>(name: string, suite: Suite<Written>): void {
-  describe.skipIf(lacksPrevious)(`${previous.version} with ${name} of this checkout ${needsPrevious}`, () => {
+  const { release, isLacking, needs } = olderOf(suite);
+  describe.skipIf(isLacking)(`${release.version} with ${name} of this checkout ${needs}`, () => {
     describe("in a data directory", () => {
       describeBothWays(suite, async (data) => ({
         data,
@@ -80,6 +84,10 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
   });
 }
 
+function olderOf<Written>({ backTo }: Suite<Written>): BuiltRelease {
+  return backTo ?? { release: previous, isLacking: lacksPrevious, needs: needsPrevious };
+}
+
 function describeBothWays<Written>(
   suite: Suite<Written>,
   emptyStorage: (data: string, folder: string) => Promise<Storage>,
@@ -105,7 +113,7 @@ function describeBothWays<Written>(
     beforeAll(async () => {
       const { folder } = original;
       storage = await emptyStorage(`${folder}/restored`, folder);
-      await previous.runIn(folder, [
+      await olderOf(suite).release.runIn(folder, [
         ...["restore", "backup", "--data", storage.data, ...storage.storeFlags],
         ...["--key", "backup.vkey", "--removals-from", "removals.jsonl"],
       ]);
