@@ -33,6 +33,7 @@ export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
 /** `more`: the next step is due. `waiting`: marks are left, but none is due. */
 type StepOutcome = "more" | "waiting" | "idle";
 
+const noticeName = "catalog-updates";
 const pollMs = 10_000;
 /** The rest between two passes over the marks while the ledger is busy. */
 const passEveryMs = 5000;
@@ -50,6 +51,8 @@ export class CatalogJob {
   #passEndedMs = -Infinity;
   #followedMs = -Infinity;
   #hasRetriedGaps = false;
+  /** The contexts of the step at which a pass has first failed. */
+  #failedIds: readonly string[] = [];
   #news = Promise.withResolvers<void>();
   #hasNews = false;
   #isIdle = false;
@@ -74,7 +77,7 @@ export class CatalogJob {
       clock: this.#catalog.parts.clock,
       firstDelayMs: idleMs,
       run: (signal) => orAborted(this.#run(signal), signal),
-      retry: { backoff, notice: { notices, name: "catalog-updates", afterFailures: 3, detail } },
+      retry: { backoff, notice: { notices, name: noticeName, afterFailures: 3, detail } },
     });
     return {
       crashed: job.crashed,
@@ -155,9 +158,11 @@ export class CatalogJob {
         do {
           const ids = due.splice(0, contextsPerStep[this.#pace.isFull ? "underFullLoad" : "usual"]);
           await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {
+            if (failures.length === 0) this.#failedIds = ids;
             if (error instanceof StoreError) throw error;
             failures[0] ??= error;
           });
+          if (ids.length > 0 && failures.length === 0) await this.#clearNoticeIfRecovered();
           yield;
         } while (due.length > 0);
       }
@@ -166,6 +171,14 @@ export class CatalogJob {
       this.#pass = undefined;
       this.#passEndedMs = failures.length > 0 ? -Infinity : parts.clock.monotonicMs();
     }
+  }
+
+  /** The end of a run clears the notice too, but a run may last as long as a build. */
+  async #clearNoticeIfRecovered(): Promise<void> {
+    const { store } = this.#catalog.parts;
+    if (this.#failedIds.length > 0 && (await store.marksOf(this.#failedIds)).length > 0) return;
+    this.#failedIds = [];
+    this.#parts.notices.clear(noticeName);
   }
 
   #wake(): void {

@@ -100,6 +100,25 @@ test("a context that cannot be read holds up no other, and is reported until it 
   expect([world.catalogStore.tables.rows.size, running.notices.size]).toEqual([2, 0]);
 });
 
+test("the notice of a full disk ends with the first rows, before the build does", async () => {
+  const inner = ledgerWorld();
+  const ledger: CatalogParts["ledger"] = {
+    list: (range) => inner.ledger.list(range),
+    get: (request) => (request.contextId === "slow" ? new Promise(() => {}) : inner.ledger.get(request)),
+  };
+  const world = catalogWorld(inner, undefined, { ledger });
+  await Promise.all(Array.from({ length: 70 }, (_, at) => append(world.ledger, `notes/${at}`)));
+  await append(world.ledger, "slow");
+  world.catalogStore.isFull = true;
+  await using running = start(world);
+  await running.wait(10);
+  expect([...running.notices.keys()]).toEqual(["catalog-updates"]);
+  world.catalogStore.isFull = false;
+  await running.wait(20);
+  expect(world.catalogStore.tables.marks.has("slow")).toBe(true);
+  expect(running.notices.size).toBe(0);
+});
+
 test("a server leaves the work to the one on duty, and takes over from it", async () => {
   const world = catalogWorld();
   let isOnDuty = false;
