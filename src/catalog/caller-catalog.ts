@@ -34,7 +34,25 @@ export class GuardedCatalog implements CallerCatalog {
     this.#rights = rights;
   }
 
-  async view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
+  view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
+    return this.#unlessDamaged(call, this.#view(call, request));
+  }
+
+  relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
+    return this.#unlessDamaged(call, this.#relatives(call, ids));
+  }
+
+  async #unlessDamaged<Answer>(call: ReadingCall, answer: Promise<Answer>): Promise<Answer | undefined> {
+    try {
+      return await answer;
+    } catch (error) {
+      call.signal?.throwIfAborted();
+      if (this.#catalog.parts.store.isDamaged === true) return undefined;
+      throw error;
+    }
+  }
+
+  async #view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
     const rights = this.#rights;
     const snapshot = await this.#catchUp(call, scopeOfView(this.#catalog.parts, rights, request), request);
     if (snapshot === undefined || "kind" in snapshot) return snapshot;
@@ -50,7 +68,7 @@ export class GuardedCatalog implements CallerCatalog {
     );
   }
 
-  async relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
+  async #relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
     const { store } = this.#catalog.parts;
     const snapshot = await this.#catchUp(call, scopeOfRelatives(store, this.#rights, ids), relativesWait);
     if (snapshot === undefined || "kind" in snapshot) return undefined;
@@ -98,6 +116,7 @@ export class GuardedCatalog implements CallerCatalog {
     { waitMs, waitToken }: Wait,
   ): Promise<Snapshot | Backlog | undefined> {
     const { parts, writer, refresher } = this.#catalog;
+    if (parts.store.isDamaged === true) return undefined;
     const catchUp = new CatchUp(writer, refresher, waitToken);
     const late = new AbortController();
     const cancel = parts.clock.after(waitMs, () => late.abort());

@@ -122,6 +122,8 @@ export interface CatalogWrite {
  * later `Store.erase` or `Store.wipe`. A wipe covers the bytes of all replaced and deleted rows. Methods reject with StoreError.
  */
 export interface CatalogStore {
+  /** True once a call has met a damaged page, until `clear` succeeds. */
+  readonly isDamaged?: boolean;
   state(): Promise<CatalogState>;
   /** Returns false, and writes nothing, if the catalog has another version or is not usable. A repeated write may return false. */
   write(write: CatalogWrite): Promise<boolean>;

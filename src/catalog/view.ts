@@ -7,6 +7,7 @@
 
 import type { ReadingCall } from "../conversations/ledger-port.ts";
 import { refused } from "../core/reasons.ts";
+import { isBadPage } from "../ledger/store-port.ts";
 import { rethrowForClient } from "../ledger/store-failure.ts";
 import type { CatalogView, ViewPage, ViewQuery } from "./catalog-port.ts";
 import { type CatalogStore, type IdRange, rowFlags, type StoredRow } from "./catalog-store.ts";
@@ -33,6 +34,7 @@ interface Decoding<Found extends Row> {
 
 const bodies: Decoding<Row> = { withLines: false, decode: rowOf };
 const lines: Decoding<ListedRow> = { withLines: true, decode: listedRowOf };
+const askAgain = { remedy: "ask again", retryAfterMs: 100 };
 
 export class View implements CatalogView {
   readonly kind = "view";
@@ -72,7 +74,7 @@ export class View implements CatalogView {
         ? conversations?.flatMap((id) => keys.names(id))
         : [keys.undecided, ...users.map((user) => keys.user(user))];
     const filter = { ranges, keys: wanted, flags: flags | rowFlags.conversation };
-    const { rows, next } = await store.rows({ ...query, ...filter, withLines }).catch(rethrowForClient);
+    const { rows, next } = await store.rows({ ...query, ...filter, withLines }).catch(rethrowFailedRead);
     return { rows: await this.#visible(rows, decode), next };
   }
 
@@ -84,7 +86,7 @@ export class View implements CatalogView {
     const readable = [...new Set(ids)].filter((id) => rights.mayRead(id));
     if (readable.length === 0) return [];
     const filter = { ids: readable, flags: rowFlags.conversation, withLines };
-    const stored = await findStored(store, filter).catch(rethrowForClient);
+    const stored = await findStored(store, filter).catch(rethrowFailedRead);
     return (await this.#visible(stored, decode)).map(({ row }) => row);
   }
 
@@ -120,9 +122,15 @@ export class View implements CatalogView {
   /** The rows of a catalog that was emptied meanwhile would give a part of the answer as the whole. */
   async #checkBuild(): Promise<void> {
     const { writer, snapshot } = this.#parts;
-    const now = await writer.snapshot().catch(rethrowForClient);
+    const now = await writer.snapshot().catch(rethrowFailedRead);
     if (now?.manifest.seed === snapshot.manifest.seed) return;
-    const facts = { remedy: "ask again", retryAfterMs: 100 };
-    throw refused("SCAN_INCOMPLETE", "the catalog of conversations was emptied while it was read", facts);
+    throw refused("SCAN_INCOMPLETE", "the catalog of conversations was emptied while it was read", askAgain);
   }
+}
+
+/** A damaged catalog gives no further view, so the repeated question reads the entries. */
+function rethrowFailedRead(cause: unknown): never {
+  if (!isBadPage(cause)) rethrowForClient(cause);
+  const text = "the catalog of conversations has a damaged page, so the entries are read from now on";
+  throw refused("SCAN_INCOMPLETE", text, askAgain, { cause });
 }

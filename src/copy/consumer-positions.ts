@@ -16,8 +16,7 @@ import {
   type OrderMark,
   shortId,
 } from "../ledger/order/order-cursor.ts";
-import { isBadPage } from "../ledger/order/order-pages.ts";
-import type { OrderedChange, Store, WholeStore } from "../ledger/store-port.ts";
+import { isBadPage, type OrderedChange, type Store, type WholeStore } from "../ledger/store-port.ts";
 
 export type OrderReads = Pick<Store, "order" | "changes">;
 type SourceStore = OrderReads & Pick<WholeStore, "nodeId" | "head" | "contentHashes">;

@@ -60,7 +60,7 @@ export async function readBatch(
   for (let { entriesMax } = limits; ;) {
     const { changes, position } = await nextChanges(source, manifest, entriesMax, limits.end);
     const { added, removed } = changedRanges(changes);
-    const read = await readEntries(source, added, limits.bytesMax, signal);
+    const read = await readEntries(source, added, limits.bytesMax, { signal, checksHashes: true });
     if (read.isWhole) {
       const erased = await recordedErasures(source, read);
       const entries = withoutRanges(read.entries, erased);

@@ -6,8 +6,8 @@
 
 import { isTombstone } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
-import { isBadPage } from "../ledger/order/order-pages.ts";
-import type { Head, StoredEntry } from "../ledger/store-port.ts";
+import { judgeRows } from "../damage/verification-rows.ts";
+import { type Head, isBadPage, type StoredEntry } from "../ledger/store-port.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import type { IndexSource } from "./index-parts.ts";
 import type { SequenceRange, SourceEntry } from "./segments.ts";
@@ -18,15 +18,21 @@ export interface LedgerEntry extends SourceEntry {
 }
 
 export interface ReadEntries {
-  /** Without tombstones and damaged entries, and in no particular order. */
+  /** Without tombstones and entries that were known as damaged, and in no particular order. */
   readonly entries: readonly LedgerEntry[];
   /** The log that each context's entries came from. */
   readonly logs: ReadonlyMap<string, number>;
   readonly bytes: number;
   /** False if the limit of bytes was reached. Later ranges, and the older entries of a range, are left out first. */
   readonly isWhole: boolean;
-  /** True if a damaged entry was left out. */
+  /** True if a damaged entry was left out, or has failed the check of its hash. */
   readonly lacksDamaged: boolean;
+}
+
+export interface ReadOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** For stored segments, which outlast a repair: damage that nobody has found yet may give an entry other terms. */
+  readonly checksHashes?: boolean;
 }
 
 /** Reads at once from a database elsewhere. Reads of the file gain nothing from that. */
@@ -40,7 +46,7 @@ export async function readEntries(
   source: IndexSource,
   ranges: readonly SequenceRange[],
   bytesMax: number,
-  signal?: AbortSignal,
+  { signal, checksHashes = false }: ReadOptions = {},
 ): Promise<ReadEntries> {
   const { store } = source;
   const pause = timeSlices(source.clock);
@@ -98,6 +104,8 @@ export async function readEntries(
     const skipped = damaged.get(log);
     const newest = rows[0]?.sequence ?? 0;
     if (!logs.has(contextId)) logs.set(contextId, log);
+    if (checksHashes)
+      lacksDamaged ||= judgeRows(contextId, rows, source.hasher).some(({ problem }) => problem !== undefined);
     for (const [index, row] of rows.entries()) {
       const { sequence, wire } = row;
       if (sequence !== newest - index) return index;

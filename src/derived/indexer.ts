@@ -34,12 +34,13 @@ export interface BatchBuilder<Entry extends LedgerEntry> extends Pick<SegmentEng
   /** Set if segments of an earlier revision are to be built again. They answer until then. */
   readonly renewal?: {
     readonly isOutdated: (segment: SegmentInfo) => boolean;
-    readonly rebuild: (
-      source: IndexSource,
-      set: SegmentSet,
-      signal: AbortSignal,
-    ) => Promise<BuiltSegment | undefined>;
+    readonly rebuild: (source: IndexSource, set: SegmentSet, signal: AbortSignal) => Promise<RebuiltSegment>;
   };
+}
+
+export interface RebuiltSegment extends Pick<Batch, "lacksDamaged"> {
+  /** Undefined if no entry is left. */
+  readonly built: BuiltSegment | undefined;
 }
 
 export interface AddedBatch extends Batch {
@@ -88,7 +89,7 @@ export class Indexer<Entry extends LedgerEntry> {
         ...manifest,
         position: batch.position,
         mark,
-        ...((batch.lacksDamaged || built?.lacksDamaged === true) && { lacksDamaged: true }),
+        ...(batch.lacksDamaged && { lacksDamaged: true }),
         segments: [...manifest.segments, ...staged],
       });
       isStored = true;
@@ -112,11 +113,11 @@ export class Indexer<Entry extends LedgerEntry> {
   async renew({ seed }: Manifest, source: StoredSegment, signal: AbortSignal): Promise<void> {
     const { parts, writer } = this.#index;
     const set = { index: parts.name, seed, segments: [source] };
-    const built = await this.#builder.renewal?.rebuild(parts, set, signal);
+    const { built, lacksDamaged = false } = (await this.#builder.renewal?.rebuild(parts, set, signal)) ?? {};
     await writer.edit(async (edit) => {
       if (edit.manifest?.segments.some((segment) => editionOf(segment) === editionOf(source)) !== true)
         return;
-      if (built?.lacksDamaged === true) await edit.publish({ ...edit.manifest, lacksDamaged: true });
+      if (lacksDamaged) await edit.publish({ ...edit.manifest, lacksDamaged: true });
       await edit.replace([source], built && (await edit.stage(built, source.after)));
     });
   }

@@ -46,7 +46,7 @@ export interface Manifest {
   readonly waitsUntilMs?: number | undefined;
   /** Identifies the service whose answers the segments have, such as an embedding model; undefined if that is not known. */
   readonly fingerprint?: string | undefined;
-  /** True once a damaged entry was left out. It stays out after its repair, until the index is built again. */
+  /** True once a damaged entry was met. Its true terms are lacking even after its repair, until the index is built again. */
   readonly lacksDamaged?: boolean | undefined;
   /** In the order of their positions. */
   readonly segments: readonly StoredSegment[];

@@ -46,8 +46,6 @@ export interface SegmentPatch {
 
 export interface BuiltSegment extends SegmentSummary {
   readonly rows: readonly SegmentRow[];
-  /** True if a damaged entry was left out. */
-  readonly lacksDamaged?: boolean | undefined;
 }
 
 /** Segments of which no two have the same entry. */

@@ -1,6 +1,6 @@
 import { orderFault } from "../damage/order-audit.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
-import { isBadPage } from "../ledger/order/order-pages.ts";
+import { isBadPage } from "../ledger/store-port.ts";
 
 /** Tells if lists have all contexts, as far as is known. False once `signal` has fired. Rejects with StoreError. */
 export type ListCheck = (signal: AbortSignal) => Promise<boolean>;

@@ -10,9 +10,8 @@ import type { Clock } from "../core/ports.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { ContextTable } from "./context-state.ts";
 import type { ChangedRange, ChangeReport } from "./ledger-api.ts";
-import { isBadPage } from "./order/order-pages.ts";
 import { fromStoreError } from "./store-failure.ts";
-import type { Store } from "./store-port.ts";
+import { isBadPage, type Store } from "./store-port.ts";
 
 export interface ChangeParts {
   readonly store: Store;

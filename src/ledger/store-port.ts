@@ -173,6 +173,12 @@ export class StoreError extends Error {
   }
 }
 
+/** Tells if a read has met damage in the file. Other failures of a disk may pass, so no entry is left out for them. */
+export function isBadPage(error: unknown): boolean {
+  const cause = error instanceof StoreError ? error.cause : undefined;
+  return cause instanceof Error && "code" in cause && String(cause.code).startsWith("SQLITE_CORRUPT");
+}
+
 /** A full disk, with the `shortage` that clients are told: how much is free, and what to do. */
 export class NoRoomError extends StoreError {
   constructor(

@@ -25,6 +25,7 @@ export interface CatalogFeature extends Feature {
 }
 
 const partName = "catalog";
+const damageNotice = "catalog-damage";
 const remoteLanes = 4;
 
 export function catalogFeature(server: Foundation): CatalogFeature {
@@ -33,6 +34,10 @@ export function catalogFeature(server: Foundation): CatalogFeature {
   const cluster = server.extension?.catalogSource;
   cluster?.attach(catalog);
   local.erasures.addDerived(catalog);
+  const { readers } = catalog.refresher;
+  postgres?.onErased((contextId) =>
+    contextId === undefined ? readers.clear() : readers.forget([contextId]),
+  );
   const job = new CatalogJob(catalog, {
     onChange: (listener) => cluster?.onNews(listener) ?? local.onChange(listener),
     hasOthers: postgres !== undefined,
@@ -68,7 +73,7 @@ function catalogOf(server: Foundation): Catalog {
   const readableSizeOf = (contextId: string): number | undefined =>
     extension?.isShared(contextId) === true ? undefined : local.readableSizeOf(contextId);
   const parts = {
-    store: postgres?.catalog ?? new SqliteCatalog(storage.store),
+    store: postgres?.catalog ?? fileCatalogOf(server),
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
     ...cluster?.parts,
@@ -80,6 +85,16 @@ function catalogOf(server: Foundation): Catalog {
     log,
   };
   return new Catalog(parts, draining);
+}
+
+function fileCatalogOf({ storage, notices }: Foundation): SqliteCatalog {
+  const store = new SqliteCatalog(storage.store);
+  store.onDamage = (damage) => {
+    if (damage === undefined) return notices.clear(damageNotice);
+    const detail = `questions about conversations are slow, and erasures may stay pending: ${damage.message}`;
+    notices.raise(damageNotice, { ok: true, detail });
+  };
+  return store;
 }
 
 export function catalogLines(reading: CatalogReading | undefined): string {

@@ -59,6 +59,8 @@ describePostgres("erasure in the store in PostgreSQL", (server) => {
     await using a = await openAt(url);
     await using b = await openAt(url);
     const heard: unknown[] = [];
+    const listened: unknown[] = [];
+    b.postgres.onErased((id) => listened.push(id));
     const nothing = async (): Promise<void> => {};
     b.postgres.tell({
       erased: (id) => heard.push(id),
@@ -74,6 +76,7 @@ describePostgres("erasure in the store in PostgreSQL", (server) => {
     await erase(a.postgres.execute, [{ log, tombstones: [sampleTombstone(log, 2)] }]);
     await until("it is heard", () => heard.length > 1);
     expect(heard).toEqual(["c", "c"]);
+    expect(listened).toEqual(heard);
   });
 
   test("leaves nothing in statistics and replaced logs after a wipe, and in no table's file after compacting", async () => {

@@ -94,6 +94,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "core",
       "ledger",
       "tasks",
+      "damage/verification-rows.ts",
       "erasure/derived-data.ts",
       "erasure/record-checks.ts",
       "system/in-lanes.ts",

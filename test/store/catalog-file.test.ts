@@ -12,6 +12,7 @@ import { migrate, migrations } from "../../src/store/migrations.ts";
 import { SqliteReader } from "../../src/store/sqlite-reader.ts";
 import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
 import { filesWith } from "../support/file-contents.ts";
+import { damageMiddleLeaf } from "./damaged-leaf.ts";
 import {
   allRows,
   catalogRow,
@@ -192,4 +193,29 @@ test("damaged pages of the catalog cost no entry, and are named with their remed
   const { log } = await append(store, "new", 2);
   await store.erase([{ log, tombstones: [], hiddenAt: 2 }]);
   expect(await sequencesOf(store, log)).toEqual([1, 2]);
+});
+
+// The two bodies beside a leaf are in its parent, and SQLite seeks them through the leaf.
+test.each([
+  ["catalog_row", 0],
+  ["catalog_body", 2],
+  ["catalog_row_by_tokens", 0],
+])("a catalog that cannot be emptied for a damaged page of %s loses its texts", async (tree, leftMax) => {
+  const text = Buffer.from(title.repeat(20));
+  using directory = temporaryDirectory();
+  {
+    await using file = await open(directory.path);
+    const small = Array.from({ length: 300 }, (_, at) =>
+      catalogRow(`chats/${at}`, { body: text, line: text }),
+    );
+    await writeNext(file.catalog, { rows: small });
+  }
+  damageMiddleLeaf(directory.path, tree);
+  await using file = await open(directory.path);
+  expect(filesWith(directory.path, title)).not.toEqual([]);
+  expect(await errorOf(emptied(file.catalog))).toMatchObject({ failure: "io" });
+  expect(file.catalog.isDamaged).toBe(true);
+  await file.store.wipe();
+  const left = readFileSync(dataPaths(directory.path).ledger, "latin1").split(String(text)).length - 1;
+  expect(left).toBeLessThanOrEqual(leftMax);
 });

@@ -7,7 +7,7 @@
 
 import type { Catalog } from "../../catalog/catalog.ts";
 import { rethrowForClient } from "../../ledger/store-failure.ts";
-import { NoRoomError, type Store } from "../../ledger/store-port.ts";
+import { isBadPage, NoRoomError, type Store } from "../../ledger/store-port.ts";
 import type { CatalogSource } from "../../server/extension.ts";
 import { allJobs, type BackgroundJob, startJob } from "../../tasks/background-job.ts";
 import { orAborted } from "../../tasks/or-aborted.ts";
@@ -94,8 +94,8 @@ export class ClusterCatalog implements CatalogSource {
     if (this.#catalog === undefined) return;
     const { writer, parts } = this.#catalog;
     if ((await parts.store.state()).version === 0) return;
-    await writer.clear();
-    this.#wipe.request();
+    // A damaged catalog is emptied in part.
+    await writer.clear().finally(() => this.#wipe.request());
     await this.#wipe.carryOut();
   }
 
@@ -105,7 +105,7 @@ export class ClusterCatalog implements CatalogSource {
       for (let behind = 1; behind > 0 && !signal.aborted; await this.#parts.cluster.clock.yield())
         behind = (await this.#catalog?.writer.follow())?.behind ?? 0;
     } catch (error) {
-      if (!(error instanceof NoRoomError)) throw error;
+      if (!(error instanceof NoRoomError) && !isBadPage(error)) throw error;
       // A position that cannot move would never reach later erasures.
       await this.#emptyOnce();
     }

@@ -3,11 +3,11 @@ import type { Clock } from "../../core/ports.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { Turns } from "../../tasks/turns.ts";
 import type { ContextTable } from "../context-state.ts";
-import { nodeLogId, oneEntry, type Store, type StoredEntry } from "../store-port.ts";
+import { isBadPage, nodeLogId, oneEntry, type Store, type StoredEntry } from "../store-port.ts";
 import type { WatchRegistry } from "../watch-registry.ts";
 import type { Lag } from "./follow-port.ts";
 import { hashPrefixBytes, noHashPrefix, type OrderMark, shortId } from "./order-cursor.ts";
-import { isBadPage, type ItemPage, type PageParts, type PageRequest, readItemPage } from "./order-pages.ts";
+import { type ItemPage, type PageParts, type PageRequest, readItemPage } from "./order-pages.ts";
 import { UntakenPages } from "./untaken-pages.ts";
 
 export interface OrderPage extends ItemPage {

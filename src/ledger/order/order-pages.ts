@@ -11,11 +11,11 @@ import type { ContextState, ContextTable } from "../context-state.ts";
 import type { Reader } from "../reader.ts";
 import { fromStoreError, isHistoryReplaced } from "../store-failure.ts";
 import {
+  isBadPage,
   type OrderedChange,
   type ReadRange,
   type Store,
   type StoredEntry,
-  StoreError,
 } from "../store-port.ts";
 import type { EntryRange } from "./follow-port.ts";
 import type { PageSize } from "./untaken-pages.ts";
@@ -210,10 +210,4 @@ function lostRange(cause: unknown, error: LedgerError, range: EntryRange): Entry
   return isBadPage(cause)
     ? { contextId: range.contextId, after: range.after, through: range.after + 1 }
     : undefined;
-}
-
-/** Tells if a read has met damage in the file. Other failures of a disk may pass, so no entry is left out for them. */
-export function isBadPage(error: unknown): boolean {
-  const cause = error instanceof StoreError ? error.cause : undefined;
-  return cause instanceof Error && "code" in cause && String(cause.code).startsWith("SQLITE_CORRUPT");
 }

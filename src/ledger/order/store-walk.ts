@@ -8,6 +8,7 @@ import type { LedgerError } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { historyInDoubt } from "../other-writers.ts";
 import { fromStoreError } from "../store-failure.ts";
+import { isBadPage } from "../store-port.ts";
 import type {
   EntryRange,
   FollowEvent,
@@ -20,7 +21,7 @@ import type {
 } from "./follow-port.ts";
 import type { LocalOrder, OrderStart } from "./local-order.ts";
 import { hashPrefixBytes, type NodeMark, noHashPrefix, OrderCursors } from "./order-cursor.ts";
-import { isBadPage, type OrderItem } from "./order-pages.ts";
+import type { OrderItem } from "./order-pages.ts";
 
 /** The order is read again after so long without news: hints of other writers may be lost. */
 const pollMs = 1000;

@@ -6,7 +6,6 @@
 
 import type { RowAddress } from "../../derived/index-store.ts";
 import type {
-  BuiltSegment,
   SegmentEngine,
   SegmentInfo,
   SegmentSet,
@@ -42,10 +41,7 @@ export interface SegmentHistogram {
 /** Long work lets other calls in between. Methods reject with SegmentError, or with the error of `ReadRows`. */
 export interface IndexEngine extends Required<SegmentEngine<SourceEntry>> {
   /** Like `build`, but the segment stays in the engine's memory until `release`, and can be part of sets. */
-  buildUnstored(
-    seed: number,
-    entries: readonly SourceEntry[],
-  ): Promise<(SegmentInfo & Pick<BuiltSegment, "lacksDamaged">) | undefined>;
+  buildUnstored(seed: number, entries: readonly SourceEntry[]): Promise<SegmentInfo | undefined>;
   /** Returns a range for each context of each segment, from its first entry to its last. */
   contents(set: SegmentSet): Promise<readonly SequenceRange[]>;
   /** Returns the highest sequence of a context in the set; 0 if there is none. */

@@ -114,7 +114,7 @@ export class FreshSegments {
       this.#parts,
       added,
       limits.searchFreshBytesMax - set.bytes,
-      signal,
+      { signal },
     );
     const segment = entries.length === 0 ? undefined : await this.#parts.engine.buildUnstored(seed, entries);
     const pieces = segment === undefined ? set.pieces : [...set.pieces, { segment, users: 1 }];

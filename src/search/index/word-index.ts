@@ -6,9 +6,9 @@
 
 import { type LedgerEntry, readEntries } from "../../derived/entry-reader.ts";
 import type { IndexSource } from "../../derived/index-parts.ts";
-import type { BatchBuilder } from "../../derived/indexer.ts";
+import type { BatchBuilder, RebuiltSegment } from "../../derived/indexer.ts";
 import type { IndexDefinition } from "../../derived/manifest.ts";
-import type { BuiltSegment, SegmentInfo, SegmentSet } from "../../derived/segments.ts";
+import type { SegmentInfo, SegmentSet } from "../../derived/segments.ts";
 import { segmentFormatVersion } from "../segments/format.ts";
 import { tokenizerVersion, wordsRevision } from "../text/words.ts";
 import type { IndexEngine } from "./engine-port.ts";
@@ -38,24 +38,24 @@ async function rebuild(
   source: IndexSource,
   set: SegmentSet,
   signal: AbortSignal,
-): Promise<BuiltSegment | undefined> {
+): Promise<RebuiltSegment> {
   const pieces: SegmentInfo[] = [];
   let lacksDamaged = false;
   try {
     for (let ranges = await engine.contents(set); ranges.length > 0;) {
-      const read = await readEntries(source, ranges, pieceBytes, signal);
+      const read = await readEntries(source, ranges, pieceBytes, { signal, checksHashes: true });
       const { entries, isWhole } = read;
       const piece = await engine.buildUnstored(set.seed, entries);
       if (piece !== undefined) pieces.push(piece);
-      lacksDamaged ||= read.lacksDamaged || piece?.lacksDamaged === true;
+      lacksDamaged ||= read.lacksDamaged;
       // A context is read from its newest entry backwards.
       const oldest = new Map(entries.map(({ contextId, sequence }) => [contextId, sequence]));
       ranges = ranges
         .map((range) => ({ ...range, through: (oldest.get(range.contextId) ?? range.through + 1) - 1 }))
         .filter(({ from, through }) => !isWhole && from <= through);
     }
-    const merged = await engine.merge({ ...set, segments: pieces }, []);
-    return merged && { ...merged, lacksDamaged };
+    const built = await engine.merge({ ...set, segments: pieces }, []);
+    return { built, lacksDamaged };
   } finally {
     await engine.release(pieces.map(({ id }) => id));
   }

@@ -8,21 +8,28 @@ import type { Database } from "bun:sqlite";
 import { dirname } from "node:path";
 import type { CatalogWrite, WrittenRow } from "../../catalog/catalog-store.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
-import { damagedCatalogError } from "../indexes/index-damage.ts";
 import { sqliteCode, toStoreError } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
 import { type Transact, unsyncedTransactions } from "../unsynced-transactions.ts";
 import type { WriteAheadLog } from "../write-ahead-log.ts";
 import { preciseCode } from "../write-hindrance.ts";
 
-/** One transaction. `clear` empties the manifest, and each `sweep` deletes some of the rows, keys and marks that it has left. */
+export type TextTable = "catalog_row" | "catalog_body";
+/** A number in `catalog_row`, or the bytes of an id in `catalog_body`. */
+export type RowKey = number | bigint | Uint8Array;
+
+/**
+ * One transaction. `clear` empties the manifest, and each `sweep` deletes some of the rows, keys and marks that it has left. `zero`
+ * overwrites the texts of rows that no sweep can delete.
+ */
 export type CatalogChange =
   | { readonly kind: "write"; readonly write: CatalogWrite }
   | { readonly kind: "clear"; readonly version: number }
-  | { readonly kind: "sweep" };
+  | { readonly kind: "sweep" }
+  | { readonly kind: "zero"; readonly table: TextTable; readonly keys: readonly RowKey[] };
 
-/** `leftovers`: sweeps must follow. A write with this outcome has written nothing. */
-export type CatalogOutcome = "done" | "other-version" | "leftovers";
+/** `leftovers`: sweeps must follow. A write with this outcome has written nothing, nor has a change that met a `damaged` page. */
+export type CatalogOutcome = "done" | "other-version" | "leftovers" | "damaged";
 
 /** A longer record of a table without rowids takes a further page. https://www.sqlite.org/fileformat2.html#cell_payload */
 const idAndBodyBytesMax = 940;
@@ -51,9 +58,8 @@ export class CatalogWriter {
       if (change.kind !== "write") this.#wal.beforeDeletion();
       return this.#unsynced(() => this.#apply(change));
     } catch (error) {
-      const action = "write the catalog";
-      if (sqliteCode(error).startsWith("SQLITE_CORRUPT")) throw damagedCatalogError(action, error);
-      throw toStoreError(action, error, preciseCode(error, dirname(this.#db.filename)));
+      if (sqliteCode(error).startsWith("SQLITE_CORRUPT")) return "damaged";
+      throw toStoreError("write the catalog", error, preciseCode(error, dirname(this.#db.filename)));
     }
   }
 
@@ -62,6 +68,11 @@ export class CatalogWriter {
     switch (change.kind) {
       case "sweep":
         return hasLeftovers ? this.#sweep() : "done";
+      case "zero": {
+        const zero = change.table === "catalog_row" ? this.#sql.zeroRow : this.#sql.zeroBody;
+        for (const key of change.keys) zero.run(key);
+        return "done";
+      }
       case "clear":
         if (change.version !== version) return "other-version";
         this.#sql.clear.run();
@@ -168,6 +179,9 @@ const texts = {
   markByKey: `INSERT INTO catalog_mark (id, first, last)
       SELECT id, ?1, ?1 FROM catalog_key CROSS JOIN catalog_row USING (number) WHERE key = ?2 ${widenMark}`,
   unmark: "DELETE FROM catalog_mark WHERE id = CAST(? AS TEXT)",
+  zeroRow: `UPDATE catalog_row SET keys = zeroblob(length(keys)), line = zeroblob(length(line)),
+      large_body = zeroblob(length(large_body)) WHERE number = ?`,
+  zeroBody: "UPDATE catalog_body SET body = zeroblob(length(body)) WHERE id = CAST(? AS TEXT)",
   firstRows:
     "SELECT number, length(keys) + length(line) + coalesce(length(large_body), 0) FROM catalog_row LIMIT 32",
   sweepBodies: "DELETE FROM catalog_body WHERE id IN (SELECT id FROM catalog_body LIMIT 128)",

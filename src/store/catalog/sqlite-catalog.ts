@@ -14,28 +14,39 @@ import type {
   RowQuery,
   StaleMark,
 } from "../../catalog/catalog-store.ts";
-import { StoreError } from "../../ledger/store-port.ts";
+import { isBadPage, StoreError } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import { damagedCatalogError } from "../indexes/index-damage.ts";
-import { sqliteCode } from "../sqlite-failure.ts";
+import { DamageError, sqliteCode } from "../sqlite-failure.ts";
 import type { CatalogFile } from "../sqlite-store.ts";
+import type { CatalogChange, CatalogOutcome } from "./catalog-writer.ts";
 import { listsOf, readPage } from "./row-pages.ts";
 import { CatalogRowReader } from "./row-reader.ts";
 import { idSql, listLengthMax, listSql, type Sql, sql } from "./sql-text.ts";
+import { zeroReachableTexts } from "./zero-texts.ts";
 
 /** Reads let the event loop turn after so much work. */
 const turnMs = 2;
 
 export class SqliteCatalog implements CatalogStore {
+  /** Called for each damaged page that is met, and with undefined when the tables have been emptied. */
+  onDamage: (damage: StoreError | undefined) => void = () => {};
   readonly #file: CatalogFile;
   readonly #rows: CatalogRowReader;
   readonly #writes = new SerialQueue();
   #busyMs = 0;
+  #isDamaged = false;
+  /** Nothing is written while leftovers remain, so their texts are zeroed only once. */
+  #areLeftoversZeroed = false;
 
   /** `windowRows` is the most rows that one statement looks at. */
   constructor(file: CatalogFile, windowRows = 1024) {
     this.#file = file;
     this.#rows = new CatalogRowReader((statement) => this.#read(statement), windowRows);
+  }
+
+  get isDamaged(): boolean {
+    return this.#isDamaged;
   }
 
   async state(): Promise<CatalogState> {
@@ -48,7 +59,7 @@ export class SqliteCatalog implements CatalogStore {
     const owned = withOwnBuffers(write);
     return this.#writes.run(async () => {
       for (;;) {
-        const outcome = await this.#file.changeCatalog({ kind: "write", write: owned });
+        const outcome = await this.#change({ kind: "write", write: owned });
         if (outcome !== "leftovers") return outcome === "done";
         await this.#sweep();
       }
@@ -57,7 +68,7 @@ export class SqliteCatalog implements CatalogStore {
 
   clear(version: number): Promise<boolean> {
     return this.#writes.run(async () => {
-      if ((await this.#file.changeCatalog({ kind: "clear", version })) === "other-version") return false;
+      if ((await this.#change({ kind: "clear", version })) === "other-version") return false;
       await this.#sweep();
       return true;
     });
@@ -102,7 +113,37 @@ export class SqliteCatalog implements CatalogStore {
   }
 
   async #sweep(): Promise<void> {
-    while ((await this.#file.changeCatalog({ kind: "sweep" })) === "leftovers");
+    try {
+      while ((await this.#change({ kind: "sweep" })) === "leftovers");
+    } catch (error) {
+      if (isBadPage(error)) await this.#zeroLeftovers();
+      throw error;
+    }
+    this.#areLeftoversZeroed = false;
+    this.#isDamaged = false;
+    this.onDamage(undefined);
+  }
+
+  async #zeroLeftovers(): Promise<void> {
+    if (this.#areLeftoversZeroed) return;
+    await zeroReachableTexts({
+      read: (statement) => this.#read(statement),
+      change: (change) => this.#change(change),
+    });
+    this.#areLeftoversZeroed = true;
+  }
+
+  async #change(change: CatalogChange): Promise<CatalogOutcome> {
+    const outcome = await this.#file.changeCatalog(change);
+    if (outcome !== "damaged") return outcome;
+    throw this.#noteDamage("write the catalog", new DamageError("a page of its tables is damaged"));
+  }
+
+  #noteDamage(action: string, cause: unknown): StoreError {
+    const damage = damagedCatalogError(action, cause);
+    this.#isDamaged = true;
+    this.onDamage(damage);
+    return damage;
   }
 
   async #read({ text, values }: Sql): Promise<unknown[][]> {
@@ -116,7 +157,7 @@ export class SqliteCatalog implements CatalogStore {
       return await this.#file.query(action, text, ...values);
     } catch (error) {
       const cause = error instanceof StoreError ? error.cause : undefined;
-      if (sqliteCode(cause).startsWith("SQLITE_CORRUPT")) throw damagedCatalogError(action, cause);
+      if (sqliteCode(cause).startsWith("SQLITE_CORRUPT")) throw this.#noteDamage(action, cause);
       // A file on a full or read-only disk is served without its missing steps.
       if (cause instanceof Error && cause.message.startsWith("no such table")) return [];
       throw error;

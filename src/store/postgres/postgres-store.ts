@@ -95,6 +95,7 @@ export class Postgres implements OtherWriters {
   readonly #hints: Hints;
   /** Logs that this process could not discard. */
   readonly #leftOver = new Set<number>();
+  readonly #erasureListeners: StoreNews["erased"][] = [];
   #database: Database | undefined;
   #news: StoreNews | undefined;
   #commits = 0;
@@ -304,6 +305,11 @@ export class Postgres implements OtherWriters {
     if (this.#database !== undefined && this.#database.silentMs > 100) this.#database.close();
   }
 
+  /** Tells `listener` of the erasures of all servers, as `StoreNews.erased` does. */
+  onErased(listener: StoreNews["erased"]): void {
+    this.#erasureListeners.push(listener);
+  }
+
   #requireUnused(isUnused: boolean): void {
     if (isUnused) return;
     const why = `a server has ${this.#database?.name} open; stop all of its servers, and try again`;
@@ -353,6 +359,7 @@ export class Postgres implements OtherWriters {
   #erased(contextId: string | undefined): void {
     this.#erasures += 1;
     this.#news?.erased(contextId);
+    for (const listener of this.#erasureListeners) listener(contextId);
   }
 
   async #beat(database: Database): Promise<number> {

@@ -6,6 +6,7 @@ import type { JsonObject } from "../../../src/core/json-values.ts";
 import { send } from "../../console/recorded-traces.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
+import { damageMiddleLeaf } from "../../store/damaged-leaf.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
@@ -79,6 +80,22 @@ test("in a file, which has no byte of an erased user", async () => {
   using folder = temporaryDirectory();
   const data = `${folder.path}/data`;
   await play([() => startServerProcess({ data })], (word) => expect(filesWith(data, word)).toEqual([]));
+});
+
+test("a damaged page of it fails no question, and is told to the operator", async () => {
+  using folder = temporaryDirectory();
+  const data = `${folder.path}/data`;
+  {
+    await using server = await startServerProcess({ data });
+    await send(server.url, turnOf({ trace: "1", conversation: "chat", word: "parcel", user: "customer" }));
+    await expectFresh(server.url);
+    await server.kill();
+  }
+  damageMiddleLeaf(data, "catalog_row");
+  await using server = await startServerProcess({ data });
+  await expectFresh(server.url);
+  expect((await cli(server.url, ["status"])).out).toContain("[!]catalog-damage");
+  expect((await cli(server.url, ["erase", "--user", "customer"])).code).not.toBe(0);
 });
 
 describePostgres("the catalog", (database) => {

@@ -291,6 +291,23 @@ test("an entry that was damaged when it was indexed is a gap, and is found after
   expect(await dumped(indexedCall(world.start()), rare)).toEqual(["a@1"]);
 });
 
+test.each<[string, (wire: Uint8Array) => Uint8Array]>([
+  ["could not be decoded", () => Uint8Array.of(0x0a, 0x7f)],
+  [
+    "had another value",
+    (wire) => Buffer.from(Buffer.from(wire).toString("latin1").replace("rare", "rarf"), "latin1"),
+  ],
+])("the only entry of a batch is found after its repair, although it %s", async (_, damaged) => {
+  const world = new IndexWorld();
+  const server = world.start();
+  await append(server.ledger, "a", rareEntry);
+  const { editPage } = world.store;
+  world.store.editPage = (page) => page.map((row) => ({ ...row, wire: damaged(row.wire) }));
+  await server.catchUp();
+  world.store.editPage = editPage;
+  expect(await dumped(indexedCall(world.start()), rare)).toEqual(["a@1"]);
+});
+
 const doubts: Record<string, (world: IndexWorld, server: IndexServer) => unknown> = {
   "an entry is marked as damaged": ({ store }) =>
     spyOn(store, "damaged").mockResolvedValue([{ log: 99, sequence: 1 }]),

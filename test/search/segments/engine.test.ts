@@ -45,7 +45,7 @@ describe("building", () => {
     const entry = sourceEntry("b", 1, 1, "plum");
     expect(await builder.build(seed, others)).toBeUndefined();
     const alone = (await builder.build(seed, [entry])) ?? expect.unreachable();
-    expect(await builder.build(seed, [...others, entry, entry])).toEqual({ ...alone, lacksDamaged: true });
+    expect(await builder.build(seed, [...others, entry, entry])).toEqual(alone);
   });
 
   test("makes one row of a small segment, and small rows of a large one", async () => {

@@ -58,9 +58,7 @@ export async function buildSegment(
   }
   await occurrences.writeTo(writer.terms, pace);
   await writer.addVectors(vectors, pace);
-  const built = writer.finish(wordsRevision);
-  const intact = contexts.values().reduce((sum, { length }) => sum + length, 0);
-  return built !== undefined && intact < sources.length ? { ...built, lacksDamaged: true } : built;
+  return writer.finish(wordsRevision);
 }
 
 async function decodedByContext(
