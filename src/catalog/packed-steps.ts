@@ -6,8 +6,8 @@
  */
 
 import type { Tokens } from "../conversations/message.ts";
-import type { StepCursor, StepRow } from "../search/steps/step-rows.ts";
-import type { Packer, Unpacker } from "./packing.ts";
+import { type StepCursor, stepKinds, type StepRow } from "../search/steps/step-rows.ts";
+import { type Packer, Unpacker } from "./packing.ts";
 
 /** The parts of steps that most questions do not use. The row decodes them on demand. */
 export interface StepDetails {
@@ -15,7 +15,8 @@ export interface StepDetails {
   marksAt(position: number): StepRow["marks"];
 }
 
-const kinds: readonly StepRow["kind"][] = ["user", "model", "tool", "retrieval", "run"];
+type WritableTokens = { -readonly [Name in keyof Tokens]: Tokens[Name] };
+
 const statuses: readonly StepRow["status"][] = ["ok", "error", "pending", "rejected"];
 
 /** The kind takes the lowest three bits. Frequent values come first, so that most steps need one or two bytes. */
@@ -71,7 +72,7 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
 function bitsOf(step: StepRow): number {
   const bitFor = (value: unknown, bit: number): number => (value === undefined ? 0 : bit);
   return (
-    kinds.indexOf(step.kind) |
+    stepKinds.indexOf(step.kind) |
     (statuses.indexOf(step.status) << statusShift) |
     (step.isRoutine ? isRoutine : 0) |
     (step.restNs === 0 ? 0 : hasRestNs) |
@@ -90,19 +91,64 @@ function bitsOf(step: StepRow): number {
   );
 }
 
-/** Unless `isKept`, all steps are one object: allocating them takes longer than decoding them. */
-export function unpackSteps(unpacker: Unpacker, details: StepDetails, isKept: boolean): StepCursor {
-  const names: string[] = [];
-  let left = unpacker.varint();
-  let step = new PackedStep(details);
-  return () => {
-    if (left === 0) return undefined;
-    left -= 1;
-    const previous = step;
-    if (isKept) step = new PackedStep(details);
+/** Returns each step as an object of its own. */
+export function unpackSteps(unpacker: Unpacker, details: StepDetails): StepRow[] {
+  const names = new RowNames();
+  const steps: StepRow[] = [];
+  let previous = beforeFirstStep;
+  for (let left = unpacker.varint(); left > 0; left -= 1) {
+    const step = new PackedStep(details);
     step.read(unpacker, names, previous);
-    return step;
-  };
+    steps.push(step);
+    previous = step;
+  }
+  return steps;
+}
+
+/** Decodes the steps of one row after the other into the same object: allocating steps takes longer than decoding them. */
+export class PackedCursor implements StepCursor {
+  readonly #unpacker = new Unpacker(new Uint8Array(0), 0);
+  readonly #names = new RowNames();
+  readonly #step = new PackedStep(noDetails);
+  #previous = beforeFirstStep;
+  #left = 0;
+
+  moveTo(bytes: Uint8Array, offset: number, details: StepDetails): void {
+    this.#unpacker.bytes = bytes;
+    this.#unpacker.at = offset;
+    this.#names.clear();
+    this.#step.details = details;
+    this.#previous = beforeFirstStep;
+    this.#left = this.#unpacker.varint();
+  }
+
+  next(): StepRow | undefined {
+    if (this.#left === 0) return undefined;
+    this.#left -= 1;
+    this.#step.read(this.#unpacker, this.#names, this.#previous);
+    this.#previous = this.#step;
+    return this.#step;
+  }
+}
+
+/** The names that the steps of a row have used so far. */
+class RowNames {
+  readonly #names: string[] = [];
+  #count = 0;
+
+  /** Keeps the memory of the array for the next row. */
+  clear(): void {
+    this.#count = 0;
+  }
+
+  read(unpacker: Unpacker): string | undefined {
+    const index = unpacker.varint();
+    if (index === this.#count) {
+      this.#names[index] = unpacker.name();
+      this.#count += 1;
+    }
+    return this.#names[index];
+  }
 }
 
 /** The fields are only declared: the engine sizes an object by the assignments in its constructor. */
@@ -124,7 +170,9 @@ class PackedStep implements StepRow {
   declare origin: number | undefined;
   declare private position: number;
   declare private contextIndex: number;
-  declare private readonly details: StepDetails;
+  /** Outlasts the steps without tokens that are read into this object. */
+  declare private ownTokens: WritableTokens | undefined;
+  declare details: StepDetails;
 
   constructor(details: StepDetails) {
     this.sequence = 0;
@@ -144,10 +192,11 @@ class PackedStep implements StepRow {
     this.origin = undefined;
     this.position = -1;
     this.contextIndex = 0;
+    this.ownTokens = undefined;
     this.details = details;
   }
 
-  read(unpacker: Unpacker, names: string[], previous: PackedStep): void {
+  read(unpacker: Unpacker, names: RowNames, previous: PackedStep): void {
     const bits = unpacker.varint();
     this.position = previous.position + 1;
     this.contextIndex = bits & hasOtherContext ? unpacker.varint() : previous.contextIndex;
@@ -155,14 +204,15 @@ class PackedStep implements StepRow {
     this.requestSequence = bits & hasRequest ? this.sequence - unpacker.number() : undefined;
     this.timeMs = previous.timeMs + unpacker.number();
     this.restNs = bits & hasRestNs ? unpacker.varint() : 0;
-    this.kind = kinds[bits & kindMask] ?? "run";
+    this.kind = stepKinds[bits & kindMask] ?? "run";
     this.status = statuses[bits >> statusShift] ?? "ok";
     this.isRoutine = (bits & isRoutine) !== 0;
-    this.tool = bits & hasTool ? unpackName(unpacker, names) : undefined;
-    this.model = bits & hasModel ? unpackName(unpacker, names) : undefined;
-    this.agent = bits & hasAgent ? unpackName(unpacker, names) : undefined;
+    this.tool = bits & hasTool ? names.read(unpacker) : undefined;
+    this.model = bits & hasModel ? names.read(unpacker) : undefined;
+    this.agent = bits & hasAgent ? names.read(unpacker) : undefined;
     this.error = bits & hasError ? unpacker.text() : undefined;
-    this.tokens = bits & hasTokens ? unpackTokens(unpacker, bits) : undefined;
+    this.tokens =
+      bits & hasTokens ? unpackTokens(unpacker, bits, (this.ownTokens ??= emptyTokens())) : undefined;
     this.cost = bits & hasCost ? unpacker.number() : undefined;
     this.durationMs = bits & hasDuration ? unpacker.number() : undefined;
     this.origin = bits & hasOrigin ? unpacker.double() : undefined;
@@ -177,20 +227,21 @@ class PackedStep implements StepRow {
   }
 }
 
-function unpackName(unpacker: Unpacker, names: string[]): string | undefined {
-  const index = unpacker.varint();
-  if (index === names.length) names.push(unpacker.name());
-  return names[index];
+const noDetails: StepDetails = { contextAt: () => "", marksAt: () => [] };
+/** The base of the first step's differences. */
+const beforeFirstStep = new PackedStep(noDetails);
+
+function emptyTokens(): WritableTokens {
+  return { input: 0, output: 0, cached: undefined, cacheWritten: undefined, reasoning: undefined };
 }
 
-function unpackTokens(unpacker: Unpacker, bits: number): Tokens {
-  return {
-    input: unpacker.number(),
-    output: unpacker.number(),
-    cached: bits & hasCached ? unpacker.number() : undefined,
-    cacheWritten: bits & hasCacheWritten ? unpacker.number() : undefined,
-    reasoning: bits & hasReasoning ? unpacker.number() : undefined,
-  };
+function unpackTokens(unpacker: Unpacker, bits: number, target: WritableTokens): Tokens {
+  target.input = unpacker.number();
+  target.output = unpacker.number();
+  target.cached = bits & hasCached ? unpacker.number() : undefined;
+  target.cacheWritten = bits & hasCacheWritten ? unpacker.number() : undefined;
+  target.reasoning = bits & hasReasoning ? unpacker.number() : undefined;
+  return target;
 }
 
 /** Each step has a bit for each mark that is set, and above them one that ends the list. */

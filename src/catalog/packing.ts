@@ -88,7 +88,7 @@ export class Packer extends VarintWriter {
 
 /** Reads bytes whose checksum was right. The usual cases are short methods, which the compiler can inline. */
 export class Unpacker {
-  declare readonly bytes: Uint8Array;
+  declare bytes: Uint8Array;
   declare at: number;
 
   constructor(bytes: Uint8Array, at: number) {

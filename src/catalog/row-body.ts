@@ -8,6 +8,7 @@
 import type { StepCursor, StepRow } from "../search/steps/step-rows.ts";
 import {
   copyOfStep,
+  type PackedCursor,
   packMarks,
   packSteps,
   type StepDetails,
@@ -69,12 +70,22 @@ export function copyOf<Copied extends Row>(row: Copied): Copied {
   return { ...row, users, members, probed, listed, steps: steps.map(copyOfStep) };
 }
 
-/** Is faster than `steps` for a stored row. Once `steps` has been used, it gives those objects. */
-export function stepCursorOf(row: Pick<Row, "steps">): StepCursor {
-  const packed = row instanceof PackedRow ? row.packedSteps() : undefined;
-  if (packed !== undefined) return packed;
-  let position = 0;
-  return () => row.steps[position++];
+/** Is faster than `steps` for a stored row, to which it moves `packed`. Once `steps` has been used, it gives those objects. */
+export function stepCursorOf(row: Pick<Row, "steps">, packed: PackedCursor): StepCursor {
+  return row instanceof PackedRow && row.attach(packed) ? packed : new ListCursor(row.steps);
+}
+
+class ListCursor implements StepCursor {
+  readonly #steps: readonly StepRow[];
+  #position = 0;
+
+  constructor(steps: readonly StepRow[]) {
+    this.#steps = steps;
+  }
+
+  next(): StepRow | undefined {
+    return this.#steps[this.#position++];
+  }
 }
 
 class PackedRow implements Row, StepDetails {
@@ -130,18 +141,14 @@ class PackedRow implements Row, StepDetails {
   }
 
   get steps(): readonly StepRow[] {
-    if (this.#steps === undefined) {
-      const next = unpackSteps(this.#from(this.#stepsAt), this, true);
-      const steps: StepRow[] = [];
-      for (let step = next(); step !== undefined; step = next()) steps.push(step);
-      this.#steps = steps;
-    }
-    return this.#steps;
+    return (this.#steps ??= unpackSteps(this.#from(this.#stepsAt), this));
   }
 
-  /** Returns undefined if the steps are decoded. */
-  packedSteps(): StepCursor | undefined {
-    return this.#steps === undefined ? unpackSteps(this.#from(this.#stepsAt), this, false) : undefined;
+  /** Moves the cursor to its steps. Returns false if these are decoded already. */
+  attach(cursor: PackedCursor): boolean {
+    if (this.#steps !== undefined) return false;
+    cursor.moveTo(this.#bytes, this.#stepsAt, this);
+    return true;
   }
 
   contextAt(index: number): string {

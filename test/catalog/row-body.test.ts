@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { copyOfStep } from "../../src/catalog/packed-steps.ts";
+import { copyOfStep, PackedCursor } from "../../src/catalog/packed-steps.ts";
 import { copyOf, decodeBody, encodeBody, stepCursorOf } from "../../src/catalog/row-body.ts";
 import type { Row } from "../../src/catalog/row.ts";
 import type { StepRow } from "../../src/search/steps/step-rows.ts";
@@ -66,15 +66,17 @@ const row = fc.record<Row>({
 });
 
 test("a row is decoded as it was, whichever part is used first and whatever follows it", () => {
+  const packed = new PackedCursor();
   const parts = fc.shuffledSubarray<keyof Row>(["users", "members", "listed", "steps"]);
   fc.assert(
     fc.property(row, parts, fc.uint8Array(), (written, used, following) => {
       const body = encodeBody(written);
       const decoded = decodeBody(written.id, Uint8Array.of(0, ...body, ...following).subarray(1));
       for (const part of used) expect(decoded[part]).toBeDefined();
-      const next = stepCursorOf(decoded);
-      for (const each of written.steps) expect(copyOfStep(next() ?? expect.unreachable())).toEqual(each);
-      expect(next()).toBeUndefined();
+      const cursor = stepCursorOf(decoded, packed);
+      for (const each of written.steps)
+        expect(copyOfStep(cursor.next() ?? expect.unreachable())).toEqual(each);
+      expect(cursor.next()).toBeUndefined();
       expect(copyOf(decoded)).toEqual(written);
       expect(encodeBody(decoded)).toEqual(body);
     }),

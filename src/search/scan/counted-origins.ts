@@ -78,14 +78,15 @@ export class CountedOrigins {
 
   /** Returns false if the origin is counted already. */
   add(origin: number): boolean {
-    if (this.#origins.has(origin)) return false;
-    if (this.#isLost) this.notice = lostNotice;
-    if ((this.#origins.size + 1) * originBytes > this.#store.bytesMax) this.notice = fullNotice;
-    else {
-      this.#origins.add(origin);
-      this.#added += 1;
-      if (this.#added % heldOrigins === 0) this.#hold?.(heldOrigins * originBytes);
+    if ((this.#origins.size + 1) * originBytes > this.#store.bytesMax) {
+      if (this.#origins.has(origin)) return false;
+      this.notice = fullNotice;
+      return true;
     }
+    if (!this.#origins.add(origin)) return false;
+    if (this.#isLost) this.notice = lostNotice;
+    this.#added += 1;
+    if (this.#added % heldOrigins === 0) this.#hold?.(heldOrigins * originBytes);
     return true;
   }
 

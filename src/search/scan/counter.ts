@@ -94,10 +94,23 @@ export class Counter {
 
   /** Like `add`, for a count that uses no field of entries. */
   addStep(step: StepRow, chat: Chat): void {
-    this.#addStepTo(totalRow, step, chat);
+    const { tally } = this;
     const group = this.#stepGroupOf(step, chat);
-    if (group.length > 0 && this.#takesGroup?.(group) !== false)
-      this.#addStepTo(this.tally.rowOf(group), step, chat);
+    const groupRow = group.length > 0 && this.#takesGroup?.(group) !== false ? tally.rowOf(group) : undefined;
+    tally.addOne(totalRow);
+    if (groupRow !== undefined) tally.addOne(groupRow);
+    for (let field = 0; field < this.#summed.length; field += 1) {
+      const value = this.#summed[field]?.(step, chat);
+      if (value === undefined) continue;
+      tally.addValue(totalRow, field, value);
+      if (groupRow !== undefined) tally.addValue(groupRow, field, value);
+    }
+    for (const measure of this.#measures) {
+      const value = measure.read(step, chat);
+      if (value === undefined) continue;
+      this.#measure(measure, totalRow, value);
+      if (groupRow !== undefined) this.#measure(measure, groupRow, value);
+    }
   }
 
   /** Returns the totals of a row of the tally, with its percentiles. */
@@ -117,20 +130,6 @@ export class Counter {
       error: isRounded ? roundingError : 0,
     };
     return { ...totals, percentiles };
-  }
-
-  #addStepTo(row: number, step: StepRow, chat: Chat): void {
-    this.tally.addOne(row);
-    let index = 0;
-    for (const read of this.#summed) {
-      const value = read(step, chat);
-      if (value !== undefined) this.tally.addValue(row, index, value);
-      index += 1;
-    }
-    for (const measure of this.#measures) {
-      const value = measure.read(step, chat);
-      if (value !== undefined) this.#measure(measure, row, value);
-    }
   }
 
   #measure(measure: Measure, row: number, value: string | number): void {

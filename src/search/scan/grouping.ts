@@ -10,7 +10,7 @@ import { refused } from "../../core/reasons.ts";
 import type { GroupValues } from "../../core/tally.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import type { StepRow } from "../steps/step-rows.ts";
-import { type Chat, stepReader, type StepReader } from "../steps/step-values.ts";
+import { type Chat, stepReader, type StepReader, type StepValue } from "../steps/step-values.ts";
 import { checkIsField, checkNames } from "./check-names.ts";
 import { timeUnits, TimeZone } from "./time-buckets.ts";
 
@@ -106,7 +106,17 @@ function stepDimensionOf(name: string, zone: TimeZone): StepReader {
   const [ofTime, ofContext] = [timeLabellerOf(name, zone), contextLabellerOf(name)];
   if (ofTime !== undefined) return ({ timeMs }) => ofTime(timeMs);
   if (ofContext !== undefined) return ({ contextId }) => ofContext(contextId);
-  return stepReader(name);
+  return name === "step.user" ? oncePerChat(stepReader(name)) : stepReader(name);
+}
+
+function oncePerChat(read: StepReader): StepReader {
+  let lastChat: Chat | undefined;
+  let value: StepValue;
+  return (step, chat) => {
+    if (chat !== lastChat) value = read(step, chat);
+    lastChat = chat;
+    return value;
+  };
 }
 
 function dimensionOf(name: string, zone: TimeZone): Dimension {

@@ -11,7 +11,8 @@ const tableCount = 256;
 const placesMin = 8;
 const loadMax = 0.8;
 const growth = 1.5;
-const noTable = new Float64Array(0);
+/** Every table has a free place, at which a search ends. */
+const noTable = new Float64Array(1);
 
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
@@ -33,33 +34,47 @@ export class OriginSet {
   }
 
   has(origin: number): boolean {
-    const table = this.#tables[hashOf(origin) % tableCount] ?? noTable;
-    return table.length > 0 && table[placeOf(table, origin)] === origin;
+    const table = this.#tables[tableIndexOf(origin)] ?? noTable;
+    return table[placeOf(table, origin)] === origin;
   }
 
-  /** Takes an origin that it does not have. */
-  add(origin: number): void {
-    const index = hashOf(origin) % tableCount;
-    const size = (this.#sizes[index] ?? 0) + 1;
+  /** Returns false if it has the origin already. */
+  add(origin: number): boolean {
+    const index = tableIndexOf(origin);
     let table = this.#tables[index] ?? noTable;
-    if (size > loadMax * table.length) table = grown(table);
-    else if (this.#isOwn[index] === 0) table = table.slice();
-    table[placeOf(table, origin)] = origin;
-    this.#tables[index] = table;
+    let place = placeOf(table, origin);
+    if (table[place] === origin) return false;
+    const size = (this.#sizes[index] ?? 0) + 1;
+    const isFull = size > loadMax * table.length;
+    if (isFull || this.#isOwn[index] === 0) {
+      table = isFull ? grown(table) : table.slice();
+      place = placeOf(table, origin);
+      this.#tables[index] = table;
+      this.#isOwn[index] = 1;
+    }
+    table[place] = origin;
     this.#sizes[index] = size;
-    this.#isOwn[index] = 1;
     this.size += 1;
+    return true;
   }
 }
 
+/** Returns 31 bits. */
 function hashOf(origin: number): number {
   double[0] = origin;
   return ((halves[0] ?? 0) ^ (halves[1] ?? 0)) & 0x7fff_ffff;
 }
 
-/** Returns the place of the origin, or the free one where it belongs. */
+function tableIndexOf(origin: number): number {
+  return hashOf(origin) & (tableCount - 1);
+}
+
+/**
+ * Returns the place of the origin, or the free one where it belongs. Places are in the order of the hashes, so a table is written
+ * from its beginning to its end when it grows.
+ */
 function placeOf(table: Float64Array, origin: number): number {
-  let place = (hashOf(origin) >> 8) % table.length;
+  let place = ((hashOf(origin) / 2 ** 31) * table.length) | 0;
   while (table[place] !== 0 && table[place] !== origin) place = place + 1 === table.length ? 0 : place + 1;
   return place;
 }

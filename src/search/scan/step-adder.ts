@@ -4,6 +4,7 @@
  * @module
  */
 
+import { PackedCursor } from "../../catalog/packed-steps.ts";
 import { stepCursorOf } from "../../catalog/row-body.ts";
 import type { Entry } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
@@ -25,6 +26,7 @@ export class StepAdder {
   readonly #matcher: StepMatcher;
   readonly #origins: CountedOrigins;
   readonly #needsEntry: boolean;
+  readonly #packed = new PackedCursor();
 
   constructor(part: CountPart, matcher: StepMatcher, origins: CountedOrigins) {
     this.#part = part;
@@ -38,23 +40,23 @@ export class StepAdder {
     const { filter } = this.#matcher;
     const { chat } = comparison;
     if (!filter.passesChat(chat)) return undefined;
-    if (half.notices.length > 0 && filter.mayOverlapPeriod(half.steps))
-      for (const notice of half.notices) this.#part.notices.add(notice);
-    const next = stepCursorOf(
-      contextId === undefined ? half : { steps: half.steps.filter((step) => step.contextId === contextId) },
-    );
+    const { notices } = this.#part;
+    // The test of the period decodes all steps, and many conversations have the same notice.
+    for (const notice of half.notices)
+      if (!notices.has(notice) && filter.mayOverlapPeriod(half.steps)) notices.add(notice);
+    const cursor = stepCursorOf(contextId === undefined ? half : stepsIn(half, contextId), this.#packed);
     const { counter } = this.#part.options;
     for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
-      const step = next();
+      const step = cursor.next();
       if (step === undefined) return undefined;
       if (this.#selects(step, comparison) && this.#claims(step, comparison)) counter.addStep(step, chat);
     }
-    return this.#addWithPauses(next, comparison);
+    return this.#addWithPauses(cursor, comparison);
   }
 
-  async #addWithPauses(next: StepCursor, comparison: Comparison): Promise<void> {
+  async #addWithPauses(cursor: StepCursor, comparison: Comparison): Promise<void> {
     const { slot, counter } = this.#part.options;
-    for (let step = next(); step !== undefined; step = next()) {
+    for (let step = cursor.next(); step !== undefined; step = cursor.next()) {
       if (slot.mustPause) await slot.pause();
       if (!this.#selects(step, comparison)) continue;
       if (this.#needsEntry) {
@@ -113,4 +115,8 @@ export class StepAdder {
       },
     };
   }
+}
+
+function stepsIn({ steps }: Half, contextId: string): Pick<Half, "steps"> {
+  return { steps: steps.filter((step) => step.contextId === contextId) };
 }

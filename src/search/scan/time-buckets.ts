@@ -10,6 +10,12 @@ import { type ZoneOffset, zoneOffsetOf } from "../../core/time-zone.ts";
 export const timeUnits = ["minute", "hour", "day", "week", "month"] as const;
 export type TimeUnit = (typeof timeUnits)[number];
 
+interface Label {
+  readonly bucket: number;
+  readonly offsetMs: number;
+  readonly text: string;
+}
+
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
 const cachedLabelsMax = 10_000;
@@ -23,6 +29,9 @@ export class TimeZone {
   readonly #exactOffset: ZoneOffset;
   /** The offset at the beginning of each hour: asking `Intl` takes microseconds. */
   readonly #hourOffsets = new Map<number, number>();
+  /** The hour that was asked for last, of those with one offset throughout. */
+  #lastHour: number | undefined;
+  #lastOffsetMs = 0;
 
   /** `name` is such as Europe/Berlin or +05:30; empty for UTC. Throws INVALID_ARGUMENT. */
   constructor(name: string) {
@@ -36,25 +45,33 @@ export class TimeZone {
    */
   labeller(unit: TimeUnit): (timeMs: number) => string | undefined {
     const lengthMs = unit === "minute" ? minuteMs : unit === "hour" ? hourMs : dayMs;
-    const labels = new Map<number, { readonly offsetMs: number; readonly text: string }>();
+    const labels = new Map<number, Label>();
+    // The steps of a conversation are mostly in one bucket.
+    let last: Label | undefined;
     return (timeMs) => {
       if (timeMs > timeMsMax || timeMs < timeMsMin) return undefined;
       const offsetMs = this.#offsetMs(timeMs);
       const bucket = Math.floor((timeMs + offsetMs) / lengthMs);
-      const known = labels.get(bucket);
-      if (known?.offsetMs === offsetMs) return known.text;
-      if (labels.size >= cachedLabelsMax) labels.clear();
-      const text = labelOf(unit, timeMs, offsetMs);
-      labels.set(bucket, { offsetMs, text });
-      return text;
+      if (last?.bucket !== bucket) last = labels.get(bucket);
+      if (last?.offsetMs !== offsetMs) {
+        if (labels.size >= cachedLabelsMax) labels.clear();
+        last = { bucket, offsetMs, text: labelOf(unit, timeMs, offsetMs) };
+        labels.set(bucket, last);
+      }
+      return last.text;
     };
   }
 
   #offsetMs(timeMs: number): number {
     if (this.#isUtc) return 0;
     const hour = Math.floor(timeMs / hourMs);
-    const offsetMs = this.#hourOffset(hour);
-    return offsetMs === this.#hourOffset(hour + 1) ? offsetMs : this.#exactOffset(timeMs);
+    if (hour !== this.#lastHour) {
+      const offsetMs = this.#hourOffset(hour);
+      if (offsetMs !== this.#hourOffset(hour + 1)) return this.#exactOffset(timeMs);
+      this.#lastHour = hour;
+      this.#lastOffsetMs = offsetMs;
+    }
+    return this.#lastOffsetMs;
   }
 
   #hourOffset(hour: number): number {

@@ -11,7 +11,7 @@ import { conversationSegmentOf } from "../../conversations/formats/otel/pointers
 import { isStepField } from "../documents/step-fields.ts";
 import { isNegated, valueTest } from "../documents/value-test.ts";
 import { type ContextPart, type FieldFilter, isInPart, type Selection } from "../selection.ts";
-import type { StepRow } from "./step-rows.ts";
+import { stepKinds, type StepRow } from "./step-rows.ts";
 import {
   type Chat,
   isBefore,
@@ -33,6 +33,8 @@ export class StepFilter {
   readonly #contexts: ContextPart | undefined;
   readonly #since: StepTime | undefined;
   readonly #until: StepTime | undefined;
+  /** Most counts select by kind, so those filters are applied once to each kind. Undefined for all. */
+  readonly #kinds: readonly StepRow["kind"][] | undefined;
   readonly #idTests: Test<Chat>[] = [];
   readonly #userTests: Test<StepValue>[] = [];
   readonly #sourceTests: Test<StepValue>[] = [];
@@ -49,6 +51,7 @@ export class StepFilter {
       if (filter.field === "step.conversation") this.#idTests.push(idTest(filter));
       else if (filter.field === "step.user") this.#userTests.push(test);
       else if (filter.field === "step.source") this.#sourceTests.push(test);
+      else if (filter.field === "step.kind") this.#kinds = (this.#kinds ?? stepKinds).filter(test);
       else this.#stepTests.push((step, chat) => test(read(step, chat)));
     }
   }
@@ -63,6 +66,7 @@ export class StepFilter {
 
   /** Tests the step's own fields and its context, but not its time. */
   passesStep(step: StepRow, chat: Chat): boolean {
+    if (this.#kinds?.includes(step.kind) === false) return false;
     for (const test of this.#stepTests) if (!test(step, chat)) return false;
     return this.hasContextOf(step);
   }

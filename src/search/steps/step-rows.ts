@@ -37,14 +37,19 @@ export interface StepRow {
   readonly origin: number | undefined;
 }
 
-/** Returns the next step, or undefined at the end. A step is valid only until the next call. */
-export type StepCursor = () => StepRow | undefined;
+export interface StepCursor {
+  /** Returns undefined at the end. A step and its tokens are valid only until the next call. */
+  next(): StepRow | undefined;
+}
 
 export interface ConversationSteps {
   readonly rows: readonly StepRow[];
   /** Why steps or their tokens may be lacking. */
   readonly notices: readonly string[];
 }
+
+/** The catalog stores the positions in this list. */
+export const stepKinds: readonly StepRow["kind"][] = ["user", "model", "tool", "retrieval", "run"];
 
 const originBits = new DataView(new ArrayBuffer(8));
 
