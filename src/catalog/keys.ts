@@ -33,6 +33,11 @@ export class Keys {
     return this.#hash("user", user);
   }
 
+  /** Of the row that has the row of `id` as its stand-in. */
+  standIn(id: string): number {
+    return this.#hash("stand-in", id);
+  }
+
   /** Of the conversations on one side that have the name of `id`. */
   name(side: Side, id: string): number {
     return this.#hash(side, chatNameOf(id));

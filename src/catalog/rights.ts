@@ -54,6 +54,7 @@ export class Rights {
     const twins = this.mayRead(chatIdOf(row)) ? row.twins.filter((id) => this.mayRead(id)) : [];
     const doubtful = row.doubtful.filter((id) => this.mayRead(id));
     const isSame = twins.length === row.twins.length && doubtful.length === row.doubtful.length;
-    return isSame ? row : { ...copyOf(row), twins, doubtful };
+    const mayReadStandIn = row.standIn === undefined || this.mayReadWhole(row.standIn);
+    return isSame && mayReadStandIn ? row : { ...copyOf(row), twins, doubtful };
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The stored form of a row, without its line: a short head, and then users, contexts, steps and marks. Each of these is decoded at
+ * The stored form of a row, without its line: a short head, and then its stand-in, users, contexts, steps and marks. Each of these is decoded at
  * its first use.
  *
  * @module
@@ -29,9 +29,10 @@ const hasSource = 1 << 2;
 const hasGap = 1 << 3;
 const hasRelatives = 1 << 4;
 const hasNotices = 1 << 5;
+const hasStandIn = 1 << 6;
 const none: readonly string[] = [];
 
-export function encodeBody(row: Row): Uint8Array {
+export function encodeBody(row: Row, standIn?: Row): Uint8Array {
   const { id, source, gap, twins, doubtful, notices, members, steps } = row;
   const isRelated = twins.length + doubtful.length > 0;
   const packer = new Packer();
@@ -40,12 +41,14 @@ export function encodeBody(row: Row): Uint8Array {
       (source === undefined ? 0 : hasSource) |
       (gap === undefined ? 0 : hasGap) |
       (isRelated ? hasRelatives : 0) |
-      (notices.length === 0 ? 0 : hasNotices),
+      (notices.length === 0 ? 0 : hasNotices) |
+      (standIn === undefined ? 0 : hasStandIn),
   );
   if (source !== undefined) packer.text(source);
   if (gap !== undefined) for (const text of [gap.cause, gap.text]) packer.text(text);
   if (isRelated) for (const ids of [twins, doubtful]) packer.ids(ids, id);
   if (notices.length > 0) packer.texts(notices);
+  if (standIn !== undefined) packer.sized(encodeBody(standIn));
   const others = [...new Set(steps.map(({ contextId }) => contextId)).difference(new Set(members))];
   packer.section((section) => section.texts(row.users));
   packer.section((section) => {
@@ -61,10 +64,10 @@ export function encodeBody(row: Row): Uint8Array {
  * which a spread leaves out: use `copyOf`.
  */
 export function decodeBody(id: string, bytes: Uint8Array): Row {
-  return new PackedRow(id, bytes);
+  return new PackedRow(id, bytes, 0);
 }
 
-/** Returns the row as plain objects, with any further fields that it was given. */
+/** Returns the row as plain objects, with any further fields that it was given, and without its stand-in. */
 export function copyOf<Copied extends Row>(row: Copied): Copied {
   const { users, members, probed, listed, steps } = row;
   return { ...row, users, members, probed, listed, steps: steps.map(copyOfStep) };
@@ -97,6 +100,7 @@ class PackedRow implements Row, StepDetails {
   readonly doubtful: readonly string[];
   readonly notices: readonly string[];
   readonly #bytes: Uint8Array;
+  readonly #standIn: Row | undefined;
   readonly #usersAt: number;
   readonly #contextsAt: number;
   readonly #stepsAt: number;
@@ -106,8 +110,8 @@ class PackedRow implements Row, StepDetails {
   #steps: readonly StepRow[] | undefined;
   #marks: readonly StepRow["marks"][] | undefined;
 
-  constructor(id: string, bytes: Uint8Array) {
-    const unpacker = new Unpacker(bytes, 0);
+  constructor(id: string, bytes: Uint8Array, offset: number) {
+    const unpacker = new Unpacker(bytes, offset);
     const bits = unpacker.varint();
     this.kind = kinds[bits & kindMask] ?? "emptied";
     this.id = id;
@@ -118,10 +122,16 @@ class PackedRow implements Row, StepDetails {
     this.doubtful = bits & hasRelatives ? unpacker.ids(id) : none;
     this.notices = bits & hasNotices ? unpacker.texts() : none;
     this.#bytes = bytes;
+    this.#standIn =
+      bits & hasStandIn ? new PackedRow(this.twins[0] ?? id, bytes, unpacker.skipSection()) : undefined;
     this.#usersAt = unpacker.skipSection();
     this.#contextsAt = unpacker.skipSection();
     this.#stepsAt = unpacker.skipSection();
     this.#marksAt = unpacker.at;
+  }
+
+  get standIn(): Row | undefined {
+    return this.#standIn;
   }
 
   get users(): readonly string[] {

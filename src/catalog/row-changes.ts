@@ -51,6 +51,7 @@ export class RowChanges {
 
   async edit(): Promise<Edit> {
     for (const row of await this.#mayHaveRelatives()) await this.#relate(row);
+    for (const row of await this.#twinsOfDamagedRows()) await this.#relate(row);
     const rows: WrittenRow[] = [];
     const deleted: string[] = [];
     for (const [id, row] of this.#changed) {
@@ -71,6 +72,12 @@ export class RowChanges {
     const used = new Set(await this.#store.usedKeys(rows.map((row) => this.#otherSideKey(row))));
     for (const row of rows) used.add(this.#keys.name(sideOf(row), row.id));
     return rows.filter((row) => used.has(this.#otherSideKey(row)));
+  }
+
+  /** A damaged row reads as an emptied one, which names no twin, but that twin may have it as its stand-in. */
+  async #twinsOfDamagedRows(): Promise<ListedRow[]> {
+    const ids = [...this.#changed.keys()].filter((id) => this.#stored.get(id)?.kind === "emptied");
+    return await findRows(this.#store, { keys: ids.map((id) => this.#keys.standIn(id)) });
   }
 
   async #relate(changed: ListedRow): Promise<void> {

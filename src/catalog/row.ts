@@ -49,6 +49,11 @@ export interface Row extends Relatives {
   /** Why steps or their tokens may be lacking. */
   readonly notices: readonly string[];
   readonly gap?: RowGap | undefined;
+  /**
+   * The only twin, if its steps count in the place of all of this row. It has the steps that count, with the origins of the
+   * stored ones and without marks. Only a row from the store has it.
+   */
+  readonly standIn?: Row | undefined;
 }
 
 /** The fields that only a list needs, of this half alone. */

@@ -21,6 +21,7 @@ import { columnsOf, decodeLine, encodeLine } from "./line.ts";
 import { emptyRow } from "./read-row.ts";
 import { decodeBody, encodeBody } from "./row-body.ts";
 import type { ListedRow, Row } from "./row.ts";
+import { standInOf } from "./stand-in.ts";
 
 export type RowFilter = Pick<RowQuery, "ids" | "keys" | "ranges" | "flags">;
 
@@ -29,12 +30,13 @@ const pageMarks = 256;
 
 export function writtenRow(row: ListedRow, twins: readonly ListedRow[], keys: Keys): WrittenRow {
   const { id, kind, line } = row;
+  const standIn = standInOf(row, twins);
   return {
     id,
     ...columnsOf([row, ...twins]),
     ...(kind === "part" && { flags: 0 }),
-    keys: keys.of(row, twins),
-    body: withChecksum(id, encodeBody(row)),
+    keys: keys.of(row, twins).concat(standIn === undefined ? [] : keys.standIn(standIn.id)),
+    body: withChecksum(id, encodeBody(row, standIn)),
     line: withChecksum(id, encodeLine(line)),
   };
 }

@@ -116,7 +116,14 @@ export class View implements CatalogView {
     const isOutdated = kind === "emptied" || (gap?.cause === "damaged" && row.gap === undefined);
     // Without the mark, the next question reads the conversation too.
     if (isOutdated) await writer.markStale([id]).catch(() => {});
-    return { ...row, twins, doubtful };
+    return { ...row, twins: kind === "emptied" ? await this.#twinsWithStandIn(id) : twins, doubtful };
+  }
+
+  /** A damaged row has lost the id of its twin, and would count both as itself and as the stand-in. */
+  async #twinsWithStandIn(id: string): Promise<string[]> {
+    const { store, snapshot } = this.#parts;
+    const filter = { keys: [snapshot.keys.standIn(id)], withLines: false };
+    return (await findStored(store, filter).catch(rethrowFailedRead)).map((twin) => twin.id);
   }
 
   /** The rows of a catalog that was emptied meanwhile would give a part of the answer as the whole. */

@@ -1,6 +1,7 @@
 /** Counts of steps give the same answers from the catalog and from entries. */
 
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
+import { rowOf } from "../../src/catalog/stored-rows.ts";
 import { type Counts, countsOf } from "../../src/core/counts.ts";
 import { limits } from "../../src/core/limits.ts";
 import { Tally, totalRow } from "../../src/core/tally.ts";
@@ -10,7 +11,8 @@ import type { Selection } from "../../src/search/selection.ts";
 import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { damage, selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";
-import { catalogWorld } from "./catalog-world.ts";
+import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
+import { eraseAll } from "./chats.ts";
 import { appendEntries } from "./fresh-reading.ts";
 
 const world = catalogWorld();
@@ -188,4 +190,60 @@ test("since takes steps that are dated far ahead of their append, or has a notic
   }
   const { notices } = await count([live(call)], { selection: selection({ sinceNs }) });
   expect(notices).toEqual([expect.stringContaining("after their append")]);
+});
+
+describe("the traced half that stands in for a stored one", () => {
+  const { head, contexts } = loadRecording({ scenario: "twins", name: "langchain+openinference" });
+  const traceIds = [...contexts.keys()].filter((id) => id.includes("/traces/"));
+  const [lateId = "", ...earlyIds] = traceIds.toReversed();
+
+  function standInIdIn({ catalogStore }: CatalogWorld): string | undefined {
+    const stored = catalogStore.tables.rows.get(head.context) ?? expect.unreachable();
+    return rowOf({ ...stored, rank: 0n }).standIn?.id;
+  }
+
+  async function expectAsFromEntries(call: ScanCall, parts?: Partial<CountRequest>): Promise<void> {
+    expect(await count([call], parts)).toEqual(await count([live(call)], parts));
+  }
+
+  /** Returns a world whose catalog has met the last trace after the rest. */
+  async function tracedWorld(): Promise<[world: CatalogWorld, tracedId: string]> {
+    const own = catalogWorld();
+    for (const [id, entries] of contexts) if (id !== lateId) await appendEntries(own.ledger, id, entries);
+    await count([own.call()]);
+    await appendEntries(own.ledger, lateId, contexts.get(lateId) ?? []);
+    await count([own.call()]);
+    return [own, standInIdIn(own) ?? expect.unreachable()];
+  }
+
+  function damageRow({ catalogStore: { tables } }: CatalogWorld, id: string): void {
+    tables.rows.set(id, { ...(tables.rows.get(id) ?? expect.unreachable()), body: new Uint8Array(9) });
+  }
+
+  test("counts as the entries do, within the selection and the caller's rights", async () => {
+    const [own, tracedId] = await tracedWorld();
+    await expectAsFromEntries(own.call(), { groupBy: ["context", "step.source", "step.error", "step.user"] });
+    await expectAsFromEntries(own.call(), where("step.source", "langgraph"));
+    await expectAsFromEntries(own.call(), {
+      selection: selection({ contexts: { id: head.context, isPrefix: true } }),
+    });
+    await expectAsFromEntries(own.call(`${head.context}*`));
+    await expectAsFromEntries(own.call(`${head.context}*`, tracedId, ...earlyIds));
+  });
+
+  test("counts once if its own row is damaged", async () => {
+    const [own, tracedId] = await tracedWorld();
+    damageRow(own, tracedId);
+    await expectAsFromEntries(own.call());
+  });
+
+  test.each([false, true])(
+    "goes with the erasure of a trace (its own row is damaged: %p)",
+    async (isDamaged) => {
+      const [own, tracedId] = await tracedWorld();
+      if (isDamaged) damageRow(own, tracedId);
+      await eraseAll(own.ledger, lateId);
+      expect(standInIdIn(own)).toBeUndefined();
+    },
+  );
 });

@@ -86,7 +86,7 @@ describe("a conversation above the limit of the server", () => {
     expect(await rowOf(ledger)).toEqual(whole);
     Object.assign(shares, { conversationBytes: 10_000 });
     const brief = await rowOf(ledger);
-    expect({ ...brief, line: whole.line, notices: [] }).toEqual(whole);
+    expect({ ...brief, line: whole.line, notices: whole.notices }).toEqual(whole);
     expect(brief.notices).toEqual([expect.stringContaining("by the ends of long texts")]);
     expect(brief.line.summary.problem).toContain("by the ends of long texts");
   });

@@ -40,10 +40,7 @@ export class StepAdder {
     const { filter } = this.#matcher;
     const { chat } = comparison;
     if (!filter.passesChat(chat)) return undefined;
-    const { notices } = this.#part;
-    // The test of the period decodes all steps, and many conversations have the same notice.
-    for (const notice of half.notices)
-      if (!notices.has(notice) && filter.mayOverlapPeriod(half.steps)) notices.add(notice);
+    this.#addNotices(half);
     const cursor = stepCursorOf(contextId === undefined ? half : stepsIn(half, contextId), this.#packed);
     const { counter } = this.#part.options;
     for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
@@ -52,6 +49,22 @@ export class StepAdder {
       if (this.#selects(step, comparison) && this.#claims(step, comparison)) counter.addStep(step, chat);
     }
     return this.#addWithPauses(cursor, comparison);
+  }
+
+  /** Takes a stored half after its stand-in was added. Its steps do not count, and keep those of its forks from counting. */
+  addReplaced(stored: Half, chat: Chat): void {
+    if (!this.#matcher.filter.passesChat(chat)) return;
+    this.#addNotices(stored);
+    const cursor = stepCursorOf(stored, this.#packed);
+    for (let step = cursor.next(); step !== undefined; step = cursor.next())
+      if (step.origin !== undefined && this.#passes(step, chat)) this.#origins.add(step.origin);
+  }
+
+  #addNotices(half: Half): void {
+    const { notices } = this.#part;
+    // The test of the period decodes all steps, and many conversations have the same notice.
+    for (const notice of half.notices)
+      if (!notices.has(notice) && this.#matcher.filter.mayOverlapPeriod(half.steps)) notices.add(notice);
   }
 
   async #addWithPauses(cursor: StepCursor, comparison: Comparison): Promise<void> {

@@ -118,6 +118,8 @@ export class StepCount {
   }
 
   async #addChat(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> {
+    const standIn = this.#standInOf(row);
+    if (standIn !== undefined) return await this.#addByStandIn(row, standIn);
     const comparison = await this.#matcher.compare(row, relatives);
     await this.#adder.add(row, comparison);
     for (const twin of halvesOf(row.twins, relatives))
@@ -125,10 +127,26 @@ export class StepCount {
         await this.#adder.add(twin, { ...comparison, chat: chatOf(twin, relatives) });
   }
 
+  /** Words, or a selection with only a part of the chat, may make a stored step count. */
+  #standInOf({ id, standIn }: Row): Row | undefined {
+    const { filter, needsEntry, entries } = this.#matcher;
+    if (standIn === undefined || needsEntry) return undefined;
+    return isInPart(entries.contexts, id) && filter.hasAllMembersOf(standIn) ? standIn : undefined;
+  }
+
+  async #addByStandIn(stored: Row, standIn: Row): Promise<void> {
+    const halves = new Map<string, Row>().set(stored.id, stored).set(standIn.id, standIn);
+    await this.#adder.add(standIn, { chat: chatOf(standIn, halves) });
+    this.#adder.addReplaced(stored, chatOf(stored, halves));
+  }
+
   /** Returns the rows that have relatives, and those that they need. */
   async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
     const related = rows.filter(
-      (row) => hasRelatives(row) && (row.gap !== undefined || !this.#countsWithTwin(row)),
+      (row) =>
+        hasRelatives(row) &&
+        this.#standInOf(row) === undefined &&
+        (row.gap !== undefined || !this.#countsWithTwin(row)),
     );
     const found = new Map(related.map((row) => [row.id, row]));
     const ids = related.flatMap(neededRelatives).filter((id) => !found.has(id));

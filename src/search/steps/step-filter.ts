@@ -81,6 +81,11 @@ export class StepFilter {
     return row.members.some((id) => isInPart(contexts, id));
   }
 
+  hasAllMembersOf(row: Pick<Row, "members">): boolean {
+    const contexts = this.#contexts;
+    return contexts === undefined || row.members.every((id) => isInPart(contexts, id));
+  }
+
   isInPeriod(step: StepRow): boolean {
     return !this.#isEarly(step) && !this.#isLate(step);
   }
