@@ -143,7 +143,7 @@ export class WriterClient {
   }
 
   changeCatalog(change: CatalogChange): Promise<CatalogOutcome> {
-    return this.#call({ kind: "change-catalog", change });
+    return this.#call({ kind: "change-catalog", change: owning(change) });
   }
 
   /** Has damaged pointers made anew, in the background. */
@@ -242,7 +242,8 @@ function hasLog<Logged extends Partial<Mark>>(logged: Logged): logged is Logged 
 /** Returns a value whose arrays of bytes have a buffer of their own: a view takes all of its buffer along to another thread. */
 function owning<Value>(value: Value): Value;
 function owning(value: unknown): unknown {
-  if (value instanceof Uint8Array) return value.length === value.buffer.byteLength ? value : value.slice();
+  if (value instanceof Uint8Array)
+    return value.length === value.buffer.byteLength ? value : new Uint8Array(value);
   if (Array.isArray(value)) return value.map(owning);
   if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, owning(field)]));

@@ -36,7 +36,7 @@ export function endOfRank(rank: bigint): RowPosition {
   return { id: lowestId, rank };
 }
 
-export function comparePositions(order: RowOrder, a: RowPosition, b: RowPosition): number {
+function comparePositions(order: RowOrder, a: RowPosition, b: RowPosition): number {
   if (order === "id") return compareCodePoints(a.id, b.id);
   if (a.rank === b.rank) return compareCodePoints(b.id, a.id);
   return a.rank > b.rank ? -1 : 1;

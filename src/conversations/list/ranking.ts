@@ -5,9 +5,10 @@
  */
 
 import type { RowOrder, RowPosition } from "../../catalog/catalog-store.ts";
+import { firstIndexWhere } from "../../core/bisect.ts";
 import { limits } from "../../core/limits.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { comesAfter, comparePositions, positionIn } from "./order.ts";
+import { comesAfter, positionIn } from "./order.ts";
 import type { ChatSource } from "./source.ts";
 
 export interface Candidate extends RowPosition {
@@ -77,13 +78,10 @@ export class Ranking {
   }
 
   #countThrough(position: RowPosition): number {
-    let [low, high] = [0, this.#candidates.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (comparePositions(this.#order, this.#candidates[middle] ?? position, position) > 0) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    const candidates = this.#candidates;
+    return firstIndexWhere(candidates.length, (at) =>
+      comesAfter(this.#order, candidates[at] ?? position, position),
+    );
   }
 }
 

@@ -56,10 +56,9 @@ export class SqliteCatalog implements CatalogStore {
   }
 
   write(write: CatalogWrite): Promise<boolean> {
-    const owned = withOwnBuffers(write);
     return this.#writes.run(async () => {
       for (;;) {
-        const outcome = await this.#change({ kind: "write", write: owned });
+        const outcome = await this.#change({ kind: "write", write });
         if (outcome !== "leftovers") return outcome === "done";
         await this.#sweep();
       }
@@ -165,18 +164,4 @@ export class SqliteCatalog implements CatalogStore {
       this.#busyMs += performance.now() - startMs;
     }
   }
-}
-
-/** A message to the writer copies the whole buffer behind each view. */
-function withOwnBuffers(write: CatalogWrite): CatalogWrite {
-  const rows = (write.rows ?? []).map((row) => ({
-    ...row,
-    body: trimmed(row.body),
-    line: trimmed(row.line),
-  }));
-  return { ...write, manifest: trimmed(write.manifest), rows };
-}
-
-function trimmed(view: Uint8Array): Uint8Array {
-  return view.length === view.buffer.byteLength ? view : new Uint8Array(view);
 }
