@@ -45,6 +45,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
   const stepTimesMs = new Set(steps.map(({ message }) => timeMsOf(message)));
   const otherTimesMs = [...new Set(said.map(timeMsOf))].filter((ms) => isTime(ms) && !stepTimesMs.has(ms));
   const firstQuestion = steps.find(({ kind, message }) => kind === "user" && hasText(message));
+  const extent = extentOf([...stepTimesMs, ...otherTimesMs]);
   const unread = unreadPartsOf(conversation);
   const summary = create(ConversationSummarySchema, {
     id,
@@ -56,8 +57,9 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     lastError: excerptOf(lastErrorOf(steps), outcomeLengthMax),
     waitsFor: excerptOf(openRequestsOf(conversation, steps).join(", "), outcomeLengthMax),
     ...totalsOf(steps),
-    ...extentOf([...stepTimesMs, ...otherTimesMs]),
-    startedAtNs: unsigned(messages[0]?.timeNs),
+    ...extent,
+    // Instructions alone have a start, but no end or duration.
+    startedAtNs: extent.startedAtNs || unsigned(messages[0]?.timeNs),
     updatedAtNs: lastChangeOf(conversation),
     erasedEntries: members.reduce((total, { erased }) => total + erased, 0),
     problem: [unread, ...caveats.map(({ text }) => text)].filter(Boolean).join("; "),
