@@ -5,18 +5,24 @@
  */
 
 import { limits } from "../core/limits.ts";
-import type { Candidate, EntryIndex, EntryPlace, IndexAnswer, IndexQuery } from "./index-port.ts";
+import type { Candidate, EntryIndex, EntryPlace, IndexAnswer, IndexQuery, Ranking } from "./index-port.ts";
 
 export interface CandidateSource {
   /** The limit of the first question. */
   readonly firstCount: number;
   readonly isNewestFirst: boolean;
-  /** `hasAll` is true if a higher limit finds no more. */
-  find(limit: number, signal: AbortSignal): Promise<IndexAnswer & { readonly hasAll: boolean }>;
+  /** `hasAll` is true if a higher limit finds no more. In the order by time, the answer begins past `before`. */
+  find(
+    limit: number,
+    signal: AbortSignal,
+    before?: EntryPlace,
+  ): Promise<IndexAnswer & { readonly hasAll: boolean }>;
 }
 
 const firstCountMin = 32;
 const growth = 8;
+/** Questions to the index that replace skipped candidates. */
+const refillsMax = 20;
 const postponedShare = 0.25;
 /** After so many bytes of postponed entries, all are due. An entry counts as at least `postponedBytesMin`. */
 const postponedBytesMax = 2 ** 20;
@@ -34,8 +40,9 @@ export function rankingSource(
   return {
     firstCount: Math.max(firstCountMin, 2 * wanted),
     isNewestFirst: query.ranking.kind === "newest",
-    async find(limit, signal) {
-      const { candidates, gaps } = await index.find({ ...query, limit }, signal);
+    async find(limit, signal, before) {
+      const ranking: Ranking = before === undefined ? query.ranking : { kind: "newest", before };
+      const { candidates, gaps } = await index.find({ ...query, ranking, limit }, signal);
       return { candidates, gaps, hasAll: candidates.length < limit };
     },
   };
@@ -54,6 +61,9 @@ export class Candidates {
   #asked = 0;
   #hasAll = false;
   #postponedBytes = 0;
+  /** Since the last refill. */
+  #skipped = 0;
+  #refills = 0;
 
   constructor(source: CandidateSource) {
     this.#source = source;
@@ -68,12 +78,19 @@ export class Candidates {
   async next(count: number, signal: AbortSignal): Promise<readonly Candidate[]> {
     const isUsedUp = (): boolean => this.#waiting.every(({ isPostponed }) => isPostponed);
     while (isUsedUp() && !this.#hasAll && this.#asked < limits.searchCandidatesMax) await this.#ask(signal);
+    if (isUsedUp() && !this.#hasAll && this.#skipped > 0 && this.#refills < refillsMax)
+      await this.#refill(signal);
     return this.#waiting.slice(0, count);
   }
 
   /** Moves past the first candidate that `next` has returned. */
   pass(): void {
     this.last = this.#waiting.shift() ?? this.last;
+  }
+
+  /** A passed candidate needed no check. In the order by time, which can go on from any place, another one replaces it. */
+  countSkipped(): void {
+    if (this.#source.isNewestFirst) this.#skipped += 1;
   }
 
   /** The candidate comes again with a lower score. Now and then all are due, or a search among copies would end without a hit. */
@@ -102,6 +119,16 @@ export class Candidates {
     this.#waiting = [...added, ...this.#waiting].sort(byRank);
     this.#hasAll = hasAll;
     this.#asked = limit;
+  }
+
+  async #refill(signal: AbortSignal): Promise<void> {
+    const limit = Math.min(this.#skipped, limits.searchCandidatesMax);
+    const { candidates, gaps, hasAll } = await this.#source.find(limit, signal, this.last);
+    for (const gap of gaps) this.gaps.add(gap);
+    this.#waiting = [...candidates];
+    this.#hasAll = hasAll;
+    this.#skipped = 0;
+    this.#refills += 1;
   }
 
   /** Appends between two questions shift the order, so the length of the first answer does not tell. */

@@ -102,7 +102,7 @@ export class SearchRun {
     this.#request = { ...request, selection: this.#steps?.entries ?? request.selection };
     this.#signal = signal;
     this.#matcher = new Matcher(this.#request.selection);
-    this.#folding = new HitFolding(call, this.#matcher.query, this.#time);
+    this.#folding = new HitFolding(call, this.#matcher.query, this.#time, request.selection);
     this.#conversations = new SearchConversations(
       { call, catalog, clock, steps: this.#steps?.filter, onGap },
       request,
@@ -284,6 +284,7 @@ export class SearchRun {
         // A postponed or promoted candidate may have come between.
         if ((await candidates.next(1, this.#signal))[0] !== candidate) break;
         candidates.pass();
+        if (this.#isPagedByRank && !this.#conversations.mayHave(candidate)) candidates.countSkipped();
         const read = reads[at];
         if (read !== undefined && needsSteps(this.#matcher, read.entry))
           await findInSteps(this.#matcher, read.entry, checking);

@@ -23,6 +23,8 @@ import { damage } from "./scan/scanning.ts";
 
 interface Question extends Partial<SearchRequest> {
   readonly filters?: readonly FieldFilter[];
+  /** Of steps. */
+  readonly sinceNs?: bigint;
   /** The prefix that the caller may read. */
   readonly readable?: string;
 }
@@ -37,10 +39,11 @@ class SearchedLedger {
     statistics: async () => ({ entries: 1, length: 1, frequencies: [] }),
     histogram: () => Promise.reject(new Error("a search counts nothing")),
     locate: () => Promise.reject(new Error("a search is no scan")),
-    find: async ({ contexts, limit }) => {
-      const inScope = this.candidates.filter(({ contextId }) =>
-        contexts.some((part) => isInPart(part, contextId)),
-      );
+    find: async ({ contexts, limit, ranking }) => {
+      const before = ranking.kind === "newest" ? ranking.before : undefined;
+      const inScope = this.candidates
+        .slice(0, before?.timeMs)
+        .filter(({ contextId }) => contexts.some((part) => isInPart(part, contextId)));
       return { candidates: inScope.reverse().slice(0, limit), gaps: [] };
     },
   };
@@ -69,7 +72,10 @@ class SearchedLedger {
       this.candidates.push({ contextId, sequence, timeMs: this.candidates.length, score: 1 });
   }
 
-  page(text: string, { filters = [], readable = "", ...more }: Question = {}): Promise<SearchResult> {
+  page(
+    text: string,
+    { filters = [], readable = "", sinceNs, ...more }: Question = {},
+  ): Promise<SearchResult> {
     const call = this.world.call(`${readable}*`);
     const ledger: Pick<typeof call.ledger, "get" | "list"> = {
       list: (range) => call.ledger.list(range),
@@ -88,7 +94,16 @@ class SearchedLedger {
     const defaults = { limit: 10, around: 0, newest: false, near: false, pageToken: "", hold() {} };
     return new SearchRun(
       parts,
-      { ...defaults, selection: selectionOf({ text, filters }), ...more },
+      {
+        ...defaults,
+        selection: selectionOf({
+          text,
+          filters,
+          sinceNs,
+          timeField: sinceNs === undefined ? "" : "step.time",
+        }),
+        ...more,
+      },
       call.signal,
     ).answer();
   }
@@ -223,6 +238,30 @@ describe.each([
     expect(await ledger.names('"money back"', { readable: "otel/" })).toEqual(["otel/shop/chat-7"]);
   });
 });
+
+test("a long conversation does not use up a grouped search without words", async () => {
+  const ledger = await new SearchedLedger(true).store(chats);
+  for (let sequence = limits.searchCandidatesMax + 100; sequence > 0; sequence -= 1)
+    ledger.candidates.push({ contextId: a, sequence, timeMs: ledger.candidates.length, score: 1 });
+  expect(await ledger.names("", { groupBy: "conversation" })).toContain(b);
+});
+
+test.each([
+  ["orders", "langgraph+openinference-langchain+openinference"],
+  ["orders", "pydantic-ai"],
+  ["twins", "langchain+openinference"],
+])(
+  "in %s.%s a question is found when it was said, not when a later call repeats it",
+  async (scenario, name) => {
+    const { head, contexts } = loadRecording({ scenario, name });
+    const ledger = await new SearchedLedger(false).store(contexts);
+    const { messages } = await conversationIn(contexts, head.context);
+    const [first, second] = messages.filter(({ role }) => role === "user");
+    const phrase = `"${first?.parts.flatMap((part) => (part.kind === "text" ? part.text : [])).join(" ")}"`;
+    expect(await ledger.names(phrase, { sinceNs: 1n })).toEqual([head.context]);
+    expect(await ledger.names(phrase, { sinceNs: second?.timeNs ?? 0n })).toEqual([]);
+  },
+);
 
 test.each([
   ["orders", "langgraph+openinference-langchain+openinference"],

@@ -14,6 +14,8 @@ import { conversationOf } from "../../core/span-conversation.ts";
 import { segmentStartOf, tracePrefixOf } from "../../core/trace-contexts.ts";
 import { type RepeatOptions, Repeats } from "../documents/repeats.ts";
 import type { MessageScope } from "../documents/shown-messages.ts";
+import { isAboutSteps } from "../documents/step-fields.ts";
+import { isInPart, type Selection } from "../selection.ts";
 import type { QueryText } from "../text/query-text.ts";
 import type { WorkTime } from "../work-time.ts";
 import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
@@ -42,16 +44,18 @@ export class HitFolding {
   readonly #call: ReadingCall;
   readonly #query: QueryText;
   readonly #time: WorkTime;
+  readonly #selection: Selection;
   readonly #repeats: Repeats;
   /** By the main context of a traced conversation. */
   readonly #readings = new Map<string, Reading>();
   readonly #scopesWithHits = new Set<string>();
   #keptBytes = 0;
 
-  constructor(call: ReadingCall, query: QueryText, time: WorkTime) {
+  constructor(call: ReadingCall, query: QueryText, time: WorkTime, selection: Selection) {
     this.#call = boundedCall(call, limits.searchReadBytesMax);
     this.#query = query;
     this.#time = time;
+    this.#selection = selection;
     this.#repeats = new Repeats(query);
   }
 
@@ -62,12 +66,24 @@ export class HitFolding {
     const { id, half } = scopeOf(named);
     // The ids of messages that were shown before their conversation was read were guesses.
     const scope = { id, half: originals === undefined ? half : `${half}\0read` };
-    const hasStoredHalf = half !== undefined && half !== id;
+    const hasStoredHalf = half !== undefined && half !== id && this.#selectsStoredHalf(id);
+    const withoutHistory =
+      postpone === undefined && asksWhenSaid(this.#selection) && telemetryRecordOf(entry) !== undefined;
     const excerpt = this.#time.count(() =>
-      this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, { postpone, originals, hasStoredHalf }),
+      this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, {
+        postpone,
+        originals,
+        hasStoredHalf,
+        withoutHistory,
+      }),
     );
     if (excerpt !== undefined) this.#scopesWithHits.add(scope.id);
     return excerpt;
+  }
+
+  /** Of two matching steps, the traced one usually counts. */
+  #selectsStoredHalf(id: string): boolean {
+    return !isAboutSteps(this.#selection) && isInPart(this.#selection.contexts, id);
   }
 
   /** Plain history folds without a read, and most of it never becomes a hit. */
@@ -93,6 +109,11 @@ export class HitFolding {
     this.#keptBytes += originals?.length ?? 0;
     this.#readings.set(half, { bytesMax, originals });
   }
+}
+
+/** A filter on steps asks for calls, such as the failed ones. Words in their history then count too. */
+function asksWhenSaid({ timeField, filters }: Selection): boolean {
+  return timeField === "step.time" && !filters.some(({ field }) => field.startsWith("step."));
 }
 
 /** Log records without a trace may share one context, whatever session they name. */

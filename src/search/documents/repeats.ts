@@ -49,6 +49,8 @@ export interface RepeatOptions {
   readonly originals?: OriginalOf | undefined;
   /** True in the traces of a chat that is also stored, whose entries are the better hits. */
   readonly hasStoredHalf?: boolean;
+  /** True if the messages that other records have brought do not match. */
+  readonly withoutHistory?: boolean;
 }
 
 export class Repeats {
@@ -70,13 +72,18 @@ export class Repeats {
     scope: MessageScope,
     entry: Entry,
     lengthMax: number,
-    { postpone, originals, hasStoredHalf = false }: RepeatOptions = {},
+    { postpone, originals, hasStoredHalf = false, withoutHistory = false }: RepeatOptions = {},
   ): string | undefined {
     const findings = findingsOf(entry, this.#query);
     const { passages, source } = findings.text;
     if (source === undefined) return this.#takePlain(scope, findings, lengthMax);
-    const matches = withOriginals(this.#matchesOf(findings), originals);
-    if (matches.length === 0) return this.#takeGist(scope, findings, lengthMax);
+    const all = withOriginals(this.#matchesOf(findings), originals);
+    if (all.length === 0) return this.#takeGist(scope, findings, lengthMax);
+    const isHistory = ({ compared, original }: Match): boolean =>
+      original !== undefined ||
+      (source.copies === "unnamed" && compared.message.mayRepeat && compared.message.id === "");
+    const matches = withoutHistory ? all.filter((match) => !isHistory(match)) : all;
+    if (matches.length === 0) return undefined;
     const inMessages = matches.filter(({ compared }) => compared.message.mayRepeat);
     if (inMessages.length === 0) return excerptOf(entry, this.#query, lengthMax);
 
@@ -92,11 +99,7 @@ export class Repeats {
     const message = bestMessage(unseen);
     const best = unseen.filter(({ passage }) => passage.message === message);
     // The entry that brought the message is the better hit, since `why` explains an entry's own message.
-    const isCopy = ({ compared, original }: Match): boolean =>
-      hasStoredHalf ||
-      original !== undefined ||
-      source.copies === "all" ||
-      (source.copies === "unnamed" && compared.message.id === "");
+    const isCopy = (match: Match): boolean => hasStoredHalf || source.copies === "all" || isHistory(match);
     if (postpone !== undefined && own.length === 0 && best.every(isCopy)) return postpone(best[0]?.original);
     const shown = passages.filter((passage) => passage.message === message);
     const forms = new Map(matches.map(({ passage, compared }) => [passage, compared]));
