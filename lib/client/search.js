@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { timeFieldOfSearch } from "../core/period.js";
 import { vectorBytes } from "../core/vector.js";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
@@ -9,7 +10,10 @@ export async function search(options, send) {
     const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
     const { vector, vectorModel = "", meaning = true, current = false } = options;
     const request = {
-        selection: selectionMessage(options),
+        selection: selectionMessage({
+            ...options,
+            timeField: timeFieldOfSearch(options.during, options.timeField),
+        }),
         conversation: checkedId("conversation", options.conversation),
         user: checkedId("user", options.user),
         groupBy: options.groupBy ?? "",

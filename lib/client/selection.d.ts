@@ -34,6 +34,8 @@ export interface SelectionOptions {
     readonly until?: PointInTime | undefined;
     /** For steps or a `timeField`, in place of `since` and `until`: `7d`, `yesterday`, `2026-03`, or `A..B`, which ends before B. */
     readonly during?: string | undefined;
+    /** Of `during` and of a count's groups by time, such as `Europe/Berlin`; UTC unless given. */
+    readonly timeZone?: string | undefined;
     /** The field that has an entry's time, such as `meta.time`, in place of the time of the append. */
     readonly timeField?: string | undefined;
 }
@@ -43,7 +45,6 @@ interface CountedFields {
     readonly sum?: string | readonly string[] | undefined;
     readonly median?: string | readonly string[] | undefined;
     readonly p95?: string | readonly string[] | undefined;
-    readonly timeZone?: string | undefined;
 }
 /** Throws RangeError for a time or a bound that cannot be used, and TypeError for an unknown operator or a cause that names no entry. */
 export declare function selectionMessage(options: SelectionOptions & CountedFields): MessageInitShape<typeof SelectionSchema>;

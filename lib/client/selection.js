@@ -3,7 +3,7 @@ import { referenceText } from "../core/causes.js";
 import { LedgerError, quote } from "../core/errors.js";
 import { isOperator, operators } from "../core/filter-text.js";
 import { limits } from "../core/limits.js";
-import { periodOfSelection } from "../core/period.js";
+import { periodForms, periodOfSelection } from "../core/period.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
 import { readReference } from "./causes.js";
 export function selectionMessage(options) {
@@ -24,6 +24,8 @@ export function boundsOf(options, columns = []) {
     const { during, since, until, where = {}, timeField, timeZone } = options;
     if (during === undefined)
         return { since, until };
+    if (typeof during !== "string")
+        throw new RangeError(`during is no text: write ${periodForms}`);
     const { groupBy = [], sum = [], median = [], p95 = [] } = options;
     const fields = [Object.keys(where), groupBy, sum, median, p95, columns].flat();
     const hasSinceOrUntil = (since ?? until) !== undefined;

@@ -24,7 +24,10 @@ export function periodOfSelection(text, nowMs, use) {
         throw wrongPeriod(text, "is given with since or until", "give only one period");
     if (use.timeField || use.fields.some((field) => field.startsWith("step.")))
         return period;
-    throw wrongPeriod(text, "selects by own times, which only steps and time fields have", "for the steps of conversations, add --time-field step.time (in a URL: time=step.time); for the times of appends, use since and until");
+    throw wrongPeriod(text, "selects by own times, which only steps and time fields have", "for the steps of conversations, add --time-field step.time (in a URL: time, in a client: timeField); for the times of appends, use since and until");
+}
+export function timeFieldOfSearch(during, timeField) {
+    return during === undefined || timeField ? timeField : "step.time";
 }
 function wrongPeriod(text, fault, remedy) {
     const value = text.slice(0, 64);

@@ -22,7 +22,6 @@ interface SelectionFlags extends Values<typeof selectionOptions> {
   readonly median?: readonly string[] | undefined;
   readonly p95?: readonly string[] | undefined;
   readonly columns?: readonly string[] | undefined;
-  readonly timeZone?: string | undefined;
 }
 
 /** The filters. The contexts and the text are arguments of each command. */
@@ -34,6 +33,7 @@ export const selectionOptions = {
     parse: addFilter,
   },
   "--during <PERIOD>": `with step.NAME or --time-field: only what happened in ${periodForms}`,
+  "--time-zone <ZONE>": "of --during, such as Europe/Berlin or +05:30; UTC by default",
   "--since <TIME>": {
     help: "only entries of the last 30m, 1h or 2d, or since today, yesterday or a time like 2026-12-24T18:30, in UTC unless it names an offset",
     parse: pointInTime,

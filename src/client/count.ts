@@ -32,8 +32,6 @@ export interface CountOptions extends SelectionOptions, GapOptions {
   readonly top?: number | undefined;
   /** Orders the groups, the highest first: `count`, a field, `sum(FIELD)`, `median(FIELD)` or `p95(FIELD)`. */
   readonly sort?: string | undefined;
-  /** Of the groups by time, such as `Europe/Berlin`; UTC unless given. */
-  readonly timeZone?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

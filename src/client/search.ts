@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
+import { timeFieldOfSearch } from "../core/period.ts";
 import { vectorBytes } from "../core/vector.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type {
@@ -85,7 +86,10 @@ export async function search(
   const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
   const { vector, vectorModel = "", meaning = true, current = false } = options;
   const request = {
-    selection: selectionMessage(options),
+    selection: selectionMessage({
+      ...options,
+      timeField: timeFieldOfSearch(options.during, options.timeField),
+    }),
     conversation: checkedId("conversation", options.conversation),
     user: checkedId("user", options.user),
     groupBy: options.groupBy ?? "",

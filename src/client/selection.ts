@@ -10,7 +10,7 @@ import { referenceText } from "../core/causes.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { isOperator, type Operator, operators } from "../core/filter-text.ts";
 import { limits } from "../core/limits.ts";
-import { periodOfSelection } from "../core/period.ts";
+import { periodForms, periodOfSelection } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import type { FieldFilterSchema, SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.ts";
 import { type EntryReference, readReference } from "./causes.ts";
@@ -44,6 +44,8 @@ export interface SelectionOptions {
   readonly until?: PointInTime | undefined;
   /** For steps or a `timeField`, in place of `since` and `until`: `7d`, `yesterday`, `2026-03`, or `A..B`, which ends before B. */
   readonly during?: string | undefined;
+  /** Of `during` and of a count's groups by time, such as `Europe/Berlin`; UTC unless given. */
+  readonly timeZone?: string | undefined;
   /** The field that has an entry's time, such as `meta.time`, in place of the time of the append. */
   readonly timeField?: string | undefined;
 }
@@ -54,7 +56,6 @@ interface CountedFields {
   readonly sum?: string | readonly string[] | undefined;
   readonly median?: string | readonly string[] | undefined;
   readonly p95?: string | readonly string[] | undefined;
-  readonly timeZone?: string | undefined;
 }
 
 /** Throws RangeError for a time or a bound that cannot be used, and TypeError for an unknown operator or a cause that names no entry. */
@@ -82,6 +83,7 @@ export function boundsOf(
 ): Pick<SelectionOptions, "since" | "until"> {
   const { during, since, until, where = {}, timeField, timeZone } = options;
   if (during === undefined) return { since, until };
+  if (typeof during !== "string") throw new RangeError(`during is no text: write ${periodForms}`);
   const { groupBy = [], sum = [], median = [], p95 = [] } = options;
   const fields = [Object.keys(where), groupBy, sum, median, p95, columns].flat();
   const hasSinceOrUntil = (since ?? until) !== undefined;

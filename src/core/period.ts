@@ -57,8 +57,16 @@ export function periodOfSelection(text: string, nowMs: number, use: PeriodUse): 
   throw wrongPeriod(
     text,
     "selects by own times, which only steps and time fields have",
-    "for the steps of conversations, add --time-field step.time (in a URL: time=step.time); for the times of appends, use since and until",
+    "for the steps of conversations, add --time-field step.time (in a URL: time, in a client: timeField); for the times of appends, use since and until",
   );
+}
+
+/** A search with `during` is about the steps of conversations, unless it names another time. */
+export function timeFieldOfSearch(
+  during: string | undefined,
+  timeField: string | undefined,
+): string | undefined {
+  return during === undefined || timeField ? timeField : "step.time";
 }
 
 function wrongPeriod(text: string, fault: string, remedy: string): Error {

@@ -10,6 +10,7 @@ import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import { filterAdvice, parseFilter } from "../core/filter-text.ts";
 import { limits } from "../core/limits.ts";
+import { periodOfSelection, timeFieldOfSearch } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import { fillPage } from "./fill-page.ts";
 import { HitVersions, type VersionedHit } from "./hit-versions.ts";
@@ -29,6 +30,7 @@ export interface Question {
   readonly group_by?: string | undefined;
   readonly key?: string | undefined;
   readonly where?: string | undefined;
+  readonly during?: string | undefined;
   readonly since?: string | undefined;
   readonly until?: string | undefined;
   readonly time_field?: string | undefined;
@@ -103,9 +105,7 @@ async function optionsOf(call: Call, question: Question): Promise<SearchOptions>
     text: [...required, query].join(" ").trim(),
     key,
     where: filterOf(question.where),
-    since: timeOf("since", question.since),
-    until: timeOf("until", question.until),
-    timeField: question.time_field,
+    ...timesOf(question),
     signal: call.signal,
   };
 }
@@ -115,6 +115,20 @@ function filterOf(where: string | undefined): SearchOptions["where"] {
   const filter = parseFilter(where);
   if (filter === undefined) throw wrongArgument("where", `is ${quote(where)}`, `give ${filterAdvice}`);
   return { [filter.field.trim()]: { [filter.operator]: filter.value.trim() } };
+}
+
+function timesOf(question: Question): Pick<SearchOptions, "since" | "until" | "timeField"> {
+  const { during } = question;
+  const timeField = timeFieldOfSearch(during, question.time_field);
+  const [since, until] = [timeOf("since", question.since), timeOf("until", question.until)];
+  if (during === undefined) return { since, until, timeField };
+  const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {
+    fields: [],
+    timeField,
+    timeZone: undefined,
+    hasSinceOrUntil: (since ?? until) !== undefined,
+  });
+  return { since: sinceNs, until: untilNs, timeField };
 }
 
 function timeOf(name: string, text: string | undefined): bigint | undefined {

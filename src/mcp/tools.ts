@@ -122,7 +122,7 @@ export const recall = tool(
       },
       context: {
         type: "string",
-        description: `The name of a list of entries, such as projects/shop. Empty: all contexts with query, prefix, where, since or until, and otherwise ${notesContext}.`,
+        description: `The name of a list of entries, such as projects/shop. Empty: all contexts with query, prefix, where or a time, and otherwise ${notesContext}.`,
       },
       prefix: { type: "string", description: "Search the contexts whose names begin with this." },
       conversation: { type: "string", description: "Search only the conversation with this id." },
@@ -134,6 +134,11 @@ export const recall = tool(
         description:
           "One filter FIELD=VALUE (or !=, <, <=, >, >=), such as json.role=user, json.total>5, meta.source=mail, by=planner, cause=memory@12 or step.status=error (failed tool and model calls).",
       },
+      during: {
+        type: "string",
+        description:
+          "Only what was said or failed in chats, not notes, in UTC: 7d, yesterday, 2026-03, or A..B, without B.",
+      },
       since: {
         type: "string",
         description: "Only entries since a time: 2h or 7d ago, or 2026-12-24T14:00 in UTC.",
@@ -142,7 +147,7 @@ export const recall = tool(
       time_field: {
         type: "string",
         description:
-          "For since and until: meta.time for the own time of imported history. Empty: the time of storing.",
+          "For periods: meta.time for the own time of imported history. Empty: the time of storing.",
       },
       key,
       words: {
@@ -173,8 +178,9 @@ export const recall = tool(
     literalZeros: ["after"],
   },
   async ({ sequence, offset, from_start: isFromStart, time_field, ...given }, call) => {
-    const { query, prefix, where, since, until, page, conversation, user, group_by, ...ofContext } = given;
-    const ofSearch = [query, prefix, where, since, until, page, conversation, user, group_by];
+    const { query, prefix, where, during, since, until, page, conversation, user, group_by, ...ofContext } =
+      given;
+    const ofSearch = [query, prefix, where, during, since, until, page, conversation, user, group_by];
     if (sequence === undefined && ofSearch.some((value) => value !== undefined)) {
       const { before, after, ...question } = given;
       if ((before ?? 0) > 0 || (after ?? 0) > 0 || isFromStart)

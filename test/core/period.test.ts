@@ -1,42 +1,22 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { parsePeriod } from "../../src/core/period.ts";
+import periods from "../vectors/periods.json" with { type: "json" };
 
-const nowMs = Date.parse("2026-03-29T22:30:00Z");
+const nowMs = periods.now_ms;
 const msOf = (ns: bigint | undefined): number => Number((ns ?? 0n) / 1_000_000n);
 const minuteOf = (ns: bigint | undefined): string =>
   ns === undefined ? "" : new Date(msOf(ns)).toISOString().slice(0, 16);
 
-test.each([
-  ["7d", "", "2026-03-22T22:30", "2026-03-29T23:30"],
-  ["1w", "Asia/Tokyo", "2026-03-22T22:30", "2026-03-29T23:30"],
-  ["yesterday", "", "2026-03-28T00:00", "2026-03-29T00:00"],
-  ["yesterday", "Europe/Berlin", "2026-03-28T23:00", "2026-03-29T22:00"],
-  ["Today", "-05:00", "2026-03-29T05:00", "2026-03-30T05:00"],
-  ["2025-12", "", "2025-12-01T00:00", "2026-01-01T00:00"],
-  ["2025-09-07", "America/Santiago", "2025-09-07T04:00", "2025-09-08T03:00"],
-  ["2026-03-02..2026-03-09", "", "2026-03-02T00:00", "2026-03-09T00:00"],
-  ["2w..now", "Asia/Tokyo", "2026-03-15T22:30", "2026-03-29T22:30"],
-  ["2026-02..", "", "2026-02-01T00:00", ""],
-  ["..2026-01-05T10:00", "Europe/Berlin", "", "2026-01-05T09:00"],
-  ["2026-01-05T10:00Z .. 2026-01-05T15:00+03:00", "Asia/Tokyo", "2026-01-05T10:00", "2026-01-05T12:00"],
-])("%s in the zone %p begins at %p and ends before %p", (text, zone, since, until) => {
-  const { sinceNs, untilNs } = parsePeriod(text, nowMs, zone);
-  expect([minuteOf(sinceNs), minuteOf(untilNs)]).toEqual([since, until]);
-});
+test.each(periods.cases)(
+  "$text in the zone $zone begins at $since and ends before $until",
+  ({ text, zone, since, until }) => {
+    const { sinceNs, untilNs } = parsePeriod(text, nowMs, zone);
+    expect([minuteOf(sinceNs), minuteOf(untilNs)]).toEqual([since, until]);
+  },
+);
 
-test.each([
-  "",
-  "..",
-  "week",
-  "2026-13",
-  "2026-02-30",
-  "2026-03-01T10:00",
-  "1d..2d",
-  "today..today",
-  "3d..2d..1d",
-  "x..1d",
-])("%p is refused", (text) => {
+test.each(periods.refused)("%p is refused", (text) => {
   expect(() => parsePeriod(text, nowMs)).toThrow("during");
 });
 

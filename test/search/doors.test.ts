@@ -248,3 +248,22 @@ describe("by conversation", () => {
       await expect(searchWith(options, async () => create(SearchResponseSchema))).rejects.toThrow("too old");
   });
 });
+
+test("each door searches what was said in a period", async () => {
+  const said = { role: "user", content: "Is the gazebo free?" };
+  await client.append("march/1", "message", { ...said, timestamp: "2025-03-31T23:00:00Z" });
+  await client.append("may/1", "message", { ...said, timestamp: "2025-05-02T10:00:00Z" });
+  const found = [{ context: "march/1" }];
+  const [during, timeZone] = ["2025-04", "Asia/Tokyo"];
+  expect(await client.search("gazebo", { during, timeZone })).toMatchObject({ hits: found });
+  const response = await fetch(`${url}/v1/search?q=gazebo&during=${during}&time_zone=${timeZone}`);
+  expect(await response.json()).toMatchObject({ hits: found });
+  const printed = await runCommand(
+    url,
+    `search gazebo --during ${during} --time-zone ${timeZone} --json`.split(" "),
+  );
+  expect([JSON.parse(printed.out)]).toMatchObject(found);
+  const recalled = await callTool(server, "recall", { during: "2025-03" });
+  expect(JSON.parse(recalled)).toMatchObject({ entries: found });
+  expect(await callTool(server, "recall", { during: "March" })).toContain("is no period");
+});

@@ -29,6 +29,21 @@ def filled(ledger: Ledger, prefix: str) -> Ledger:
     return ledger
 
 
+def test_steps_of_a_period(ledger: Ledger, prefix: str) -> None:
+    for timestamp in "2025-03-31T23:00:00Z", "2025-05-02T10:00:00Z":
+        ledger.append(prefix + "chat", "message", {"role": "user", "content": "gazebo", "timestamp": timestamp})
+    assert [hit.entry.sequence for hit in ledger.search("gazebo", prefix=prefix, during="2025-03")] == [1]
+    assert [each.sequence for each in ledger.scan(prefix=prefix, during="2025-04..", time_field="step.time")] == [2]
+    [day] = ledger.count(prefix=prefix, during="2025-04", time_zone="+09:00", group_by=["day", "step.kind"]).groups
+    assert (day.group["day"], day.count) == ("2025-04-01", 1)
+    with pytest.raises(ValueError, match="own times"):
+        ledger.count(during="1w")
+    with pytest.raises(ValueError, match="only one period"):
+        ledger.search(during="1w", since="1d")
+    with pytest.raises(ValueError, match="no time zone"):
+        ledger.search(during="1w", time_zone="Mars")
+
+
 def test_list(filled: Ledger, prefix: str) -> None:
     def sources(**filters: object) -> list[str]:
         return [each.source for each in filled.conversations(prefix, **filters)]

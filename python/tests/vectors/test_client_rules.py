@@ -1,4 +1,5 @@
 import re
+from datetime import datetime, timezone
 from typing import Any
 from unittest.mock import AsyncMock
 
@@ -7,6 +8,7 @@ import pytest
 from converge_ledger import Ledger, NewEntry, vector_metadata
 from converge_ledger._adapters.names import encode_name, id_of, name_of
 from converge_ledger._client.new_entry import EncodedEntry, payload_of, random_key
+from converge_ledger._client.period import parse_period
 from converge_ledger._client.reads import resume_token
 from converge_ledger._client.split_value import entries_of_value
 from converge_ledger._client.time_text import parse_time
@@ -17,6 +19,22 @@ Case = dict[str, Any]
 NAMES = read_vectors("names")
 IDEMPOTENCY = read_vectors("idempotency")
 TIMES = read_vectors("time-texts")
+PERIODS = read_vectors("periods")
+
+
+@pytest.mark.parametrize("case", PERIODS["cases"])
+def test_period(case: Case) -> None:
+    def minute_of(ns: int | None) -> str:
+        return "" if ns is None else datetime.fromtimestamp(ns // 10**9, timezone.utc).isoformat()[:16]
+
+    since_ns, until_ns = parse_period(case["text"], PERIODS["now_ms"], case["zone"])
+    assert (minute_of(since_ns), minute_of(until_ns)) == (case["since"], case["until"])
+
+
+@pytest.mark.parametrize("text", PERIODS["refused"])
+def test_text_that_is_no_period(text: str) -> None:
+    with pytest.raises(ValueError, match="during"):
+        parse_period(text, PERIODS["now_ms"])
 
 
 @pytest.mark.parametrize("case", NAMES["names"])

@@ -29,7 +29,8 @@ const grammar = {
     },
     "--sort <COLUMN>":
       "order the groups, the highest first: count, sum, median, p95, a field, or a heading such as 'p95(FIELD)'",
-    "--time-zone <ZONE>": "of the groups by time, such as Europe/Berlin or +05:30; UTC by default",
+    "--time-zone <ZONE>":
+      "of --during and the groups by time, such as Europe/Berlin or +05:30; UTC by default",
     "--format <FORMAT>": { help: "how to print the table", choices: ["text", "csv"], default: "text" },
   },
   examples: `

@@ -1,7 +1,9 @@
 import type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "../../client/search.ts";
 import { isRetirement } from "../../core/corrections.ts";
+import { defined } from "../../core/defined.ts";
 import { causesMetadataName } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
+import { periodForms, timeFieldOfSearch } from "../../core/period.ts";
 import { readableLamport } from "../../json-lines/readable-line.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
@@ -29,6 +31,7 @@ const grammar = {
       choices: ["conversation"],
     },
     ...selectionOptions,
+    "--during <PERIOD>": `only what was said or failed in conversations in ${periodForms}`,
     "-n, --limit <N>": { help: "at most this many hits", parse: count, default: limits.searchHitsDefault },
     "--around <N>": {
       help: `also up to ${limits.searchAroundMax} entries on each side of a hit`,
@@ -60,7 +63,11 @@ export const searchCommand = serverCommand(grammar, async (session, words, flags
   const { client, signal } = session;
   const { listedPrefix } = await import("../../client/context-pattern.ts");
   const { conversation, user, groupBy, ...filters } = flags;
-  const selected = await selectionOf(session, flags.context ?? "*", words.join(" "), filters);
+  const timeField = timeFieldOfSearch(flags.during, flags.timeField);
+  const selected = await selectionOf(session, flags.context ?? "*", words.join(" "), {
+    ...filters,
+    ...defined({ timeField }),
+  });
   const prefix = flags.prefix === undefined ? selected.prefix : await listedPrefix(session, flags.prefix);
   const { around, newest, current, near, vectorFile, vectorModel, meaning } = flags;
   const vector = vectorFile === undefined ? undefined : embeddingOf(await readText(session.io, vectorFile));

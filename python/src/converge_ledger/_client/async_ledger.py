@@ -22,7 +22,7 @@ from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
 from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation
-from .count import Counts, count, count_request
+from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
@@ -257,6 +257,8 @@ class AsyncLedger:
             meaning: False ranks by words alone on a server that has an embedding endpoint.
             page_token: `next_page_token` of the page before.
         """
+        if selection.get("during") is not None and not selection.get("time_field"):
+            selection["time_field"] = "step.time"
         request = {
             "selection": selection_message(text, selection),
             "conversation": checked_id("conversation", conversation),
@@ -298,7 +300,6 @@ class AsyncLedger:
         p95: str | Sequence[str] = (),
         top: int | None = None,
         sort: str | None = None,
-        time_zone: str | None = None,
         on_gap: Callable[[str], object] | None = None,
         **selection: Unpack[Selection],
     ) -> Counts:
@@ -310,10 +311,11 @@ class AsyncLedger:
             top: Only so many groups: the highest by `sort`, by the first sum, or else by the count.
             sort: Orders the groups, the highest first: `count`, a field, `sum(FIELD)`, `median(FIELD)` or `p95(FIELD)`.
         """
+        time_zone = selection.get("time_zone")
         request = count_request(
             group_by=group_by, summed=sum, median=median, p95=p95, top=top, sort=sort, time_zone=time_zone
         )
-        request["selection"] = selection_message(text, selection)
+        request["selection"] = selection_message(text, selection, counted_fields(request))
         return await count(self._transport, request, GapTeller(on_gap))
 
     async def latest(

@@ -76,6 +76,10 @@ def count_request(
     return {name: value for name, value in fields.items() if value}
 
 
+def counted_fields(request: Message) -> list[str]:
+    return [name for part in ("groupBy", "sums", "medians", "p95s") for name in request.get(part, ())]
+
+
 async def count(transport: Transport, request: Message, gaps: GapTeller) -> Counts:
     request = {**request, "allowGaps": gaps.allows_gaps}
     names = request.get("groupBy", [])

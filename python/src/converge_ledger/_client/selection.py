@@ -14,6 +14,7 @@ from .._wire.protobuf import Message
 from .arguments import checked_number, checked_text, optional_text
 from .entry import time_of
 from .named_causes import EntryLike, cause_of
+from .period import parse_period
 from .time_text import TIME_ADVICE, parse_time
 
 if TYPE_CHECKING:
@@ -43,13 +44,16 @@ class Selection(TypedDict, total=False):
     """Inclusive."""
     until: PointInTime | None
     """Exclusive."""
+    during: str | None
+    """For steps or a `time_field`: `7d`, `yesterday`, `2026-03`, or `A..B`, which ends before B."""
+    time_zone: str | None
+    """Of `during` and of a count's groups by time, such as `Europe/Berlin`; UTC unless given."""
     time_field: str | None
     """The field that has an entry's time, such as `meta.time`, in place of the time of the append."""
 
 
-def selection_message(text: str | None, selection: Selection) -> Message:
-    if "during" in selection:
-        raise TypeError("only conversations() takes during: give since and until, which are own times for steps")
+def selection_message(text: str | None, selection: Selection, counted: Sequence[str] = ()) -> Message:
+    """`counted` has the fields of a count's groups, sums and percentiles."""
     if unknown := selection.keys() - Selection.__annotations__.keys():
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
     own = [(name, given) for name in ("key", "by") if (given := selection.get(name)) is not None]
@@ -57,15 +61,33 @@ def selection_message(text: str | None, selection: Selection) -> Message:
     if not hasattr(where, "items"):
         raise TypeError(f"where is of type {type(where).__name__}: give a dict, such as {{'json.total': {{'>': 5}}}}")
     fields = [*own, *where.items()]
+    filters = [each for name, given in fields for each in _filters(checked_text("a field", name), given)]
+    since_ns, until_ns = _bounds_of(selection, [*where, *counted])
     return {
         "contextId": optional_text("context", selection.get("context")),
         "prefix": optional_text("prefix", selection.get("prefix")),
         "text": optional_text("text", text),
-        "filters": [each for name, given in fields for each in _filters(checked_text("a field", name), given)],
-        "sinceNs": str(bound_of("since", selection.get("since"))),
-        "untilNs": str(bound_of("until", selection.get("until"))),
+        "filters": filters,
+        "sinceNs": str(since_ns),
+        "untilNs": str(until_ns),
         "timeField": optional_text("time_field", selection.get("time_field")),
     }
+
+
+def _bounds_of(selection: Selection, fields: Sequence[str]) -> tuple[int, int]:
+    during, since, until = selection.get("during"), selection.get("since"), selection.get("until")
+    if during is None:
+        return bound_of("since", since), bound_of("until", until)
+    time_zone = optional_text("time_zone", selection.get("time_zone"))
+    period = parse_period(checked_text("during", during), time.time_ns() // 1_000_000, time_zone)
+    if since is not None or until is not None:
+        raise ValueError("during is given with since or until: give only one period")
+    if not selection.get("time_field") and not any(field.startswith("step.") for field in fields):
+        raise ValueError(
+            "during selects by own times, which only steps and time fields have: for the steps of conversations, "
+            "add time_field='step.time'; for the times of appends, use since and until"
+        )
+    return _sent_bound(period.since_ns), _sent_bound(period.until_ns)
 
 
 def _filters(name: str, given: object) -> Iterator[Message]:
@@ -120,5 +142,9 @@ def bound_of(name: str, given: PointInTime | None) -> int:
         nanoseconds = None
     if nanoseconds is None:
         raise ValueError(f"{name} is {given!r}: give a datetime or a timedelta, or {TIME_ADVICE}")
-    # 0 would mean no bound.
-    return min(max(nanoseconds, 1), 2**63 - 1)
+    return _sent_bound(nanoseconds)
+
+
+def _sent_bound(nanoseconds: int | None) -> int:
+    """0 means no bound."""
+    return 0 if nanoseconds is None else min(max(nanoseconds, 1), 2**63 - 1)

@@ -10,8 +10,8 @@ TIME_ADVICE = (
     "which is in UTC unless it ends with an offset like +01:00"
 )
 
-_MINUTE_MS, _DAY_MS, _NS_PER_MS = 60_000, 86_400_000, 1_000_000
-_UNITS_MS = {"ms": 1, "s": 1000, "m": _MINUTE_MS, "min": _MINUTE_MS, "h": 60 * _MINUTE_MS, "d": _DAY_MS}
+_MINUTE_MS, DAY_MS, NS_PER_MS = 60_000, 86_400_000, 1_000_000
+_UNITS_MS = {"ms": 1, "s": 1000, "m": _MINUTE_MS, "min": _MINUTE_MS, "h": 60 * _MINUTE_MS, "d": DAY_MS}
 _NAMED_DAYS = {"yesterday": -1, "today": 0, "tomorrow": 1}
 # RFC 5322, section 4.3.
 _ZONE_HOURS = {"EDT": -4, "EST": -5, "CDT": -5, "CST": -6, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8}
@@ -23,12 +23,18 @@ _CLOCK = re.compile(r"(\d\d?):([0-5]\d)(?::([0-5]\d)(?:[.,](\d+))?)?(?: ?([ap])m
 _ZONE = re.compile(r"(?:Z|UTC?|GMT)?(?:([+-])([01]?\d|2[0-3])(?::?([0-5]\d))?(?: UTC| \([a-z ]+\))?)?", _FLAGS)
 
 
+def parse_duration(text: str) -> int | None:
+    """Returns the milliseconds of a whole number with a unit, such as `90s`; None for other text."""
+    duration = _DURATION.fullmatch(text)
+    return int(duration[1]) * _UNITS_MS[duration[2]] if duration and duration[2] in _UNITS_MS else None
+
+
 def parse_time(text: str, now_ms: int) -> int | None:
     """Returns nanoseconds since 1970 for a duration before now, a date, or a time of day; None for other text."""
     if text.lower() == "now":
-        return now_ms * _NS_PER_MS
-    if (duration := _DURATION.fullmatch(text)) and duration[2] in _UNITS_MS:
-        return (now_ms - int(duration[1]) * _UNITS_MS[duration[2]]) * _NS_PER_MS
+        return now_ms * NS_PER_MS
+    if (ago_ms := parse_duration(text)) is not None:
+        return (now_ms - ago_ms) * NS_PER_MS
     day = _DATE.match(text)
     clock = _CLOCK.match(text, day.end() if day else 0)
     last = clock or day
@@ -36,17 +42,17 @@ def parse_time(text: str, now_ms: int) -> int | None:
     if offset_ms is None:
         return None
     name = day[1].lower() if day else "today"
-    today_ms = (now_ms + offset_ms) // _DAY_MS * _DAY_MS
-    midnight_ms = today_ms + _NAMED_DAYS[name] * _DAY_MS if name in _NAMED_DAYS else _midnight_ms(name)
+    today_ms = (now_ms + offset_ms) // DAY_MS * DAY_MS
+    midnight_ms = today_ms + _NAMED_DAYS[name] * DAY_MS if name in _NAMED_DAYS else _midnight_ms(name)
     clock_ns = _since_midnight_ns(clock) if clock else 0
     if midnight_ms is None or clock_ns is None:
         return None
-    return (midnight_ms - offset_ms) * _NS_PER_MS + clock_ns
+    return (midnight_ms - offset_ms) * NS_PER_MS + clock_ns
 
 
 def _midnight_ms(day: str) -> int | None:
     try:
-        return (date.fromisoformat(day) - date(1970, 1, 1)).days * _DAY_MS
+        return (date.fromisoformat(day) - date(1970, 1, 1)).days * DAY_MS
     except ValueError:
         return None
 
@@ -57,9 +63,9 @@ def _since_midnight_ns(clock: re.Match[str]) -> int | None:
         return None
     hour = int(hours) % 12 + (12 if half.lower() == "p" else 0) if half else int(hours)
     whole_ms = (hour * 60 + int(minutes)) * _MINUTE_MS + int(seconds or 0) * 1000
-    nanoseconds = whole_ms * _NS_PER_MS + int(fraction[:9].ljust(9, "0"))
+    nanoseconds = whole_ms * NS_PER_MS + int(fraction[:9].ljust(9, "0"))
     # 24:00 is the end of the day.
-    return nanoseconds if nanoseconds <= _DAY_MS * _NS_PER_MS else None
+    return nanoseconds if nanoseconds <= DAY_MS * NS_PER_MS else None
 
 
 def _offset_ms(zone: str) -> int | None:

@@ -81,11 +81,6 @@ const countParameters: readonly QueryParameter[] = [
     description:
       "orders the groups, the highest first: count, a field, sum(FIELD), median(FIELD) or p95(FIELD)",
   },
-  {
-    name: "time_zone",
-    guesses: ["tz", "timezone", "zone"],
-    description: "of the groups by time, such as Europe/Berlin or +05:30; UTC by default",
-  },
   after,
   allowGaps,
 ];

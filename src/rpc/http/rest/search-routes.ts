@@ -6,6 +6,7 @@
 
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
+import { timeFieldOfSearch } from "../../../core/period.ts";
 import { readableLamport, timeText } from "../../../json-lines/readable-line.ts";
 import type { FoundEntry, Hit } from "../../../search/search-port.ts";
 import { answersJson, entryJson, jsonHeaders } from "./answers.ts";
@@ -85,7 +86,11 @@ export const searchRoutes: readonly Route[] = [
 async function search(asked: Asked, query: QueryValues): Promise<Response> {
   using account = asked.answers.open();
   const request = {
-    selection: await readSelection(asked.ledger, query),
+    selection: await readSelection(
+      asked.ledger,
+      query,
+      timeFieldOfSearch(query.text("during"), query.text("time")),
+    ),
     conversation: query.text("conversation"),
     user: query.text("user"),
     groupBy: query.text("group_by"),

@@ -44,7 +44,15 @@ export const selectionParameters: readonly QueryParameter[] = [
   { name: "span", isFamily: true, description: "span.NAME=VALUE filters OpenTelemetry spans" },
   { name: "step", isFamily: true, description: "step.NAME=VALUE filters the steps of conversations" },
   { name: "where", isList: true, guesses: ["filter"], description: `a filter: ${filterAdvice}` },
-  { name: "during", description: `with step.NAME or time: only what happened in ${periodForms}` },
+  {
+    name: "during",
+    description: `in a search, or with step.NAME or time: only what happened in ${periodForms}`,
+  },
+  {
+    name: "time_zone",
+    guesses: ["tz", "timezone", "zone"],
+    description: "of during and of a count's groups by time, such as Europe/Berlin or +05:30; UTC by default",
+  },
   { name: "since", guesses: ["from", "start"], description: `only entries from ${timeForms}` },
   { name: "until", guesses: ["to", "end"], description: `only entries before ${timeForms}` },
   {
@@ -55,7 +63,11 @@ export const selectionParameters: readonly QueryParameter[] = [
 ];
 
 /** A filter that is given several times matches any of its values. Rejects with INVALID_ARGUMENT. */
-export async function readSelection(ledger: LedgerApi, query: QueryValues): Promise<Selection> {
+export async function readSelection(
+  ledger: LedgerApi,
+  query: QueryValues,
+  timeField = query.text("time"),
+): Promise<Selection> {
   const filters = new Map<string, FieldFilter & { values: string[] }>();
   for (const { field, operator, value } of query.pairs.flatMap(filtersOf))
     filters.getOrInsert(`${operator} ${field}`, { field, operator, values: [] }).values.push(value);
@@ -63,18 +75,22 @@ export async function readSelection(ledger: LedgerApi, query: QueryValues): Prom
     contexts: await contextsOf(ledger, query),
     text: query.text("q") ?? "",
     filters: [...filters.values()],
-    ...periodOf(query, [...filters.values()]),
-    timeField: query.text("time") ?? "",
+    ...periodOf(query, [...filters.values()], timeField),
+    timeField: timeField ?? "",
   };
 }
 
-function periodOf(query: QueryValues, filters: readonly FieldFilter[]): Period {
+function periodOf(
+  query: QueryValues,
+  filters: readonly FieldFilter[],
+  timeField: string | undefined,
+): Period {
   const [during, sinceNs, untilNs] = [query.text("during"), timeOf(query, "since"), timeOf(query, "until")];
   if (during === undefined) return { sinceNs, untilNs };
   const asked = ["group_by", "sum", "median", "p95", "columns"].flatMap((name) => listValues(query, name));
   return periodOfSelection(during, Date.now(), {
     fields: [...filters.map(({ field }) => field), ...asked],
-    timeField: query.text("time"),
+    timeField,
     timeZone: query.text("time_zone"),
     hasSinceOrUntil: (sinceNs ?? untilNs) !== undefined,
   });
