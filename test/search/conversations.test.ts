@@ -254,8 +254,11 @@ test.each([
   "in %s.%s a question is found when it was said, not when a later call repeats it",
   async (scenario, name) => {
     const { head, contexts } = loadRecording({ scenario, name });
-    const ledger = await new SearchedLedger(false).store(contexts);
     const { messages } = await conversationIn(contexts, head.context);
+    const ledger = new SearchedLedger(false);
+    // A period leaves out the entries that were appended long before it.
+    ledger.world.clock.wallNs = messages.at(-1)?.timeNs ?? 0n;
+    await ledger.store(contexts);
     const [first, second] = messages.filter(({ role }) => role === "user");
     const phrase = `"${first?.parts.flatMap((part) => (part.kind === "text" ? part.text : [])).join(" ")}"`;
     expect(await ledger.names(phrase, { sinceNs: 1n })).toEqual([head.context]);
