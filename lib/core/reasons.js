@@ -17,6 +17,7 @@ export const reasons = {
         CURSOR_INVALID: "pass back what the server sent, or leave it out to start from the beginning",
         ERASURE_RANGE_INVALID: null,
         ERASURE_REASON_TOO_LONG: "give a short reason, such as the number of a request",
+        ERASURE_SUBJECT_INVALID: null,
         EVIDENCE_MALFORMED: "get the file again, and keep its bytes as they are",
         EXPECTED_ROOT_INVALID: "write it as <entries>:<64 lower-case hexadecimal digits>",
         FLAG_INVALID: null,

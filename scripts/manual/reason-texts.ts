@@ -55,6 +55,10 @@ export const reasonTexts: {
       "give either `whole` or a range of sequences from 1",
     ],
     ERASURE_REASON_TOO_LONG: "the reason of an erasure exceeds `limit` bytes",
+    ERASURE_SUBJECT_INVALID: [
+      "the user or prefix to erase is missing or empty, or the id is not that of a conversation",
+      "give a user, or an id from the list of conversations",
+    ],
     EVIDENCE_MALFORMED: "an evidence file cannot be parsed",
     EXPECTED_ROOT_INVALID: "`expected_root` of a load is malformed",
     FLAG_INVALID: [

@@ -116,7 +116,11 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListHalves: on("read"),
     SealExtract: on("read"),
   },
-  "converge.ledger.v1.ErasureService": { Erase: on("erase"), Compact: operate },
+  "converge.ledger.v1.ErasureService": {
+    Erase: on("erase"),
+    EraseConversations: onEach("read"),
+    Compact: operate,
+  },
   "converge.ledger.v1.BackupService": {
     BeginBackup: operate,
     ListBackupLogs: operate,

@@ -1,7 +1,7 @@
+import { clientErasurePort } from "../conversations/erasure/client-port.ts";
+import { copiesOf } from "../conversations/erasure/copies.ts";
+import type { Part } from "../conversations/erasure/parts.ts";
 import { identify, membersOfKnown } from "../conversations/members.ts";
-import { outlinePort } from "../conversations/read-context.ts";
-import { copiesOf, type Part } from "./erase/parts.ts";
-import { readerOf } from "./erase/reads.ts";
 import { notify } from "./notices.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText, wordText } from "./text.ts";
@@ -12,15 +12,16 @@ export async function tellLeftOut(
   contextId: string,
   command: "erase" | "prove",
 ): Promise<void> {
-  const reader = readerOf(session, () => {});
-  const port = outlinePort(reader.port);
   const read = async (): Promise<Part[]> => {
-    const identity = await identify(port, contextId);
+    const port = await clientErasurePort(session.client, session.signal);
+    const identity = await port.read((outlines) => identify(outlines, contextId));
     if (identity === undefined) return [];
-    const members = await membersOfKnown(port, identity, { marksWithheld: true });
+    const members = await port.read((outlines) =>
+      membersOfKnown(outlines, identity, { marksWithheld: true }),
+    );
     return command === "prove"
       ? members
-      : [...members, ...(await copiesOf(reader, identity.id, identity.source, members))];
+      : [...members, ...(await copiesOf(port, identity.id, identity.source, members))];
   };
   // Who may erase need not be allowed to read, and what is damaged can be erased.
   const members = (await read().catch(() => session.signal.throwIfAborted())) ?? [];

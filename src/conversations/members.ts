@@ -33,6 +33,8 @@ export interface MemberOptions {
   readonly marksWithheld?: boolean;
   /** Reads a member that may point to others in place of the port, for a caller that needs its entries too. */
   readonly readOwner?: (contextId: string, pointerIn: PointerIn) => Promise<readonly Candidate[]>;
+  /** Returns traces that a context of a traced conversation may lack the pointers to. */
+  readonly furtherTraces?: (contextId: string) => Promise<readonly string[]>;
 }
 
 export interface Identity {
@@ -86,7 +88,7 @@ export async function membersOf(
 export async function membersOfKnown(
   port: ConversationPort,
   { id, source }: Identity,
-  { marksWithheld = false, readOwner }: MemberOptions,
+  { marksWithheld = false, readOwner, furtherTraces }: MemberOptions,
   onTrace?: (trace: ReadTrace) => void,
 ): Promise<Member[]> {
   const members: Member[] = [{ contextId: id, role: "main", sharedWith: [] }];
@@ -122,6 +124,9 @@ export async function membersOfKnown(
       marksWithheld,
     );
     if (candidates === undefined) members[at] = { ...owner, isWithheld: true };
+    else if (source === "otel" && furtherTraces !== undefined)
+      for (const contextId of await furtherTraces(owner.contextId))
+        candidates.push({ contextId, role: "trace" });
     for (const found of candidates ?? []) {
       // Calls without a trace are stored beside the pointers.
       if (found.role === "trace" && found.contextId === owner.contextId)

@@ -5,6 +5,7 @@
  */
 
 import { sha256Of } from "../adapters/text.ts";
+import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
@@ -232,8 +233,18 @@ export function readTrace(port: ConversationPort, contextId: string): Promise<Re
 }
 
 /** Returns a port for the members and users of conversations of any size. */
-export function outlinePort(port: ConversationPort, apart?: string): ConversationPort {
-  return new ContextReads(port, "", { isOutline: true, apart, entries: Infinity, bytes: Infinity });
+export function outlinePort(
+  port: ConversationPort,
+  apart?: string,
+  { pause, hold }: ContextReadOptions = {},
+): ConversationPort {
+  return new ContextReads(port, "", {
+    ...defined({ pause, hold }),
+    isOutline: true,
+    apart,
+    entries: Infinity,
+    bytes: Infinity,
+  });
 }
 
 /** A function of its own, so that a kept reader has nothing of the call that has made it. */

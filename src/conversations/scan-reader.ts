@@ -42,7 +42,7 @@ export class ScanReader extends LedgerPort {
 
   /** Returns the main context of a member, and the ordered halves of its chat if that has several. Rejects with LedgerError. */
   async chatOf(contextId: string): Promise<{ readonly id: string; readonly halves: readonly Row[] }> {
-    const id = await conversationIdOf(this.reads(contextId, { isOutline: true }), contextId);
+    const id = await conversationIdOf(this.outlines(), contextId);
     if (id === undefined) throw noConversation(contextId);
     // The search for relatives may need the turn of large reads itself.
     if (this.hasTurn) this.release();

@@ -55,13 +55,7 @@ export function checkErase({ contextId, from, to, reason, idempotencyKey }: Eras
       facts,
     );
   }
-  const [value, limit] = [checkText("reason", reason), limits.erasureReasonBytesMax];
-  if (value > limit)
-    throw refused("ERASURE_REASON_TOO_LONG", `reason is ${value} bytes, more than ${limit}`, {
-      field: "reason",
-      value,
-      limit,
-    });
+  checkReason(reason);
   if (from === 0n || to === 0n) {
     const field = from === 0n ? "from_sequence" : "to_sequence";
     throw refused("ERASURE_RANGE_INVALID", `${field} is 0`, {
@@ -74,6 +68,17 @@ export function checkErase({ contextId, from, to, reason, idempotencyKey }: Eras
     const facts = { field: "to_sequence", value: to, limit: from, remedy: "name the older entry first" };
     throw refused("ERASURE_RANGE_INVALID", `to_sequence ${to} is less than from_sequence ${from}`, facts);
   }
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function checkReason(reason: string): void {
+  const [value, limit] = [checkText("reason", reason), limits.erasureReasonBytesMax];
+  if (value > limit)
+    throw refused("ERASURE_REASON_TOO_LONG", `reason is ${value} bytes, more than ${limit}`, {
+      field: "reason",
+      value,
+      limit,
+    });
 }
 
 /** Returns NOT_FOUND for a context without entries. */

@@ -1,22 +1,33 @@
-import type { MessageInitShape } from "@bufbuild/protobuf";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { jsonBytes, type RecordCharges } from "../access/record-charges.ts";
+import type { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
+import type { EraseEntries } from "../conversations/erasure/server-port.ts";
 import { refused } from "../core/reasons.ts";
 import type { Erasures, Recorded } from "../erasure/erasures.ts";
 import type { LocalErasures } from "../erasure/local-erasures.ts";
-import {
-  type EraseResponseSchema,
-  ErasureService,
-  type Remnant,
-} from "../gen/converge/ledger/v1/erasure_pb.ts";
+import { EraseResponseSchema, ErasureService, type Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { passOf } from "./guard.ts";
 import { type Served, served } from "./router.ts";
 
-/** converge.ledger.v1.ErasureService; errors are LedgerErrors. */
-export function erasureService(
+/** Returns the erasure of entries for callers: it names them in the record, and charges them for it. */
+export function entryEraser(
   erasures: Erasures,
-  local: Pick<LocalErasures, "compact">,
   remnants: readonly Pick<Remnant, "place" | "remedy">[],
   charges: Pick<RecordCharges, "addRecord">,
+): EraseEntries {
+  return async ({ caller }, input, signal) => {
+    const by = caller.author || "anonymous";
+    const result = await erasures.erase({ ...input, by }, signal);
+    if (!result.duplicate) charges.addRecord(caller, jsonBytes({ by, reason: input.reason }));
+    return create(EraseResponseSchema, eraseMessage(result, [...result.pending], [...remnants]));
+  };
+}
+
+/** converge.ledger.v1.ErasureService; errors are LedgerErrors. */
+export function erasureService(
+  eraseEntries: EraseEntries,
+  conversations: ConversationErasures,
+  local: Pick<LocalErasures, "compact">,
 ): Served {
   return served(ErasureService, {
     async erase({ contextId, fromSequence: from, toSequence: to, whole, reason, idempotencyKey }, context) {
@@ -26,14 +37,16 @@ export function erasureService(
         const text = whole ? "whole is set, and a sequence too" : "the request does not say what to erase";
         throw refused("ERASURE_RANGE_INVALID", text, { field: "whole", value: String(whole), remedy });
       }
-      const { caller } = passOf(context);
-      const by = caller.author || "anonymous";
-      const result = await erasures.erase(
-        { contextId, from, to, by, reason, idempotencyKey },
+      return await eraseEntries(
+        passOf(context),
+        { contextId, from, to, reason, idempotencyKey },
         context.signal,
       );
-      if (!result.duplicate) charges.addRecord(caller, jsonBytes({ by, reason }));
-      return eraseMessage(result, [...result.pending], [...remnants]);
+    },
+
+    async *eraseConversations(request, context) {
+      for await (const event of conversations.erase(passOf(context), request, context.signal))
+        yield { event };
     },
 
     async compact() {

@@ -1,18 +1,28 @@
 import type { RecordCharges } from "../access/record-charges.ts";
+import { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
+import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
 import { reservedPrefix } from "../core/own-contexts.ts";
 import { parseIdleRetention, parseRetention } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
-import { erasureService } from "../rpc/erasure-service.ts";
+import { entryEraser, erasureService } from "../rpc/erasure-service.ts";
 import { allJobs } from "../tasks/background-job.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { savedSchedules } from "./saved-schedules.ts";
 
+export interface ErasureFeature extends Feature {
+  readonly conversations: ConversationErasures;
+}
+
 const stopTimeoutMs = 10_000;
 
 /** Erasure on request, and in the background for pending records, `--retain` and `--retain-idle`. */
-export function erasureFeature(server: Foundation, charges: RecordCharges): Feature {
+export function erasureFeature(
+  server: Foundation,
+  charges: RecordCharges,
+  readers: Omit<ServerPortParts, "eraseEntries">,
+): ErasureFeature {
   const { config, clock, notices, log, extension, postgres, ledger } = server;
   const local = server.local.erasures;
   const erasures = extension?.erasures ?? local;
@@ -29,8 +39,11 @@ export function erasureFeature(server: Foundation, charges: RecordCharges): Feat
     ledger,
     saved: savedSchedules(ledger, server.ledgerParts.store),
   };
+  const eraseEntries = entryEraser(erasures, postgres?.remnants ?? [], charges);
+  const conversations = new ConversationErasures({ ...readers, eraseEntries });
   return {
-    services: [erasureService(erasures, local, postgres?.remnants ?? [], charges)],
+    conversations,
+    services: [erasureService(eraseEntries, conversations, local)],
     early: [
       {
         name: "erasure",

@@ -8,14 +8,16 @@ import type { Catalog } from "../catalog/catalog.ts";
 import { linkedWrites } from "../causes/linked-writes.ts";
 import { LookUpPools } from "../causes/look-up-pools.ts";
 import { Walker } from "../causes/walker.ts";
+import { ScanPool } from "../search/scan/scan-pool.ts";
 import { Searcher } from "../search/searcher.ts";
+import { createSystemClock } from "../system/system-clock.ts";
 import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
 import { callerSources } from "./caller-sources.ts";
 import { catalogFeature } from "./catalog.ts";
 import { consumersFeature, type ConsumersFeature } from "./consumers.ts";
 import { embeddingsFeature, rerankerOf } from "./embeddings.ts";
-import { erasureFeature } from "./erasure.ts";
+import { erasureFeature, type ErasureFeature } from "./erasure.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { groupsFeature } from "./groups.ts";
@@ -29,6 +31,8 @@ export interface Features {
   readonly gates: Access["gates"];
   readonly consumers: ConsumersFeature["consumers"];
   readonly searcher: Searcher;
+  readonly scans: ScanPool;
+  readonly conversationErasures: ErasureFeature["conversations"];
   readonly walker: Walker;
   readonly catalog: Catalog;
 }
@@ -49,13 +53,23 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const searchIndex = searchIndexFeature(server);
   const embeddings = embeddingsFeature(server, searchIndex);
   const conversations = catalogFeature(server);
+  const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
+  const searcher = new Searcher({
+    index,
+    questions: embeddings.questions,
+    reranker: rerankerOf(server),
+    catalog: conversations.catalog,
+    clock: server.clock,
+  });
+  const scans = new ScanPool(createSystemClock());
+  const erasure = erasureFeature(server, quotas.charges, { scans, searcher, catalog: conversations.catalog });
   const features = [
     postgresFeature(server),
     // Before erasure, so that its thread ends after the last erasure has.
     searchIndex,
     embeddings,
     conversations,
-    erasureFeature(server, quotas.charges),
+    erasure,
     server.extension,
     groupsFeature(server),
     workers,
@@ -64,18 +78,13 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     quotas,
     access,
   ];
-  const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
   return {
     features: features.filter((feature) => feature !== undefined),
     gates: access.gates,
     consumers: workers.consumers,
-    searcher: new Searcher({
-      index,
-      questions: embeddings.questions,
-      reranker: rerankerOf(server),
-      catalog: conversations.catalog,
-      clock: server.clock,
-    }),
+    searcher,
+    scans,
+    conversationErasures: erasure.conversations,
     catalog: conversations.catalog,
     walker: new Walker({ index, clock: server.clock }),
   };

@@ -11,10 +11,8 @@ import { lazyReceiver } from "../rpc/http/rest/otlp.ts";
 import type { Listener, Tls } from "../rpc/listeners.ts";
 import type { PrometheusMetrics } from "../rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
-import { ScanPool } from "../search/scan/scan-pool.ts";
 import { findMemoryLimit } from "../system/memory-limit.ts";
 import { openFiles } from "../system/process-reading.ts";
-import { createSystemClock } from "../system/system-clock.ts";
 import { followTls } from "./certificate.ts";
 import type { Features } from "./features.ts";
 import type { Foundation } from "./foundation.ts";
@@ -42,7 +40,6 @@ export function listenerParts(
   const { metrics, readiness, shutdown, answers } = parts;
   const budget = requestBudget();
   const { compressAnswers } = config;
-  const scans = new ScanPool(createSystemClock());
   const services = features.flatMap((feature) => feature.services ?? []);
   const handlers = createRpcHandlers({
     ...parts,
@@ -51,7 +48,6 @@ export function listenerParts(
     ledger,
     services,
     budget,
-    scans,
     compressAnswers,
   });
   const tls = followTls(server, (renewed) => {
@@ -103,7 +99,6 @@ export function listenerParts(
       corsOrigins: config.corsOrigin,
       renderMetrics: () => metrics.render(),
       ...engines,
-      scans,
       witnessDoors: server.witnessing?.doors,
       version: server.build.version,
     }),

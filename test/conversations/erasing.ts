@@ -21,7 +21,10 @@ export interface Ran {
 }
 
 export interface RunOptions extends MemoryIoOptions {
-  /** Is awaited after each write to standard output: the plan, and then each erasure. */
+  /**
+   * Is awaited after each write to standard output: the plan, and then each erasure. A server would run ahead of it, so
+   * the command gets one without the call, and carries out the plan itself.
+   */
   readonly onOutput?: (count: number, text: string) => unknown;
 }
 
@@ -36,8 +39,29 @@ export async function cli(
     await io.stdout.write(data);
     await onOutput?.((count += 1), String(data));
   };
-  const code = await runCli([...args, "--url", url], { ...io, stdout: { ...io.stdout, write } }, clientTools);
+  using older = onOutput && withoutErasureCall(url);
+  const code = await runCli(
+    [...args, "--url", older?.url.origin ?? url],
+    { ...io, stdout: { ...io.stdout, write } },
+    clientTools,
+  );
   return { code, out: io.written.out(), err: io.written.err() };
+}
+
+/** Starts a proxy that lacks EraseConversations, as version 0.4.0 does. */
+function withoutErasureCall(url: string): Bun.Server<undefined> {
+  return Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    idleTimeout: 0,
+    async fetch(request) {
+      const { pathname } = new URL(request.url);
+      if (pathname.endsWith("/EraseConversations")) return new Response(null, { status: 404 });
+      const { method, headers } = request;
+      return await fetch(url + pathname, { method, headers, body: await request.bytes(), decompress: false });
+    },
+    error: () => new Response(null, { status: 502 }),
+  });
 }
 
 const digest = (text: string): string => createHash("sha256").update(text).digest("hex");

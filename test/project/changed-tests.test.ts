@@ -67,7 +67,7 @@ describe("the tests of a change", () => {
   test.each([
     ["src/latest/key-table.ts", "latest/latest"],
     ["src/latest/deleted/folder.ts", "latest/latest"],
-    ["src/cli/erase/parts.ts", "conversations/servers/erase"],
+    ["src/cli/erase/erasures.ts", "conversations/servers/erase"],
     ["src/cli/hook/backlog.ts", "cli/hook/storing"],
     ["src/mcp/tools.ts", "adapters/mcp/tools"],
     ["src/store/postgres/schema.ts", "postgres/store"],

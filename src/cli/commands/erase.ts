@@ -22,6 +22,8 @@ const grammar = {
       conflicts: ofContext,
     },
     "--user <ID>": { help: "all conversations of this user", conflicts: [...ofContext, "conversation"] },
+    "--prefix <PREFIX>": "with --user: only the conversations whose ids begin with this, and their traces",
+    "--related": "with --user: also the user's items in stores, with their earlier versions",
     "--whole-traces": "with --conversation or --user: also other conversations' records in shared traces",
     "--dry-run": "with --conversation or --user: only show the plan",
     "--reason <TEXT>": "why; every reader sees it, and it cannot be erased",
@@ -33,7 +35,7 @@ Examples:
   converge-ledger erase demo --from 10 --to 20
   converge-ledger erase demo
   converge-ledger erase --conversation otel/shop/chat-7
-  converge-ledger erase --user customer-42 --dry-run
+  converge-ledger erase --user customer-42 --prefix otel/shop/ --dry-run
 
 Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
 who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
@@ -47,6 +49,8 @@ export type EraseOptions = OptionsOf<typeof grammar>;
 export const eraseCommand = serverCommand(grammar, async (session, name, options) => {
   if ((name === undefined) === ((options.conversation ?? options.user) === undefined))
     throw new UsageError("name what to erase: one of CTX[@SEQ], --conversation CTX and --user ID");
+  if (options.user === undefined && (options.prefix !== undefined || options.related))
+    throw new UsageError(`${options.related ? "--related" : "--prefix"} needs --user`);
   if (name === undefined) {
     const { eraseConversations } = await import("../erase/erase-conversations.ts");
     return await eraseConversations(session, options).catch((error: unknown) => {

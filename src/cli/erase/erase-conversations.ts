@@ -1,161 +1,143 @@
 /**
- * `erase --conversation` and `erase --user`.
+ * `erase --conversation` and `erase --user`: asks the server, and prints its events.
  *
  * @module
  */
 
-import { covers, onAll, onContext, parseScopes, type Scopes } from "../../access/scopes.ts";
-import { usersOf } from "../../conversations/conversation-users.ts";
-import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
-import { identify, noConversation } from "../../conversations/members.ts";
-import { outlinePort } from "../../conversations/read-context.ts";
-import { refused } from "../../core/reasons.ts";
-import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { ErasureEvent, ErasureRequest } from "../../conversations/erasure/request.ts";
+import { defined } from "../../core/defined.ts";
+import type {
+  ErasureOutcome,
+  ErasurePlan,
+  PlannedConversation,
+} from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { EraseOptions } from "../commands/erase.ts";
 import { Ended, UsageError } from "../errors.ts";
-import { agents } from "../hook/agents.ts";
 import { notify } from "../notices.ts";
 import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
-import { countText, escapeText, scopesText } from "../text.ts";
+import { countText, escapeText, wordText } from "../text.ts";
 import { Erasures } from "./erasures.ts";
-import { withOtherHalves } from "./halves.ts";
-import type { Part } from "./parts.ts";
-import { type Plan, planOf } from "./plan.ts";
 import { planJson, planText } from "./plan-output.ts";
-import { type Reader, readerOf, stateOf } from "./reads.ts";
-import { relatedContexts } from "./related.ts";
 
-/** How often a conversation is planned again while it gets new entries. */
-const roundsMax = 6;
+interface Answer {
+  readonly conversations: readonly PlannedConversation[];
+  readonly plan: ErasurePlan;
+  readonly outcome: ErasureOutcome;
+}
 
-const loneTraceText =
-  'a trace that names no conversation is erased alone, and the other traces of its chat may repeat its text: find them with "converge-ledger search WORDS", and set gen_ai.conversation.id from now on';
+const namedApplicationsMax = 10;
 
 export async function eraseConversations(session: Session, options: EraseOptions): Promise<void> {
-  const { client, signal, io, json } = session;
-  const { conversation = "", user } = options;
-  if (user === "") throw new UsageError("--user is empty; give the user's id");
-  const gaps = new Set<string>();
-  const reader = readerOf(session, (gap) => gaps.add(gap), options);
-  const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
-  const chats =
-    user === undefined
-      ? await withOtherHalves(reader, new Map([[conversation, await planOfGiven(reader, conversation)]]))
-      : await chatsOfUser(reader, user);
-  const plans = chats.flat();
-  const stays = await relatedContexts(reader, plans);
-  await io.stdout.write(json ? planJson(plans, stays, [...gaps]) : planText(plans, stays));
-  const tellLimits = async (): Promise<void> => {
-    const readable = covers(scopes, onAll("read")) ? "" : ", and contexts that this token may not read,";
-    if (user !== undefined)
-      await notify(
-        session,
-        "limited",
-        `conversations that name no user${readable} stay; search for the person`,
-      );
-    if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))
-      await notify(session, "limited", loneTraceText);
-    if (plans.some(({ source = "" }) => source in agents))
-      await notify(session, "limited", "the coding agent's own transcript still has the text; delete it too");
-    if (stays.length > 0) await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);
-    for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
-  };
-  requireScopes(scopes, plans);
-  if (options.dryRun) return await tellLimits();
-
+  const request = requestOf(options);
   const erasures = new Erasures(session, options);
-  if (plans.length > 0) await erasures.confirm(countText(chats.length, "conversation", "conversations"));
-  const carryOut = async (first: Plan): Promise<void> => {
-    // Erased parts are erased again once: the answer says whether all nodes have finished.
-    let parts = first.parts.filter((part) => !part.isErased || mayErase(scopes, part));
-    for (let round = 0; parts.length > 0; round += 1) {
-      if (round === roundsMax)
-        return reader.onGap(`${first.id} keeps getting entries; stop its writer, and repeat the command`);
-      await eraseParts(reader, erasures, parts);
-      const next = await planOf(reader, first);
-      requireScopes(scopes, [next]);
-      parts = next.parts.filter(({ isErased }) => !isErased);
-    }
-  };
-  for (const plan of plans) await carryOut(plan);
-  const late = user === undefined || plans.length === 0 ? [] : await conversationsOf(reader, user);
-  for (const id of late) gaps.add(`${id} still names this user; repeat the command`);
-  await tellLimits();
+  const asksFirst = erasures.needsConsent && options.dryRun !== true;
+  let answer = await run(
+    session,
+    erasures,
+    { ...request, dryRun: options.dryRun === true || asksFirst },
+    true,
+  );
+  const subject = subjectOf(answer);
+  if (asksFirst && subject !== "") {
+    await erasures.confirm(subject);
+    answer = await run(session, erasures, request, false);
+  }
+  await tellLimits(session, answer);
+  if (options.dryRun) return;
   await erasures.finish();
-  if (gaps.size > 0) throw new Ended(1);
+  if (answer.outcome.gaps.length > 0) throw new Ended(1);
 }
 
-async function planOfGiven(reader: Reader, id: string): Promise<Plan> {
-  const port = outlinePort(reader.port, conversationSegmentOf(id));
-  const { id: main = id, source } = (await identify(port, id)) ?? {};
-  const given = JSON.stringify(id);
-  if (main !== id)
-    throw new UsageError(
-      `${given} is a part of the conversation ${JSON.stringify(main)}; give that to --conversation`,
-    );
-  const plan = await planOf(reader, { id, source });
-  if (source !== undefined || plan.parts.some(({ role, isErased }) => role !== "main" || isErased))
-    return plan;
-  if (plan.parts.length === 0) throw noConversation(id);
-  throw new UsageError(`${given} is no conversation; to erase the context, leave out --conversation`);
+function requestOf({
+  conversation,
+  user,
+  prefix,
+  reason,
+  wholeTraces,
+  related,
+}: EraseOptions): ErasureRequest {
+  if (user === "") throw new UsageError("--user is empty; give the user's id");
+  // Up to version 0.4.0, the scopes for the named half of a chat were enough.
+  const keepDeniedHalves = prefix === undefined && related !== true;
+  return { conversationId: conversation, user, prefix, reason, wholeTraces, related, keepDeniedHalves };
 }
 
-async function chatsOfUser(reader: Reader, user: string): Promise<Plan[][]> {
-  const named = new Map<string, Plan>();
-  for (const id of await conversationsOf(reader, user)) named.set(id, await planOf(reader, { id }));
-  const withOtherUsers = async (plan: Plan): Promise<Plan> => {
-    const { id, source } = plan;
-    // What is too damaged to be read can be erased.
-    const users =
-      source &&
-      (await usersOf(outlinePort(reader.port), { id, source }).catch(() => reader.signal.throwIfAborted()));
-    return { ...plan, otherUsers: users?.filter((other) => other !== user) ?? [] };
-  };
-  return await Array.fromAsync(await withOtherHalves(reader, named), (plans) =>
-    Array.fromAsync(plans, withOtherUsers),
-  );
-}
-
-/** Returns each half of a chat by itself, and only if its own entries name the user. */
-async function conversationsOf({ client, signal, io, onGap }: Reader, user: string): Promise<string[]> {
-  await using bar = new BarLine(io.stderr);
-  const onProgress = (examined: number): Promise<void> => bar.draw(() => `looked at ${examined} contexts`);
-  const options = { user, byId: true, joinTwins: false, limit: Infinity, signal, onProgress };
-  const { conversations, gaps } = await client.conversations(options);
-  for (const gap of gaps) onGap(gap);
-  return conversations.map(({ id }) => id);
-}
-
-/** Stops before a part that has changed since the plan: a trace may be shared by now, and a pointer may be new. */
-async function eraseParts(reader: Reader, erasures: Erasures, parts: readonly Part[]): Promise<void> {
-  for (const { contextId, role, ranges, size, isErased } of parts) {
-    if (size !== undefined && (await stateOf(reader, contextId))?.size !== size) return;
-    for (const range of ranges ?? ["all" as const]) {
-      const { toSequence } = await erasures.erase(contextId, range);
-      if (role === "trace" && !isErased && toSequence > (size ?? toSequence))
-        reader.onGap(
-          `${contextId} got records during its erasure, which are erased too; check whose they were`,
-        );
+async function run(
+  session: Session,
+  erasures: Erasures,
+  request: ErasureRequest,
+  printsPlan: boolean,
+): Promise<Answer> {
+  await using bar = new BarLine(session.io.stderr);
+  const conversations: PlannedConversation[] = [];
+  let plan: ErasurePlan | undefined;
+  let outcome: ErasureOutcome | undefined;
+  try {
+    for await (const { case: kind, value } of eventsOf(session, request)) {
+      if (kind === "examined") await bar.draw(() => `looked at ${value} contexts`);
+      else if (kind === "conversation") conversations.push(value);
+      else if (kind === "erasure" && value.result !== undefined)
+        await erasures.print(value.contextId, value.result);
+      else if (kind === "outcome") outcome = value;
+      else if (kind === "plan") {
+        plan = value;
+        await bar.clear();
+        if (printsPlan) await printPlan(session, request, conversations, plan);
+      }
     }
+  } catch (error) {
+    const { reason, message } = session.readFailure(error);
+    throw reason === "ERASURE_SUBJECT_INVALID" ? new UsageError(message) : error;
   }
+  if (plan === undefined || outcome === undefined)
+    throw new Error("the answer ended early; repeat the command");
+  return { conversations, plan, outcome };
 }
 
-function mayErase(scopes: Scopes, { contextId }: Part): boolean {
-  return covers(scopes, onContext("erase", contextId));
+/** A server up to version 0.4.0 lacks the call, so the command then carries out the same plan itself. */
+async function* eventsOf(
+  { client, signal, readFailure }: Session,
+  request: ErasureRequest,
+): AsyncGenerator<ErasureEvent, void> {
+  try {
+    return yield* client.erasureEvents(defined(request), { signal });
+  } catch (error) {
+    if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
+  }
+  const { clientErasurePort } = await import("../../conversations/erasure/client-port.ts");
+  const { eraseConversations: erase } = await import("../../conversations/erasure/erase.ts");
+  yield* erase(await clientErasurePort(client, signal), request);
 }
 
-function requireScopes(scopes: Scopes, plans: readonly Plan[]): void {
-  const missing = new Set<string>();
-  for (const part of plans.flatMap(({ parts }) => parts)) {
-    const pattern = part.role === "trace" ? `${tracePrefixOf(part.contextId)}traces/*` : part.contextId;
-    if (part.isWithheld) missing.add(`read:${pattern}`);
-    else if (!part.isErased && !mayErase(scopes, part)) missing.add(`erase:${pattern}`);
-  }
-  if (missing.size === 0) return;
-  const more = missing.size > 5 ? ` and ${missing.size - 5} more` : "";
-  throw refused(
-    "SCOPE_MISSING",
-    `the erasure needs the scopes ${scopesText([...missing].slice(0, 5))}${more}`,
-  );
+async function printPlan(
+  session: Session,
+  { prefix }: ErasureRequest,
+  conversations: readonly PlannedConversation[],
+  plan: ErasurePlan,
+): Promise<void> {
+  await session.io.stdout.write((session.json ? planJson : planText)(conversations, plan));
+  const { applications } = plan;
+  if (prefix !== undefined || applications.length < 2) return;
+  const named = applications.slice(0, namedApplicationsMax).map(wordText).join(" ");
+  const more = applications.length > namedApplicationsMax ? " and more" : "";
+  const message = `this id occurs in several applications, and may stand for several people: ${named}${more}; --prefix selects one`;
+  await notify(session, "several-applications", message, { applications });
+}
+
+/** Returns the empty text if there is nothing to erase. */
+function subjectOf({ conversations, plan }: Answer): string {
+  const chats = new Set(conversations.map(({ chat }) => chat)).size;
+  const others = plan.otherParts.length;
+  return [
+    ...(chats > 0 ? [countText(chats, "conversation", "conversations")] : []),
+    ...(others > 0 ? [`the user's entries in ${countText(others, "context", "contexts")}`] : []),
+  ].join(" and ");
+}
+
+async function tellLimits(session: Session, { plan, outcome }: Answer): Promise<void> {
+  for (const notice of outcome.notices) await notify(session, "limited", escapeText(notice));
+  if (plan.stays.length > 0)
+    await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);
+  for (const gap of outcome.gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
 }

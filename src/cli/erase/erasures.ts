@@ -18,10 +18,15 @@ export class Erasures {
     this.#options = options;
   }
 
+  get needsConsent(): boolean {
+    const { stdin, stderr } = this.#session.io;
+    return stdin.isTerminal && stderr.isTerminal && this.#options.yes !== true;
+  }
+
   /** Asks on a terminal, and ends the command unless the answer is yes. */
   async confirm(subject: string): Promise<void> {
     const { io, url } = this.#session;
-    if (!io.stdin.isTerminal || !io.stderr.isTerminal || this.#options.yes) return;
+    if (!this.needsConsent) return;
     await io.stderr.write(`Erase ${subject} at ${url}? This cannot be undone. [y/N] `);
     for await (const line of io.stdin.bytes()) {
       if (/^y(?:es)?$/i.test(decodeUtf8(line).trim())) return;
@@ -31,14 +36,21 @@ export class Erasures {
     throw new Ended(1);
   }
 
-  async erase(contextId: string, range: ErasedEntries): Promise<EraseResponse> {
-    const { io, client, signal, json, schemas } = this.#session;
-    const answer = await client.erase(contextId, range, { reason: this.#options.reason ?? "", signal });
+  async erase(contextId: string, range: ErasedEntries): Promise<void> {
+    const { client, signal } = this.#session;
+    await this.print(
+      contextId,
+      await client.erase(contextId, range, { reason: this.#options.reason ?? "", signal }),
+    );
+  }
+
+  async print(contextId: string, answer: EraseResponse): Promise<void> {
+    const { io, json, schemas } = this.#session;
     const named = (this.#options.conversation ?? this.#options.user) !== undefined && { contextId };
     const line = withoutControls(JSON.stringify({ ...named, ...schemas.jsonOf(answer) }));
     await io.stdout.write(json ? `${line}\n` : answerText(contextId, answer));
     this.#remnants = answer.remnants;
-    if (answer.pending.length === 0) return answer;
+    if (answer.pending.length === 0) return;
     this.#isFinished = false;
     for (const { node, why } of answer.pending)
       await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
@@ -46,7 +58,6 @@ export class Erasures {
     await io.stderr.write(
       `it finishes by itself; to see whether it has, erase the context again with ${flags}\n`,
     );
-    return answer;
   }
 
   /** Names the places where bytes can stay. Ends the command with 1 if a node has not finished. */

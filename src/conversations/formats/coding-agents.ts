@@ -122,6 +122,10 @@ const workspaceTools: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+export function isCodingAgent(source: string): boolean {
+  return Object.hasOwn(workspaceTools, source);
+}
+
 /** Only their errors are routine. Those of other tools, such as an application's own, make a failed conversation. */
 export function isWorkspaceTool(source: string, name: string): boolean {
   return workspaceTools[source]?.includes(name) === true;

@@ -20,6 +20,8 @@ export interface FrameworkFormat {
   readonly Reader: new (abridger?: Abridger) => FormatReader;
   readonly wordsOf: WordsOf;
   readonly senderGuide: SenderGuide;
+  /** Selects the entries outside a conversation's members that its erasure takes too. `name` is the application's id for it. */
+  readonly copiesOf: (id: string, name: string) => Copies[];
   /** Returns the user that the id of a context names, for one whose entries do not. */
   readonly userOf?: (contextId: string) => string | undefined;
   /** True if the reasoning, the text and each call of one answer are messages of their own, without an id of the answer. */
@@ -28,6 +30,22 @@ export interface FrameworkFormat {
   readonly disclosure?: Disclosure;
   /** Missing if a conversation is one context. */
   readonly layout?: Layout;
+}
+
+/** The entries of one context, or else of a prefix, that have the key and one of the values of each field. */
+export interface EntrySelection {
+  readonly context?: string;
+  readonly prefix?: string;
+  readonly key?: string;
+  readonly where?: Readonly<Record<string, string | readonly string[]>>;
+}
+
+export interface Copies {
+  /** A `run` is a whole context, whose first entry must be selected. */
+  readonly role: "logs" | "memories" | "index" | "run";
+  readonly selection: EntrySelection;
+  /** A further condition: the field has the first 32 hexadecimal digits of the text's SHA-256. */
+  readonly digest?: { readonly field: string; readonly text: string };
 }
 
 /** What an entry gives away to the reader of evidence, besides its messages. */

@@ -14,6 +14,7 @@ import { marked } from "../history-order.ts";
 import { bytesOf } from "../history/timeline.ts";
 import { userIn } from "../message-of.ts";
 import { parseJson } from "../values.ts";
+import { memoriesOf } from "./copies.ts";
 import { AgentTools } from "./agent-tools.ts";
 import { eventMessage } from "./events.ts";
 import { asInterim, WaitingCalls } from "./waiting-calls.ts";
@@ -131,6 +132,7 @@ export const adk: FrameworkFormat = {
   Reader: AdkReader,
   wordsOf: adkEntry,
   senderGuide: adkGuide,
+  copiesOf: memoriesOf,
   userOf: (contextId) => idOf(/\/sessions\/([^/]+)\/[^/]+$/.exec(contextId)?.[1] ?? "") || undefined,
 };
 

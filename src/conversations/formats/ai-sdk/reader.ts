@@ -223,6 +223,7 @@ export const aiSdk: FrameworkFormat = {
   Reader: AiSdkReader,
   wordsOf: aiSdkEntry,
   senderGuide: aiSdkGuide,
+  copiesOf: () => [],
 };
 
 function stepOf(stream: Stream, value: StoredValue): Draft {

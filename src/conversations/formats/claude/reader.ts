@@ -178,6 +178,7 @@ export const claude: FrameworkFormat = {
   Reader: ClaudeReader,
   wordsOf: claudeEntry,
   senderGuide: codingAgentGuide,
+  copiesOf: () => [],
   layout: {
     ownerOf(contextId) {
       const end = contextId.lastIndexOf("/");

@@ -89,6 +89,7 @@ export const langGraph: FrameworkFormat = {
   Reader: LangGraphReader,
   wordsOf: langGraphEntry,
   senderGuide: langGraphGuide,
+  copiesOf: () => [],
   disclosure,
 };
 

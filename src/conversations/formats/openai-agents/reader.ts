@@ -165,6 +165,7 @@ export const openAiAgents: FrameworkFormat = {
   Reader: OpenAiAgentsReader,
   wordsOf: openAiAgentsEntry,
   senderGuide: openAiAgentsGuide,
+  copiesOf: () => [],
   splitsAnswers: true,
 };
 

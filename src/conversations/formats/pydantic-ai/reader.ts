@@ -17,6 +17,7 @@ import { userIn } from "../message-of.ts";
 import { caveatsOfUnknownItems } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
+import { runRecordsOf } from "./copies.ts";
 import { idOfMessage, type Link, MessageTree } from "./message-tree.ts";
 import { messagesOf } from "./messages.ts";
 import { RunEvents } from "./run-events.ts";
@@ -207,6 +208,7 @@ export const pydanticAi: FrameworkFormat = {
   Reader: PydanticAiReader,
   wordsOf: pydanticAiEntry,
   senderGuide: pydanticAiGuide,
+  copiesOf: runRecordsOf,
   layout: {
     ownerOf(contextId, { key, payload }) {
       const [prefix, folder, name] = segmentsOf(contextId);

@@ -161,6 +161,309 @@ export type CompactResponse = Message<"converge.ledger.v1.CompactResponse"> & {
  */
 export declare const CompactResponseSchema: GenMessage<CompactResponse>;
 /**
+ * Set either conversation_id or user. An empty one, or an empty prefix, is refused.
+ *
+ * @generated from message converge.ledger.v1.EraseConversationsRequest
+ */
+export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConversationsRequest"> & {
+    /**
+     * An id from ListConversations, of either half of a chat.
+     *
+     * @generated from field: optional string conversation_id = 1;
+     */
+    conversationId?: string | undefined;
+    /**
+     * The conversations that ListConversations has for this user and prefix, with their parts outside the prefix.
+     *
+     * @generated from field: optional string user = 2;
+     */
+    user?: string | undefined;
+    /**
+     * Only with user. Unless set, the user is erased in all applications that the caller may read.
+     *
+     * @generated from field: optional string prefix = 3;
+     */
+    prefix?: string | undefined;
+    /**
+     * Plan and check the scopes, but erase nothing.
+     *
+     * @generated from field: bool dry_run = 4;
+     */
+    dryRun: boolean;
+    /**
+     * As in EraseRequest.
+     *
+     * @generated from field: string reason = 5;
+     */
+    reason: string;
+    /**
+     * Also erase the records of other conversations in shared traces.
+     *
+     * @generated from field: bool whole_traces = 6;
+     */
+    wholeTraces: boolean;
+    /**
+     * Only with user: also erase the user's items in stores, with their earlier versions.
+     *
+     * @generated from field: bool related = 7;
+     */
+    related: boolean;
+    /**
+     * If the caller may not erase the other half of a chat, name that half in stays. Otherwise the call is refused.
+     *
+     * @generated from field: bool keep_denied_halves = 8;
+     */
+    keepDeniedHalves: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.EraseConversationsRequest.
+ * Use `create(EraseConversationsRequestSchema)` to create a new message.
+ */
+export declare const EraseConversationsRequestSchema: GenMessage<EraseConversationsRequest>;
+/**
+ * The events come in the order of their fields, except for progress.
+ *
+ * @generated from message converge.ledger.v1.EraseConversationsResponse
+ */
+export type EraseConversationsResponse = Message<"converge.ledger.v1.EraseConversationsResponse"> & {
+    /**
+     * @generated from oneof converge.ledger.v1.EraseConversationsResponse.event
+     */
+    event: {
+        /**
+         * Progress: the contexts or conversations that were looked at so far.
+         *
+         * @generated from field: uint32 examined = 1;
+         */
+        value: number;
+        case: "examined";
+    } | {
+        /**
+         * @generated from field: converge.ledger.v1.PlannedConversation conversation = 2;
+         */
+        value: PlannedConversation;
+        case: "conversation";
+    } | {
+        /**
+         * Once. The scopes are checked next.
+         *
+         * @generated from field: converge.ledger.v1.ErasurePlan plan = 3;
+         */
+        value: ErasurePlan;
+        case: "plan";
+    } | {
+        /**
+         * @generated from field: converge.ledger.v1.ContextErasure erasure = 4;
+         */
+        value: ContextErasure;
+        case: "erasure";
+    } | {
+        /**
+         * Once, at the end.
+         *
+         * @generated from field: converge.ledger.v1.ErasureOutcome outcome = 5;
+         */
+        value: ErasureOutcome;
+        case: "outcome";
+    } | {
+        case: undefined;
+        value?: undefined;
+    };
+};
+/**
+ * Describes the message converge.ledger.v1.EraseConversationsResponse.
+ * Use `create(EraseConversationsResponseSchema)` to create a new message.
+ */
+export declare const EraseConversationsResponseSchema: GenMessage<EraseConversationsResponse>;
+/**
+ * One conversation, or one half of a chat that is stored and traced.
+ *
+ * @generated from message converge.ledger.v1.PlannedConversation
+ */
+export type PlannedConversation = Message<"converge.ledger.v1.PlannedConversation"> & {
+    /**
+     * @generated from field: string id = 1;
+     */
+    id: string;
+    /**
+     * With user: the other users that it names. Their messages are erased too.
+     *
+     * @generated from field: repeated string other_users = 2;
+     */
+    otherUsers: string[];
+    /**
+     * In the order of their erasure.
+     *
+     * @generated from field: repeated converge.ledger.v1.PlannedPart parts = 3;
+     */
+    parts: PlannedPart[];
+    /**
+     * The id that was given or listed; the same for the halves of one chat.
+     *
+     * @generated from field: string chat = 4;
+     */
+    chat: string;
+};
+/**
+ * Describes the message converge.ledger.v1.PlannedConversation.
+ * Use `create(PlannedConversationSchema)` to create a new message.
+ */
+export declare const PlannedConversationSchema: GenMessage<PlannedConversation>;
+/**
+ * @generated from message converge.ledger.v1.PlannedPart
+ */
+export type PlannedPart = Message<"converge.ledger.v1.PlannedPart"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * A role of ConversationMember, or logs, memories, index or items.
+     *
+     * @generated from field: string role = 2;
+     */
+    role: string;
+    /**
+     * Unset if the caller may not read the context.
+     *
+     * @generated from field: optional uint64 entries = 3;
+     */
+    entries?: bigint | undefined;
+    /**
+     * False if the context keeps other entries.
+     *
+     * @generated from field: bool whole = 4;
+     */
+    whole: boolean;
+    /**
+     * True if it was erased before this call.
+     *
+     * @generated from field: bool erased = 5;
+     */
+    erased: boolean;
+    /**
+     * The other conversations in this trace.
+     *
+     * @generated from field: repeated string shared_with = 6;
+     */
+    sharedWith: string[];
+    /**
+     * The spans of a shared trace that stay although no other conversation has them.
+     *
+     * @generated from field: uint32 common_spans = 7;
+     */
+    commonSpans: number;
+};
+/**
+ * Describes the message converge.ledger.v1.PlannedPart.
+ * Use `create(PlannedPartSchema)` to create a new message.
+ */
+export declare const PlannedPartSchema: GenMessage<PlannedPart>;
+/**
+ * @generated from message converge.ledger.v1.ErasurePlan
+ */
+export type ErasurePlan = Message<"converge.ledger.v1.ErasurePlan"> & {
+    /**
+     * The user's entries outside conversations that are erased too.
+     *
+     * @generated from field: repeated converge.ledger.v1.PlannedPart other_parts = 1;
+     */
+    otherParts: PlannedPart[];
+    /**
+     * @generated from field: repeated converge.ledger.v1.StayingContext stays = 2;
+     */
+    stays: StayingContext[];
+    /**
+     * Those of ErasureOutcome that are known so far.
+     *
+     * @generated from field: repeated string gaps = 3;
+     */
+    gaps: string[];
+    /**
+     * With user: the prefixes of the applications that have the conversations. In several, the id may stand for several people.
+     *
+     * @generated from field: repeated string applications = 4;
+     */
+    applications: string[];
+    /**
+     * With user: the conversations with the prefix that name no user, and so stay. Unset if the number is not known.
+     *
+     * @generated from field: optional uint32 conversations_without_user = 5;
+     */
+    conversationsWithoutUser?: number | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.ErasurePlan.
+ * Use `create(ErasurePlanSchema)` to create a new message.
+ */
+export declare const ErasurePlanSchema: GenMessage<ErasurePlan>;
+/**
+ * A context that is not erased, although it may be about the same chat or person.
+ *
+ * @generated from message converge.ledger.v1.StayingContext
+ */
+export type StayingContext = Message<"converge.ledger.v1.StayingContext"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: string why = 2;
+     */
+    why: string;
+};
+/**
+ * Describes the message converge.ledger.v1.StayingContext.
+ * Use `create(StayingContextSchema)` to create a new message.
+ */
+export declare const StayingContextSchema: GenMessage<StayingContext>;
+/**
+ * @generated from message converge.ledger.v1.ContextErasure
+ */
+export type ContextErasure = Message<"converge.ledger.v1.ContextErasure"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: converge.ledger.v1.EraseResponse result = 2;
+     */
+    result?: EraseResponse | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.ContextErasure.
+ * Use `create(ContextErasureSchema)` to create a new message.
+ */
+export declare const ContextErasureSchema: GenMessage<ContextErasure>;
+/**
+ * @generated from message converge.ledger.v1.ErasureOutcome
+ */
+export type ErasureOutcome = Message<"converge.ledger.v1.ErasureOutcome"> & {
+    /**
+     * True if all planned parts are erased on every node, and there are no gaps. False in a dry run. It says nothing about stays.
+     *
+     * @generated from field: bool complete = 1;
+     */
+    complete: boolean;
+    /**
+     * Why something may be left that should be erased. Repeat the call when the cause is removed.
+     *
+     * @generated from field: repeated string gaps = 2;
+     */
+    gaps: string[];
+    /**
+     * The limits of this erasure.
+     *
+     * @generated from field: repeated string notices = 3;
+     */
+    notices: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ErasureOutcome.
+ * Use `create(ErasureOutcomeSchema)` to create a new message.
+ */
+export declare const ErasureOutcomeSchema: GenMessage<ErasureOutcome>;
+/**
  * Errors are as described for converge.context.v1.ContextService.
  *
  * @generated from service converge.ledger.v1.ErasureService
@@ -176,6 +479,18 @@ export declare const ErasureService: GenService<{
         methodKind: "unary";
         input: typeof EraseRequestSchema;
         output: typeof EraseResponseSchema;
+    };
+    /**
+     * Erases one conversation, or those of a user, with their traces, subagents and other halves. It streams the plan, checks the
+     * scopes read and erase for all of it, and only then erases. It stops when the call ends, and the same request erases the rest.
+     * Servers up to version 0.4.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ErasureService.EraseConversations
+     */
+    eraseConversations: {
+        methodKind: "server_streaming";
+        input: typeof EraseConversationsRequestSchema;
+        output: typeof EraseConversationsResponseSchema;
     };
     /**
      * Gives free space in the storage of this server back to the disk. Appends wait meanwhile. On PostgreSQL it also removes erased

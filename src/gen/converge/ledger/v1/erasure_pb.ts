@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/erasure.proto.
  */
 export const file_converge_ledger_v1_erasure: GenFile = /*@__PURE__*/
-  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSLIAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50IigKB1JlbW5hbnQSDQoFcGxhY2UYASABKAkSDgoGcmVtZWR5GAIgASgJIigKC1BlbmRpbmdOb2RlEgwKBG5vZGUYASABKAkSCwoDd2h5GAIgASgJIhAKDkNvbXBhY3RSZXF1ZXN0IjwKD0NvbXBhY3RSZXNwb25zZRIUCgxieXRlc19iZWZvcmUYASABKAQSEwoLYnl0ZXNfYWZ0ZXIYAiABKAQysgEKDkVyYXN1cmVTZXJ2aWNlEkwKBUVyYXNlEiAuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlUmVxdWVzdBohLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlc3BvbnNlElIKB0NvbXBhY3QSIi5jb252ZXJnZS5sZWRnZXIudjEuQ29tcGFjdFJlcXVlc3QaIy5jb252ZXJnZS5sZWRnZXIudjEuQ29tcGFjdFJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSLIAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50IigKB1JlbW5hbnQSDQoFcGxhY2UYASABKAkSDgoGcmVtZWR5GAIgASgJIigKC1BlbmRpbmdOb2RlEgwKBG5vZGUYASABKAkSCwoDd2h5GAIgASgJIhAKDkNvbXBhY3RSZXF1ZXN0IjwKD0NvbXBhY3RSZXNwb25zZRIUCgxieXRlc19iZWZvcmUYASABKAQSEwoLYnl0ZXNfYWZ0ZXIYAiABKAQi7QEKGUVyYXNlQ29udmVyc2F0aW9uc1JlcXVlc3QSHAoPY29udmVyc2F0aW9uX2lkGAEgASgJSACIAQESEQoEdXNlchgCIAEoCUgBiAEBEhMKBnByZWZpeBgDIAEoCUgCiAEBEg8KB2RyeV9ydW4YBCABKAgSDgoGcmVhc29uGAUgASgJEhQKDHdob2xlX3RyYWNlcxgGIAEoCBIPCgdyZWxhdGVkGAcgASgIEhoKEmtlZXBfZGVuaWVkX2hhbHZlcxgIIAEoCEISChBfY29udmVyc2F0aW9uX2lkQgcKBV91c2VyQgkKB19wcmVmaXgimQIKGkVyYXNlQ29udmVyc2F0aW9uc1Jlc3BvbnNlEhIKCGV4YW1pbmVkGAEgASgNSAASPwoMY29udmVyc2F0aW9uGAIgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLlBsYW5uZWRDb252ZXJzYXRpb25IABIvCgRwbGFuGAMgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkVyYXN1cmVQbGFuSAASNQoHZXJhc3VyZRgEIAEoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5Db250ZXh0RXJhc3VyZUgAEjUKB291dGNvbWUYBSABKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuRXJhc3VyZU91dGNvbWVIAEIHCgVldmVudCJ0ChNQbGFubmVkQ29udmVyc2F0aW9uEgoKAmlkGAEgASgJEhMKC290aGVyX3VzZXJzGAIgAygJEi4KBXBhcnRzGAMgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlBsYW5uZWRQYXJ0EgwKBGNoYXQYBCABKAkimwEKC1BsYW5uZWRQYXJ0EhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIUCgdlbnRyaWVzGAMgASgESACIAQESDQoFd2hvbGUYBCABKAgSDgoGZXJhc2VkGAUgASgIEhMKC3NoYXJlZF93aXRoGAYgAygJEhQKDGNvbW1vbl9zcGFucxgHIAEoDUIKCghfZW50cmllcyLiAQoLRXJhc3VyZVBsYW4SNAoLb3RoZXJfcGFydHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSMQoFc3RheXMYAiADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuU3RheWluZ0NvbnRleHQSDAoEZ2FwcxgDIAMoCRIUCgxhcHBsaWNhdGlvbnMYBCADKAkSJwoaY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIYBSABKA1IAIgBAUIdChtfY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIiMQoOU3RheWluZ0NvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRILCgN3aHkYAiABKAkiVwoOQ29udGV4dEVyYXN1cmUSEgoKY29udGV4dF9pZBgBIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZSJBCg5FcmFzdXJlT3V0Y29tZRIQCghjb21wbGV0ZRgBIAEoCBIMCgRnYXBzGAIgAygJEg8KB25vdGljZXMYAyADKAkyqQIKDkVyYXN1cmVTZXJ2aWNlEkwKBUVyYXNlEiAuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlUmVxdWVzdBohLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlc3BvbnNlEnUKEkVyYXNlQ29udmVyc2F0aW9ucxItLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZUNvbnZlcnNhdGlvbnNSZXF1ZXN0Gi4uY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlQ29udmVyc2F0aW9uc1Jlc3BvbnNlMAESUgoHQ29tcGFjdBIiLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVxdWVzdBojLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * @generated from message converge.ledger.v1.EraseRequest
@@ -203,6 +203,354 @@ export const CompactResponseSchema: GenMessage<CompactResponse> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_erasure, 5);
 
 /**
+ * Set either conversation_id or user. An empty one, or an empty prefix, is refused.
+ *
+ * @generated from message converge.ledger.v1.EraseConversationsRequest
+ */
+export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConversationsRequest"> & {
+  /**
+   * An id from ListConversations, of either half of a chat.
+   *
+   * @generated from field: optional string conversation_id = 1;
+   */
+  conversationId?: string | undefined;
+
+  /**
+   * The conversations that ListConversations has for this user and prefix, with their parts outside the prefix.
+   *
+   * @generated from field: optional string user = 2;
+   */
+  user?: string | undefined;
+
+  /**
+   * Only with user. Unless set, the user is erased in all applications that the caller may read.
+   *
+   * @generated from field: optional string prefix = 3;
+   */
+  prefix?: string | undefined;
+
+  /**
+   * Plan and check the scopes, but erase nothing.
+   *
+   * @generated from field: bool dry_run = 4;
+   */
+  dryRun: boolean;
+
+  /**
+   * As in EraseRequest.
+   *
+   * @generated from field: string reason = 5;
+   */
+  reason: string;
+
+  /**
+   * Also erase the records of other conversations in shared traces.
+   *
+   * @generated from field: bool whole_traces = 6;
+   */
+  wholeTraces: boolean;
+
+  /**
+   * Only with user: also erase the user's items in stores, with their earlier versions.
+   *
+   * @generated from field: bool related = 7;
+   */
+  related: boolean;
+
+  /**
+   * If the caller may not erase the other half of a chat, name that half in stays. Otherwise the call is refused.
+   *
+   * @generated from field: bool keep_denied_halves = 8;
+   */
+  keepDeniedHalves: boolean;
+};
+
+/**
+ * Describes the message converge.ledger.v1.EraseConversationsRequest.
+ * Use `create(EraseConversationsRequestSchema)` to create a new message.
+ */
+export const EraseConversationsRequestSchema: GenMessage<EraseConversationsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 6);
+
+/**
+ * The events come in the order of their fields, except for progress.
+ *
+ * @generated from message converge.ledger.v1.EraseConversationsResponse
+ */
+export type EraseConversationsResponse = Message<"converge.ledger.v1.EraseConversationsResponse"> & {
+  /**
+   * @generated from oneof converge.ledger.v1.EraseConversationsResponse.event
+   */
+  event: {
+    /**
+     * Progress: the contexts or conversations that were looked at so far.
+     *
+     * @generated from field: uint32 examined = 1;
+     */
+    value: number;
+    case: "examined";
+  } | {
+    /**
+     * @generated from field: converge.ledger.v1.PlannedConversation conversation = 2;
+     */
+    value: PlannedConversation;
+    case: "conversation";
+  } | {
+    /**
+     * Once. The scopes are checked next.
+     *
+     * @generated from field: converge.ledger.v1.ErasurePlan plan = 3;
+     */
+    value: ErasurePlan;
+    case: "plan";
+  } | {
+    /**
+     * @generated from field: converge.ledger.v1.ContextErasure erasure = 4;
+     */
+    value: ContextErasure;
+    case: "erasure";
+  } | {
+    /**
+     * Once, at the end.
+     *
+     * @generated from field: converge.ledger.v1.ErasureOutcome outcome = 5;
+     */
+    value: ErasureOutcome;
+    case: "outcome";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message converge.ledger.v1.EraseConversationsResponse.
+ * Use `create(EraseConversationsResponseSchema)` to create a new message.
+ */
+export const EraseConversationsResponseSchema: GenMessage<EraseConversationsResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 7);
+
+/**
+ * One conversation, or one half of a chat that is stored and traced.
+ *
+ * @generated from message converge.ledger.v1.PlannedConversation
+ */
+export type PlannedConversation = Message<"converge.ledger.v1.PlannedConversation"> & {
+  /**
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * With user: the other users that it names. Their messages are erased too.
+   *
+   * @generated from field: repeated string other_users = 2;
+   */
+  otherUsers: string[];
+
+  /**
+   * In the order of their erasure.
+   *
+   * @generated from field: repeated converge.ledger.v1.PlannedPart parts = 3;
+   */
+  parts: PlannedPart[];
+
+  /**
+   * The id that was given or listed; the same for the halves of one chat.
+   *
+   * @generated from field: string chat = 4;
+   */
+  chat: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.PlannedConversation.
+ * Use `create(PlannedConversationSchema)` to create a new message.
+ */
+export const PlannedConversationSchema: GenMessage<PlannedConversation> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 8);
+
+/**
+ * @generated from message converge.ledger.v1.PlannedPart
+ */
+export type PlannedPart = Message<"converge.ledger.v1.PlannedPart"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * A role of ConversationMember, or logs, memories, index or items.
+   *
+   * @generated from field: string role = 2;
+   */
+  role: string;
+
+  /**
+   * Unset if the caller may not read the context.
+   *
+   * @generated from field: optional uint64 entries = 3;
+   */
+  entries?: bigint | undefined;
+
+  /**
+   * False if the context keeps other entries.
+   *
+   * @generated from field: bool whole = 4;
+   */
+  whole: boolean;
+
+  /**
+   * True if it was erased before this call.
+   *
+   * @generated from field: bool erased = 5;
+   */
+  erased: boolean;
+
+  /**
+   * The other conversations in this trace.
+   *
+   * @generated from field: repeated string shared_with = 6;
+   */
+  sharedWith: string[];
+
+  /**
+   * The spans of a shared trace that stay although no other conversation has them.
+   *
+   * @generated from field: uint32 common_spans = 7;
+   */
+  commonSpans: number;
+};
+
+/**
+ * Describes the message converge.ledger.v1.PlannedPart.
+ * Use `create(PlannedPartSchema)` to create a new message.
+ */
+export const PlannedPartSchema: GenMessage<PlannedPart> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 9);
+
+/**
+ * @generated from message converge.ledger.v1.ErasurePlan
+ */
+export type ErasurePlan = Message<"converge.ledger.v1.ErasurePlan"> & {
+  /**
+   * The user's entries outside conversations that are erased too.
+   *
+   * @generated from field: repeated converge.ledger.v1.PlannedPart other_parts = 1;
+   */
+  otherParts: PlannedPart[];
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.StayingContext stays = 2;
+   */
+  stays: StayingContext[];
+
+  /**
+   * Those of ErasureOutcome that are known so far.
+   *
+   * @generated from field: repeated string gaps = 3;
+   */
+  gaps: string[];
+
+  /**
+   * With user: the prefixes of the applications that have the conversations. In several, the id may stand for several people.
+   *
+   * @generated from field: repeated string applications = 4;
+   */
+  applications: string[];
+
+  /**
+   * With user: the conversations with the prefix that name no user, and so stay. Unset if the number is not known.
+   *
+   * @generated from field: optional uint32 conversations_without_user = 5;
+   */
+  conversationsWithoutUser?: number | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ErasurePlan.
+ * Use `create(ErasurePlanSchema)` to create a new message.
+ */
+export const ErasurePlanSchema: GenMessage<ErasurePlan> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 10);
+
+/**
+ * A context that is not erased, although it may be about the same chat or person.
+ *
+ * @generated from message converge.ledger.v1.StayingContext
+ */
+export type StayingContext = Message<"converge.ledger.v1.StayingContext"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: string why = 2;
+   */
+  why: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.StayingContext.
+ * Use `create(StayingContextSchema)` to create a new message.
+ */
+export const StayingContextSchema: GenMessage<StayingContext> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 11);
+
+/**
+ * @generated from message converge.ledger.v1.ContextErasure
+ */
+export type ContextErasure = Message<"converge.ledger.v1.ContextErasure"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: converge.ledger.v1.EraseResponse result = 2;
+   */
+  result?: EraseResponse | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ContextErasure.
+ * Use `create(ContextErasureSchema)` to create a new message.
+ */
+export const ContextErasureSchema: GenMessage<ContextErasure> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 12);
+
+/**
+ * @generated from message converge.ledger.v1.ErasureOutcome
+ */
+export type ErasureOutcome = Message<"converge.ledger.v1.ErasureOutcome"> & {
+  /**
+   * True if all planned parts are erased on every node, and there are no gaps. False in a dry run. It says nothing about stays.
+   *
+   * @generated from field: bool complete = 1;
+   */
+  complete: boolean;
+
+  /**
+   * Why something may be left that should be erased. Repeat the call when the cause is removed.
+   *
+   * @generated from field: repeated string gaps = 2;
+   */
+  gaps: string[];
+
+  /**
+   * The limits of this erasure.
+   *
+   * @generated from field: repeated string notices = 3;
+   */
+  notices: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ErasureOutcome.
+ * Use `create(ErasureOutcomeSchema)` to create a new message.
+ */
+export const ErasureOutcomeSchema: GenMessage<ErasureOutcome> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 13);
+
+/**
  * Errors are as described for converge.context.v1.ContextService.
  *
  * @generated from service converge.ledger.v1.ErasureService
@@ -218,6 +566,18 @@ export const ErasureService: GenService<{
     methodKind: "unary";
     input: typeof EraseRequestSchema;
     output: typeof EraseResponseSchema;
+  },
+  /**
+   * Erases one conversation, or those of a user, with their traces, subagents and other halves. It streams the plan, checks the
+   * scopes read and erase for all of it, and only then erases. It stops when the call ends, and the same request erases the rest.
+   * Servers up to version 0.4.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ErasureService.EraseConversations
+   */
+  eraseConversations: {
+    methodKind: "server_streaming";
+    input: typeof EraseConversationsRequestSchema;
+    output: typeof EraseConversationsResponseSchema;
   },
   /**
    * Gives free space in the storage of this server back to the disk. Appends wait meanwhile. On PostgreSQL it also removes erased

@@ -1,0 +1,112 @@
+/**
+ * Erases one conversation, or those of a user: plans all, checks the scopes, and only then erases.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import {
+  type ContextErasure,
+  ErasureOutcomeSchema,
+  ErasurePlanSchema,
+} from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { carryOut, eraseParts } from "./carry-out.ts";
+import { type Chat, chatOfId, chatOfUser } from "./chats.ts";
+import type { Part } from "./parts.ts";
+import type { Plan } from "./plan.ts";
+import type { ErasurePort, ListedChat } from "./port.ts";
+import { findRelated } from "./related.ts";
+import { applicationsOf, limitsOf, plannedConversations, plannedPart } from "./report.ts";
+import {
+  checkRequest,
+  type Erasure,
+  type ErasureEvent,
+  type ErasureRequest,
+  withListedPrefix,
+} from "./request.ts";
+import { requireScopes } from "./scopes.ts";
+
+/** It may be ended after any event, and a repetition erases the rest. */
+export async function* eraseConversations(
+  port: ErasurePort,
+  given: ErasureRequest,
+): AsyncGenerator<ErasureEvent, void> {
+  checkRequest(given);
+  const request = await withListedPrefix(port, given);
+  const erasure: Erasure = { port, request, notices: new Set() };
+  const chats = yield* planChats(erasure);
+  const plans = chats.flatMap((chat) => chat.plans);
+  const related = await findRelated(erasure, chats);
+  const plan = create(ErasurePlanSchema, {
+    otherParts: related.parts.map(plannedPart),
+    stays: [...related.stays],
+    gaps: [...port.gaps],
+    applications: request.user === undefined ? [] : applicationsOf(chats),
+    conversationsWithoutUser: related.conversationsWithoutUser,
+  });
+  yield { case: "plan", value: plan };
+  requireScopes(port, [...related.parts, ...plans.flatMap(({ parts }) => parts)]);
+
+  let isFinished = request.dryRun !== true;
+  if (request.dryRun !== true) {
+    for await (const value of eraseAll(erasure, related.parts, plans)) {
+      isFinished &&= value.result?.pending.length === 0;
+      yield { case: "erasure", value };
+    }
+    if (request.user !== undefined && chats.length > 0)
+      for (const { id } of yield* listChats(erasure, request.user))
+        port.gaps.add(`${id} still names this user; repeat the erasure`);
+  }
+  const outcome = create(ErasureOutcomeSchema, {
+    complete: isFinished && port.gaps.size === 0,
+    gaps: [...port.gaps],
+    notices: [...erasure.notices, ...limitsOf(erasure, plans, plan)],
+  });
+  yield { case: "outcome", value: outcome };
+}
+
+async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]> {
+  const { conversationId = "", user } = erasure.request;
+  if (user === undefined) {
+    const chat = await chatOfId(erasure, conversationId);
+    yield* plannedConversations(chat);
+    return [chat];
+  }
+  const chats: Chat[] = [];
+  const planned = new Set<string>();
+  for (const listed of yield* listChats(erasure, user)) {
+    const found = await chatOfUser(erasure, listed, user);
+    // The list has each trace of a conversation whose pointers are gone.
+    const chat = { ...found, plans: found.plans.filter(({ id }) => !planned.has(id)) };
+    for (const { id } of chat.plans) planned.add(id);
+    chats.push(chat);
+    yield* plannedConversations(chat);
+  }
+  return chats;
+}
+
+async function* listChats(
+  { port, request }: Erasure,
+  user: string,
+): AsyncGenerator<ErasureEvent, ListedChat[]> {
+  const chats: ListedChat[] = [];
+  let [pageToken, examined] = ["", 0];
+  for (;;) {
+    const page = await port.chatsOf({ user, prefix: request.prefix ?? "", pageToken });
+    chats.push(...page.chats.map(({ id, twins }) => ({ id, twins })));
+    pageToken = page.nextPageToken;
+    if (pageToken === "") return chats;
+    examined += page.examined;
+    yield { case: "examined", value: examined };
+  }
+}
+
+/** The conversations come last, because they may be the only way to the other parts. */
+async function* eraseAll(
+  erasure: Erasure,
+  otherParts: readonly Part[],
+  plans: readonly Plan[],
+): AsyncGenerator<ContextErasure, void> {
+  yield* eraseParts(erasure, otherParts);
+  for (const plan of plans) yield* carryOut(erasure, plan);
+}

@@ -1,0 +1,121 @@
+/**
+ * Plans the erasure of a conversation, in an order that can be interrupted: the remaining parts can always be found again.
+ *
+ * @module
+ */
+
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { ConversationSource } from "../conversation.ts";
+import { spansOfConversation } from "../formats/otel/messages.ts";
+import { conversationSegmentOf } from "../formats/otel/pointers.ts";
+import { type Trace, usersOfSpans } from "../formats/otel/trace.ts";
+import { identify, membersOfKnown, unlessDenied } from "../members.ts";
+import { readTrace } from "../read-context.ts";
+import { copiesOf } from "./copies.ts";
+import { nameIn } from "./names.ts";
+import { ownRecords, type Part } from "./parts.ts";
+import type { ErasurePort } from "./port.ts";
+import type { Erasure } from "./request.ts";
+
+/** What is known of a conversation, although its main context may not tell. */
+interface Start {
+  readonly id: string;
+  readonly source?: ConversationSource | undefined;
+  readonly trace?: string | undefined;
+  /** The trace that shows best that this is the traced half of a chat. It is erased after the others. */
+  readonly lastTrace?: string | undefined;
+}
+
+export interface Plan extends Start {
+  /** In the order of their erasure. */
+  readonly parts: readonly Part[];
+  readonly otherUsers?: readonly string[];
+}
+
+export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
+  const { port } = erasure;
+  const { id } = start;
+  // The list also has a trace as a conversation if the pointers to it are gone.
+  const named =
+    tracePrefixOf(id) === undefined
+      ? []
+      : (await port.read((outlines) => readTrace(outlines, id))).conversations;
+  if (new Set(named.map(conversationSegmentOf)).size > 1) {
+    port.gaps.add(
+      `${id} has records of ${named.join(", ")}; give one of these to --conversation, or to the call`,
+    );
+    return { id, parts: [] };
+  }
+  if (named[0] !== undefined) return await planOf(erasure, { id: named[0], source: "otel", trace: id });
+
+  const source = start.source ?? (await port.read((outlines) => identify(outlines, id)))?.source;
+  const members = await membersOf(erasure, { ...start, source });
+  const userTraces = members.filter(({ userAt }) => userAt !== undefined);
+  const userTrace = userTraces.find(({ userAt }) => userAt?.includes(id)) ?? userTraces[0];
+  // A user's repeated erasure starts from the service whose trace names the user, so the order must too.
+  const [service = id] = userTrace?.userAt?.includes(id) ? [] : (userTrace?.userAt ?? []);
+  if (service !== id) return await planOf(erasure, { id: service, source, trace: userTrace?.contextId });
+  // That trace leads from the user to the rest. A shared one does so only while its pointer exists.
+  const rank = (part: Part): number => {
+    if (part === userTrace) return part.sharedWith?.length ? 1 : 3;
+    return part.role === "main" ? 2 : Number(part.contextId === start.lastTrace);
+  };
+  const copies = await copiesOf(port, id, source, members);
+  // The first trace tells which service has the main context.
+  const firstTrace = members.find(({ role }) => role === "trace");
+  const ordered = members
+    .toReversed()
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
+  return { ...start, source, parts: [...copies, ...ordered] };
+}
+
+/** Also finds the traces whose pointers are erased, or were never written, and its spans below the turns of others. */
+async function membersOf({ port, request }: Erasure, { id, source, trace }: Start): Promise<Part[]> {
+  const states = new Map([[id, await port.stateOf(id)]]);
+  const onContext = async (contextId: string): Promise<void> => {
+    if (!states.has(contextId)) states.set(contextId, await port.stateOf(contextId));
+  };
+  const furtherTraces = async (ownerId: string): Promise<string[]> => [
+    ...(ownerId === id && trace !== undefined ? [trace] : []),
+    ...(await tracesNaming(port, ownerId)),
+  ];
+  const { user, wholeTraces } = request;
+  const segment = conversationSegmentOf(id);
+  const facts = new Map<string, Partial<Part>>();
+  const onTrace = (found: Trace): void => {
+    const own = found.conversations.filter((each) => conversationSegmentOf(each) === segment);
+    const users = usersOfSpans(spansOfConversation(id, [found]));
+    facts.set(found.contextId, {
+      ...(users.some((each) => each === user) && { userAt: own }),
+      ...(own.length < found.conversations.length && !wholeTraces && ownRecords(found, segment)),
+    });
+  };
+  const members = new Map<string, Part>();
+  for (const layout of layoutsOf(source))
+    for (const member of await port.read(
+      (outlines) =>
+        membersOfKnown(outlines, { id, source: layout }, { marksWithheld: true, furtherTraces }, onTrace),
+      { apart: segment, onContext },
+    ))
+      members.set(member.contextId, {
+        ...member,
+        ...states.get(member.contextId),
+        ...facts.get(member.contextId),
+      });
+  return [...members.values()].filter(({ size, isWithheld }) => size !== undefined || isWithheld);
+}
+
+/** A message that somebody has appended among the pointers to traces must not hide them. */
+function layoutsOf(source: ConversationSource | undefined): ConversationSource[] {
+  return source === undefined ? ["claude", "pydantic-ai", "otel"] : [source === "plain" ? "otel" : source];
+}
+
+/** Returns the traces in which a span names the conversation of the context `PREFIX + SERVICE/CONVERSATION`. */
+async function tracesNaming(port: ErasurePort, contextId: string): Promise<string[]> {
+  const prefix = /^(.*?)[^/]+\/[^/]+$/s.exec(contextId)?.[1];
+  if (prefix === undefined || tracePrefixOf(contextId) !== undefined) return [];
+  const selection = { prefix: `${prefix}traces/`, where: { "span.conversation": nameIn(contextId) } };
+  const contextIds = (await unlessDenied(port.contextsWith(selection))) ?? [];
+  return contextIds.filter((trace) => tracePrefixOf(trace) === prefix);
+}

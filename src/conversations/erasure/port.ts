@@ -1,0 +1,94 @@
+/**
+ * The ledger as an erasure of conversations uses it, within the rights of one caller.
+ *
+ * @module
+ */
+
+import type { Scope } from "../../access/scopes.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ConversationPort } from "../conversation.ts";
+import type { EntrySelection } from "../formats/format.ts";
+
+/** Both ends are inclusive. */
+export interface Range {
+  readonly from: bigint;
+  readonly to: bigint;
+}
+
+export interface ContextState {
+  readonly size: bigint;
+  readonly isErased: boolean;
+}
+
+export interface FoundEntry {
+  readonly contextId: string;
+  readonly entry: Entry;
+}
+
+export interface ListedChat {
+  readonly id: string;
+  readonly twins: readonly string[];
+}
+
+export interface ListedPage {
+  readonly chats: readonly ListedChat[];
+  readonly examined: number;
+  /** Empty for the last page. */
+  readonly nextPageToken: string;
+}
+
+export interface Half {
+  readonly id: string;
+  readonly source: string;
+  readonly matchingTrace: string;
+}
+
+export interface PhraseHits {
+  readonly hits: readonly { readonly contextId: string; readonly text: string }[];
+  readonly isComplete: boolean;
+}
+
+export interface ReadOptions {
+  /** As in `ContextReadOptions`. */
+  readonly apart?: string;
+  /** Awaited before the entries of a context are read. */
+  readonly onContext?: (contextId: string) => Promise<void>;
+}
+
+/** Methods reject with the failure of the ledger or of the client, which `readFailure` reads. */
+export interface ErasurePort {
+  readonly signal: AbortSignal;
+  /** The reasons why something was not read or not erased. The port and its user add to them. */
+  readonly gaps: Set<string>;
+  may(scope: Scope): boolean;
+  /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
+  read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
+  /** Returns undefined if the context has no entries. */
+  stateOf(contextId: string): Promise<ContextState | undefined>;
+  /** Yields a split value as it is stored, part by part. */
+  scan(selection: EntrySelection): AsyncIterable<FoundEntry>;
+  contextsWith(selection: EntrySelection): Promise<string[]>;
+  /** Returns the sequences of the entries with a key. Unlike a scan, it may be called during one. */
+  sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]>;
+  search(phrase: string, limit: number): Promise<PhraseHits>;
+  chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
+  /** Returns none unless the context belongs to a chat that is stored and traced. */
+  halvesOf(id: string): Promise<readonly Half[]>;
+  erase(contextId: string, range: Range | "all", reason: string): Promise<EraseResponse>;
+}
+
+/** Returns a port that awaits `onContext` before each read. */
+export function announcing(port: ConversationPort, { onContext }: ReadOptions): ConversationPort {
+  return {
+    contexts: (prefix) => port.contexts(prefix),
+    async *entries(contextId, after, isProbe) {
+      await onContext?.(contextId);
+      yield* port.entries(contextId, after, isProbe);
+    },
+  };
+}
+
+export function unansweredGap(node: string): string {
+  return `the node ${node} did not answer; repeat the erasure when it is back`;
+}

@@ -1,0 +1,77 @@
+/**
+ * Describes the plan and the limits of an erasure to its caller.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { onAll } from "../../access/scopes.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import {
+  type ErasurePlan,
+  PlannedConversationSchema,
+  type PlannedPart,
+  PlannedPartSchema,
+} from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { isCodingAgent } from "../formats/coding-agents.ts";
+import type { Chat } from "./chats.ts";
+import type { Part } from "./parts.ts";
+import type { Plan } from "./plan.ts";
+import type { Erasure, ErasureEvent } from "./request.ts";
+
+const loneTraceText =
+  'a trace that names no conversation is erased alone, and the other traces of its chat may repeat its text: find them with "converge-ledger search WORDS", and set gen_ai.conversation.id from now on';
+
+export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] {
+  return plans.map(({ id, otherUsers = [], parts }) => ({
+    case: "conversation",
+    value: create(PlannedConversationSchema, {
+      id,
+      chat,
+      otherUsers: [...otherUsers],
+      parts: parts.map(plannedPart),
+    }),
+  }));
+}
+
+export function plannedPart(part: Part): PlannedPart {
+  const { contextId, role, ranges, size, sharedWith = [], commonSpans = 0, isErased = false } = part;
+  return create(PlannedPartSchema, {
+    contextId,
+    role,
+    entries: ranges?.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) ?? size,
+    whole: ranges === undefined,
+    erased: isErased,
+    sharedWith: [...sharedWith],
+    commonSpans,
+  });
+}
+
+/** Returns the folders of the chats. That of a traced half belongs to the application of its stored half. */
+export function applicationsOf(chats: readonly Chat[]): string[] {
+  const folderOf = ({ id }: { readonly id: string }): string => id.slice(0, id.lastIndexOf("/") + 1);
+  const ofTracedHalves = chats
+    .filter(({ plans }) => plans.some(({ source }) => source !== "otel"))
+    .flatMap((chat) => chat.plans.map(folderOf).filter((folder) => folder !== folderOf(chat)));
+  return [...new Set(chats.map(folderOf)).difference(new Set(ofTracedHalves))];
+}
+
+export function limitsOf(
+  { port, request }: Erasure,
+  plans: readonly Plan[],
+  { conversationsWithoutUser }: ErasurePlan,
+): string[] {
+  const limits: string[] = [];
+  if (request.user !== undefined) {
+    if (conversationsWithoutUser !== 0) {
+      const count = conversationsWithoutUser === undefined ? "" : `: ${conversationsWithoutUser}`;
+      limits.push(`conversations that name no user stay${count}; search for the person`);
+    }
+    if (!port.may(onAll("read"))) limits.push("contexts that this token may not read stay");
+  }
+  if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))
+    limits.push(loneTraceText);
+  if (plans.some(({ source = "" }) => isCodingAgent(source)))
+    limits.push("the coding agent's own transcript still has the text; delete it too");
+  return limits;
+}

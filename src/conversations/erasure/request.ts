@@ -1,0 +1,70 @@
+/**
+ * The request of an erasure of conversations, and its checks.
+ *
+ * @module
+ */
+
+import { patternPrefix } from "../../core/context-pattern.ts";
+import type { LedgerError } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import { checkContextId } from "../../core/validate.ts";
+import { checkReason } from "../../erasure/erasures.ts";
+import type { EraseConversationsResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ErasurePort } from "./port.ts";
+
+/** As EraseConversationsRequest. */
+export interface ErasureRequest {
+  readonly conversationId?: string | undefined;
+  readonly user?: string | undefined;
+  readonly prefix?: string | undefined;
+  readonly dryRun?: boolean | undefined;
+  readonly reason?: string | undefined;
+  readonly wholeTraces?: boolean | undefined;
+  readonly related?: boolean | undefined;
+  readonly keepDeniedHalves?: boolean | undefined;
+}
+
+export type ErasureEvent = EraseConversationsResponse["event"];
+
+/** One running erasure. */
+export interface Erasure {
+  readonly port: ErasurePort;
+  readonly request: ErasureRequest;
+  /** Its limits. Unlike gaps, a repetition does not remove them. */
+  readonly notices: Set<string>;
+}
+
+/** Throws INVALID_ARGUMENT. A variable that is empty by mistake must not erase more. */
+export function checkRequest({ conversationId, user, prefix, related, reason = "" }: ErasureRequest): void {
+  if ((conversationId === undefined) === (user === undefined)) {
+    const fault = user === undefined ? "is missing" : "is given beside a conversation";
+    throw wrongSubject("user", user, fault, "name either one conversation or one user");
+  }
+  if (user?.trim() === "") throw wrongSubject("user", user, "is empty", "give the user's id");
+  if (prefix !== undefined && (patternPrefix(prefix) ?? prefix) === "") {
+    const remedy = "give the prefix of the application's conversations, or leave it out for all applications";
+    throw wrongSubject("prefix", prefix, prefix === "" ? "is empty" : "matches everything", remedy);
+  }
+  if (conversationId !== undefined) {
+    checkContextId(conversationId);
+    if (prefix !== undefined) throw wrongSubject("prefix", prefix, "needs a user", "leave it out");
+    if (related === true) throw wrongSubject("related", "true", "needs a user", "leave it out");
+  }
+  checkReason(reason);
+}
+
+/** Takes the star off the end of a prefix, as the list does, unless ids begin with that very text. */
+export async function withListedPrefix(port: ErasurePort, request: ErasureRequest): Promise<ErasureRequest> {
+  const { prefix: given = "" } = request;
+  const prefix = patternPrefix(given);
+  if (prefix === undefined) return request;
+  return await port.read(async (outlines) => {
+    for await (const _ of outlines.contexts(given)) return request;
+    return { ...request, prefix };
+  });
+}
+
+function wrongSubject(field: string, value: string | undefined, fault: string, remedy: string): LedgerError {
+  const facts = { field, value: value?.slice(0, 64) ?? "", remedy };
+  return refused("ERASURE_SUBJECT_INVALID", `${field} ${fault}`, facts);
+}

@@ -1,0 +1,196 @@
+/**
+ * The port of an erasure that a server carries out. It has a place among the scans only during each read.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import type { Pass } from "../../access/pass.ts";
+import { onContext, type Scope } from "../../access/scopes.ts";
+import type { Catalog } from "../../catalog/catalog.ts";
+import { readFailure } from "../../client/failure.ts";
+import { limits } from "../../core/limits.ts";
+import { decodeUtf8 } from "../../core/utf8.ts";
+import type { EraseInput } from "../../erasure/erasures.ts";
+import { ListConversationsRequestSchema } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { getDefaults } from "../../ledger/ledger-api.ts";
+import { countEntries } from "../../search/scan/count.ts";
+import type { ScanPool } from "../../search/scan/scan-pool.ts";
+import { scanEntries } from "../../search/scan/scan.ts";
+import type { Searcher } from "../../search/searcher.ts";
+import type { Selection } from "../../search/selection.ts";
+import type { ConversationPort } from "../conversation.ts";
+import type { EntrySelection } from "../formats/format.ts";
+import { entryMessageOf } from "../ledger-port.ts";
+import { listConversations } from "../list.ts";
+import { outlinePort } from "../read-context.ts";
+import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import { listHalves } from "../twins/list-halves.ts";
+import {
+  announcing,
+  type ContextState,
+  type ErasurePort,
+  type FoundEntry,
+  type Half,
+  type ListedPage,
+  type PhraseHits,
+  type Range,
+  type ReadOptions,
+  unansweredGap,
+} from "./port.ts";
+
+/** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
+export type EraseEntries = (
+  pass: Pass,
+  input: Omit<EraseInput, "by">,
+  signal: AbortSignal,
+) => Promise<EraseResponse>;
+
+export interface ServerPortParts {
+  readonly scans: ScanPool;
+  readonly searcher: Searcher;
+  readonly catalog: Catalog | undefined;
+  readonly eraseEntries: EraseEntries;
+}
+
+const pageBytes = 256 * 1024;
+
+export class ServerErasurePort implements ErasurePort {
+  readonly signal: AbortSignal;
+  readonly gaps = new Set<string>();
+  readonly #parts: ServerPortParts;
+  readonly #pass: Pass;
+  readonly #call: ConversationCall;
+
+  constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
+    this.signal = signal;
+    this.#parts = parts;
+    this.#pass = pass;
+    this.#call = {
+      pool: parts.scans,
+      ledger: pass.ledger,
+      index: parts.searcher.indexOf(pass),
+      catalog: parts.catalog?.of(pass),
+      holder: pass.caller,
+      signal,
+    };
+  }
+
+  may(scope: Scope): boolean {
+    return this.#pass.may(scope);
+  }
+
+  async read<Result>(
+    work: (outlines: ConversationPort) => Promise<Result>,
+    options: ReadOptions = {},
+  ): Promise<Result> {
+    using reader = new ScanReader(this.#call);
+    const result = await work(outlinePort(announcing(reader, options), options.apart, reader.options));
+    this.#addGaps(Array.from(reader.unanswered, unansweredGap));
+    return result;
+  }
+
+  async stateOf(contextId: string): Promise<ContextState | undefined> {
+    try {
+      const { head, hiddenAt } = await this.#pass.ledger.describe(contextId);
+      return { size: BigInt(head.latest), isErased: hiddenAt === head.latest };
+    } catch (error) {
+      if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return undefined;
+      throw error;
+    }
+  }
+
+  async *scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+    const request = { selection: selectionOf(selected), keepParts: true, allowGaps: true, resumeToken: "" };
+    for await (const { entries, gaps } of scanEntries(this.#call, request)) {
+      this.#addGaps(gaps);
+      for (const { contextId, entry } of entries) yield { contextId, entry: entryMessageOf(entry) };
+    }
+  }
+
+  async contextsWith(selected: EntrySelection): Promise<string[]> {
+    const selection = selectionOf(selected);
+    const request = { selection, groupBy: ["context"], sums: [], timeZone: "", allowGaps: true };
+    const contextIds = new Set<string>();
+    let pageToken = "";
+    do {
+      const page = await countEntries(this.#call, { ...request, pageToken });
+      for (const { values } of page.tally.groups()) contextIds.add(values[0] ?? "");
+      this.#addGaps(page.gaps);
+      pageToken = page.nextPageToken;
+    } while (pageToken !== "");
+    return [...contextIds];
+  }
+
+  async sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]> {
+    const { ledger, holder, signal } = this.#call;
+    const request = { ...getDefaults, contextId, key, maxBytes: pageBytes, holder };
+    const sequences: bigint[] = [];
+    for (;;) {
+      const { entries } = await ledger.get({ ...request, afterSequence: sequences.at(-1) ?? 0n }, signal);
+      const earlier = entries.filter(({ sequence }) => sequence < before);
+      if (earlier.length === 0) return sequences;
+      sequences.push(...earlier.map(({ sequence }) => BigInt(sequence)));
+    }
+  }
+
+  async search(phrase: string, limit: number): Promise<PhraseHits> {
+    const { pool, holder, signal } = this.#call;
+    using slot = pool.open(holder, signal);
+    const selection = { ...selectionOf({}), text: `"${phrase}"` };
+    const options = { around: 0, newest: false, near: false, withoutMeaning: true, pageToken: "" };
+    const request = { ...options, selection, limit, hold: slot.reading.hold };
+    const { hits, gaps, nextPageToken } = await this.#parts.searcher.search(this.#pass, request, signal);
+    return {
+      hits: hits.map(({ contextId, found }) => ({
+        contextId,
+        text: `${found.excerpt} ${decodeUtf8(found.entry.payload)}`,
+      })),
+      isComplete: gaps.length === 0 && nextPageToken === "",
+    };
+  }
+
+  async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {
+    const request = { ...query, byId: true, joinTwins: true, limit: limits.conversationsMax };
+    const page = await listConversations(this.#call, create(ListConversationsRequestSchema, request));
+    this.#addGaps(page.gaps);
+    return { chats: page.conversations, examined: page.examined, nextPageToken: page.nextPageToken };
+  }
+
+  async halvesOf(id: string): Promise<readonly Half[]> {
+    try {
+      const { halves, gaps } = await listHalves(this.#call, id);
+      this.#addGaps(gaps);
+      return halves;
+    } catch (error) {
+      if (readFailure(error).reason === "CONVERSATION_NOT_FOUND") return [];
+      throw error;
+    }
+  }
+
+  async erase(contextId: string, range: Range | "all", reason: string): Promise<EraseResponse> {
+    this.signal.throwIfAborted();
+    this.#pass.demand(onContext("erase", contextId));
+    const { from, to } = range === "all" ? {} : range;
+    // The key keeps a cluster's own retry from erasing newer entries.
+    const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
+    return await this.#parts.eraseEntries(this.#pass, input, this.signal);
+  }
+
+  #addGaps(gaps: readonly string[]): void {
+    for (const gap of gaps) this.gaps.add(gap);
+  }
+}
+
+function selectionOf({ context, prefix = "", key, where }: EntrySelection): Selection {
+  const fields = Object.entries({ ...(key !== undefined && { key }), ...where });
+  return {
+    contexts: { id: context ?? prefix, isPrefix: context === undefined },
+    text: "",
+    filters: fields.map(([field, values]) => ({ field, values: [values].flat() })),
+    sinceNs: undefined,
+    untilNs: undefined,
+    timeField: "",
+  };
+}
