@@ -24,6 +24,8 @@ interface Kept {
 }
 
 export const keptReadersIdleMs = 5 * 60_000;
+/** The objects of a short message take far more memory than its contents. */
+const entryBytesMin = 512;
 
 export class KeptReaders {
   readonly #clock: Pick<Clock, "after">;
@@ -62,7 +64,8 @@ export class KeptReaders {
 
   #add(id: string, readers: LeanProgress, contextIds: ReadonlySet<string>): void {
     this.#remove(id);
-    const { bytes } = readers.progress.kept;
+    const { kept } = readers.progress;
+    const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
     if (bytes > shares.keptReadersBytes) return;
     for (const oldest of this.#kept.keys()) {
       if (this.#bytes + bytes <= shares.keptReadersBytes) break;

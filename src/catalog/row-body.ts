@@ -1,6 +1,6 @@
 /**
- * The stored form of a row, without its line: a short head, and then its stand-in, users, contexts, steps and marks. Each of these is decoded at
- * its first use.
+ * The stored form of a row, without its line: a short head, and then its stand-in, users, contexts, steps and marks. The last
+ * four are decoded at their first use.
  *
  * @module
  */

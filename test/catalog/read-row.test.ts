@@ -243,6 +243,16 @@ describe("kept readers", () => {
     expect(await rowOf(ledger, "chat", readers)).toEqual(await rowOf(ledger));
   });
 
+  test("count the objects of short messages", async () => {
+    const { ledger, clock } = ledgerWorld();
+    const readers = new KeptReaders(clock);
+    await storeChat(ledger, 1, chatBytes);
+    await storeChat(ledger, 200);
+    Object.assign(shares, { smallReadBytes: 100_000, keptReadersBytes: 100_000 });
+    await rowOf(ledger, "chat", readers);
+    expect(readers.borrow("chat").readers).toBeUndefined();
+  });
+
   test("leave when they are forgotten, idle or crowded out", async () => {
     const { ledger, clock, readers, isKept } = await warmWorld();
     readers.forget(["another"]);
