@@ -19,7 +19,7 @@ async function runRows(rows: readonly string[], messages?: string): Promise<read
     const { report } = await capture([
       ...[bun, "scripts/bench/main.ts", ...rows, "--server", await builtExecutable(), "--json", json],
       ...["--agent-contexts", "130", "--agent-seconds", "0.05", "--rounds", "1"],
-      ...["--conversations", "100", "--catalog-parts", "memory"],
+      ...["--conversations", "100", "--catalog-parts", "memory,erasure"],
       ...(messages === undefined ? [] : ["--messages", messagesFile]),
     ]);
     expect(report).not.toContain("failed");
@@ -104,7 +104,10 @@ test.each([
 test.skipIf(Bun.which("gcc") === null)(
   "the server gives the true answers about the generated month (needs gcc)",
   async () => {
-    expect(await runRows(["catalog"])).toMatchObject([{ what: "peak memory of all questions among 100" }]);
+    expect(await runRows(["catalog"])).toMatchObject([
+      { what: "peak memory of all questions among 100" },
+      { what: "CPU at ten times the ledger: erase one user" },
+    ]);
   },
   300_000,
 );

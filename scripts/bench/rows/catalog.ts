@@ -9,6 +9,7 @@ import { agentMessages } from "./agents/messages.ts";
 import { rateLine, runRounds } from "./agents/rounds.ts";
 import { appendTemplates } from "./agents/templates.ts";
 import { postgresLine } from "./catalog/against-postgres.ts";
+import { erasureMs } from "./catalog/erasure.ts";
 import { type FilledMonth, filledMonth, startOn } from "./catalog/filled-month.ts";
 import type { CatalogPart } from "./catalog/options.ts";
 import { ask, type Question, questions, questionsAboutUser } from "./catalog/questions.ts";
@@ -27,6 +28,7 @@ const parts: Readonly<Record<CatalogPart, (bench: Bench) => AsyncIterable<Line>>
   memory: memoryLines,
   disk: diskLines,
   appends: appendLines,
+  erasure: erasureLines,
 };
 
 /** Questions about a month of conversations, and the costs of the catalog that answers them. */
@@ -64,16 +66,18 @@ async function* questionLines(bench: Bench): AsyncGenerator<Line> {
 
 async function* growthLines(bench: Bench): AsyncGenerator<Line> {
   const large = await currentMonth(bench);
-  const small = await filledMonth(bench, "current", Math.round(large.conversations / 10));
-  for (const question of questionsAboutUser) {
-    const [ours, theirs] = [await firstMs(large, question), await firstMs(small, question)];
-    yield {
-      what: `CPU at ten times the ledger: ${question.what}`,
-      ours: { value: ours, unit: "ms" },
-      against: { name: among(small), value: theirs, unit: "ms" },
-      bar: { score: { value: ours / theirs, unit: "x" }, better: "less", atLeast: 2, aim: 1.2 },
-    };
-  }
+  const small = await tenthOf(large);
+  for (const question of questionsAboutUser)
+    yield growthLine(question.what, await firstMs(large, question), small, await firstMs(small, question));
+}
+
+function growthLine(what: string, largeMs: number, small: FilledMonth, smallMs: number): Line {
+  return {
+    what: `CPU at ten times the ledger: ${what}`,
+    ours: { value: largeMs, unit: "ms" },
+    against: { name: among(small), value: smallMs, unit: "ms" },
+    bar: { score: { value: largeMs / smallMs, unit: "x" }, better: "less", atLeast: 2, aim: 1.2 },
+  };
 }
 
 async function* memoryLines(bench: Bench): AsyncGenerator<Line> {
@@ -126,18 +130,43 @@ async function* appendLines(bench: Bench): AsyncGenerator<Line> {
   yield rateLine({ what, ours, against: olderName, theirs, atLeast: 0.95, aim: 1 });
 }
 
-/** Returns the median CPU time of a question that is the first after a restart. */
-async function firstMs(month: FilledMonth, question: Question): Promise<number> {
-  const times: number[] = [];
-  while (times.length < month.bench.rounds && times.every((ms) => ms < repeatedMsMax)) {
-    await using ledger = await startOn(month);
-    times.push(await ask(ledger, month, question));
+async function* erasureLines(bench: Bench): AsyncGenerator<Line> {
+  const msOf = (month: FilledMonth): Promise<number> => medianMs(bench, () => erasureMs(month));
+  const large = await currentMonth(bench);
+  const ours = await msOf(large);
+  if (bench.olderServer !== undefined) {
+    const theirs = await msOf(await olderMonth(bench));
+    yield {
+      what: `CPU ${among(large)}: erase one user`,
+      ours: { value: ours, unit: "ms" },
+      against: { name: olderName, value: theirs, unit: "ms" },
+      bar: { score: { value: (100 * ours) / theirs, unit: "%" }, better: "less", atLeast: 9, aim: 4 },
+    };
   }
+  const small = await tenthOf(large);
+  yield growthLine("erase one user", ours, small, await msOf(small));
+}
+
+/** Returns the median CPU time of a question that is the first after a restart. */
+function firstMs(month: FilledMonth, question: Question): Promise<number> {
+  return medianMs(month.bench, async () => {
+    await using ledger = await startOn(month);
+    return await ask(ledger, month, question);
+  });
+}
+
+async function medianMs({ rounds }: Bench, measure: () => Promise<number>): Promise<number> {
+  const times: number[] = [];
+  while (times.length < rounds && times.every((ms) => ms < repeatedMsMax)) times.push(await measure());
   return median(times);
 }
 
 function currentMonth(bench: Bench): Promise<FilledMonth> {
   return filledMonth(bench, "current", bench.catalog.conversations);
+}
+
+function tenthOf({ bench, conversations }: FilledMonth): Promise<FilledMonth> {
+  return filledMonth(bench, "current", Math.round(conversations / 10));
 }
 
 function olderMonth(bench: Bench): Promise<FilledMonth> {

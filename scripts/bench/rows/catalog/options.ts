@@ -4,7 +4,15 @@
  * @module
  */
 
-export const catalogParts = ["questions", "growth", "postgres", "memory", "disk", "appends"] as const;
+export const catalogParts = [
+  "questions",
+  "growth",
+  "postgres",
+  "memory",
+  "disk",
+  "appends",
+  "erasure",
+] as const;
 export type CatalogPart = (typeof catalogParts)[number];
 
 export interface CatalogOptions {

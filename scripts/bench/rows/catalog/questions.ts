@@ -85,6 +85,17 @@ export const questions: readonly Question[] = [
   },
 ];
 
+/** Its answer has the conversations whose main context was erased. */
+export const userErasure: Question = {
+  what: "erase one user",
+  command: `erase --user ${askedUser}`,
+  truthOf: ({ user, name, source }) => (user === askedUser ? [[name, source === "both" ? 2 : 1]] : []),
+  answerOf: ([, ...erasures]) =>
+    (erasures as readonly { readonly contextId: string }[])
+      .filter(({ contextId }) => !contextId.startsWith("otel/traces/"))
+      .map(({ contextId }) => [contextId.slice(contextId.lastIndexOf("/") + 1), 1]),
+};
+
 const truths = new WeakMap<Month, ReadonlyMap<Question, Map<string, number>>>();
 
 /** Returns the milliseconds of CPU of the server and the command. Throws if the answer is wrong. */
@@ -125,7 +136,9 @@ export function tokensOf(step: Step): number {
 }
 
 function truthsOf(month: Month): Map<Question, Map<string, number>> {
-  const answers = new Map(questions.map((question) => [question, new Map<string, number>()]));
+  const answers = new Map(
+    [...questions, userErasure].map((question) => [question, new Map<string, number>()]),
+  );
   for (const chat of chatsOf(month))
     for (const [question, answer] of answers) addTo(answer, question.truthOf(chat, month));
   return answers;
