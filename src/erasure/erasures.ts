@@ -39,6 +39,8 @@ export interface EraseResult extends Recorded {
 export interface Erasures {
   /** Resolves when the contents are gone from every node that answers. `signal` ends the wait, not the erasure. */
   erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult>;
+  /** Resolves when the erasure is certain. The next `erase` in the context carries it out, or else the background job. */
+  record(input: EraseInput, signal: AbortSignal): Promise<Recorded>;
   /** Resolves with true if this process is the one that erases a context by age, and can append to it now. */
   leads(contextId: string): Promise<boolean>;
 }

@@ -15,9 +15,11 @@ export function entryEraser(
   remnants: readonly Pick<Remnant, "place" | "remedy">[],
   charges: Pick<RecordCharges, "addRecord">,
 ): EraseEntries {
-  return async ({ caller }, input, signal) => {
+  return async ({ caller }, input, signal, onlyRecords = false) => {
     const by = caller.author || "anonymous";
-    const result = await erasures.erase({ ...input, by }, signal);
+    const result = onlyRecords
+      ? { ...(await erasures.record({ ...input, by }, signal)), pending: [] }
+      : await erasures.erase({ ...input, by }, signal);
     if (!result.duplicate) charges.addRecord(caller, jsonBytes({ by, reason: input.reason }));
     return create(EraseResponseSchema, eraseMessage(result, [...result.pending], [...remnants]));
   };

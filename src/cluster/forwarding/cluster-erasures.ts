@@ -104,10 +104,7 @@ export class ClusterErasures implements Erasures {
 
   /** Asks all nodes: each has a catalog, and one that has given its copy away may have remains of it in its file. */
   async erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult> {
-    checkErase(input);
-    // The leader may be such a one.
-    await this.#local.erasures.requireAllErase();
-    const recorded = await this.#record(input, { hops: 0, signal });
+    const recorded = await this.record(input, signal);
     const place = { contextId: input.contextId, sequence: recorded.recordSequence };
     const { view } = this.#parts;
     const pending = await this.#askAll(view.roster(), { ...place, ofCatalog: false }, signal);
@@ -116,6 +113,13 @@ export class ClusterErasures implements Erasures {
     const inCatalogs = await this.#askAll(others, { ...place, ofCatalog: true }, signal);
     const all = [...pending, ...inCatalogs];
     return { ...recorded, pending: all.map(([nodeId, why]) => ({ node: view.nameOf(nodeId), why })) };
+  }
+
+  async record(input: EraseInput, signal: AbortSignal): Promise<Recorded> {
+    checkErase(input);
+    // The leader may be such a one.
+    await this.#local.erasures.requireAllErase();
+    return await this.#record(input, { hops: 0, signal });
   }
 
   async leads(contextId: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 /**
- * Erases the parts of a plan, and plans again until none is left.
+ * Erases the parts of plans, and plans again until none is left. Erasures that run at once share the work on indexes and files.
  *
  * @module
  */
@@ -15,45 +15,110 @@ import { mayErase, requireScopes } from "./scopes.ts";
 
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
-/** The contexts that are erased at once, and so share commits and wipes. */
-const batchMax = 32;
+/** At most so many are erased at once: chats, contexts of each, and ranges of one context. */
+const chatsMax = 16;
+const batchMax = 16;
+const rangesMax = 256;
 
-export async function* carryOut(erasure: Erasure, plan: Plan): AsyncGenerator<ContextErasure, void> {
+type Erased = AsyncGenerator<ContextErasure, void>;
+
+/** Takes the halves of each chat in their order. A half is begun only when the earlier ones are gone, because it leads to them. */
+export async function* carryOutChats(erasure: Erasure, chats: readonly (readonly Plan[])[]): Erased {
+  for (let group of independentGroups(chats))
+    while (group.length > 0) {
+      const unfinished = yield* carryOut(erasure, ...group.flatMap((halves) => halves.slice(0, 1)));
+      group = group
+        .filter((halves) => halves.length > 1 && !halves.some((half) => unfinished.includes(half)))
+        .map((halves) => halves.slice(1));
+    }
+}
+
+/** Takes plans without a context in common. Returns those that keep getting entries. */
+export async function* carryOut(
+  erasure: Erasure,
+  ...plans: readonly Plan[]
+): AsyncGenerator<ContextErasure, Plan[]> {
   const { port } = erasure;
   // Erased parts are erased again once: the answer says whether all nodes have finished.
-  let parts = plan.parts.filter((part) => !part.isErased || mayErase(port, part));
-  for (let round = 0; round < roundsMax && parts.length > 0; round += 1) {
-    yield* eraseParts(erasure, parts);
-    const next = await planOf(erasure, plan);
-    requireScopes(port, next.parts);
-    parts = next.parts.filter(({ isErased }) => !isErased);
+  const left = new Map(
+    plans.map((plan) => [plan, plan.parts.filter((part) => !part.isErased || mayErase(port, part))]),
+  );
+  for (let round = 0; round < roundsMax && left.size > 0; round += 1) {
+    yield* eraseParts(erasure, ...left.values());
+    for (const plan of left.keys()) {
+      const next = await planOf(erasure, plan);
+      requireScopes(port, next.parts);
+      const parts = next.parts.filter(({ isErased }) => !isErased);
+      if (parts.length > 0) left.set(plan, parts);
+      else left.delete(plan);
+    }
   }
-  if (parts.length > 0)
-    port.gaps.add(`${plan.id} keeps getting entries; stop its writer, and repeat the erasure`);
+  for (const { id } of left.keys())
+    port.gaps.add(`${id} keeps getting entries; stop its writer, and repeat the erasure`);
+  return [...left.keys()];
+}
+
+/** Erases the lists side by side, each in its order. Nothing runs while the consumer has a result. */
+export async function* eraseParts(erasure: Erasure, ...lists: readonly (readonly Part[])[]): Erased {
+  for (let running = lists.map((parts) => stepsOf(erasure, parts)); running.length > 0;) {
+    const steps = await inLanes(running, chatsMax, (each) => each.next());
+    yield* steps.flatMap(({ value }) => value ?? []);
+    running = running.filter((_, at) => steps[at]?.done === false);
+  }
 }
 
 /** Stops before a part that has changed since the plan: a trace may be shared by now, and a pointer may be new. */
-export async function* eraseParts(
+async function* stepsOf(
   erasure: Erasure,
   parts: readonly Part[],
-): AsyncGenerator<ContextErasure, void> {
+): AsyncGenerator<ContextErasure[], undefined> {
   const hasChanged = async ({ contextId, size }: Part): Promise<boolean> =>
     size !== undefined && (await erasure.port.stateOf(contextId))?.size !== size;
   for (const batch of batchesOf(parts)) {
     if ((await Promise.all(batch.map(hasChanged))).includes(true)) return;
     const [first] = batch;
     if (first?.ranges === undefined)
-      yield* await inLanes(batch, batchMax, (part) => erase(erasure, part, "all"));
-    else for (const range of first.ranges) yield await erase(erasure, first, range);
+      yield await inLanes(batch, batchMax, (part) => eraseWhole(erasure, part));
+    else
+      for (let at = 0; at < first.ranges.length; at += rangesMax)
+        yield await eraseRanges(erasure, first.contextId, first.ranges.slice(at, at + rangesMax));
   }
 }
 
-async function erase({ port, request }: Erasure, part: Part, range: Range | "all"): Promise<ContextErasure> {
+async function eraseWhole({ port, request }: Erasure, part: Part): Promise<ContextErasure> {
   const { contextId, role, size, isErased } = part;
-  const result = await port.erase(contextId, range, request.reason ?? "");
+  const result = await port.erase(contextId, "all", request.reason ?? "");
   if (role === "trace" && !isErased && size !== undefined && result.toSequence > size)
     port.gaps.add(`${contextId} got records during its erasure, which are erased too; check whose they were`);
   return create(ContextErasureSchema, { contextId, result });
+}
+
+async function eraseRanges(
+  { port, request }: Erasure,
+  contextId: string,
+  ranges: readonly Range[],
+): Promise<ContextErasure[]> {
+  const results = await Array.fromAsync(ranges, (range, at) =>
+    port.erase(contextId, range, request.reason ?? "", at < ranges.length - 1),
+  );
+  const pending = results.at(-1)?.pending ?? [];
+  return results.map((result) => create(ContextErasureSchema, { contextId, result: { ...result, pending } }));
+}
+
+/** Cuts the chats into groups in which no two have a context in common. */
+function* independentGroups(chats: readonly (readonly Plan[])[]): Generator<(readonly Plan[])[], void> {
+  const group: (readonly Plan[])[] = [];
+  const taken = new Set<string>();
+  for (const halves of chats) {
+    const contextIds = halves.flatMap(({ parts }) => parts.map(({ contextId }) => contextId));
+    if (group.length === chatsMax || contextIds.some((contextId) => taken.has(contextId))) {
+      yield group.splice(0);
+      taken.clear();
+    }
+    group.push(halves);
+    for (const contextId of contextIds) taken.add(contextId);
+  }
+  yield group;
 }
 
 /** Adjacent whole contexts of one role do not lead to each other, so their order is free. */

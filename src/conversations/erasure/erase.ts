@@ -10,10 +10,9 @@ import {
   ErasureOutcomeSchema,
   ErasurePlanSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
-import { carryOut, eraseParts } from "./carry-out.ts";
+import { carryOutChats, eraseParts } from "./carry-out.ts";
 import { type Chat, chatOfId, chatOfUser } from "./chats.ts";
 import type { Part } from "./parts.ts";
-import type { Plan } from "./plan.ts";
 import type { ErasurePort, ListedChat } from "./port.ts";
 import { findRelated } from "./related.ts";
 import { applicationsOf, limitsOf, plannedConversations, plannedPart } from "./report.ts";
@@ -49,7 +48,7 @@ export async function* eraseConversations(
 
   let isFinished = request.dryRun !== true;
   if (request.dryRun !== true) {
-    for await (const value of eraseAll(erasure, related.parts, plans)) {
+    for await (const value of eraseAll(erasure, related.parts, chats)) {
       isFinished &&= value.result?.pending.length === 0;
       yield { case: "erasure", value };
     }
@@ -105,8 +104,11 @@ async function* listChats(
 async function* eraseAll(
   erasure: Erasure,
   otherParts: readonly Part[],
-  plans: readonly Plan[],
+  chats: readonly Chat[],
 ): AsyncGenerator<ContextErasure, void> {
   yield* eraseParts(erasure, otherParts);
-  for (const plan of plans) yield* carryOut(erasure, plan);
+  yield* carryOutChats(
+    erasure,
+    chats.map(({ plans }) => plans),
+  );
 }

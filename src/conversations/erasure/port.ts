@@ -75,7 +75,13 @@ export interface ErasurePort {
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
   /** Returns none unless the context belongs to a chat that is stored and traced. */
   halvesOf(id: string): Promise<readonly Half[]>;
-  erase(contextId: string, range: Range | "all", reason: string): Promise<EraseResponse>;
+  /** With `onlyRecords` it may leave the work to the next erasure in the context, whose answer then stands for both. */
+  erase(
+    contextId: string,
+    range: Range | "all",
+    reason: string,
+    onlyRecords?: boolean,
+  ): Promise<EraseResponse>;
 }
 
 /** Returns a port that awaits `onContext` before each read. */

@@ -45,6 +45,7 @@ export type EraseEntries = (
   pass: Pass,
   input: Omit<EraseInput, "by">,
   signal: AbortSignal,
+  onlyRecords?: boolean,
 ) => Promise<EraseResponse>;
 
 export interface ServerPortParts {
@@ -169,13 +170,18 @@ export class ServerErasurePort implements ErasurePort {
     }
   }
 
-  async erase(contextId: string, range: Range | "all", reason: string): Promise<EraseResponse> {
+  async erase(
+    contextId: string,
+    range: Range | "all",
+    reason: string,
+    onlyRecords?: boolean,
+  ): Promise<EraseResponse> {
     this.signal.throwIfAborted();
     this.#pass.demand(onContext("erase", contextId));
     const { from, to } = range === "all" ? {} : range;
     // The key keeps a cluster's own retry from erasing newer entries.
     const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
-    return await this.#parts.eraseEntries(this.#pass, input, this.signal);
+    return await this.#parts.eraseEntries(this.#pass, input, this.signal, onlyRecords);
   }
 
   #addGaps(gaps: readonly string[]): void {
