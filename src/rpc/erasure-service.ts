@@ -7,6 +7,7 @@ import type { Erasures, Recorded } from "../erasure/erasures.ts";
 import type { LocalErasures } from "../erasure/local-erasures.ts";
 import { EraseResponseSchema, ErasureService, type Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { passOf } from "./guard.ts";
+import { withHeartbeats } from "./heartbeats.ts";
 import { type Served, served } from "./router.ts";
 
 /** Returns the erasure of entries for callers: it names them in the record, and charges them for it. */
@@ -47,8 +48,8 @@ export function erasureService(
     },
 
     async *eraseConversations(request, context) {
-      for await (const event of conversations.erase(passOf(context), request, context.signal))
-        yield { event };
+      const events = conversations.erase(passOf(context), request, context.signal);
+      for await (const event of withHeartbeats(events, { case: undefined })) yield { event };
     },
 
     async compact() {

@@ -33,7 +33,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|SealExtract)$/,
   "read:*":
-    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|ListConversations|ListSenders|Search|GetLatest|(Scan|Count)Entries)$/,
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Erase)Conversations|ListSenders|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -81,6 +81,9 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /v1/latest": { "GET /v1/latest": "read:*", "GET /v1/latest?context=c": "read:c" },
   "GET /v1/conversations": { "GET /v1/conversations": "read:*" },
   "GET /v1/conversations/{context}": { "GET /v1/conversations/c": "read:c" },
+  // The scope erase is needed for what they find.
+  "DELETE /v1/conversations": { "DELETE /v1/conversations?user=nobody": "read:*" },
+  "DELETE /v1/conversations/{context}": { "DELETE /v1/conversations/c-none": "read:*" },
   "GET /v1/senders": { "GET /v1/senders": "read:*" },
   "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
   "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },

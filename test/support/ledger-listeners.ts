@@ -1,6 +1,7 @@
 import http2 from "node:http2";
 import type { Log } from "../../src/core/log.ts";
 import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
+import { ConversationErasures } from "../../src/conversations/erasure/conversation-erasures.ts";
 import { Consumers } from "../../src/consumers/consumers.ts";
 import { Walker } from "../../src/causes/walker.ts";
 import { Searcher } from "../../src/search/searcher.ts";
@@ -72,6 +73,7 @@ export async function startListeners(
     /** Answers in the place of the ledger. */
     answering?: LedgerApi;
     groups?: Groups;
+    conversationErasures?: Pick<ConversationErasures, "erase">;
     tls?: Tls;
     answers?: ByteBudget;
     rooms?: Rooms;
@@ -175,6 +177,14 @@ export async function startListeners(
       ledger: world.ledger,
       clock: world.clock,
     }),
+    conversationErasures:
+      options.conversationErasures ??
+      new ConversationErasures({
+        scans,
+        searcher,
+        catalog: undefined,
+        eraseEntries: () => Promise.reject(new Error("these listeners do not erase")),
+      }),
     renderMetrics: async () => "metrics\n",
   });
   return {

@@ -28,6 +28,7 @@ import { batchTooLong, tooManyPairs } from "../../core/validate.ts";
 import { WireReader } from "../../core/wire-reader.ts";
 import { toConnectError } from "../connect-error.ts";
 import { meantJson, jsonTrouble } from "./json-message.ts";
+import { checkStrictBinary, checkStrictJson } from "./strict-messages.ts";
 import { ContextService } from "../../gen/converge/context/v1/context_pb.ts";
 import { DiscoveryService } from "../../gen/converge/ledger/v1/discovery_pb.ts";
 import { LedgerService } from "../../gen/converge/ledger/v1/ledger_pb.ts";
@@ -36,8 +37,11 @@ import { LedgerService } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 export function checkBinary(message: Uint8Array, desc: DescMessage): Message {
   checkParts(message, desc);
   try {
-    return fromBinary(desc, message);
+    const parsed = fromBinary(desc, message);
+    checkStrictBinary(parsed, desc);
+    return parsed;
   } catch (error) {
+    if (error instanceof LedgerError) throw error;
     throw malformedMessage(desc, error);
   }
 }
@@ -72,7 +76,9 @@ export function checkJson(
   const text = withoutByteOrderMark(bytes);
   checkJsonValues(text, desc);
   try {
-    const { value, ignored } = meantJson(parseExactJson(decodeUtf8(text)) as JsonValue, desc);
+    const json = parseExactJson(decodeUtf8(text)) as JsonValue;
+    checkStrictJson(json, desc);
+    const { value, ignored } = meantJson(json, desc);
     return { message: fromJson(desc, value, { ignoreUnknownFields: true }), ignored };
   } catch (error) {
     if (error instanceof LedgerError) throw error;

@@ -21,9 +21,9 @@ const statuses = new Map([
 
 /** An error, and what was done all the same. */
 export class PartlyDone extends Error {
-  readonly done: Readonly<Record<string, number>>;
+  readonly done: Readonly<Record<string, unknown>>;
 
-  constructor(cause: unknown, done: Readonly<Record<string, number>>) {
+  constructor(cause: unknown, done: Readonly<Record<string, unknown>>) {
     super("a request was carried out in part", { cause });
     this.done = done;
   }

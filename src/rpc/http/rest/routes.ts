@@ -6,6 +6,7 @@
  */
 
 import type { Consumers } from "../../../consumers/consumers.ts";
+import type { ConversationErasures } from "../../../conversations/erasure/conversation-erasures.ts";
 import type { ConversationCall } from "../../../conversations/scan-reader.ts";
 import { refused } from "../../../core/reasons.ts";
 import { quote } from "../../../core/errors.ts";
@@ -17,6 +18,7 @@ import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
 import type { QueryParts } from "../../query-services.ts";
+import type { Shutdown } from "../../shutdown.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
 import { methodWrong, plainText, withAllow } from "../refusals.ts";
@@ -30,6 +32,7 @@ import {
 } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
 import { conversationRoutes } from "./conversation-routes.ts";
+import { erasureRoutes } from "./erasure-routes.ts";
 import { overviewRoutes } from "./overview-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
@@ -52,6 +55,8 @@ import { onContext } from "../../../access/scopes.ts";
 export interface RestParts extends QueryParts {
   readonly metrics: Metrics;
   readonly consumers: Consumers;
+  readonly conversationErasures: Pick<ConversationErasures, "erase">;
+  readonly shutdown: Shutdown;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
   /** Origins whose pages may write; `*` for all. */
@@ -63,7 +68,10 @@ export interface RestParts extends QueryParts {
 }
 
 /** One request, with what its path and query say. */
-export interface Asked extends QueryParts, Pick<RestParts, "budget" | "corsOrigins" | "consumers"> {
+export interface Asked
+  extends
+    QueryParts,
+    Pick<RestParts, "budget" | "corsOrigins" | "consumers" | "conversationErasures" | "shutdown"> {
   readonly ledger: LedgerApi;
   readonly pass: Pass;
   readonly holder: Holder;
@@ -172,6 +180,7 @@ export const routes: readonly Route[] = [
   ...searchRoutes,
   ...scanRoutes,
   ...conversationRoutes,
+  ...erasureRoutes,
   ...overviewRoutes,
   ...consumerRoutes,
 ];
@@ -198,8 +207,10 @@ export function refusePacked({ headers }: Request, remedy?: string): void {
 export type Rest = (request: Request, path: string, pass: Pass) => Promise<Response> | undefined;
 
 export function createRest(parts: RestParts): Rest {
-  const { budget, answers, corsOrigins, consumers, searcher, walker, scans } = parts;
-  const shared = { corsOrigins, consumers, searcher, walker, scans, bodies: new BodyReader(budget) };
+  const { budget, answers, corsOrigins, consumers, conversationErasures, shutdown, searcher, walker, scans } =
+    parts;
+  const bodies = new BodyReader(budget);
+  const shared = { corsOrigins, consumers, conversationErasures, shutdown, searcher, walker, scans, bodies };
   const matchers = routes.map((route) => ({ route, pattern: patternOf(route) }));
   const receive: Receiver = async (request, path, pass) => {
     refuseForeignPage(request, corsOrigins);

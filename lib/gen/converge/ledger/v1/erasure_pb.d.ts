@@ -161,7 +161,7 @@ export type CompactResponse = Message<"converge.ledger.v1.CompactResponse"> & {
  */
 export declare const CompactResponseSchema: GenMessage<CompactResponse>;
 /**
- * Set either conversation_id or user. An empty one, or an empty prefix, is refused.
+ * Set either conversation_id or user. An empty one, an empty prefix, an unknown field and null in JSON are refused.
  *
  * @generated from message converge.ledger.v1.EraseConversationsRequest
  */
@@ -221,7 +221,7 @@ export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConvers
  */
 export declare const EraseConversationsRequestSchema: GenMessage<EraseConversationsRequest>;
 /**
- * The events come in the order of their fields, except for progress.
+ * The events come in the order of their fields, except for progress. A response without one is a heartbeat, sent after 10 s of silence.
  *
  * @generated from message converge.ledger.v1.EraseConversationsResponse
  */

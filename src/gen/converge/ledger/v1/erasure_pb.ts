@@ -203,7 +203,7 @@ export const CompactResponseSchema: GenMessage<CompactResponse> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_erasure, 5);
 
 /**
- * Set either conversation_id or user. An empty one, or an empty prefix, is refused.
+ * Set either conversation_id or user. An empty one, an empty prefix, an unknown field and null in JSON are refused.
  *
  * @generated from message converge.ledger.v1.EraseConversationsRequest
  */
@@ -273,7 +273,7 @@ export const EraseConversationsRequestSchema: GenMessage<EraseConversationsReque
   messageDesc(file_converge_ledger_v1_erasure, 6);
 
 /**
- * The events come in the order of their fields, except for progress.
+ * The events come in the order of their fields, except for progress. A response without one is a heartbeat, sent after 10 s of silence.
  *
  * @generated from message converge.ledger.v1.EraseConversationsResponse
  */
