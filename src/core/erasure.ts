@@ -52,6 +52,14 @@ export interface RecordedErasure extends Erasure {
   readonly sequence: number;
 }
 
+/** The `by` of erasures that a retention rule has made. */
+export const retentionAuthor = "retention";
+
+/** Tells an erasure that somebody has asked for from one by age. */
+export function isRequested({ by }: Pick<Erasure, "by">): boolean {
+  return by !== retentionAuthor;
+}
+
 type Contents = Pick<Entry, "key" | "payload" | "metadata">;
 
 /** Returns the contents of the entry that records an erasure. */

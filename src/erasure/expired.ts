@@ -1,4 +1,4 @@
-import { type Erasure, erasureIn } from "../core/erasure.ts";
+import { type Erasure, erasureIn, retentionAuthor } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import type { RetentionRule } from "../core/retention.ts";
 import { erasuresOf } from "../damage/erasure-records.ts";
@@ -11,9 +11,6 @@ import { applies, type RecordChains } from "./record-checks.ts";
 export interface ExpiryParts extends Pick<LedgerInside, "store" | "clock" | "hasher"> {
   readonly chains: RecordChains;
 }
-
-/** Who erases by age. */
-export const retentionAuthor = "retention";
 
 export interface Expiry {
   readonly erasure: Omit<Erasure, "erasedAtNs"> | undefined;

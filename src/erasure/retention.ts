@@ -4,6 +4,7 @@
  * @module
  */
 
+import { retentionAuthor } from "../core/erasure.ts";
 import { LedgerError } from "../core/errors.ts";
 import { isOwnContext } from "../core/own-contexts.ts";
 import { groupOf, prefixOf, retentionOf, type RetentionRule, roundMs } from "../core/retention.ts";
@@ -19,7 +20,7 @@ import {
   type ScheduleParts,
 } from "./context-schedule.ts";
 import type { Erasures } from "./erasures.ts";
-import { expired, type ExpiryParts, retentionAuthor } from "./expired.ts";
+import { expired, type ExpiryParts } from "./expired.ts";
 import { FutureTimes } from "./future-times.ts";
 import { type GroupActivity, groupActivity, type GroupLedger } from "./idle-groups.ts";
 import { inTurns } from "./in-turns.ts";

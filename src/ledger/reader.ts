@@ -38,6 +38,8 @@ export interface GetInput {
   readonly beforeSequence?: bigint;
   /** True for the last entries of the range, the last one first. */
   readonly newestFirst?: boolean;
+  /** True if the read is no reason to keep the context in the read cache. */
+  readonly isUncached?: boolean;
   /**
    * Counts the bytes of the answer, at the latest when a page of them was read. What it throws ends the call, or the part that
    * `maxBytes` allows; bytes that found no room are given back as a negative number.
@@ -100,7 +102,8 @@ export class Reader {
             ? await this.tokenAt(state, newestFirst ? range.through : after)
             : encodeResumeToken(last.sequence, last.contentHash);
         const reached = newestFirst || entries.length === 0 ? range.through : last?.sequence;
-        if (reached === latestSequence || (input.key !== "" && !more)) this.#cache.nominate(state);
+        const isAtEnd = reached === latestSequence || (input.key !== "" && !more);
+        if (isAtEnd && input.isUncached !== true) this.#cache.nominate(state);
         return { entries, latestSequence, more, resumeToken, newestFirst };
       });
     } catch (error) {

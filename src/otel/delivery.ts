@@ -8,7 +8,8 @@ import { abortError } from "../rpc/connect-error.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { SerialQueue } from "../tasks/serial.ts";
-import { type Destination, listingsOf } from "./layout.ts";
+import type { LateRecords, Written } from "./late-records.ts";
+import { type Destination, type Item, listingsOf } from "./layout.ts";
 import type { Outcome } from "./outcome.ts";
 import { batchesOf, entriesOf, type Run, runsOf } from "./runs.ts";
 
@@ -17,10 +18,15 @@ const lanesMax = 128;
 /** Half of the time that exporters wait for an answer by default. */
 const patienceMs = 5000;
 
+interface Target {
+  readonly contextId: string;
+  readonly written: Written[];
+}
+
 /** Appends the records of one request. Traces are listed after they are stored, so a reader who follows a list finds them. */
 export async function deliver(
   all: readonly Destination[],
-  ledger: LedgerApi,
+  { ledger, late }: { readonly ledger: LedgerApi; readonly late: LateRecords },
   outcome: Outcome,
   signal: AbortSignal,
 ): Promise<void> {
@@ -30,11 +36,12 @@ export async function deliver(
   /** Appends that a rate has refused take turns. */
   const slowed = new SerialQueue();
   let overQuota: LedgerError | undefined;
-  await fill(all);
+  const kept = await fill(all);
   if (reached.size === 0 && overQuota !== undefined) throw overQuota;
-  await fill(listingsOf(all.filter(({ contextId }) => reached.has(contextId))));
+  await fill(listingsOf(kept.filter(({ contextId }) => reached.has(contextId))));
 
-  async function fill(destinations: readonly Destination[]): Promise<void> {
+  /** Returns the destinations without their late records. */
+  async function fill(destinations: readonly Destination[]): Promise<Destination[]> {
     let largest = 1;
     for (const { items } of destinations)
       largest = Math.max(
@@ -42,16 +49,27 @@ export async function deliver(
         items.reduce((sum, { payload }) => sum + payload.length, 0),
       );
     const lanes = Math.min(lanesMax, Math.max(4, Math.floor(limits.payloadBytesMax / largest)));
-    await inLanes(destinations, lanes, async ({ contextId, items }) => {
-      for (const runs of batchesOf(runsOf(items))) await store(contextId, runs, 0);
+    return await inLanes(destinations, lanes, async (destination) => {
+      const write = async (items: readonly Item[], written: Written[]): Promise<void> => {
+        for (const runs of batchesOf(runsOf(items)))
+          await store({ contextId: destination.contextId, written }, runs, 0);
+      };
+      if (destination.traceId === "") {
+        await write(destination.items, []);
+        return destination;
+      }
+      const items = await late.keepOut(destination, write, signal);
+      // Without an append, nothing else gives the event loop a turn.
+      if (items.length === 0) await nextTurn();
+      return { ...destination, items: [...items] };
     });
   }
 
   /** A batch in which a key belongs to other contents is halved until that run is alone. */
-  async function store(contextId: string, runs: readonly Run[], variant: number): Promise<void> {
+  async function store(target: Target, runs: readonly Run[], variant: number): Promise<void> {
     try {
-      for await (const inputs of entriesOf(runs, variant)) await append(contextId, inputs);
-      reached.add(contextId);
+      for await (const inputs of entriesOf(runs, variant)) await append(target, inputs);
+      reached.add(target.contextId);
     } catch (error) {
       if (has(error, "QUOTA_EXCEEDED")) {
         overQuota = error;
@@ -64,20 +82,22 @@ export async function deliver(
       if (!has(error, "IDEMPOTENCY_KEY_REUSED")) throw error;
       const [run] = runs;
       if (runs.length > 1) {
-        await store(contextId, runs.slice(0, runs.length >> 1), variant);
-        await store(contextId, runs.slice(runs.length >> 1), variant);
-      } else if (run?.key === "log") await store(contextId, runs, variant + 1);
+        await store(target, runs.slice(0, runs.length >> 1), variant);
+        await store(target, runs.slice(runs.length >> 1), variant);
+      } else if (run?.key === "log") await store(target, runs, variant + 1);
       else if (run?.key === "span")
         outcome.reject(1, `the span ${run.stamp} is already stored with other contents, which stay`);
     }
   }
 
-  async function append(contextId: string, inputs: readonly AppendInput[]): Promise<void> {
+  async function append({ contextId, written }: Target, inputs: readonly AppendInput[]): Promise<void> {
     const send = async (): Promise<void> => {
       // Duplicates and refusals are answered without a turn of the event loop.
       await nextTurn();
       if (signal.aborted) throw abortError(signal);
-      await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
+      const receipts = await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
+      for (const [index, { sequence, duplicate }] of receipts.entries())
+        if (!duplicate) written.push({ sequence, idempotencyKey: inputs[index]?.idempotencyKey ?? "" });
     };
     try {
       await send();

@@ -18,6 +18,17 @@ export interface Item {
   readonly payload: Uint8Array;
   /** What its idempotency key is made of: ids and times, never contents. Empty for a log record without a time. */
   readonly stamp: string;
+  /** Only for a record of a trace. */
+  readonly place?: Place | undefined;
+}
+
+interface Place {
+  /** The context of the record's service. */
+  readonly service: string;
+  /** The context of the conversation that the record names. */
+  readonly conversation: string | undefined;
+  /** The parent of a span, or the span of a log record. */
+  readonly parentId: string | undefined;
 }
 
 /** What goes to one context. */
@@ -26,13 +37,12 @@ export interface Destination {
   readonly items: Item[];
   /** Empty unless it is the context of a trace. */
   readonly traceId: string;
-  /** The contexts of the services and conversations that took part in the trace. */
-  readonly listedIn: Set<string>;
 }
 
 interface Decoded {
   readonly traceId?: string;
   readonly spanId?: string;
+  readonly parentSpanId?: string;
   readonly timeUnixNano?: string;
   readonly observedTimeUnixNano?: string;
   readonly attributes?: Message;
@@ -74,15 +84,11 @@ export function* layOut(
     const conversation = conversationSegment(record, source, traceId);
     const own = conversation === undefined ? service : `${service}/${conversation}`;
     const contextId = traceId === "" ? own : `${prefix}traces/${traceId}`;
-    const destination: Destination = destinations.get(contextId) ?? {
-      contextId,
-      traceId,
-      items: [],
-      listedIn: new Set(),
-    };
+    const destination: Destination = destinations.get(contextId) ?? { contextId, traceId, items: [] };
     destinations.set(contextId, destination);
-    destination.items.push({ key: signal.key, payload, stamp: stampOf(record, signal) });
-    if (traceId !== "") destination.listedIn.add(service).add(own);
+    const parentId = signal.key === "span" ? record.parentSpanId : record.spanId;
+    const place = traceId === "" ? undefined : { service, conversation: conversation && own, parentId };
+    destination.items.push({ key: signal.key, payload, stamp: stampOf(record, signal), place });
 
     if (bytes - told < stepBytes) continue;
     yield bytes - told;
@@ -91,17 +97,25 @@ export function* layOut(
   return [...destinations.values()];
 }
 
+/** Returns the contexts of the services and conversations that took part in a trace. */
+export function listsOf(items: readonly Item[]): Set<string> {
+  const lists = new Set<string>();
+  for (const { place } of items)
+    if (place !== undefined) lists.add(place.service).add(place.conversation ?? place.service);
+  return lists;
+}
+
 /** Returns the entries that name traces in the contexts of their services and conversations. */
 export function listingsOf(stored: readonly Destination[]): Destination[] {
   const lists = new Map<string, Item[]>();
-  for (const { contextId, traceId, listedIn } of stored) {
+  for (const { contextId, traceId, items } of stored) {
     const payload = encodeUtf8(JSON.stringify({ context: contextId, traceId }));
-    for (const list of listedIn) {
+    for (const list of listsOf(items)) {
       if (!lists.has(list)) lists.set(list, []);
       lists.get(list)?.push({ key: "trace", payload, stamp: traceId });
     }
   }
-  return Array.from(lists, ([contextId, items]) => ({ contextId, items, traceId: "", listedIn: new Set() }));
+  return Array.from(lists, ([contextId, items]) => ({ contextId, items, traceId: "" }));
 }
 
 function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, Source]> {

@@ -22,13 +22,14 @@ import { type Bounds, boundsOf } from "./bounds.ts";
 import { deliver } from "./delivery.ts";
 import { fromJson } from "./from-json.ts";
 import { fromProtobuf } from "./from-protobuf.ts";
-import { type Destination, layOut } from "./layout.ts";
+import { type LateRecordParts, LateRecords } from "./late-records.ts";
+import { type Destination, layOut, listsOf } from "./layout.ts";
 import { LossLog } from "./loss-log.ts";
 import type { Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
 import { logs, type Signal, traces } from "./schema.ts";
 
-export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Receiver {
+export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts: LateRecordParts): Receiver {
   const bounds = boundsOf(requestMib);
   // Apart from the budget of other requests, so that telemetry cannot crowd them out.
   const budget = ByteBudget.scaled(
@@ -37,6 +38,7 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Rece
     "OpenTelemetry requests",
   );
   const losses = new LossLog(log);
+  const late = new LateRecords(parts);
   return async (request, path, pass) => {
     if (path.endsWith("/metrics"))
       throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
@@ -49,9 +51,9 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">): Rece
     using account = budget.of(pass.caller).open();
     try {
       const destinations = await readDestinations(request, { signal, outcome, account, bounds });
-      for (const { contextId, listedIn } of destinations)
-        for (const id of [contextId, ...listedIn]) pass.demand(onContext("append", id));
-      await deliver(destinations, pass.ledger, outcome, request.signal);
+      for (const { contextId, items } of destinations)
+        for (const id of [contextId, ...listsOf(items)]) pass.demand(onContext("append", id));
+      await deliver(destinations, { ledger: pass.ledger, late }, outcome, request.signal);
     } catch (error) {
       losses.refused(error, performance.now());
       throw error;

@@ -53,7 +53,11 @@ export function listenerParts(
   const tls = followTls(server, (renewed) => {
     for (const { running } of [grpc, http]) running?.renew(renewed);
   });
-  const receiveOtlp = lazyReceiver(config.otlpRequestMib, log);
+  const erasures = server.extension?.erasures ?? server.local.erasures;
+  const receiveOtlp = lazyReceiver(config.otlpRequestMib, log, {
+    ledger,
+    erasures,
+  });
   const common = { metrics, handlers, shutdown, budget, answers, compressAnswers, notices, log, receiveOtlp };
   /** A restarted listener shows the certificate that was read last. */
   const listening = (

@@ -152,7 +152,10 @@ export async function startListeners(
     budget,
     answers,
     compressAnswers,
-    receiveOtlp: lazyReceiver(64, log),
+    receiveOtlp: lazyReceiver(64, log, {
+      ledger,
+      erasures: world.ledger.erasures,
+    }),
     notices: { raise: () => {}, clear: () => {} },
   };
   const grpc = await startGrpcListener({ ...common, ...(options.rooms && { rooms: options.rooms }) });

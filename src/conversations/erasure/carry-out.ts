@@ -87,7 +87,10 @@ async function* stepsOf(
 
 async function eraseWhole({ port, request }: Erasure, part: Part): Promise<ContextErasure> {
   const { contextId, role, size, isErased } = part;
-  const result = await port.erase(contextId, "all", request.reason ?? "");
+  let result = await port.erase(contextId, "all", request.reason ?? "");
+  // The receiver keeps out the spans after the record, but not those between the erased range and the record.
+  if (role === "trace" && result.recordSequence > result.toSequence + 1n)
+    result = await port.erase(contextId, "all", request.reason ?? "");
   if (role === "trace" && !isErased && size !== undefined && result.toSequence > size)
     port.gaps.add(`${contextId} got records during its erasure, which are erased too; check whose they were`);
   return create(ContextErasureSchema, { contextId, result });

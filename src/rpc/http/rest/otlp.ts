@@ -11,6 +11,7 @@ import { LedgerError } from "../../../core/errors.ts";
 import type { Log } from "../../../core/log.ts";
 import { withoutControls } from "../../../core/utf8.ts";
 import { StatusSchema } from "../../../gen/google/rpc/status_pb.ts";
+import type { LateRecordParts } from "../../../otel/late-records.ts";
 import { toConnectError } from "../../connect-error.ts";
 import { problem } from "./answers.ts";
 
@@ -33,11 +34,11 @@ export const retriedStatuses: readonly number[] = [429, 502, 503, 504];
 export type Receiver = (request: Request, path: string, pass: Pass) => Promise<Response>;
 
 /** Both listeners share one receiver, and so its budget of memory. */
-export function lazyReceiver(requestMib: number, log: Pick<Log, "warn">): Receiver {
+export function lazyReceiver(requestMib: number, log: Pick<Log, "warn">, parts: LateRecordParts): Receiver {
   let receiver: Receiver | undefined;
   return async (request, path, pass) => {
     const { createReceiver } = await import("../../../otel/receive.ts");
-    receiver ??= createReceiver(requestMib, log);
+    receiver ??= createReceiver(requestMib, log, parts);
     return await receiver(request, path, pass);
   };
 }

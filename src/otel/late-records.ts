@@ -1,0 +1,193 @@
+/**
+ * Records that arrive for a trace after an erasure on request. Only the erasure records and tombstones in the ledger remember it,
+ * so all servers agree.
+ *
+ * @module
+ */
+
+import { hash } from "node:crypto";
+import { idempotentId } from "../core/entry-id.ts";
+import {
+  entryOf,
+  erasedId,
+  erasureIn,
+  erasureKey,
+  isRequested,
+  type RecordedErasure,
+} from "../core/erasure.ts";
+import { LedgerError } from "../core/errors.ts";
+import { hex } from "../core/hex.ts";
+import type { Erasures } from "../erasure/erasures.ts";
+import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
+import type { StoredEntry } from "../ledger/store-port.ts";
+import type { Destination, Item } from "./layout.ts";
+
+export interface LateRecordParts {
+  /** Unguarded, because the token of an exporter may only append. */
+  readonly ledger: Pick<LedgerApi, "get">;
+  readonly erasures: Pick<Erasures, "erase">;
+}
+
+/** An entry that a request has added. */
+export interface Written {
+  readonly idempotencyKey: string;
+  readonly sequence: number;
+}
+
+interface KnownErasures {
+  /** Those on request. */
+  readonly records: readonly RecordedErasure[];
+  /** The size of the context when they were read. */
+  readonly size: number;
+}
+
+const pageBytes = 256 * 1024;
+const hasher = { sha256: (bytes: Uint8Array): Uint8Array => hash("sha256", bytes, "buffer") };
+
+export class LateRecords {
+  readonly #parts: LateRecordParts;
+
+  constructor(parts: LateRecordParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Calls `write` with the records of a trace that are not late, and returns those that stay. `write` adds each new entry to its
+   * second argument. Entries that an erasure has overtaken are erased, also if `write` fails later.
+   */
+  async keepOut(
+    trace: Destination,
+    write: (items: readonly Item[], written: Written[]) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<readonly Item[]> {
+    // A copy that lags is enough, because the sequences of the new entries show what it lacks.
+    const { records, size } = await this.#erasuresOf(trace.contextId, true);
+    let items = await this.#withoutLate(trace, records);
+    if (items.length === 0) return items;
+    const written: Written[] = [];
+    try {
+      await write(items, written);
+    } finally {
+      const followsOthers = written.some(({ sequence }, index) => sequence !== size + index + 1);
+      if (followsOthers) items = await this.#eraseOvertaken({ ...trace, items: [...items] }, written, signal);
+    }
+    return items;
+  }
+
+  /** Returns the records that stay. */
+  async #eraseOvertaken(
+    trace: Destination,
+    written: readonly Written[],
+    signal: AbortSignal,
+  ): Promise<readonly Item[]> {
+    const { contextId, items } = trace;
+    const { records } = await this.#erasuresOf(contextId, false);
+    const record = records.find(({ isWhole }) => isWhole) ?? records.at(-1);
+    if (record === undefined) return items;
+    const erase = (sequence?: bigint): Promise<unknown> => {
+      const { by, reason } = record;
+      const input = {
+        contextId,
+        from: sequence,
+        to: sequence,
+        by,
+        reason,
+        idempotencyKey: crypto.randomUUID(),
+      };
+      return this.#parts.erasures.erase(input, signal);
+    };
+    const kept = await this.#withoutLate(trace, records);
+    if (record.isWhole) await erase();
+    else for (const sequence of sequencesOfLate(items, kept, written)) await erase(BigInt(sequence));
+    return kept;
+  }
+
+  async #withoutLate(trace: Destination, records: readonly RecordedErasure[]): Promise<readonly Item[]> {
+    const { contextId, traceId, items } = trace;
+    if (records.length === 0) return items;
+    if (records.some(({ isWhole }) => isWhole)) return [];
+    const isErased = await this.#erasedKeysOf(contextId, records);
+    const late = new Set<Item>();
+    // A record that names a conversation belongs to it, whatever its parent is.
+    const byConversation = Map.groupBy(items, ({ place }) => place?.conversation);
+    for (const [conversation, named] of byConversation) {
+      if (conversation === undefined) continue;
+      const erasures = await this.#erasuresOf(conversation, false);
+      const isPointerErased = await this.#erasedKeysOf(conversation, erasures.records);
+      if (isPointerErased(traceId)) for (const item of named) late.add(item);
+    }
+    const byParent = Map.groupBy(
+      byConversation.get(undefined) ?? [],
+      ({ place }) => `${traceId}-${place?.parentId}`,
+    );
+    for (const [parent, children] of byParent)
+      if (isErased(parent)) for (const child of children) late.add(child);
+    // The loop also visits the records that it adds.
+    for (const { stamp } of late) for (const child of byParent.get(stamp) ?? []) late.add(child);
+    return items.filter((item) => !late.has(item));
+  }
+
+  async #erasuresOf(contextId: string, anyCopy: boolean): Promise<KnownErasures> {
+    const records: RecordedErasure[] = [];
+    const size = await this.#read({ contextId, key: erasureKey, anyCopy }, (row) => {
+      const record = erasureIn(row);
+      if (record !== undefined && isRequested(record)) records.push(record);
+    });
+    return { records, size };
+  }
+
+  /** Returns a test for the idempotency keys of the entries that the records erase, whether they are tombstones yet or not. */
+  async #erasedKeysOf(
+    contextId: string,
+    records: readonly RecordedErasure[],
+  ): Promise<(key: string) => boolean> {
+    const ids = new Set<string>();
+    for (const { from, to } of records)
+      await this.#read(
+        { contextId, afterSequence: BigInt(from - 1), beforeSequence: BigInt(to + 1) },
+        (row) => {
+          const { id = "", erased } = entryOf(row) ?? {};
+          ids.add(erased === undefined ? erasedId(id, hasher) : hex(erased.retryHash));
+        },
+      );
+    return (key) => ids.has(erasedId(idempotentId(contextId, key, hasher), hasher));
+  }
+
+  /** Returns the size of the context. It stops at a damaged entry, which must not cost the trace its new records. */
+  async #read(
+    range: Partial<GetRequest> & { contextId: string },
+    visit: (row: StoredEntry) => void,
+  ): Promise<number> {
+    let request: GetRequest = { ...getDefaults, maxBytes: pageBytes, isUncached: true, ...range };
+    try {
+      for (;;) {
+        const { entries, more, latestSequence, resumeToken } = await this.#parts.ledger.get(request);
+        entries.forEach(visit);
+        if (!more) return latestSequence;
+        request = { ...request, resumeToken };
+      }
+    } catch (error) {
+      if (error instanceof LedgerError && error.code === "DATA_LOSS") return 0;
+      throw error;
+    }
+  }
+}
+
+/** An idempotency key begins with the stamp of its record. Log records may share a stamp, and then all of them must be late. */
+function sequencesOfLate(
+  items: readonly Item[],
+  kept: readonly Item[],
+  written: readonly Written[],
+): number[] {
+  const keptStamps = new Set(kept.map(({ stamp }) => stamp));
+  const lateStamps = items
+    .map(({ stamp }) => stamp)
+    .filter((stamp) => stamp !== "" && !keptStamps.has(stamp));
+  return written
+    .filter(({ idempotencyKey }) => lateStamps.some((stamp) => hasStamp(idempotencyKey, stamp)))
+    .map(({ sequence }) => sequence);
+}
+
+function hasStamp(idempotencyKey: string, stamp: string): boolean {
+  return idempotencyKey.startsWith(stamp) && /^(?:$|[-#])/.test(idempotencyKey.slice(stamp.length));
+}

@@ -1,0 +1,121 @@
+import { beforeEach, expect, test } from "bun:test";
+import { entryOf, retentionAuthor } from "../../src/core/erasure.ts";
+import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
+import { getDefaults, type LedgerApi } from "../../src/ledger/ledger-api.ts";
+import type { Ledger } from "../../src/ledger/ledger.ts";
+import { createReceiver } from "../../src/otel/receive.ts";
+import { attributes, line, logsOf, newId, span, spansOf } from "../adapters/otel/requests.ts";
+import { ledgerWorld } from "../support/ledger-world.ts";
+import { openPass } from "../support/open-pass.ts";
+
+const traceId = newId();
+const trace = `otel/traces/${traceId}`;
+const [mine, theirs] = [newId(8), newId(8)];
+const inChat = (id: string): object => attributes({ "gen_ai.conversation.id": id });
+let ledger: Ledger;
+
+beforeEach(async () => {
+  ({ ledger } = ledgerWorld());
+  await send(spansOf("shop", [span(traceId, "mine", { spanId: mine, ...inChat("a") })]));
+});
+
+/** Each request has a new receiver, as after a restart. `afterCheck` runs between the first read and the append. */
+async function send(body: string, afterCheck?: () => Promise<void>): Promise<void> {
+  let reads = 0;
+  const get: LedgerApi["get"] = async (request) => {
+    const result = await ledger.get(request);
+    if (++reads === 1) await afterCheck?.();
+    return result;
+  };
+  const receive = createReceiver(1, { warn() {} }, { ledger: { get }, erasures: ledger.erasures });
+  const path = body.includes("resourceLogs") ? "/v1/logs" : "/v1/traces";
+  const request = new Request(`http://localhost${path}`, {
+    method: "POST",
+    body,
+    headers: { "content-type": "application/json" },
+  });
+  expect(await (await receive(request, path, openPass(ledger))).json()).toEqual({});
+}
+
+async function erase(contextId: string, sequence?: bigint, by = "anonymous"): Promise<void> {
+  const input = { contextId, from: sequence, to: sequence, by, reason: "", idempotencyKey: "" };
+  await ledger.erasures.erase(input, new AbortController().signal);
+}
+
+/** Returns the names of spans, the bodies of log records and the ids in pointers. */
+async function stored(contextId: string): Promise<string[]> {
+  const { entries } = await ledger.get({ ...getDefaults, contextId });
+  return entries.flatMap((row) => {
+    const json = JSON.parse(decodeUtf8(entryOf(row)?.payload ?? new Uint8Array()) || "{}") as Record<
+      string,
+      string
+    >;
+    return json["name"] ?? json["body"] ?? json["traceId"] ?? [];
+  });
+}
+
+test("an erased trace gets no records and no pointers, and a new trace of its chat does", async () => {
+  await erase(trace);
+  const next = newId();
+  await send(spansOf("titles", [span(traceId, "late", inChat("a")), span(next, "new", inChat("a"))]));
+  await send(logsOf("titles", [{ ...line("late"), traceId }]));
+  expect((await ledger.describe(trace)).head.latest).toBe(2);
+  expect([await stored("otel/titles"), await stored("otel/titles/a")]).toEqual([[next], [next]]);
+  expect(await stored(`otel/traces/${next}`)).toEqual(["new"]);
+});
+
+test("an older server's span and its expiry do not open the trace again", async () => {
+  await erase(trace);
+  const input = {
+    key: "span",
+    payload: encodeUtf8('{"name":"old"}'),
+    metadata: [],
+    idempotencyKey: "",
+    receivedLamport: 0n,
+  };
+  await ledger.append(trace, input, { minCopies: 0 });
+  await send(spansOf("shop", [span(traceId, "late")]));
+  expect(await stored(trace)).toEqual(["old"]);
+  await erase(trace, undefined, retentionAuthor);
+  await send(spansOf("shop", [span(traceId, "late")]));
+  expect(await stored(trace)).toEqual([]);
+});
+
+test("a trace that has expired takes new spans", async () => {
+  await erase(trace, undefined, retentionAuthor);
+  await send(spansOf("shop", [span(traceId, "new", { parentSpanId: mine })]));
+  expect(await stored(trace)).toEqual(["new"]);
+});
+
+test("a span that the erasure overtakes is erased before the answer", async () => {
+  await send(spansOf("titles", [span(traceId, "late")]), () => erase(trace));
+  expect([await stored(trace), await stored("otel/titles")]).toEqual([[], []]);
+});
+
+test.each(["before", "during"])(
+  "a shared trace loses only the late records of a chat that is erased %s the request",
+  async (when) => {
+    await send(spansOf("shop", [span(traceId, "theirs", { spanId: theirs, ...inChat("b") })]));
+    const eraseChat = async (): Promise<void> => {
+      await erase(trace, 1n);
+      await erase("otel/shop/a");
+    };
+    const child = newId(8);
+    const spans = [
+      span(traceId, "my grandchild", { parentSpanId: child }),
+      span(traceId, "their child", { parentSpanId: theirs }),
+      span(traceId, "my child", { spanId: child, parentSpanId: mine }),
+      span(traceId, "my other turn", inChat("a")),
+      span(traceId, "their turn", { parentSpanId: mine, ...inChat("b") }),
+    ];
+    if (when === "before") await eraseChat();
+    await send(spansOf("shop", spans), when === "during" ? eraseChat : undefined);
+    await send(
+      logsOf("shop", [
+        { ...line("my log"), traceId, spanId: mine },
+        { ...line("their log"), traceId, spanId: theirs },
+      ]),
+    );
+    expect(await stored(trace)).toEqual(["theirs", "their child", "their turn", "their log"]);
+  },
+);
