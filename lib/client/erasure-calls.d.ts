@@ -1,6 +1,5 @@
-import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
-import type { CompactResponse, EraseConversationsRequestSchema, EraseConversationsResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
+import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import type { SendCall } from "./integrity-calls.js";
 /** One entry by its sequence, a range with both ends inclusive, or the whole context. */
 export type ErasedEntries = number | bigint | {
@@ -18,8 +17,6 @@ export interface EraseOptions {
 export interface ErasureCalls {
     /** Destroys the contents of entries, and keeps their hashes. `pending` of the answer names nodes that may still have them. */
     erase(contextId: string, entries: ErasedEntries, options?: EraseOptions): Promise<EraseResponse>;
-    /** Yields the events of one EraseConversations as they come, without a time limit. Ending the loop stops the erasure. */
-    erasureEvents(request: MessageInitShape<typeof EraseConversationsRequestSchema>, options?: Pick<EraseOptions, "signal">): AsyncGenerator<EraseConversationsResponse["event"], void>;
     /** Gives free space in the storage of the server that answers back to its disk. */
     compact(options?: Pick<EraseOptions, "signal">): Promise<CompactResponse>;
 }

@@ -11,21 +11,6 @@ export function erasureCalls(service, call, callOneNode) {
             };
             return await call(signal, (how) => service.erase(request, how));
         },
-        async *erasureEvents(request, { signal } = {}) {
-            const ended = new AbortController();
-            const how = { signal: AbortSignal.any([ended.signal, ...(signal ? [signal] : [])]) };
-            try {
-                const [responses, first] = await call(signal, async () => {
-                    const opened = service.eraseConversations(request, how)[Symbol.asyncIterator]();
-                    return [opened, await opened.next()];
-                });
-                for (let next = first; next.done !== true; next = await responses.next())
-                    yield next.value.event;
-            }
-            finally {
-                ended.abort();
-            }
-        },
         compact: ({ signal } = {}) => callOneNode(signal, (how) => service.compact({}, how)),
     };
 }

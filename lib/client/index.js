@@ -1,4 +1,5 @@
 export { createLedgerClient, } from "./ledger-client.js";
 export { readFailure } from "./failure.js";
+export { IncompleteErasureError, } from "./erase-conversations.js";
 export { partListOf } from "./value-calls.js";
 export { vectorMetadata } from "./vector.js";

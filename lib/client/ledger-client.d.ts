@@ -23,6 +23,7 @@ import { type ConsumerCalls } from "./consumer-calls.js";
 import { type ConversationCalls } from "./conversations.js";
 import { type CountOptions } from "./count.js";
 import { type LedgerEntry, type Payload } from "./entry.js";
+import { type ConversationErasureCalls } from "./erase-conversations.js";
 import { type ErasureCalls } from "./erasure-calls.js";
 import { type Failure } from "./failure.js";
 import type { Fetch } from "./foreign-answer.js";
@@ -122,7 +123,7 @@ export interface LoadOptions extends CallOptions {
     /** Accept a version 1 snapshot of the first implementation, which carries no root. */
     readonly allowUnverified?: boolean;
 }
-export interface LedgerClient extends ConversationCalls, ErasureCalls, ValueCalls {
+export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ValueCalls {
     /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;

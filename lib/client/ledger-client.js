@@ -22,6 +22,7 @@ import { consumerCalls } from "./consumer-calls.js";
 import { conversationCalls } from "./conversations.js";
 import { count } from "./count.js";
 import { contextProperty, ledgerEntry, payloadOf } from "./entry.js";
+import { conversationErasureCalls } from "./erase-conversations.js";
 import { erasureCalls } from "./erasure-calls.js";
 import { Nodes } from "./failover.js";
 import { readFailure } from "./failure.js";
@@ -160,6 +161,7 @@ export function clientWithRotation(options, rotation) {
         },
         ...conversationCalls(createClient(ConversationService, transport), call),
         ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
+        ...conversationErasureCalls(createClient(ErasureService, transport), policy),
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
         access: accessCalls(createClient(AccessService, transport), call),

@@ -31,6 +31,10 @@ export interface RecordedErasure extends Erasure {
     /** Of the record. */
     readonly sequence: number;
 }
+/** The `by` of erasures that a retention rule has made. */
+export declare const retentionAuthor = "retention";
+/** Tells an erasure that somebody has asked for from one by age. */
+export declare function isRequested({ by }: Pick<Erasure, "by">): boolean;
 type Contents = Pick<Entry, "key" | "payload" | "metadata">;
 /** Returns the contents of the entry that records an erasure. */
 export declare function erasureRecord({ from, to, lastAtNs, isWhole, erasedAtNs, by, reason }: Erasure): Contents;

@@ -14,6 +14,10 @@ export function erasedId(id, hasher) {
     return hex(hasher.sha256(new ByteWriter(192).raw(erasedIdHeader).raw(encodeUtf8(id)).view()).subarray(0, 16));
 }
 export const erasesMetadataName = `${reservedMetadataPrefix}erases`;
+export const retentionAuthor = "retention";
+export function isRequested({ by }) {
+    return by !== retentionAuthor;
+}
 export function erasureRecord({ from, to, lastAtNs, isWhole, erasedAtNs, by, reason }) {
     return {
         key: erasureKey,

@@ -321,7 +321,7 @@ export const reasonTexts: {
     ],
     DEPOSED: "another node is taking over as the context's leader",
     ERASURE_UNFINISHED:
-      "the erasure could not finish: the context has changed, a node does not answer, or other work on it is running",
+      "the erasure could not finish: its report has gaps, the context has changed, a node does not answer, or other work on it is running",
     FIRST_ATTEMPT_FAILED: "the append waited for an earlier one with the same idempotency key, which failed",
     GOSSIP_STOPPED: "gossip on this node is stopped or restarting",
     GROUP_SESSION_OVER: [

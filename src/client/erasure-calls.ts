@@ -1,13 +1,6 @@
-import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
-import type {
-  CompactResponse,
-  EraseConversationsRequestSchema,
-  EraseConversationsResponse,
-  EraseResponse,
-  ErasureService,
-} from "../gen/converge/ledger/v1/erasure_pb.ts";
+import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { randomKey } from "./random-id.ts";
 
@@ -28,11 +21,6 @@ export interface EraseOptions {
 export interface ErasureCalls {
   /** Destroys the contents of entries, and keeps their hashes. `pending` of the answer names nodes that may still have them. */
   erase(contextId: string, entries: ErasedEntries, options?: EraseOptions): Promise<EraseResponse>;
-  /** Yields the events of one EraseConversations as they come, without a time limit. Ending the loop stops the erasure. */
-  erasureEvents(
-    request: MessageInitShape<typeof EraseConversationsRequestSchema>,
-    options?: Pick<EraseOptions, "signal">,
-  ): AsyncGenerator<EraseConversationsResponse["event"], void>;
   /** Gives free space in the storage of the server that answers back to its disk. */
   compact(options?: Pick<EraseOptions, "signal">): Promise<CompactResponse>;
 }
@@ -51,19 +39,6 @@ export function erasureCalls(
         ...rangeOf(entries),
       };
       return await call(signal, (how) => service.erase(request, how));
-    },
-    async *erasureEvents(request, { signal } = {}) {
-      const ended = new AbortController();
-      const how = { signal: AbortSignal.any([ended.signal, ...(signal ? [signal] : [])]) };
-      try {
-        const [responses, first] = await call(signal, async () => {
-          const opened = service.eraseConversations(request, how)[Symbol.asyncIterator]();
-          return [opened, await opened.next()] as const;
-        });
-        for (let next = first; next.done !== true; next = await responses.next()) yield next.value.event;
-      } finally {
-        ended.abort();
-      }
     },
     compact: ({ signal } = {}) => callOneNode(signal, (how) => service.compact({}, how)),
   };

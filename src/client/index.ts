@@ -41,6 +41,12 @@ export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.ts";
 export type { SavedPosition } from "./consumer-calls.ts";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";
+export {
+  type EraseConversationOptions,
+  type EraseUserOptions,
+  IncompleteErasureError,
+} from "./erase-conversations.ts";
+export type { ErasedRange, ErasureReport, PlannedConversation, PlannedPart } from "./erasure-report.ts";
 export type { NewValue, PartList, Value } from "./split-value.ts";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.ts";
 export type { ListRecentOptions, RecentContexts } from "./list-recent.ts";

@@ -49,6 +49,7 @@ import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
 import { conversationCalls, type ConversationCalls } from "./conversations.ts";
 import { count, type CountOptions } from "./count.ts";
 import { contextProperty, ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
+import { conversationErasureCalls, type ConversationErasureCalls } from "./erase-conversations.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { Nodes } from "./failover.ts";
 import { type Failure, readFailure } from "./failure.ts";
@@ -161,7 +162,7 @@ export interface LoadOptions extends CallOptions {
   readonly allowUnverified?: boolean;
 }
 
-export interface LedgerClient extends ConversationCalls, ErasureCalls, ValueCalls {
+export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -369,6 +370,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     },
     ...conversationCalls(createClient(ConversationService, transport), call),
     ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
+    ...conversationErasureCalls(createClient(ErasureService, transport), policy),
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
     access: accessCalls(createClient(AccessService, transport), call),

@@ -201,6 +201,7 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     firstSize: 1n,
     options: { contextId: "c" },
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
+    ...(method.name === "EraseConversations" && { user: "nobody" }),
     ...(isAppend && { key: "k", entries: [{ key: "k" }], appends: [{ contextId: "c", key: "k" }] }),
   };
   const stream = answers(transport, method, token, [request]);

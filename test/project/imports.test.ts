@@ -211,6 +211,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "tasks/within.ts",
       "mcp/http.ts",
       "client/conversations.ts",
+      "client/erasure-report.ts",
       "catalog",
       "causes",
       "conversations",

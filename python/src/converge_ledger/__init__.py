@@ -25,6 +25,14 @@ from ._client.conversations import (
 from ._client.count import CountGroup, Counts
 from ._client.entry import Entry, Erased, FollowedEntry, Receipt
 from ._client.erasure import Erasure, PendingNode, Remnant
+from ._client.erasure_report import (
+    ErasedRange,
+    ErasureReport,
+    IncompleteErasureError,
+    PlannedConversation,
+    PlannedPart,
+    StayingContext,
+)
 from ._client.latest import LatestPage
 from ._client.ledger import Ledger
 from ._client.named_causes import Causes, EntryLike
@@ -56,9 +64,12 @@ __all__ = [
     "Entry",
     "EntryLike",
     "Erased",
+    "ErasedRange",
     "Erasure",
+    "ErasureReport",
     "FollowedEntry",
     "FoundEntry",
+    "IncompleteErasureError",
     "Instrumentation",
     "LatestPage",
     "Ledger",
@@ -68,6 +79,8 @@ __all__ = [
     "Notice",
     "PartList",
     "PendingNode",
+    "PlannedConversation",
+    "PlannedPart",
     "Receipt",
     "Remnant",
     "SearchHit",
@@ -76,6 +89,7 @@ __all__ = [
     "Sender",
     "SenderLack",
     "SenderList",
+    "StayingContext",
     "Token",
     "ToolResult",
     "Transcript",

@@ -18,6 +18,12 @@ def optional_text(name: str, value: object) -> str:
     return "" if value is None else checked_text(name, value)
 
 
+def checked_flag(name: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise TypeError(f"{name} is of type {type(value).__name__}: give True or False")
+    return value
+
+
 def utf8(name: str, text: str) -> bytes:
     try:
         return text.encode()

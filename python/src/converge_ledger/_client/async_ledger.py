@@ -8,6 +8,7 @@ import os
 import ssl
 from collections.abc import AsyncGenerator, Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal
+from uuid import UUID
 
 from .._wire.addresses import Rotation
 from .._wire.credentials import Token, checked_headers, checked_token, environment_token
@@ -24,6 +25,8 @@ from .consume import Worker, consume
 from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation
 from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
+from .erase_conversations import conversation_subject, erase_conversations, user_subject
+from .erasure_report import ErasureReport, incomplete_error
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
@@ -548,3 +551,39 @@ class AsyncLedger:
         """Erases an entry together with its parts. The parts go first, so a second call finds those that are left."""
         ranges = await values.ranges_of_value(self._reader, await values.entry_of(self._reader, context, entry))
         return [await self.erase(context, each, reason=reason) for each in ranges]
+
+    async def erase_conversation(
+        self, conversation: str, *, dry_run: bool = False, reason: str = "", whole_traces: bool = False
+    ) -> ErasureReport:
+        """Erases a conversation with its traces, subagents and other half. All readers see `reason`.
+
+        `whole_traces` also erases the records of other conversations in shared traces.
+        Raises IncompleteErasureError if something may be left.
+        """
+        subject = conversation_subject(conversation)
+        return self._finish_erasure(await erase_conversations(self._transport, subject, dry_run, reason, whole_traces))
+
+    async def erase_user(
+        self,
+        user: str | int | UUID,
+        *,
+        prefix: str | None = None,
+        all_applications: bool = False,
+        related: bool = False,
+        dry_run: bool = False,
+        reason: str = "",
+        whole_traces: bool = False,
+    ) -> ErasureReport:
+        """Like `erase_conversation`, for all that `conversations(user=user, prefix=prefix)` lists.
+
+        It needs either `prefix` or `all_applications`. `related` also erases the user's items in stores.
+        """
+        subject = user_subject(user, prefix, all_applications, related)
+        return self._finish_erasure(await erase_conversations(self._transport, subject, dry_run, reason, whole_traces))
+
+    def _finish_erasure(self, report: ErasureReport) -> ErasureReport:
+        for erased in report.erased:
+            self._acknowledged.note(erased.context, erased.record)
+        if not (report.complete or report.dry_run):
+            raise incomplete_error(report)
+        return report

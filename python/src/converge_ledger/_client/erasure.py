@@ -43,7 +43,10 @@ async def erase(transport: Transport, context: str, entries: ErasedEntries, reas
         "idempotencyKey": random_key(),
         **_bounds(entries),
     }
-    answer = await transport.call("/converge.ledger.v1.ErasureService/Erase", request)
+    return read_erasure(await transport.call("/converge.ledger.v1.ErasureService/Erase", request))
+
+
+def read_erasure(answer: Message) -> Erasure:
     return Erasure(
         sequences=range(int(answer.get("fromSequence", 1)), int(answer.get("toSequence", 0)) + 1),
         record_sequence=int(answer.get("recordSequence", 0)),

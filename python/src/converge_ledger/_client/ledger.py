@@ -121,3 +121,5 @@ class Ledger:
     keys = _call(AsyncLedger.keys)
     erase = _call(AsyncLedger.erase)
     erase_value = _call(AsyncLedger.erase_value)
+    erase_conversation = _call(AsyncLedger.erase_conversation)
+    erase_user = _call(AsyncLedger.erase_user)

@@ -1,0 +1,48 @@
+/**
+ * Erases a conversation, or those of a user. An argument that is undefined by mistake, or misspelt, must not erase more.
+ *
+ * @module
+ */
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import type { Client } from "@connectrpc/connect";
+import { LedgerError } from "../core/errors.js";
+import type { EraseConversationsRequestSchema, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
+import { type ErasureEvent, type ErasureReport } from "./erasure-report.js";
+import type { RetryPolicy } from "./retry.js";
+type ErasureRequest = MessageInitShape<typeof EraseConversationsRequestSchema>;
+export interface EraseConversationOptions {
+    /** Plan and check the scopes, but erase nothing. */
+    readonly dryRun?: boolean;
+    /** At most 256 bytes. Every reader sees it, and it cannot be erased. */
+    readonly reason?: string | undefined;
+    /** Also erase the records of other conversations in shared traces. */
+    readonly wholeTraces?: boolean | undefined;
+    readonly signal?: AbortSignal | undefined;
+}
+/** In another application, the same id may stand for another person. */
+type Applications = {
+    readonly prefix: string;
+    readonly allApplications?: false;
+} | {
+    readonly prefix?: never;
+    readonly allApplications: true;
+};
+export type EraseUserOptions = EraseConversationOptions & Applications & {
+    /** Also erase the user's items in stores, with their earlier versions. */
+    readonly related?: boolean | undefined;
+};
+export interface ConversationErasureCalls {
+    /** Erases a conversation with its traces, subagents and other half. Throws IncompleteErasureError if something may be left. */
+    eraseConversation(id: string, options?: EraseConversationOptions): Promise<ErasureReport>;
+    /** Like `eraseConversation`, for all that `conversations({ user, prefix })` lists. */
+    eraseUser(user: string, options: EraseUserOptions): Promise<ErasureReport>;
+    /** Yields the events of one EraseConversations, which is not repeated after the first. Ending the loop stops the erasure. */
+    erasureEvents(request: ErasureRequest, options?: Pick<EraseConversationOptions, "signal">): AsyncGenerator<ErasureEvent, void>;
+}
+/** An erasure has ended with gaps or pending nodes. */
+export declare class IncompleteErasureError extends LedgerError {
+    readonly report: ErasureReport;
+    constructor(report: ErasureReport);
+}
+export declare function conversationErasureCalls(service: Client<typeof ErasureService>, policy: RetryPolicy): ConversationErasureCalls;
+export {};

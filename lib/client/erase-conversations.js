@@ -1,0 +1,70 @@
+import { defined } from "../core/defined.js";
+import { LedgerError } from "../core/errors.js";
+import { ErasureReportBuilder, incompleteText, } from "./erasure-report.js";
+import { streamErasure } from "./erasure-stream.js";
+export class IncompleteErasureError extends LedgerError {
+    report;
+    constructor(report) {
+        const remedy = "see gaps and pending in the report";
+        super("UNAVAILABLE", incompleteText(report), { reason: "ERASURE_UNFINISHED", remedy });
+        this.report = report;
+    }
+}
+const commonTypes = {
+    dryRun: ["boolean"],
+    reason: ["string", "undefined"],
+    wholeTraces: ["boolean", "undefined"],
+};
+const userTypes = { ...commonTypes, prefix: ["string"], related: ["boolean", "undefined"] };
+const requestTypes = {
+    ...userTypes,
+    $typeName: ["string"],
+    conversationId: ["string"],
+    user: ["string"],
+    keepDeniedHalves: ["boolean"],
+};
+const callTypes = { signal: ["object", "undefined"] };
+export function conversationErasureCalls(service, policy) {
+    function eventsOf(request, signal, restarts) {
+        checkTypes(request, requestTypes);
+        return streamErasure({ open: (cut) => service.eraseConversations(request, { signal: cut }), policy, restarts }, signal);
+    }
+    async function erase(request, signal) {
+        const builder = new ErasureReportBuilder(request.dryRun === true);
+        for await (const event of eventsOf(request, signal, true))
+            builder.add(event);
+        const report = builder.build();
+        if (report.complete || report.dryRun)
+            return report;
+        throw new IncompleteErasureError(report);
+    }
+    return {
+        async eraseConversation(conversationId, options = {}) {
+            checkTypes(options, { ...commonTypes, ...callTypes });
+            const { dryRun, reason, wholeTraces, signal } = options;
+            return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces }) }, signal);
+        },
+        async eraseUser(user, options) {
+            if ((options?.prefix !== undefined) === (options?.allApplications === true))
+                throw new TypeError("eraseUser needs either the application's { prefix }, or { allApplications: true }");
+            checkTypes(options, { ...userTypes, ...callTypes, allApplications: ["boolean"] });
+            const { prefix, related, dryRun, reason, wholeTraces, signal } = options;
+            return await erase({ user, ...defined({ prefix, related, dryRun, reason, wholeTraces }) }, signal);
+        },
+        erasureEvents(request, options = {}) {
+            checkTypes(options, callTypes);
+            return eventsOf(request, options.signal, false);
+        },
+    };
+}
+function checkTypes(options, types) {
+    if (typeof options !== "object" || options === null)
+        throw new TypeError("the options of an erasure must be an object, such as { dryRun: true }");
+    for (const [name, value] of Object.entries(options)) {
+        const allowed = types[name];
+        if (allowed === undefined)
+            throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
+        if (!allowed.includes(typeof value))
+            throw new TypeError(`${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`);
+    }
+}

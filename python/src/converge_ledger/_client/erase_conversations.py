@@ -1,0 +1,96 @@
+"""Erases a conversation, or those of a user. An argument that is None by mistake must not erase more."""
+
+from __future__ import annotations
+
+import time
+from contextlib import aclosing
+from dataclasses import replace
+from uuid import UUID
+
+from .._errors import LedgerError, client_error
+from .._wire.connection import Patience
+from .._wire.failures import deadline_error
+from .._wire.protobuf import Message
+from .._wire.retry import delay_after
+from .._wire.transport import Transport, encode_request
+from .arguments import checked_flag, checked_text
+from .erasure_report import ErasureReport, ReportBuilder
+
+_ERASE = "/converge.ledger.v1.ErasureService/EraseConversations"
+
+
+def conversation_subject(conversation: str) -> Message:
+    return {"conversationId": checked_text("conversation", conversation)}
+
+
+def user_subject(user: str | int | UUID, prefix: str | None, all_applications: bool, related: bool) -> Message:
+    if (prefix is not None) == checked_flag("all_applications", all_applications):
+        raise ValueError("erase_user needs either the application's prefix, or all_applications=True")
+    name = str(user) if isinstance(user, UUID) or type(user) is int else checked_text("user", user)
+    subject = {"user": name, "related": checked_flag("related", related)}
+    return subject if prefix is None else {**subject, "prefix": checked_text("prefix", prefix)}
+
+
+async def erase_conversations(
+    transport: Transport, subject: Message, dry_run: bool, reason: str, whole_traces: bool
+) -> ErasureReport:
+    request = {
+        **subject,
+        "dryRun": checked_flag("dry_run", dry_run),
+        "reason": checked_text("reason", reason),
+        "wholeTraces": checked_flag("whole_traces", whole_traces),
+    }
+    try:
+        return await _Call(transport, request).run()
+    except LedgerError as error:
+        if error.code != "UNIMPLEMENTED":
+            raise
+        cause = "the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger"
+        raise client_error(error.code, cause, 'update it, or use "converge-ledger erase"') from None
+
+
+class _Call:
+    """An erasure may take longer than `retry_for`, so that begins again after a connection that got further."""
+
+    def __init__(self, transport: Transport, request: Message) -> None:
+        self._transport = transport
+        self._body = encode_request(_ERASE, request)
+        self._builder = ReportBuilder(request["dryRun"])
+
+    async def run(self) -> ErasureReport:
+        policy = self._transport.policy
+        began = time.monotonic()
+        while True:
+            left = None if policy.timeout is None else began + policy.timeout - time.monotonic()
+            if left is not None and left <= 0:
+                raise deadline_error(policy.timeout)
+            report = await replace(policy, timeout=left).run(self._attempt, len(self._transport.settings.servers))
+            if report is not None:
+                return report
+
+    async def _attempt(self, patience: Patience) -> ErasureReport | None:
+        """Returns None if the connection got further, and then broke."""
+        transport = self._transport
+        before = self._progress()
+        try:
+            return await self._read(patience)
+        except LedgerError as error:
+            may_renew = callable(transport.settings.token) and error.code == "UNAUTHENTICATED"
+            may_repeat = (error.transient or may_renew) and not transport.policy.is_enough(error, time.monotonic())
+            if not may_repeat or self._progress() == before:
+                raise
+            await transport.policy.wait(error, delay_after(error, 1))
+            return None
+
+    async def _read(self, patience: Patience) -> ErasureReport:
+        outcome = None
+        async with aclosing(self._transport.stream(_ERASE, self._body, patience)) as events:
+            async for event in events:
+                self._builder.add(event)
+                outcome = event.get("outcome", outcome)
+        if outcome is None:
+            raise client_error("UNAVAILABLE", "the answer ended before the erasure", "repeat it", transient=True)
+        return self._builder.build(outcome)
+
+    def _progress(self) -> int:
+        return len(self._builder.conversations) + len(self._builder.erasures)

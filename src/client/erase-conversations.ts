@@ -1,0 +1,146 @@
+/**
+ * Erases a conversation, or those of a user. An argument that is undefined by mistake, or misspelt, must not erase more.
+ *
+ * @module
+ */
+
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import type { Client } from "@connectrpc/connect";
+import { defined } from "../core/defined.ts";
+import { LedgerError } from "../core/errors.ts";
+import type {
+  EraseConversationsRequestSchema,
+  ErasureService,
+} from "../gen/converge/ledger/v1/erasure_pb.ts";
+import {
+  type ErasureEvent,
+  type ErasureReport,
+  ErasureReportBuilder,
+  incompleteText,
+} from "./erasure-report.ts";
+import { streamErasure } from "./erasure-stream.ts";
+import type { RetryPolicy } from "./retry.ts";
+
+type ErasureRequest = MessageInitShape<typeof EraseConversationsRequestSchema>;
+
+export interface EraseConversationOptions {
+  /** Plan and check the scopes, but erase nothing. */
+  readonly dryRun?: boolean;
+  /** At most 256 bytes. Every reader sees it, and it cannot be erased. */
+  readonly reason?: string | undefined;
+  /** Also erase the records of other conversations in shared traces. */
+  readonly wholeTraces?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** In another application, the same id may stand for another person. */
+type Applications =
+  | { readonly prefix: string; readonly allApplications?: false }
+  | { readonly prefix?: never; readonly allApplications: true };
+
+export type EraseUserOptions = EraseConversationOptions &
+  Applications & {
+    /** Also erase the user's items in stores, with their earlier versions. */
+    readonly related?: boolean | undefined;
+  };
+
+export interface ConversationErasureCalls {
+  /** Erases a conversation with its traces, subagents and other half. Throws IncompleteErasureError if something may be left. */
+  eraseConversation(id: string, options?: EraseConversationOptions): Promise<ErasureReport>;
+  /** Like `eraseConversation`, for all that `conversations({ user, prefix })` lists. */
+  eraseUser(user: string, options: EraseUserOptions): Promise<ErasureReport>;
+  /** Yields the events of one EraseConversations, which is not repeated after the first. Ending the loop stops the erasure. */
+  erasureEvents(
+    request: ErasureRequest,
+    options?: Pick<EraseConversationOptions, "signal">,
+  ): AsyncGenerator<ErasureEvent, void>;
+}
+
+/** An erasure has ended with gaps or pending nodes. */
+export class IncompleteErasureError extends LedgerError {
+  readonly report: ErasureReport;
+
+  constructor(report: ErasureReport) {
+    const remedy = "see gaps and pending in the report";
+    super("UNAVAILABLE", incompleteText(report), { reason: "ERASURE_UNFINISHED", remedy });
+    this.report = report;
+  }
+}
+
+/** The results of `typeof` that each name may have. */
+type OptionTypes = Readonly<Record<string, readonly string[]>>;
+
+const commonTypes: OptionTypes = {
+  dryRun: ["boolean"],
+  reason: ["string", "undefined"],
+  wholeTraces: ["boolean", "undefined"],
+};
+const userTypes: OptionTypes = { ...commonTypes, prefix: ["string"], related: ["boolean", "undefined"] };
+const requestTypes: OptionTypes = {
+  ...userTypes,
+  $typeName: ["string"],
+  conversationId: ["string"],
+  user: ["string"],
+  keepDeniedHalves: ["boolean"],
+};
+const callTypes: OptionTypes = { signal: ["object", "undefined"] };
+
+export function conversationErasureCalls(
+  service: Client<typeof ErasureService>,
+  policy: RetryPolicy,
+): ConversationErasureCalls {
+  function eventsOf(
+    request: ErasureRequest,
+    signal: AbortSignal | undefined,
+    restarts: boolean,
+  ): AsyncGenerator<ErasureEvent, void> {
+    checkTypes(request, requestTypes);
+    return streamErasure(
+      { open: (cut) => service.eraseConversations(request, { signal: cut }), policy, restarts },
+      signal,
+    );
+  }
+
+  async function erase(request: ErasureRequest, signal: AbortSignal | undefined): Promise<ErasureReport> {
+    const builder = new ErasureReportBuilder(request.dryRun === true);
+    for await (const event of eventsOf(request, signal, true)) builder.add(event);
+    const report = builder.build();
+    if (report.complete || report.dryRun) return report;
+    throw new IncompleteErasureError(report);
+  }
+
+  return {
+    async eraseConversation(conversationId, options = {}) {
+      checkTypes(options, { ...commonTypes, ...callTypes });
+      const { dryRun, reason, wholeTraces, signal } = options;
+      return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces }) }, signal);
+    },
+    async eraseUser(user, options) {
+      if ((options?.prefix !== undefined) === (options?.allApplications === true))
+        throw new TypeError(
+          "eraseUser needs either the application's { prefix }, or { allApplications: true }",
+        );
+      checkTypes(options, { ...userTypes, ...callTypes, allApplications: ["boolean"] });
+      const { prefix, related, dryRun, reason, wholeTraces, signal } = options;
+      return await erase({ user, ...defined({ prefix, related, dryRun, reason, wholeTraces }) }, signal);
+    },
+    erasureEvents(request, options = {}) {
+      checkTypes(options, callTypes);
+      return eventsOf(request, options.signal, false);
+    },
+  };
+}
+
+function checkTypes(options: unknown, types: OptionTypes): void {
+  if (typeof options !== "object" || options === null)
+    throw new TypeError("the options of an erasure must be an object, such as { dryRun: true }");
+  for (const [name, value] of Object.entries(options)) {
+    const allowed = types[name];
+    if (allowed === undefined)
+      throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
+    if (!allowed.includes(typeof value))
+      throw new TypeError(
+        `${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`,
+      );
+  }
+}

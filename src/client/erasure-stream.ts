@@ -1,0 +1,93 @@
+/**
+ * The stream of EraseConversations, with the client's time limit and retries.
+ *
+ * @module
+ */
+
+import { Code, ConnectError } from "@connectrpc/connect";
+import type { EraseConversationsResponse } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ErasureEvent } from "./erasure-report.ts";
+import { explainUnimplemented, readFailure } from "./failure.ts";
+import { livelyStream } from "./lively-stream.ts";
+import { failoverOf, isEnough, type RetryPolicy, waitBefore } from "./retry.ts";
+
+export interface ErasureStream {
+  readonly open: (signal: AbortSignal) => AsyncIterable<EraseConversationsResponse>;
+  readonly policy: RetryPolicy;
+  /** True if the call is also repeated after its first event, so that events may come twice. */
+  readonly restarts: boolean;
+}
+
+/** Several of the server's heartbeats. */
+const silenceMs = 60_000;
+const timerMsMax = 2 ** 31 - 1;
+
+const explain = explainUnimplemented(
+  'the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"',
+);
+
+/** Yields the events up to the outcome, or throws. The policy's `timeoutMs` bounds all attempts together. */
+export async function* streamErasure(
+  stream: ErasureStream,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ErasureEvent, void> {
+  signal?.throwIfAborted();
+  const { timeoutMs = Infinity } = stream.policy;
+  // Edge runtimes have no AbortSignal.any.
+  const ended = new AbortController();
+  const abort = (): void => ended.abort(signal?.reason);
+  const expire = (): void => {
+    const message = `the erasure took more than ${timeoutMs} ms; repeat it to erase the rest`;
+    ended.abort(new ConnectError(message, Code.DeadlineExceeded));
+  };
+  const timer = timeoutMs > timerMsMax ? undefined : setTimeout(expire, timeoutMs);
+  signal?.addEventListener("abort", abort);
+  try {
+    yield* attempts(stream, ended.signal);
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
+  }
+}
+
+/** An erasure may take longer than `retryMs`, so that counts from the first failure since something was erased. */
+async function* attempts(
+  { open, policy, restarts }: ErasureStream,
+  signal: AbortSignal,
+): AsyncGenerator<ErasureEvent, void> {
+  let failover = failoverOf(policy, policy.timeoutMs);
+  let failures = 0;
+  let failingSinceMs = 0;
+  for (;;) {
+    let hasEvents = false;
+    let gotFurther = false;
+    try {
+      let hasOutcome = false;
+      for await (const { event } of livelyStream(open, silenceMs, signal, failover)) {
+        if (event.case === undefined) continue;
+        hasEvents = true;
+        hasOutcome ||= event.case === "outcome";
+        gotFurther ||= event.case === "erasure" && event.value.result?.duplicate === false;
+        yield event;
+      }
+      if (hasOutcome) return;
+      throw new ConnectError("the answer ended before the erasure; repeat it", Code.Unavailable);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!(error instanceof ConnectError) || (hasEvents && !restarts)) throw error;
+      const failure = readFailure(error);
+      if (gotFurther) [failures, failover] = [0, failoverOf(policy, policy.timeoutMs)];
+      if (failures === 0) failingSinceMs = performance.now();
+      failures += 1;
+      if (failover?.movesOn(failure) === true) {
+        policy.onRetry(failure, 0);
+        continue;
+      }
+      const mayRenew = gotFurther && policy.renewsToken === true && failure.code === "UNAUTHENTICATED";
+      // A proxy may end a broken answer as if it were whole.
+      const mayPass = failure.transient || mayRenew || failure.message.includes("incomplete envelope");
+      if (!mayPass || isEnough(policy, failure, failures, failingSinceMs)) explain(error);
+      await waitBefore(policy, signal, failure, failures);
+    }
+  }
+}
