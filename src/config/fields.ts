@@ -19,6 +19,7 @@ import {
   postgresUrl,
   quotaRules,
   retentionRules,
+  conversationRetentionRules,
   idleRetentionRules,
   indexPatterns,
   endpointUrl,
@@ -262,6 +263,11 @@ const server = {
     idleRetentionRules,
     [],
     "erase each of these contexts as a whole when nothing was appended to it for this long",
+  ),
+  retainConversations: setting(
+    conversationRetentionRules,
+    [],
+    "erase each of these conversations, with its traces and subagents, after this long without a message",
   ),
   index: setting(indexPatterns, ["*"], "contexts that are indexed for search; none deletes the index"),
   indexGeneration: setting(

@@ -126,6 +126,13 @@ export const retentionRules: Kind<readonly string[]> = list(
     parseRetention(value) === undefined ? { remedy: retentionRemedy(value, parseRetention) } : { value },
 );
 
+export const conversationRetentionRules: Kind<readonly string[]> = list(
+  "PATTERN=AGE",
+  "as for --retain, with the ids of conversations",
+  (value) =>
+    parseRetention(value) === undefined ? { remedy: retentionRemedy(value, parseRetention) } : { value },
+);
+
 export const idleRetentionRules: Kind<readonly string[]> = list(
   "PATTERN=AGE",
   "as for --retain, or a pattern for groups of contexts",

@@ -14,6 +14,13 @@ export interface RetentionRule {
   readonly groupParts?: number;
 }
 
+export interface RetentionRules {
+  /** Of `--retain` and `--retain-idle`. */
+  readonly contexts: readonly RetentionRule[];
+  /** Of `--retain-conversations`. */
+  readonly conversations: readonly RetentionRule[];
+}
+
 const ageMsMin = 1000;
 const ageMsMax = 999_999 * dayMs;
 const roundMsMin = 1000;
@@ -84,7 +91,7 @@ export function retentionOf(rules: readonly RetentionRule[], contextId: string):
   return rules.filter((rule) => matches(rule, contextId)).sort(byPrecedence)[0];
 }
 
-function matches(rule: RetentionRule, contextId: string): boolean {
+export function matches(rule: RetentionRule, contextId: string): boolean {
   if (!rule.pattern.endsWith("*")) return rule.pattern === contextId;
   if (!contextId.startsWith(prefixOf(rule))) return false;
   return rule.groupParts === undefined || groupOf(rule, contextId) !== undefined;

@@ -20,6 +20,8 @@ export interface EraseInput {
   readonly reason: string;
   /** Empty means none. */
   readonly idempotencyKey: string;
+  /** If set, the call fails unless the record comes directly after the entry with this sequence. */
+  readonly ifLatest?: bigint | undefined;
 }
 
 /** An erasure that is certain to be carried out. */

@@ -18,7 +18,7 @@ interface Sighting {
 }
 
 /** The clocks of servers may differ by this much without a warning. */
-const toleranceNs = 60_000_000_000n;
+export const toleranceNs = 60_000_000_000n;
 const sightingsPerAge = 10;
 const contextsMax = 100_000;
 

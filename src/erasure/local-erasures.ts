@@ -5,6 +5,7 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { SequenceWaits } from "../ledger/sequence-waits.ts";
 import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store } from "../ledger/store-port.ts";
+import { createListCheck, type ListCheck } from "./complete-lists.ts";
 import { ContextSchedule, type Examine, type SavedSchedules } from "./context-schedule.ts";
 import type { DerivedData } from "./derived-data.ts";
 import { Eraser } from "./eraser.ts";
@@ -24,6 +25,7 @@ interface ErasureParts extends LedgerInside {
 export class LocalErasures implements Erasures {
   /** Returns the names of servers that keep the same contexts, and would take erased entries for damaged ones. */
   olderServers: () => Promise<readonly string[]>;
+  readonly areListsTrusted: ListCheck;
   readonly #parts: ErasureParts;
   readonly #recorder: Recorder;
   readonly #eraser: Eraser;
@@ -34,6 +36,7 @@ export class LocalErasures implements Erasures {
 
   constructor(parts: ErasureParts) {
     this.#parts = parts;
+    this.areListsTrusted = createListCheck(parts);
     this.#recorder = new Recorder(parts);
     const chains = new RecordChains(parts);
     this.#eraser = new Eraser({ ...parts, derived: { forget: (erased) => this.#forget(erased) } }, chains);

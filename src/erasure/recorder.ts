@@ -29,7 +29,7 @@ export class Recorder {
 
   /** Records a checked request, unless it is a retry or there is nothing left to erase. */
   async record(input: EraseInput): Promise<Recorded> {
-    const { contextId, by, reason, idempotencyKey } = input;
+    const { contextId, by, reason, idempotencyKey, ifLatest } = input;
     const { head } = await this.#parts.contexts.load(contextId);
     if (head === undefined) throw nothingToErase(contextId);
     const retried = await this.#retried(input, head);
@@ -41,6 +41,12 @@ export class Recorder {
     if (earlier !== undefined)
       return { from, to: isWhole ? to - 1 : to, recordSequence: earlier, duplicate: true };
     const lastAtNs = (await checkedTime(this.#parts, contextId, head.log, to)) ?? 0n;
+    if (ifLatest !== undefined) {
+      const erasure = { from, to, lastAtNs, isWhole, by, reason };
+      if (head.latest !== Number(ifLatest) || !(await this.appendIfUnchanged(contextId, head, erasure)))
+        throw contextChanged();
+      return { from, to, recordSequence: head.latest + 1, duplicate: false };
+    }
     try {
       const erasure = this.#dated({ from, to, lastAtNs, isWhole, by, reason });
       return await this.#append(contextId, erasure, idempotencyKey);
@@ -75,7 +81,7 @@ export class Recorder {
     let hasChanged = false;
     const plan = (): Planned => {
       hasChanged = state.planned?.log !== log || state.planned.latest !== latest;
-      if (hasChanged) throw refused("ERASURE_UNFINISHED", "the context has changed meanwhile");
+      if (hasChanged) throw contextChanged();
       const rows = planEntries(state, [input], origin);
       return { rows, ...defined({ to: state.planned }) };
     };
@@ -159,6 +165,10 @@ export class Recorder {
       facts,
     );
   }
+}
+
+function contextChanged(): LedgerError {
+  return refused("ERASURE_UNFINISHED", "the context has changed meanwhile");
 }
 
 function inputOf(erasure: Erasure, idempotencyKey: string): CheckedInput {

@@ -23,26 +23,34 @@ export interface UpkeepParts {
   readonly log: Log;
 }
 
-const restMsMin = 1000;
+export const restMsMin = 1000;
 const backoff = { firstMs: restMsMin, maxMs: 60_000 };
 /** Fewer failures in a row come from a restart of the storage or a change of leaders, and need no attention. */
 const failuresBeforeNotice = 3;
 
+/** Starts a job whose lasting failure becomes the notice `name`, which begins with `problem`. */
+export function startUpkeepJob(
+  { clock, notices }: Pick<UpkeepParts, "clock" | "notices">,
+  name: string,
+  problem: string,
+  run: JobSpec["run"],
+): BackgroundJob {
+  const detail = (error: unknown): string => `${problem}: ${causeOf(error)}`;
+  const notice = { notices, name, afterFailures: failuresBeforeNotice, detail };
+  return startJob({ clock, firstDelayMs: restMsMin, run, retry: { backoff, notice } });
+}
+
 /** A stop interrupts the work between two steps; the next start continues it. */
-export function startUpkeep({ local, peers, rules, clock, notices, log }: UpkeepParts): BackgroundJob {
-  const start = (name: string, problem: string, run: JobSpec["run"]): BackgroundJob => {
-    const detail = (error: unknown): string => `${problem}: ${causeOf(error)}`;
-    const notice = { notices, name, afterFailures: failuresBeforeNotice, detail };
-    return startJob({ clock, firstDelayMs: restMsMin, run, retry: { backoff, notice } });
-  };
-  const erasing = start("erasing", "an erasure is not finished", async (signal) => {
+export function startUpkeep(parts: UpkeepParts): BackgroundJob {
+  const { local, peers, rules, clock, notices, log } = parts;
+  const erasing = startUpkeepJob(parts, "erasing", "an erasure is not finished", async (signal) => {
     await local.finishPending(signal);
     return restMsMin;
   });
   const expiring = rules.flatMap((rule, index) => {
     if (rule.ageMs === Infinity) return [];
     const runRound = reportingDelays(`retention-${index + 1}-delayed`, notices, log);
-    return start(`retention-${index + 1}`, "old entries are not erased", async (signal) => {
+    return startUpkeepJob(parts, `retention-${index + 1}`, "old entries are not erased", async (signal) => {
       if (!(await local.leads())) return restMsMin;
       const beganMs = clock.monotonicMs();
       await runRound((onDelayed) => local.expire(rule, rules, peers, signal, onDelayed));

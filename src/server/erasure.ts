@@ -1,12 +1,13 @@
 import type { RecordCharges } from "../access/record-charges.ts";
 import { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
-import { reservedPrefix } from "../core/own-contexts.ts";
-import { parseIdleRetention, parseRetention } from "../core/retention.ts";
+import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
+import { RuleWarnings } from "../erasure/rule-warnings.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
 import { entryEraser, erasureService } from "../rpc/erasure-service.ts";
 import { allJobs } from "../tasks/background-job.ts";
+import { startConversationRetention } from "./conversation-retention.ts";
 import type { Feature } from "./feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { savedSchedules } from "./saved-schedules.ts";
@@ -17,7 +18,7 @@ export interface ErasureFeature extends Feature {
 
 const stopTimeoutMs = 10_000;
 
-/** Erasure on request, and in the background for pending records, `--retain` and `--retain-idle`. */
+/** Erasure on request, and in the background for pending records and for the rules of retention. */
 export function erasureFeature(
   server: Foundation,
   charges: RecordCharges,
@@ -30,10 +31,12 @@ export function erasureFeature(
     ...config.retain.flatMap((text) => parseRetention(text) ?? []),
     ...config.retainIdle.flatMap((text) => parseIdleRetention(text) ?? []),
   ];
-  // Not refused: contexts that clients made before these ids were reserved do expire.
-  for (const { pattern, ageMs } of rules)
-    if (pattern.startsWith(reservedPrefix) && ageMs !== Infinity)
-      log.warn("a retention rule names the ledger's own contexts, which are never erased", { pattern });
+  const allRules: RetentionRules = {
+    contexts: rules,
+    conversations: config.retainConversations.flatMap((text) => parseRetention(text) ?? []),
+  };
+  const warnings = new RuleWarnings(allRules, log);
+  warnings.checkPatterns();
   const peers: RetentionPeers = {
     leads: (contextId) => erasures.leads(contextId),
     ledger,
@@ -52,12 +55,15 @@ export function erasureFeature(
           allJobs([
             startUpkeep({ local, peers, rules, clock, notices, log }),
             startRelisting({ local, peers, clock }),
+            warnings.startCheckingEntries(ledger, clock),
+            ...startConversationRetention(server, allRules, { ...readers, eraseEntries }),
           ]),
       },
     ],
     places: () => [
       ...config.retain.map((rule) => ["retain", rule] as const),
       ...config.retainIdle.map((rule) => ["retain-idle", rule] as const),
+      ...config.retainConversations.map((rule) => ["retain-conversations", rule] as const),
     ],
   };
 }

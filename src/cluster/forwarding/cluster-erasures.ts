@@ -42,8 +42,8 @@ const forwardedErase: ForwardedCall<EraseInput, Recorded> = {
     encode: plain(RecordErasureSchema).encode,
     // The range stays as the client gave it, beyond safe integers too.
     decode(body) {
-      const { contextId, from, to, by, reason, idempotencyKey } = fromBinary(RecordErasureSchema, body);
-      return { contextId, from, to, by, reason, idempotencyKey };
+      const { contextId, from, to, by, reason, idempotencyKey, ifLatest } = fromBinary(RecordErasureSchema, body);
+      return { contextId, from, to, by, reason, idempotencyKey, ifLatest };
     },
   },
   answer: mapped(
@@ -117,7 +117,7 @@ export class ClusterErasures implements Erasures {
 
   async record(input: EraseInput, signal: AbortSignal): Promise<Recorded> {
     checkErase(input);
-    // The leader may be such a one.
+    // The leader may be of a version that cannot erase.
     await this.#local.erasures.requireAllErase();
     return await this.#record(input, { hops: 0, signal });
   }

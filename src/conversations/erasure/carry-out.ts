@@ -125,7 +125,7 @@ function* independentGroups(chats: readonly (readonly Plan[])[]): Generator<(rea
 }
 
 /** Adjacent whole contexts of one role do not lead to each other, so their order is free. */
-function batchesOf(parts: readonly Part[]): Part[][] {
+export function batchesOf(parts: readonly Part[]): Part[][] {
   const isFree = ({ role, ranges, leadsToRest }: Part): boolean =>
     ranges === undefined && leadsToRest !== true && role !== "service";
   const batches: Part[][] = [];

@@ -1,0 +1,99 @@
+/**
+ * Warns of rules of retention that erase less, or more, than they seem to.
+ *
+ * @module
+ */
+
+import { pointedTrace } from "../conversations/formats/otel/pointers.ts";
+import { entryOf } from "../core/erasure.ts";
+import type { Log } from "../core/log.ts";
+import { reservedPrefix } from "../core/own-contexts.ts";
+import type { Clock } from "../core/ports.ts";
+import { prefixOf, retentionOf, type RetentionRule, type RetentionRules, roundMs } from "../core/retention.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { getDefaults, type LedgerApi } from "../ledger/ledger-api.ts";
+import { allJobs, type BackgroundJob, startJob } from "../tasks/background-job.ts";
+
+type SampledLedger = Pick<LedgerApi, "list" | "get">;
+
+const sampledContexts = 16;
+const backoff = { firstMs: 1000, maxMs: 60_000 };
+
+export class RuleWarnings {
+  readonly #rules: RetentionRules;
+  readonly #log: Log;
+  /** The rules for contexts that erase, and have had no warning about pointers. */
+  readonly #unwarned: Set<RetentionRule>;
+
+  constructor(rules: RetentionRules, log: Log) {
+    this.#rules = rules;
+    this.#log = log;
+    this.#unwarned = new Set(rules.contexts.filter(erases));
+  }
+
+  checkPatterns(): void {
+    const { contexts, conversations } = this.#rules;
+    // Not refused: contexts that clients made before these ids were reserved do expire.
+    for (const { pattern } of [...contexts, ...conversations].filter(erases))
+      if (pattern.startsWith(reservedPrefix))
+        this.#log.warn("a retention rule names the ledger's own contexts, which are never erased", { pattern });
+    for (const rule of this.#unwarned) {
+      const [, tracePrefix] = /^(.*?\botel\/)(?!traces\/).*[*/]/s.exec(rule.pattern) ?? [];
+      if (tracePrefix !== undefined) this.#checkTraces(rule, tracePrefix);
+    }
+    for (const rule of conversations) this.#checkOverlap(rule);
+  }
+
+  /** Exporters may choose a prefix without `otel/`, which only the stored pointers show. */
+  startCheckingEntries(ledger: SampledLedger, clock: Clock): BackgroundJob {
+    const jobs = Array.from(this.#unwarned, (rule) => {
+      const run = async (): Promise<number> => {
+        const tracePrefix = this.#unwarned.has(rule) ? await this.#pointedPrefix(ledger, rule) : undefined;
+        if (tracePrefix !== undefined) this.#checkTraces(rule, tracePrefix);
+        return roundMs(rule);
+      };
+      return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
+    });
+    return allJobs(jobs);
+  }
+
+  /** Returns the prefix of the traces that the first contexts of a rule point to. */
+  async #pointedPrefix(ledger: SampledLedger, rule: RetentionRule): Promise<string | undefined> {
+    const { contexts } = await ledger.list({ prefix: prefixOf(rule), startAfter: "", limit: sampledContexts });
+    for (const { contextId } of contexts) {
+      if (retentionOf(this.#rules.contexts, contextId) !== rule) continue;
+      const [stored] = (await ledger.get({ ...getDefaults, contextId, key: "trace", limit: 1 })).entries;
+      const entry = stored && entryOf(stored);
+      const trace = entry && pointedTrace(contextId, entry);
+      if (trace !== undefined) return tracePrefixOf(trace);
+    }
+    return undefined;
+  }
+
+  #checkTraces(rule: RetentionRule, tracePrefix: string): void {
+    const ofTraces = retentionOf(this.#rules.contexts, `${tracePrefix}traces/*`);
+    if (ofTraces !== undefined && ofTraces.ageMs <= rule.ageMs) return;
+    this.#unwarned.delete(rule);
+    this.#log.warn(
+      "a retention rule erases only the pointers of conversations, and their messages stay in the traces; use --retain-conversations instead",
+      { rule: textOf(rule), traces: `${tracePrefix}traces/*` },
+    );
+  }
+
+  #checkOverlap(rule: RetentionRule): void {
+    const other = retentionOf(this.#rules.contexts, rule.pattern);
+    if (other === undefined || !erases(other) || (other.isIdle === true && other.ageMs >= rule.ageMs)) return;
+    this.#log.warn(
+      "a rule of --retain or --retain-idle erases parts of conversations that --retain-conversations would keep; narrow its pattern",
+      { rule: textOf(other), conversations: textOf(rule) },
+    );
+  }
+}
+
+function erases({ ageMs }: RetentionRule): boolean {
+  return ageMs !== Infinity;
+}
+
+function textOf({ pattern, groupParts, age }: RetentionRule): string {
+  return `${pattern}${groupParts === undefined ? "" : `${"/*".repeat(groupParts - 1)}/**`}=${age}`;
+}
