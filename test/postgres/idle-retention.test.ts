@@ -9,10 +9,11 @@ describePostgres("servers on one database", (database) => {
   test("list by last change, and erase idle contexts once", async () => {
     using folder = temporaryDirectory();
     const store = ["--store", await database().newDatabase(), "--key-file", `${folder.path}/key`];
-    const flags = [...store, "--retain-idle", "idle/*/**=1s"];
+    const flags = [...store, "--retain-idle", "idle/*/**=1s", "--retain-conversations", "chats/*=1s"];
     await using one = await startServerProcess({ flags });
     await using two = await startServerProcess({ flags });
     const [a, b] = [createLedgerClient({ url: one.url }), createLedgerClient({ url: two.url })];
+    await b.append("chats/1", "message", { role: "user", content: "secret" });
     for (const id of ["idle/1", "idle/1/sub", "kept/b", "kept/c", "kept/a"])
       await b.append(id, "k", "secret");
 
@@ -21,6 +22,7 @@ describePostgres("servers on one database", (database) => {
     const second = await b.listRecent({ pageToken: first.nextPageToken });
     const ids = [...first.contexts, ...second.contexts].map(({ contextId }) => contextId);
     expect(ids).toEqual(["kept/a", "kept/c", "kept/b"]);
-    expect(await b.describe("idle/1/sub")).toMatchObject({ latestSequence: 2n, wholeErasureSequence: 2n });
+    for (const id of ["idle/1/sub", "chats/1"])
+ expect(await b.describe(id)).toMatchObject({ latestSequence: 2n, wholeErasureSequence: 2n });
   });
 });

@@ -1,0 +1,227 @@
+/** `--retain-conversations` on a ledger in memory, whose clock the tests move. */
+
+import { describe, expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { ClockJumps } from "../../src/conversations/retention/clock-jumps.ts";
+import {
+  ConversationRetention,
+  type ConversationRetentionParts,
+} from "../../src/conversations/retention/conversation-retention.ts";
+import { parseIdleRetention, parseRetention } from "../../src/core/retention.ts";
+import type { EraseInput } from "../../src/erasure/erasures.ts";
+import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { Searcher } from "../../src/search/searcher.ts";
+import { catalogWorld } from "../catalog/catalog-world.ts";
+import { send } from "../console/recorded-traces.ts";
+import { never } from "../erasure/erasing.ts";
+import { sampleOf, storeSample } from "../recordings/samples.ts";
+import { LedgerClock } from "../support/ledger-clock.ts";
+import { startListeners } from "../support/ledger-listeners.ts";
+import { openPass } from "../support/open-pass.ts";
+import { silentLog } from "../support/silent-log.ts";
+import { entriesWith, sendChat, store, traceContext, turnOf } from "./erasing.ts";
+
+const dayNs = 86_400_000_000_000n;
+/** Long after the times in all recordings. */
+const startNs = 2_000_000_000_000_000_000n;
+const message = { role: "user", content: "One more thing." };
+const unused = (): Promise<never> => Promise.reject(new Error("retention does not need this"));
+
+interface RoundSetup extends Partial<ConversationRetentionParts> {
+  readonly idleRules?: readonly string[];
+  readonly beforeRecord?: (input: EraseInput) => unknown;
+}
+
+async function startWorld(hasCatalog = true) {
+  const world = catalogWorld();
+  const { ledger, clock } = world;
+  const { erasures } = ledger;
+  clock.wallNs = startNs;
+  const listeners = await startListeners({ world });
+  const url = `http://127.0.0.1:${listeners.httpPort}`;
+  const client = createLedgerClient({ url });
+  const index = { find: unused, statistics: unused, histogram: unused, locate: async () => undefined };
+  const readers = {
+    scans: new ScanPool(clock),
+    searcher: new Searcher({ index, clock }),
+    catalog: hasCatalog ? world.catalog : undefined,
+    eraseEntries: unused,
+  };
+
+  /** Runs the first round of a new server, and returns its delays. */
+  async function roundAfter(days: number, rules: readonly string[], setup: RoundSetup = {}): Promise<string[]> {
+    clock.wallNs += BigInt(days) * dayNs;
+    const retention = new ConversationRetention({
+      rules: {
+        conversations: rules.flatMap((text) => parseRetention(text) ?? []),
+        contexts: setup.idleRules?.flatMap((text) => parseIdleRetention(text) ?? []) ?? [],
+      },
+      readers,
+      clock,
+      pass: openPass(ledger),
+      log: silentLog,
+      leads: async () => true,
+      areListsTrusted: erasures.areListsTrusted,
+      erasures: {
+        erase: (input, signal) => erasures.erase(input, signal),
+        async record(input) {
+          await setup.beforeRecord?.(input);
+          return await erasures.record(input);
+        },
+      },
+      ...setup,
+    });
+    const delays: string[] = [];
+    const onDelayed = (id: string, cause: string): void => void delays.push(`${id}: ${cause}`);
+    await retention.round({ nowNs: clock.nowNs(), signal: never, onDelayed, giveWay: async () => {} });
+    await erasures.finishPending();
+    return delays;
+  }
+
+  /** Leaves out the lists of a service's traces. */
+  async function contexts(): Promise<string[]> {
+    const ids = await Array.fromAsync(client.list(), ({ contextId }) => contextId);
+    return ids.filter((id) => !/^(?:otel|traced\/[^/]+|converge-ledger)\/[^/]+$/.test(id));
+  }
+
+  return { ...listeners, url, client, roundAfter, contexts };
+}
+
+describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
+  test("history with old dates is kept for the age, and a message in any member keeps all of it", async () => {
+    await using world = await startWorld(hasCatalog);
+    const { url, client, roundAfter, contexts } = world;
+    const rules = ["otel/shop/*=30d", "claude/*=30d"];
+    await sendChat(url, "gone", "quokkaword");
+    await sendChat(url, "used", "wombatword");
+    await store(client, "claude-python", "claude/p/used", "wombatword");
+    await client.append("claude/notes", "note", "no conversation");
+    await roundAfter(20, rules);
+    expect(await entriesWith(client, "quokkaword")).toBeGreaterThan(0);
+
+    await send(url, [{ traceId: traceContext("used 1").slice(-32), body: "late" }]);
+    await store(client, "claude-python-subagent", "claude/p/used/subagents%2Fagent-1", "wombatword");
+    const used = await entriesWith(client, "wombatword");
+    expect(await roundAfter(20, rules)).toEqual([]);
+    expect([await entriesWith(client, "quokkaword"), await entriesWith(client, "wombatword")]).toEqual([0, used]);
+    const [first] = await Array.fromAsync(client.get(traceContext("gone 1")));
+    expect(first?.erased).toMatchObject({ by: "retention", reason: "conversation idle for 30d" });
+
+    expect(await roundAfter(11, rules)).toEqual([]);
+    expect(await contexts()).toEqual(["claude/notes"]);
+  });
+
+  test("a neighbour's erasure record keeps no conversation, and the last one takes the shared trace", async () => {
+    await using world = await startWorld(hasCatalog);
+    const { url, client, roundAfter, contexts } = world;
+    const rules = ["otel/shop/*=30d", "otel/shop/late*=40d"];
+    for (const conversation of ["early", "late1", "late2"])
+      await send(url, turnOf({ trace: "batch", conversation, word: `${conversation}word` }));
+    const late = await entriesWith(client, "late1word");
+    await roundAfter(31, rules);
+    expect([await entriesWith(client, "earlyword"), await entriesWith(client, "late1word")]).toEqual([0, late]);
+    await roundAfter(10, rules);
+    expect(await contexts()).toEqual([]);
+  });
+
+  test.each(["*", "traced/*", "stored"])("rounds that end after each record erase both halves: %s", async (side) => {
+    await using world = await startWorld(hasCatalog);
+    const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
+    await storeSample(world.url, sample);
+    if (side === "*") await sendChat(world.url, "logged", "quokkaword");
+    world.clock.wallNs += 31n * dayNs;
+    for (let records = Infinity; records > 1; ) {
+      records = 0;
+      const beforeRecord = (): void => {
+        if ((records += 1) > 1) throw new Error("killed");
+      };
+      await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
+    }
+    expect(await world.contexts()).toEqual([]);
+  });
+});
+
+test("a message that comes just before the record saves the conversation", async () => {
+  await using world = await startWorld();
+  await world.client.append("chats/a", "message", message);
+  const beforeRecord = (): Promise<unknown> => world.client.append("chats/a", "message", message);
+  expect(await world.roundAfter(31, ["*=30d"], { beforeRecord })).toEqual([]);
+  expect(await entriesWith(world.client, message.content)).toBe(2);
+});
+
+test("a turn that comes after the catalog's answer saves all traces", async () => {
+  await using world = await startWorld();
+  await sendChat(world.url, "a", "wombatword");
+  const before = await entriesWith(world.client, "wombatword");
+  const leads = (): Promise<boolean> =>
+    send(world.url, turnOf({ trace: "new", conversation: "a", word: "new" })).then(() => true);
+  await world.roundAfter(31, ["*=30d"], { leads });
+  expect(await entriesWith(world.client, "wombatword")).toBe(before);
+});
+
+test.each([
+  [["otel/shop/a=forever"], [], true],
+  [[], ["otel/shop/a=forever"], true],
+  [[], ["otel/shop/*=90d"], true],
+  [[], ["otel/traces/*=forever"], true],
+  [["otel/shop/a*=90d"], ["otel/shop/a=1d"], true],
+  [["*=forever"], [], false],
+  [[], ["otel/*=forever"], false],
+])("beside %j and --retain-idle %j, a chat is kept: %p", async (rules, idleRules, isKept) => {
+  await using world = await startWorld();
+  await sendChat(world.url, "a", "wombatword");
+  await world.roundAfter(31, ["otel/shop/*=30d", ...rules], { idleRules });
+  expect(await world.contexts()).toHaveLength(isKept ? 3 : 0);
+});
+
+test("the longer rule and the later message of two halves decide", async () => {
+  await using world = await startWorld();
+  const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
+  await storeSample(world.url, sample);
+  const all = await world.contexts();
+  const rules = [`${id}=60d`, "traced/*=30d"];
+  await world.roundAfter(31, rules);
+  await world.client.append(id, "note", "in use");
+  await world.roundAfter(59, rules);
+  expect(await world.contexts()).toEqual(all);
+  await world.roundAfter(2, rules);
+  expect(await world.contexts()).toEqual([]);
+});
+
+test("a trace that names no conversation expires by its own id, if it has messages", async () => {
+  await using world = await startWorld();
+  await send(world.url, turnOf({ trace: "lone", conversation: "", word: "quokkaword" }));
+  await send(world.url, [{ traceId: traceContext("ping").slice(-32), spanId: "1".repeat(16), name: "GET /" }]);
+  await world.roundAfter(31, ["otel/shop/*=30d"]);
+  expect(await world.contexts()).toHaveLength(2);
+  await world.roundAfter(0, ["otel/*=30d"]);
+  expect(await world.contexts()).toEqual([traceContext("ping")]);
+});
+
+test("a server that does not lead, or whose lists may lack contexts, erases nothing", async () => {
+  await using world = await startWorld();
+  await world.client.append("chats/a", "message", message);
+  await world.roundAfter(31, ["*=30d"], { leads: async () => false });
+  await expect(world.roundAfter(0, ["*=30d"], { areListsTrusted: async () => false })).rejects.toThrow("damaged");
+  const pass = openPass(world.ledger);
+  pass.ledger.list = async () => ({ contexts: [], more: false, unanswered: ["n-2"] });
+  await expect(world.roundAfter(0, ["*=30d"], { pass })).rejects.toThrow("n-2");
+  expect(await world.contexts()).toEqual(["chats/a"]);
+});
+
+test("a conversation that is dated in the future is kept and reported", async () => {
+  await using world = await startWorld();
+  await world.client.append("chats/a", "message", message);
+  expect(await world.roundAfter(-100, ["*=30d"])).toEqual(["chats/a: entries are dated in the future"]);
+});
+
+test("a clock that jumps ahead is trusted after an hour, or once it is corrected", async () => {
+  const clock = new LedgerClock();
+  const jumps = new ClockJumps(clock);
+  for (const recover of [() => (clock.wallNs -= dayNs), () => clock.advance(3_600_000)]) {
+    clock.wallNs += dayNs;
+    expect(() => jumps.trustedNowNs()).toThrow("jumped ahead");
+    await recover();
+    expect(jumps.trustedNowNs()).toBe(clock.wallNs);
+  }
+});
