@@ -117,6 +117,7 @@ const longFiles = [
   "conversations/long",
   "conversations/mcp",
   "conversations/odd-entries",
+  "conversations/retention",
   "conversations/senders",
   "conversations/step-counts",
   "conversations/step-fields",

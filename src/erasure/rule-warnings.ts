@@ -9,7 +9,13 @@ import { entryOf } from "../core/erasure.ts";
 import type { Log } from "../core/log.ts";
 import { reservedPrefix } from "../core/own-contexts.ts";
 import type { Clock } from "../core/ports.ts";
-import { prefixOf, retentionOf, type RetentionRule, type RetentionRules, roundMs } from "../core/retention.ts";
+import {
+  prefixOf,
+  retentionOf,
+  type RetentionRule,
+  type RetentionRules,
+  roundMs,
+} from "../core/retention.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { getDefaults, type LedgerApi } from "../ledger/ledger-api.ts";
 import { allJobs, type BackgroundJob, startJob } from "../tasks/background-job.ts";
@@ -36,7 +42,9 @@ export class RuleWarnings {
     // Not refused: contexts that clients made before these ids were reserved do expire.
     for (const { pattern } of [...contexts, ...conversations].filter(erases))
       if (pattern.startsWith(reservedPrefix))
-        this.#log.warn("a retention rule names the ledger's own contexts, which are never erased", { pattern });
+        this.#log.warn("a retention rule names the ledger's own contexts, which are never erased", {
+          pattern,
+        });
     for (const rule of this.#unwarned) {
       const [, tracePrefix] = /^(.*?\botel\/)(?!traces\/).*[*/]/s.exec(rule.pattern) ?? [];
       if (tracePrefix !== undefined) this.#checkTraces(rule, tracePrefix);
@@ -59,7 +67,11 @@ export class RuleWarnings {
 
   /** Returns the prefix of the traces that the first contexts of a rule point to. */
   async #pointedPrefix(ledger: SampledLedger, rule: RetentionRule): Promise<string | undefined> {
-    const { contexts } = await ledger.list({ prefix: prefixOf(rule), startAfter: "", limit: sampledContexts });
+    const { contexts } = await ledger.list({
+      prefix: prefixOf(rule),
+      startAfter: "",
+      limit: sampledContexts,
+    });
     for (const { contextId } of contexts) {
       if (retentionOf(this.#rules.contexts, contextId) !== rule) continue;
       const [stored] = (await ledger.get({ ...getDefaults, contextId, key: "trace", limit: 1 })).entries;

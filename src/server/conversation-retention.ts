@@ -14,7 +14,7 @@ import type { ConversationRetention } from "../conversations/retention/conversat
 import { type RetentionRules, roundMs } from "../core/retention.ts";
 import { Pace } from "../derived/pace.ts";
 import { reportingDelays } from "../erasure/delayed-contexts.ts";
-import { retentionAuthor } from "../erasure/expired.ts";
+import { retentionAuthor } from "../core/erasure.ts";
 import { restMsMin, startUpkeepJob } from "../erasure/upkeep.ts";
 import type { BackgroundJob } from "../tasks/background-job.ts";
 import { delayUnlessAborted } from "../tasks/delay.ts";

@@ -49,7 +49,11 @@ async function startWorld(hasCatalog = true) {
   };
 
   /** Runs the first round of a new server, and returns its delays. */
-  async function roundAfter(days: number, rules: readonly string[], setup: RoundSetup = {}): Promise<string[]> {
+  async function roundAfter(
+    days: number,
+    rules: readonly string[],
+    setup: RoundSetup = {},
+  ): Promise<string[]> {
     clock.wallNs += BigInt(days) * dayNs;
     const retention = new ConversationRetention({
       rules: {
@@ -103,7 +107,10 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
     await store(client, "claude-python-subagent", "claude/p/used/subagents%2Fagent-1", "wombatword");
     const used = await entriesWith(client, "wombatword");
     expect(await roundAfter(20, rules)).toEqual([]);
-    expect([await entriesWith(client, "quokkaword"), await entriesWith(client, "wombatword")]).toEqual([0, used]);
+    expect([await entriesWith(client, "quokkaword"), await entriesWith(client, "wombatword")]).toEqual([
+      0,
+      used,
+    ]);
     const [first] = await Array.fromAsync(client.get(traceContext("gone 1")));
     expect(first?.erased).toMatchObject({ by: "retention", reason: "conversation idle for 30d" });
 
@@ -119,26 +126,32 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
       await send(url, turnOf({ trace: "batch", conversation, word: `${conversation}word` }));
     const late = await entriesWith(client, "late1word");
     await roundAfter(31, rules);
-    expect([await entriesWith(client, "earlyword"), await entriesWith(client, "late1word")]).toEqual([0, late]);
+    expect([await entriesWith(client, "earlyword"), await entriesWith(client, "late1word")]).toEqual([
+      0,
+      late,
+    ]);
     await roundAfter(10, rules);
     expect(await contexts()).toEqual([]);
   });
 
-  test.each(["*", "traced/*", "stored"])("rounds that end after each record erase both halves: %s", async (side) => {
-    await using world = await startWorld(hasCatalog);
-    const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
-    await storeSample(world.url, sample);
-    if (side === "*") await sendChat(world.url, "logged", "quokkaword");
-    world.clock.wallNs += 31n * dayNs;
-    for (let records = Infinity; records > 1; ) {
-      records = 0;
-      const beforeRecord = (): void => {
-        if ((records += 1) > 1) throw new Error("killed");
-      };
-      await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
-    }
-    expect(await world.contexts()).toEqual([]);
-  });
+  test.each(["*", "traced/*", "stored"])(
+    "rounds that end after each record erase both halves: %s",
+    async (side) => {
+      await using world = await startWorld(hasCatalog);
+      const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
+      await storeSample(world.url, sample);
+      if (side === "*") await sendChat(world.url, "logged", "quokkaword");
+      world.clock.wallNs += 31n * dayNs;
+      for (let records = Infinity; records > 1;) {
+        records = 0;
+        const beforeRecord = (): void => {
+          if ((records += 1) > 1) throw new Error("killed");
+        };
+        await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
+      }
+      expect(await world.contexts()).toEqual([]);
+    },
+  );
 });
 
 test("a message that comes just before the record saves the conversation", async () => {
@@ -191,18 +204,38 @@ test("the longer rule and the later message of two halves decide", async () => {
 test("a trace that names no conversation expires by its own id, if it has messages", async () => {
   await using world = await startWorld();
   await send(world.url, turnOf({ trace: "lone", conversation: "", word: "quokkaword" }));
-  await send(world.url, [{ traceId: traceContext("ping").slice(-32), spanId: "1".repeat(16), name: "GET /" }]);
+  await send(world.url, [
+    { traceId: traceContext("ping").slice(-32), spanId: "1".repeat(16), name: "GET /" },
+  ]);
   await world.roundAfter(31, ["otel/shop/*=30d"]);
   expect(await world.contexts()).toHaveLength(2);
   await world.roundAfter(0, ["otel/*=30d"]);
   expect(await world.contexts()).toEqual([traceContext("ping")]);
 });
 
+test("traces whose pointers are erased, and logs at the service, go with their own conversation", async () => {
+  await using world = await startWorld();
+  const resource = { attributes: { "service.name": "shop" } };
+  for (const name of ["gone", "used"]) {
+    await sendChat(world.url, name, `${name}word`);
+    await world.client.erase(`otel/shop/${name}`, 1);
+    await send(world.url, [{ body: `${name}word`, attributes: { "session.id": name }, resource }]);
+  }
+  world.clock.wallNs += 20n * dayNs;
+  await send(world.url, [{ body: "late", attributes: { "session.id": "used" }, resource }]);
+  const used = await entriesWith(world.client, "usedword");
+  await world.roundAfter(11, ["otel/shop/*=30d"]);
+  expect(await entriesWith(world.client, "goneword")).toBe(0);
+  expect(await entriesWith(world.client, "usedword")).toBe(used);
+});
+
 test("a server that does not lead, or whose lists may lack contexts, erases nothing", async () => {
   await using world = await startWorld();
   await world.client.append("chats/a", "message", message);
   await world.roundAfter(31, ["*=30d"], { leads: async () => false });
-  await expect(world.roundAfter(0, ["*=30d"], { areListsTrusted: async () => false })).rejects.toThrow("damaged");
+  await expect(world.roundAfter(0, ["*=30d"], { areListsTrusted: async () => false })).rejects.toThrow(
+    "damaged",
+  );
   const pass = openPass(world.ledger);
   pass.ledger.list = async () => ({ contexts: [], more: false, unanswered: ["n-2"] });
   await expect(world.roundAfter(0, ["*=30d"], { pass })).rejects.toThrow("n-2");

@@ -23,6 +23,6 @@ describePostgres("servers on one database", (database) => {
     const ids = [...first.contexts, ...second.contexts].map(({ contextId }) => contextId);
     expect(ids).toEqual(["kept/a", "kept/c", "kept/b"]);
     for (const id of ["idle/1/sub", "chats/1"])
- expect(await b.describe(id)).toMatchObject({ latestSequence: 2n, wholeErasureSequence: 2n });
+      expect(await b.describe(id)).toMatchObject({ latestSequence: 2n, wholeErasureSequence: 2n });
   });
 });

@@ -42,7 +42,10 @@ const forwardedErase: ForwardedCall<EraseInput, Recorded> = {
     encode: plain(RecordErasureSchema).encode,
     // The range stays as the client gave it, beyond safe integers too.
     decode(body) {
-      const { contextId, from, to, by, reason, idempotencyKey, ifLatest } = fromBinary(RecordErasureSchema, body);
+      const { contextId, from, to, by, reason, idempotencyKey, ifLatest } = fromBinary(
+        RecordErasureSchema,
+        body,
+      );
       return { contextId, from, to, by, reason, idempotencyKey, ifLatest };
     },
   },

@@ -111,17 +111,22 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async contextsWith(selected: EntrySelection): Promise<string[]> {
+    return [...new Set((await this.groupsOf(selected, ["context"])).flat())];
+  }
+
+  /** Returns the values of the fields in the selected entries. A group may come more than once. */
+  protected async groupsOf(selected: EntrySelection, groupBy: readonly string[]): Promise<string[][]> {
     const selection = selectionOf(selected);
-    const request = { selection, groupBy: ["context"], sums: [], timeZone: "", allowGaps: true };
-    const contextIds = new Set<string>();
+    const request = { selection, groupBy, sums: [], timeZone: "", allowGaps: true };
+    const groups: string[][] = [];
     let pageToken = "";
     do {
       const page = await countEntries(this.#call, { ...request, pageToken });
-      for (const { values } of page.tally.groups()) contextIds.add(values[0] ?? "");
+      for (const { values } of page.tally.groups()) groups.push(values.map((value) => value ?? ""));
       this.#addGaps(page.gaps);
       pageToken = page.nextPageToken;
     } while (pageToken !== "");
-    return [...contextIds];
+    return groups;
   }
 
   async sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]> {

@@ -30,7 +30,8 @@ export async function contextActivity(ledger: ReadLedger, contextId: string): Pr
   // Either time may be damaged.
   if (record === undefined)
     return { size, lastAtNs: latestOf([head.appendedAtNs, entry.appendedAtNs]), isErased: false };
-  while (recordedErasure(entry) !== undefined) entry = await entryAt(ledger, contextId, BigInt(entry.sequence - 1));
+  while (recordedErasure(entry) !== undefined)
+    entry = await entryAt(ledger, contextId, BigInt(entry.sequence - 1));
   return { size, lastAtNs: entry.appendedAtNs, isErased: record.isWhole && record.to === head.latest - 1 };
 }
 

@@ -38,14 +38,24 @@ export async function* candidates(search: CandidateSearch): AsyncGenerator<Liste
   const sinceNs = sinceMs * 1_000_000n;
   yield* rowsOf(search, view, { order: "updatedAtNs", after: { rank: sinceNs, id: "" } });
   // The last change of a row may be an erasure record: that of a neighbour in a trace, or of an interrupted round.
-  const changedLater = { order: "lastMs", after: { rank: sinceMs, id: "" }, updatedSinceNs: sinceNs } as const;
+  const changedLater = {
+    order: "lastMs",
+    after: { rank: sinceMs, id: "" },
+    updatedSinceNs: sinceNs,
+  } as const;
   for await (const row of rowsOf(search, view, changedLater))
     if (row.line.summary.erasedEntries > 0 || row.line.summary.updatedAtNs < sinceNs) yield row;
   const updatedSinceNs = search.clock.nowNs() + toleranceNs;
-  for await (const { id } of rowsOf(search, view, { order: "updatedAtNs", updatedSinceNs })) search.onFuture(id);
+  for await (const { id } of rowsOf(search, view, { order: "updatedAtNs", updatedSinceNs }))
+    search.onFuture(id);
 }
 
-async function currentView({ call, catalog, prefix, giveWay }: CandidateSearch): Promise<CatalogView | undefined> {
+async function currentView({
+  call,
+  catalog,
+  prefix,
+  giveWay,
+}: CandidateSearch): Promise<CatalogView | undefined> {
   for (let waitToken: string | undefined; ; await giveWay()) {
     const view = await catalog?.view(call, { prefix, by: "main", waitMs: catalogWaitMs, waitToken });
     if (view?.kind !== "backlog") return view;
@@ -75,7 +85,8 @@ async function* candidatesInEntries(search: CandidateSearch): AsyncGenerator<Lis
     await giveWay();
     // The row of a damaged context has a gap.
     const activity = await contextActivity(call.ledger, id).catch(() => undefined);
-    if (activity !== undefined && (activity.isErased || activity.lastAtNs / 1_000_000n > idleSinceMs)) continue;
+    if (activity !== undefined && (activity.isErased || activity.lastAtNs / 1_000_000n > idleSinceMs))
+      continue;
     const { row } = await readRow(call, id);
     if (row.kind === "conversation") yield row;
   }

@@ -25,7 +25,9 @@ export class ClockJumps {
     if (offsetMs - this.#offsetMs >= jumpMsMin) {
       this.#jumpedAtMs ??= monotonicMs;
       if (monotonicMs - this.#jumpedAtMs < pauseMs)
-        throw new Error("the system clock has jumped ahead, and is trusted after an hour; correct it if it is wrong");
+        throw new Error(
+          "the system clock has jumped ahead, and is trusted after an hour; correct it if it is wrong",
+        );
     }
     this.#offsetMs = offsetMs;
     this.#jumpedAtMs = undefined;

@@ -8,6 +8,7 @@
 import type { Pass } from "../../access/pass.ts";
 import type { ListedRow } from "../../catalog/row.ts";
 import { asError, LedgerError } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
 import { prefixOf, retentionOf, type RetentionRule, type RetentionRules } from "../../core/retention.ts";
@@ -18,8 +19,10 @@ import type { Erasures } from "../../erasure/erasures.ts";
 import type { OnDelayed } from "../../erasure/retention.ts";
 import { chatOfId } from "../erasure/chats.ts";
 import type { Part } from "../erasure/parts.ts";
-import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
+import type { ErasurePort } from "../erasure/port.ts";
+import type { ServerPortParts } from "../erasure/server-port.ts";
 import { contextActivity, partActivity } from "./activity.ts";
+import { BatchPort } from "./batch-port.ts";
 import { candidates } from "./candidates.ts";
 import { ExpiryRecords } from "./expiry-records.ts";
 import { expiryMs, longestRule } from "./longest-rule.ts";
@@ -48,6 +51,8 @@ interface Round extends RoundOptions {
   erased: number;
   failuresInRow: number;
 }
+
+type Candidate = Pick<ListedRow, "id" | "twins" | "gap">;
 
 const partsPerStep = 64;
 /** So many failures in a row are those of the server, and end the round of a rule. */
@@ -89,15 +94,27 @@ export class ConversationRetention {
       onFuture: (id) => round.onDelayed(id, "entries are dated in the future"),
       giveWay: round.giveWay,
     });
+    const batch: Candidate[] = [];
     for await (const row of rows) {
-      if (!this.#mayBeDue(round, row)) continue;
-      await this.#requireAllContexts(row.id, round.signal);
+      if (this.#mayBeDue(round, row)) batch.push({ id: row.id, twins: row.twins, gap: row.gap });
+      if (batch.length === limits.filterValuesMax) await this.#examineBatch(round, batch.splice(0));
+    }
+    await this.#examineBatch(round, batch);
+  }
+
+  async #examineBatch(round: Round, batch: readonly Candidate[]): Promise<void> {
+    const { readers, pass } = this.#parts;
+    const ids = batch.map(({ id }) => id);
+    const port = new BatchPort(readers, pass, round.signal, ids);
+    for (const candidate of batch) {
+      await this.#requireAllContexts(candidate.id, round.signal);
+      port.gaps.clear();
       try {
-        await this.#examine(round, row);
+        await this.#examine(round, port, candidate);
         round.failuresInRow = 0;
       } catch (error) {
         round.signal.throwIfAborted();
-        round.onDelayed(row.id, asError(error).message);
+        round.onDelayed(candidate.id, asError(error).message);
         if (error instanceof LedgerError && error.code === "UNAVAILABLE") round.failuresInRow += 1;
         if (round.failuresInRow >= failuresInRowMax) throw error;
       }
@@ -126,18 +143,17 @@ export class ConversationRetention {
       throw new Error("the storage is damaged, so parts of conversations may not be listed");
   }
 
-  async #examine(round: Round, { id, twins, gap }: ListedRow): Promise<void> {
+  async #examine(round: Round, port: ErasurePort, { id, twins, gap }: Candidate): Promise<void> {
     const { leads, pass } = this.#parts;
     const [firstHalf = id] = [id, ...twins].toSorted();
     if (!(await leads(firstHalf)) || (await contextActivity(pass.ledger, id)).isErased) return;
     // No size keeps a plan from finding all members.
     if (gap !== undefined && gap.cause !== "too-large") round.onDelayed(id, gap.text);
-    else await this.#eraseIfIdle(round, id);
+    else await this.#eraseIfIdle(round, port, id);
   }
 
-  async #eraseIfIdle(round: Round, id: string): Promise<void> {
-    const { rules, readers, pass, erasures } = this.#parts;
-    const port = new ServerErasurePort(readers, pass, round.signal);
+  async #eraseIfIdle(round: Round, port: ErasurePort, id: string): Promise<void> {
+    const { rules, pass, erasures } = this.#parts;
     const { plans } = await chatOfId({ port, request: { conversationId: id }, notices: new Set() }, id);
     if (port.gaps.size > 0) return round.onDelayed(id, [...port.gaps].join("; "));
     const halves = plans.map((plan) => ({ id: plan.id, members: plan.parts.map((part) => part.contextId) }));

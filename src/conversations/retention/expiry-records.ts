@@ -5,7 +5,7 @@
  */
 
 import type { Erasures } from "../../erasure/erasures.ts";
-import { retentionAuthor } from "../../erasure/expired.ts";
+import { retentionAuthor } from "../../core/erasure.ts";
 import { batchesOf } from "../erasure/carry-out.ts";
 import type { Part } from "../erasure/parts.ts";
 import type { ErasurePort, Range } from "../erasure/port.ts";

@@ -10,7 +10,10 @@ export interface HalfContexts {
  * Returns the rule that keeps any part of a chat longest; undefined unless a rule for conversations matches a half. A member's
  * rule that also matches the main context does not count, or `*=forever` would keep the traces of every rule.
  */
-export function longestRule(rules: RetentionRules, halves: readonly HalfContexts[]): RetentionRule | undefined {
+export function longestRule(
+  rules: RetentionRules,
+  halves: readonly HalfContexts[],
+): RetentionRule | undefined {
   const own = halves.flatMap(({ id }) => retentionOf(rules.conversations, id) ?? []);
   if (own.length === 0) return undefined;
   const all = [...rules.conversations, ...rules.contexts];
