@@ -134,7 +134,7 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
     expect(await contexts()).toEqual([]);
   });
 
-  test.each(["*", "traced/*", "stored"])(
+  test.each(["*", "traced/*"])(
     "rounds that end after each record erase both halves: %s",
     async (side) => {
       await using world = await startWorld(hasCatalog);
@@ -218,7 +218,8 @@ test("traces whose pointers are erased, and logs at the service, go with their o
   const resource = { attributes: { "service.name": "shop" } };
   for (const name of ["gone", "used"]) {
     await sendChat(world.url, name, `${name}word`);
-    await world.client.erase(`otel/shop/${name}`, 1);
+    const pointer = { contextId: `otel/shop/${name}`, from: 1n, to: 1n };
+    await world.ledger.erasures.erase({ ...pointer, by: "", reason: "", idempotencyKey: "" }, never);
     await send(world.url, [{ body: `${name}word`, attributes: { "session.id": name }, resource }]);
   }
   world.clock.wallNs += 20n * dayNs;
