@@ -14,15 +14,18 @@ import type { Catalog } from "./catalog.ts";
 import { CatchUp, type StaleScope } from "./catch-up.ts";
 import { rangesOutside } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
+import { labelledInCatalog, labelledInFolders } from "./labelled-contexts.ts";
 import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf } from "./row.ts";
 import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
 import { findRows, findStored } from "./stored-rows.ts";
 import { View } from "./view.ts";
+import { countWithoutUser } from "./without-user.ts";
 
 type Wait = Pick<ViewRequest, "waitMs" | "waitToken">;
 
 const relativesWait: Wait = { waitMs: 5000 };
+const erasureWait: Wait = { waitMs: 5000 };
 const marksWait: Wait = { waitMs: 50 };
 
 export class GuardedCatalog implements CallerCatalog {
@@ -40,6 +43,32 @@ export class GuardedCatalog implements CallerCatalog {
 
   relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
     return this.#unlessDamaged(call, this.#relatives(call, ids));
+  }
+
+  async labelled(call: ReadingCall, labels: readonly string[]): Promise<AsyncIterable<string[]> | undefined> {
+    const snapshot = await this.#catchUp(call, undefined, erasureWait);
+    return snapshot === undefined || "kind" in snapshot ? undefined : this.#labelled(call, snapshot, labels);
+  }
+
+  async *#labelled(call: ReadingCall, snapshot: Snapshot, labels: readonly string[]): AsyncGenerator<string[], void> {
+    yield* labelledInCatalog(this.#catalog.parts.store, snapshot.keys, this.#rights.rangesIn(""), labels);
+    await this.#viewOf(call, snapshot, undefined).checkBuild();
+    yield* labelledInFolders(call, labels);
+  }
+
+  async countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined> {
+    const { parts } = this.#catalog;
+    const request = { ...erasureWait, prefix, by: "main" } as const;
+    const snapshot = await this.#catchUp(call, scopeOfView(parts, this.#rights, request), request);
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    return await this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined);
+  }
+
+  async #countWithoutUser(call: ReadingCall, snapshot: Snapshot, prefix: string): Promise<number | undefined> {
+    if (await this.#splitsConversations(snapshot.keys, prefix)) return undefined;
+    const count = await countWithoutUser(this.#catalog.parts.store, snapshot.keys, this.#rights, prefix);
+    await this.#viewOf(call, snapshot, undefined).checkBuild();
+    return count;
   }
 
   async #unlessDamaged<Answer>(call: ReadingCall, answer: Promise<Answer>): Promise<Answer | undefined> {

@@ -135,6 +135,8 @@ export interface CatalogStore {
   rows(query: RowQuery): Promise<RowPage>;
   /** Returns those of the keys that a row has. */
   usedKeys(keys: readonly number[]): Promise<number[]>;
+  /** Counts the rows of a range once for each of the keys that they have. It reads no bodies. */
+  countRows(keys: readonly number[], range: IdRange): Promise<number>;
   /** Returns marks in the order of their ids; fewer than `limit` only at the end of the range. */
   marks(range: IdRange, limit: number): Promise<StaleMark[]>;
   marksOf(ids: readonly string[]): Promise<StaleMark[]>;

@@ -4,7 +4,9 @@
  * @module
  */
 
+import { orderedHalves } from "../conversations/twins/step-pairs.ts";
 import type { WrittenMark } from "./catalog-store.ts";
+import { idsInLabels, isStoreContext } from "./labels.ts";
 import { chatNameOf } from "./relatives.ts";
 import type { ListedRow, Row } from "./row.ts";
 
@@ -31,6 +33,21 @@ export class Keys {
 
   user(user: string): number {
     return this.#hash("user", user);
+  }
+
+  /** Of the stores that have the id in a label. */
+  label(id: string): number {
+    return this.#hash("label", id);
+  }
+
+  /** Among the rows with the prefix, each listed chat that names no user has exactly one of these keys. */
+  withoutUser(prefix: string): number[] {
+    return ["", ...prefixesOf(prefix)].map((branch) => this.#hash("no user", branch));
+  }
+
+  /** Of the rows that name the user, or count, in the place of a twin in the folder of the prefix. */
+  decidingFor(prefix: string): number {
+    return this.#hash("deciding", foldersOf(prefix).at(-1) ?? "");
   }
 
   /** Of the row that has the row of `id` as its stand-in. */
@@ -89,9 +106,10 @@ export class Keys {
   }
 
   of(row: ListedRow, twins: readonly ListedRow[]): number[] {
+    const labels = isStoreContext(row.id) ? idsInLabels(row.id).map((id) => this.label(id)) : [];
     if (row.kind === "part") {
       const branches = row.probed.map((owner) => this.#hash("part", branchOf(row.id, owner)));
-      return distinct([...this.dependencies(row), ...branches]);
+      return distinct([...this.dependencies(row), ...branches, ...labels]);
     }
     return distinct([
       ...this.dependencies(row),
@@ -99,7 +117,23 @@ export class Keys {
       ...[row, ...twins].flatMap(({ users }) => users.map((user) => this.user(user))),
       this.name(sideOf(row), row.id),
       ...([row, ...twins].some(hasUnreadParts) ? [this.undecided] : []),
+      ...labels,
+      ...this.#ofMissingUsers(row, orderedHalves([row, ...twins])),
     ]);
+  }
+
+  /** A chat is listed under its first half that has the prefix. So a half counts for the prefixes that all earlier ones lack. */
+  #ofMissingUsers(row: ListedRow, halves: readonly ListedRow[]): number[] {
+    const decidingFor = (others: readonly ListedRow[]): number[] =>
+      others.flatMap(({ id }) => foldersOf(id)).map((folder) => this.decidingFor(folder));
+    const unnamed = halves.filter(({ users }) => users.length === 0);
+    if (row.users.length > 0) return decidingFor(unnamed);
+    const isListed = row.source !== undefined && halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
+    if (!isListed || unnamed.length < halves.length) return [];
+    const place = halves.indexOf(row);
+    const branches = halves.slice(0, place).map(({ id }) => branchOf(row.id, id));
+    const longest = branches.toSorted((a, b) => b.length - a.length)[0] ?? "";
+    return [this.#hash("no user", longest), ...decidingFor(halves.slice(place + 1))];
   }
 
   #hash(kind: string, text: string): number {

@@ -22,6 +22,7 @@ import { stepsOf } from "../conversations/steps.ts";
 import { LedgerError } from "../core/errors.ts";
 import { conversationSteps } from "../search/steps/step-rows.ts";
 import type { KeptReaders } from "./kept-readers.ts";
+import { isStoreContext } from "./labels.ts";
 import { emptyLine, lineOf } from "./line.ts";
 import { RowPort } from "./row-port.ts";
 import { type ListedRow, noRelatives, type Row, type RowGap } from "./row.ts";
@@ -31,6 +32,8 @@ export interface RowReading {
   readonly row: ListedRow;
   /** True if no other member can be a conversation of its own. */
   readonly ownsMembers: boolean;
+  /** True for a store with entries. It keeps a row, by whose keys an erasure finds it. */
+  readonly isStore?: boolean;
 }
 
 /** Less is read again quickly. The traces of a long chat are large too, but few of them grow. */
@@ -50,11 +53,12 @@ export async function readRow(call: ReadingCall, id: string, keptReaders?: KeptR
     const read = await unlessUndecodable(readEntries(port, id, keptReaders));
     const reading = read ?? alone(withGap(emptyRow("conversation", id), undecodable));
     const row = await completed(port, reading.row);
+    const isStore = isStoreContext(id) && (await sampleOf(port, id)).length > 0;
     call.signal?.throwIfAborted();
     const probed = [...port.probed.difference(new Set(row.members))];
     // A text may be a slice that keeps its whole payload in memory.
     const texts = copyOfData({ users: row.users, members: row.members, probed, listed: [...port.listed] });
-    return { row: { ...row, ...texts }, ownsMembers: reading.ownsMembers && row.gap === undefined };
+    return { row: { ...row, ...texts }, ownsMembers: reading.ownsMembers && row.gap === undefined, isStore };
   } catch (error) {
     call.signal?.throwIfAborted();
     throw error;

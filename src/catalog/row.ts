@@ -30,7 +30,7 @@ export interface RowGap {
 
 export interface Row extends Relatives {
   /**
-   * `part`: the context belongs to another conversation, and the row only notes the contexts that this depends on. `emptied`: an
+   * `part`: the context is a store or belongs to another conversation, and the row only notes the contexts that this depends on. `emptied`: an
    * erasure has left only the ids. Questions get neither.
    */
   readonly kind: "conversation" | "part" | "emptied";

@@ -95,7 +95,7 @@ export async function* marksIn(
   if (hasTraces) for await (const page of markPages(store, ranges)) yield page.filter(isTrace);
 }
 
-async function* markPages(
+export async function* markPages(
   store: CatalogStore,
   ranges: readonly IdRange[],
 ): AsyncGenerator<StaleMark[], void> {

@@ -95,7 +95,7 @@ export class View implements CatalogView {
     decode: Decoding<Found>["decode"],
   ): Promise<ViewPage<Found | ListedRow>["rows"]> {
     const { rights } = this.#parts;
-    await this.#checkBuild();
+    await this.checkBuild();
     const rows: { readonly row: Found | ListedRow; readonly rank: bigint }[] = [];
     for (const stored of page) {
       const found = decode(stored);
@@ -127,7 +127,7 @@ export class View implements CatalogView {
   }
 
   /** The rows of a catalog that was emptied meanwhile would give a part of the answer as the whole. */
-  async #checkBuild(): Promise<void> {
+  async checkBuild(): Promise<void> {
     const { writer, snapshot } = this.#parts;
     const now = await writer.snapshot().catch(rethrowFailedRead);
     if (now?.manifest.seed === snapshot.manifest.seed) return;

@@ -88,6 +88,11 @@ export class MemoryCatalog implements CatalogStore {
     return [...used.intersection(new Set(keys))];
   }
 
+  async countRows(keys: readonly number[], range: IdRange): Promise<number> {
+    const rows = [...this.tables.rows.values()].filter(({ id }) => isIn(range, id));
+    return rows.flatMap((row) => row.keys).filter((key) => keys.includes(key)).length;
+  }
+
   async marks(range: IdRange, limit: number): Promise<StaleMark[]> {
     return this.#marks(({ id }) => isIn(range, id)).slice(0, limit);
   }

@@ -31,6 +31,15 @@ export function testCatalogStoreContract(open: () => CatalogStore): void {
     expect([await store.usedKeys([1, 2]), await store.countMarks()]).toEqual([[2], 0]);
   });
 
+  test("counts the rows of a range by their keys", async () => {
+    const store = await emptied(open());
+    const rows = Array.from({ length: 90 }, (_, at) => catalogRow(`${"abc"[at % 3]}/${at}`, { keys: [at % 2, 7] }));
+    await writeNext(store, { rows });
+    const range = { from: Buffer.from("b"), to: Buffer.from("c") };
+    const counts = [[], [0], [7], [1, 7, 9]].map((keys) => store.countRows(keys, range));
+    expect(await Promise.all(counts)).toEqual([0, 15, 30, 45]);
+  });
+
   test("finds marks by their key, also after their rows were marked", async () => {
     const store = await emptied(open());
     const marks = ["a", "b", "cc"].map((id) => ({ id, key: id.length, first: 1, last: 1 }));

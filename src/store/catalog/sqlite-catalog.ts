@@ -33,6 +33,7 @@ export class SqliteCatalog implements CatalogStore {
   onDamage: (damage: StoreError | undefined) => void = () => {};
   readonly #file: CatalogFile;
   readonly #rows: CatalogRowReader;
+  readonly #windowRows: number;
   readonly #writes = new SerialQueue();
   #busyMs = 0;
   #isDamaged = false;
@@ -42,6 +43,7 @@ export class SqliteCatalog implements CatalogStore {
   /** `windowRows` is the most rows that one statement looks at. */
   constructor(file: CatalogFile, windowRows = 1024) {
     this.#file = file;
+    this.#windowRows = windowRows;
     this.#rows = new CatalogRowReader((statement) => this.#read(statement), windowRows);
   }
 
@@ -84,6 +86,21 @@ export class SqliteCatalog implements CatalogStore {
       if (found.length > 0) used.push(key);
     }
     return used;
+  }
+
+  async countRows(keys: readonly number[], { from, to }: IdRange): Promise<number> {
+    let count = 0;
+    for (const key of keys)
+      for (let after: bigint | null = 0n; after !== null; ) {
+        const window: Sql = sql`SELECT number FROM catalog_key WHERE key = ${key} AND number > ${after}
+          ORDER BY number LIMIT ${this.#windowRows}`;
+        const [row] = await this.#read(
+          sql`SELECT sum(id >= ${idSql(from)} AND id < ${idSql(to)}), max(number) FROM (${window}) CROSS JOIN catalog_row USING (number)`,
+        );
+        count += Number(row?.[0] ?? 0);
+        after = (row?.[1] ?? null) as bigint | null;
+      }
+    return count;
   }
 
   marks({ from, to }: IdRange, limit: number): Promise<StaleMark[]> {

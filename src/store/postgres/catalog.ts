@@ -37,6 +37,8 @@ const stateSql = "SELECT version, manifest, ledger.catalog_is_usable() FROM ledg
 const writeSql = "SELECT ledger.write_catalog($1, $2, $3, $4, $5, $6, $7, $8, $9)";
 const rowsSql = `SELECT * FROM ledger.catalog_rows(
   ROW($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)::ledger.catalog_query, $13, $14, $15, $16)`;
+const countSql = `SELECT count(*) FROM unnest($1::bigint[]) k,
+  LATERAL (SELECT FROM ledger.catalog_row WHERE keys && ARRAY[k] AND id >= $2 AND id < $3 OFFSET 0) r`;
 
 /** Its statements wait for no standby. */
 export function postgresCatalog(query: Query, statementRows: StatementRows = usualRows): CatalogStore {
@@ -58,6 +60,8 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
       const rows = await query<[bigint]>("SELECT ledger.used_catalog_keys($1)", array(keys));
       return rows.map(([key]) => Number(key));
     },
+    countRows: async (keys, { from, to }) =>
+      Number(theRow(await query<[bigint]>(countSql, array(keys), from, to))[0]),
     marks: ({ from, to }, limit) => marksFrom("ledger.catalog_marks($1, $2, $3)", from, to, limit),
     marksOf: (ids) => marksFrom("ledger.catalog_marks_of($1)", idArray(ids)),
     marksWith: (key, limit) => marksFrom("ledger.catalog_marks_with($1, $2)", BigInt(key), limit),

@@ -7,6 +7,12 @@ export function adkUserPrefixOf(id: string): string | undefined {
   return app && `${app}users/${user}/`;
 }
 
+/** Returns the application's prefix and the user's label, if the context is a user's state or memory. */
+export function adkUserOf(contextId: string): { readonly app: string; readonly label: string } | undefined {
+  const [, app, label = ""] = /^(.+\/)users\/([^/]+)\/(?:state|memory)$/s.exec(contextId) ?? [];
+  return app === undefined ? undefined : { app, label };
+}
+
 /** Selects the memories that were made of a session. */
 export function memoriesOf(id: string, name: string): Copies[] {
   const user = adkUserPrefixOf(id);
