@@ -109,6 +109,7 @@ const longFiles = [
   "cluster/tokens",
   "consumers/copy",
   "conversations/erase",
+  "conversations/erase-related",
   "conversations/evidence",
   "conversations/evidence-edits",
   "conversations/evidence-pinned",

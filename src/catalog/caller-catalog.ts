@@ -50,7 +50,11 @@ export class GuardedCatalog implements CallerCatalog {
     return snapshot === undefined || "kind" in snapshot ? undefined : this.#labelled(call, snapshot, labels);
   }
 
-  async *#labelled(call: ReadingCall, snapshot: Snapshot, labels: readonly string[]): AsyncGenerator<string[], void> {
+  async *#labelled(
+    call: ReadingCall,
+    snapshot: Snapshot,
+    labels: readonly string[],
+  ): AsyncGenerator<string[], void> {
     yield* labelledInCatalog(this.#catalog.parts.store, snapshot.keys, this.#rights.rangesIn(""), labels);
     await this.#viewOf(call, snapshot, undefined).checkBuild();
     yield* labelledInFolders(call, labels);
@@ -64,7 +68,11 @@ export class GuardedCatalog implements CallerCatalog {
     return await this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined);
   }
 
-  async #countWithoutUser(call: ReadingCall, snapshot: Snapshot, prefix: string): Promise<number | undefined> {
+  async #countWithoutUser(
+    call: ReadingCall,
+    snapshot: Snapshot,
+    prefix: string,
+  ): Promise<number | undefined> {
     if (await this.#splitsConversations(snapshot.keys, prefix)) return undefined;
     const count = await countWithoutUser(this.#catalog.parts.store, snapshot.keys, this.#rights, prefix);
     await this.#viewOf(call, snapshot, undefined).checkBuild();

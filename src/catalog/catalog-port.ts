@@ -79,7 +79,10 @@ export interface CallerCatalog {
    * Returns pages of ids: all conversations whose name is one of the encoded labels, all stores that have one in a label, and others.
    * They may repeat, or be erased.
    */
-  labelled(call: ReadingCall, labels: readonly string[]): Promise<AsyncIterable<readonly string[]> | undefined>;
+  labelled(
+    call: ReadingCall,
+    labels: readonly string[],
+  ): Promise<AsyncIterable<readonly string[]> | undefined>;
   /** Counts the chats of the list with this prefix that name no user. */
   countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined>;
 }

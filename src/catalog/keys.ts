@@ -128,7 +128,8 @@ export class Keys {
       others.flatMap(({ id }) => foldersOf(id)).map((folder) => this.decidingFor(folder));
     const unnamed = halves.filter(({ users }) => users.length === 0);
     if (row.users.length > 0) return decidingFor(unnamed);
-    const isListed = row.source !== undefined && halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
+    const isListed =
+      row.source !== undefined && halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
     if (!isListed || unnamed.length < halves.length) return [];
     const place = halves.indexOf(row);
     const branches = halves.slice(0, place).map(({ id }) => branchOf(row.id, id));

@@ -12,7 +12,7 @@ import type { ReadConversationResponse } from "../gen/converge/ledger/v1/convers
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import type { ScanCall } from "../search/scan/scan.ts";
-import { LedgerPort } from "./ledger-port.ts";
+import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
 import { conversationIdOf, noConversation } from "./members.ts";
 import { responsesOf } from "./transcript.ts";
 import { readHalves } from "./twins/chat.ts";
@@ -25,6 +25,7 @@ export interface ConversationCall extends ScanCall {
 
 export class ScanReader extends LedgerPort {
   readonly slot: ScanSlot;
+  readonly reading: ReadingCall;
   /** The nodes that have not answered a list. */
   readonly unanswered = new Set<string>();
   readonly #related: RelatedRows;
@@ -38,6 +39,7 @@ export class ScanReader extends LedgerPort {
     super(reading);
     this.#related = new RelatedRows(reading, catalog);
     this.slot = slot;
+    this.reading = reading;
   }
 
   /** Returns the main context of a member, and the ordered halves of its chat if that has several. Rejects with LedgerError. */

@@ -152,6 +152,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "catalog",
       "search/documents",
       "search/scan",
+      "search/index-port.ts",
       "search/searcher.ts",
       "search/selection.ts",
       "erasure/erasures.ts",

@@ -33,7 +33,9 @@ export function testCatalogStoreContract(open: () => CatalogStore): void {
 
   test("counts the rows of a range by their keys", async () => {
     const store = await emptied(open());
-    const rows = Array.from({ length: 90 }, (_, at) => catalogRow(`${"abc"[at % 3]}/${at}`, { keys: [at % 2, 7] }));
+    const rows = Array.from({ length: 90 }, (_, at) =>
+      catalogRow(`${"abc"[at % 3]}/${at}`, { keys: [at % 2, 7] }),
+    );
     await writeNext(store, { rows });
     const range = { from: Buffer.from("b"), to: Buffer.from("c") };
     const counts = [[], [0], [7], [1, 7, 9]].map((keys) => store.countRows(keys, range));

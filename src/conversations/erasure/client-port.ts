@@ -11,7 +11,7 @@ import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { clientPort } from "../client-port.ts";
 import { outlinePort } from "../read-context.ts";
-import { announcing, type ErasurePort, unansweredGap } from "./port.ts";
+import { allRecords, announcing, type ErasurePort, unansweredGap } from "./port.ts";
 
 export async function clientErasurePort(client: LedgerClient, signal: AbortSignal): Promise<ErasurePort> {
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
@@ -42,8 +42,11 @@ export async function clientErasurePort(client: LedgerClient, signal: AbortSigna
     },
     sequencesOf: (contextId, key, before) =>
       Array.fromAsync(client.get(contextId, { key, before, signal }), ({ sequence }) => sequence),
-    async search(phrase, limit) {
-      const found = await client.search(`"${phrase}"`, { limit, meaning: false, signal });
+    labelled: () => entries.contexts(""),
+    recordsOf: () => client.scan({ ...allRecords, keepParts: true, signal, onGap }),
+    countWithoutUser: () => Promise.resolve(undefined),
+    async search(text, limit) {
+      const found = await client.search(text, { limit, meaning: false, signal });
       return {
         hits: found.hits.map(({ context, entry, excerpt }) => ({
           contextId: context,

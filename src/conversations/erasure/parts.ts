@@ -19,7 +19,7 @@ export interface Stay {
 /** One step of a plan. The state of a member is that before it was read. */
 export interface Part extends Partial<ContextState & Pick<Member, "isWithheld" | "sharedWith">> {
   readonly contextId: string;
-  readonly role: Member["role"] | Copies["role"];
+  readonly role: Member["role"] | Copies["role"] | "items";
   /** In the order of their erasure. Missing if the whole context is erased. */
   readonly ranges?: readonly Range[];
   /** Of a trace that names the request's user: the contexts that its services have for the conversation. */

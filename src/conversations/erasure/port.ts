@@ -71,7 +71,14 @@ export interface ErasurePort {
   contextsWith(selection: EntrySelection): Promise<string[]>;
   /** Returns the sequences of the entries with a key. Unlike a scan, it may be called during one. */
   sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]>;
-  search(phrase: string, limit: number): Promise<PhraseHits>;
+  /** Yields the contexts that have one of the encoded labels in their ids, as `CallerCatalog.labelled` does. It is a scan. */
+  labelled(labels: readonly string[]): AsyncIterable<string>;
+  /** Yields the spans and log records that name the user, among others. It may leave out spans with very many attributes. */
+  recordsOf(user: string): AsyncIterable<FoundEntry>;
+  /** Counts the listed chats that name no user. Returns undefined if that is not known. */
+  countWithoutUser(prefix: string): Promise<number | undefined>;
+  /** Takes words, or a phrase in quotation marks. */
+  search(text: string, limit: number): Promise<PhraseHits>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
   /** Returns none unless the context belongs to a chat that is stored and traced. */
   halvesOf(id: string): Promise<readonly Half[]>;
@@ -83,6 +90,8 @@ export interface ErasurePort {
     onlyRecords?: boolean,
   ): Promise<EraseResponse>;
 }
+
+export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };
 
 /** Returns a port that awaits `onContext` before each read. */
 export function announcing(port: ConversationPort, { onContext }: ReadOptions): ConversationPort {

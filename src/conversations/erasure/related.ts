@@ -4,12 +4,19 @@
  * @module
  */
 
-import { nameOf } from "../../adapters/names.ts";
 import { adkUserPrefixOf } from "../formats/adk/copies.ts";
+import { conversationSegmentOf } from "../formats/otel/pointers.ts";
+import { Application } from "./application.ts";
 import type { Chat } from "./chats.ts";
 import { nameIn } from "./names.ts";
 import type { Part, Stay } from "./parts.ts";
+import type { Plan } from "./plan.ts";
+import { contextsQuoting } from "./quotes.ts";
 import type { Erasure } from "./request.ts";
+import { Stays } from "./stays.ts";
+import { mayHoldUserData, StoreItems } from "./store-items.ts";
+import { planUserRecords } from "./user-records.ts";
+import type { UserSearch } from "./user-search.ts";
 
 export interface Related {
   /** They are erased before the conversations, and not planned again, so they have no `size`. */
@@ -18,46 +25,58 @@ export interface Related {
   readonly conversationsWithoutUser?: number | undefined;
 }
 
-const quotesMax = 100;
-
 export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Promise<Related> {
-  const { port, request } = erasure;
+  const { user, prefix = "" } = erasure.request;
   const plans = chats.flatMap((chat) => chat.plans);
-  const parts = plans.flatMap((plan) => plan.parts).filter(({ ranges }) => ranges === undefined);
-  const erased = new Set(parts.map(({ contextId }) => contextId));
-  const names = new Set(plans.map(({ id }) => nameIn(id)));
-  const adkUsers = new Set(plans.map(({ id }) => adkUserPrefixOf(id)));
-  const segment = request.user && (await nameOf(request.user));
-  const quoting = await contextsQuoting(erasure, erased);
-  const stays = chats.flatMap((chat) => chat.stays);
-  const named = new Set(stays.map(({ contextId }) => contextId));
-  await port.read(async (outlines) => {
-    for await (const contextId of outlines.contexts("")) {
-      if (erased.has(contextId) || named.has(contextId)) continue;
-      // The namespaces of LangGraph's store, and ADK's state and memory, have the user's id between slashes.
-      const namesUser = contextId.split("/").some((each) => each === segment);
-      if (namesUser || adkUsers.has(contextId.replace(/[^/]*$/, "")))
-        stays.push({ contextId, why: "may hold data of the user" });
-      else if (names.has(nameIn(contextId))) stays.push({ contextId, why: "has the same id" });
-      else if (quoting.has(contextId)) stays.push({ contextId, why: "may quote its entries" });
-    }
-  });
-  return { parts: [], stays };
+  const erased = wholeContextsOf(plans.flatMap((plan) => plan.parts));
+  const ofChats = chats.flatMap((chat) => chat.stays);
+  const stays = new Stays(erasure, [...erased, ...ofChats.map(({ contextId }) => contextId)]);
+
+  const parts = user === undefined ? [] : await partsOfUser(erasure, user, plans, stays);
+  await nameAdkUsers(plans, stays);
+  await nameNamesakes(erasure, plans, stays);
+  for await (const contextId of contextsQuoting(erasure, [...erased]))
+    await stays.add("copy", contextId, "may quote its entries");
+
+  const alsoErased = wholeContextsOf(parts);
+  return {
+    parts,
+    stays: [...ofChats, ...stays.all].filter(({ contextId }) => !alsoErased.has(contextId)),
+    conversationsWithoutUser: user === undefined ? undefined : await erasure.port.countWithoutUser(prefix),
+  };
 }
 
-/** A result of `recall` names the entries that it quotes. */
-async function contextsQuoting(
-  { port, notices }: Erasure,
-  erased: ReadonlySet<string>,
-): Promise<Set<string>> {
-  const quoting = new Set<string>();
-  for (const id of erased) {
-    const found = await port.search(id, quotesMax).catch(() => {});
-    const reference = new RegExp(String.raw`(?<![\w/-])${RegExp.escape(id)}@\d`);
-    for (const { contextId, text } of found?.hits ?? []) if (reference.test(text)) quoting.add(contextId);
-    if (found?.isComplete === true) continue;
-    notices.add('the search for quotes is incomplete; "dump --text WORDS" finds all');
-    break;
+async function partsOfUser(
+  erasure: Erasure,
+  user: string,
+  plans: readonly Plan[],
+  stays: Stays,
+): Promise<Part[]> {
+  const application = new Application(erasure.request.prefix ?? "", plans);
+  const planned = Map.groupBy(
+    plans.flatMap(({ parts }) => parts),
+    ({ contextId }) => contextId,
+  );
+  const search: UserSearch = { ...erasure, user, application, planned, stays };
+  return [...(await new StoreItems(search).plan()), ...(await planUserRecords(search))];
+}
+
+/** A session may have written to the state and the memory of its user. */
+async function nameAdkUsers(plans: readonly Plan[], stays: Stays): Promise<void> {
+  for (const prefix of new Set(plans.flatMap(({ id }) => adkUserPrefixOf(id) ?? [])))
+    for (const name of ["memory", "state"]) await stays.add("doubtful", prefix + name, mayHoldUserData);
+}
+
+async function nameNamesakes({ port }: Erasure, plans: readonly Plan[], stays: Stays): Promise<void> {
+  if (plans.length === 0) return;
+  const names = new Set(plans.map(({ id }) => nameIn(id)));
+  const labels = new Set(plans.map(({ id }) => conversationSegmentOf(id)));
+  for await (const contextId of port.labelled([...labels])) {
+    if (names.has(nameIn(contextId))) await stays.add("copy", contextId, "has the same id");
+    if (stays.isCut("copy")) return;
   }
-  return quoting;
+}
+
+function wholeContextsOf(parts: readonly Part[]): Set<string> {
+  return new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
 }

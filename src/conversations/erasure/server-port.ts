@@ -28,6 +28,7 @@ import { outlinePort } from "../read-context.ts";
 import { type ConversationCall, ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../twins/list-halves.ts";
 import {
+  allRecords,
   announcing,
   type ContextState,
   type ErasurePort,
@@ -39,6 +40,7 @@ import {
   type ReadOptions,
   unansweredGap,
 } from "./port.ts";
+import { indexOfUserRecords } from "./user-index.ts";
 
 /** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
 export type EraseEntries = (
@@ -102,9 +104,54 @@ export class ServerErasurePort implements ErasurePort {
     }
   }
 
-  async *scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+  scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+    return this.#scan(this.#callFor(selected), selected);
+  }
+
+  recordsOf(user: string): AsyncGenerator<FoundEntry, void> {
+    const index = indexOfUserRecords(this.#parts.searcher.indexOf(this.#pass), user);
+    return this.#scan({ ...this.#call, index }, allRecords);
+  }
+
+  async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {
+    using reader = new ScanReader(this.#call);
+    const hasAnswered = yield* this.#labelledInCatalog(reader, labels);
+    if (!hasAnswered) yield* reader.contexts("");
+    this.#addGaps(Array.from(reader.unanswered, unansweredGap));
+  }
+
+  /** Returns false if the catalog cannot be used, or fails on the way. */
+  async *#labelledInCatalog(
+    { reading }: ScanReader,
+    labels: readonly string[],
+  ): AsyncGenerator<string, boolean> {
+    try {
+      const pages = await this.#call.catalog?.labelled(reading, labels);
+      for await (const contextIds of pages ?? []) {
+        yield* contextIds;
+        await reading.pause();
+      }
+      return pages !== undefined;
+    } catch {
+      this.signal.throwIfAborted();
+      return false;
+    }
+  }
+
+  async countWithoutUser(prefix: string): Promise<number | undefined> {
+    using reader = new ScanReader(this.#call);
+    return await this.#call.catalog?.countWithoutUser(reader.reading, prefix);
+  }
+
+  /** Few entries below a prefix are one person's, so the index is asked before any is read. */
+  #callFor({ context }: EntrySelection): ConversationCall {
+    if (context !== undefined) return this.#call;
+    return { ...this.#call, index: { ...this.#parts.searcher.indexOf(this.#pass), costEntries: 0 } };
+  }
+
+  async *#scan(call: ConversationCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
     const request = { selection: selectionOf(selected), keepParts: true, allowGaps: true, resumeToken: "" };
-    for await (const { entries, gaps } of scanEntries(this.#call, request)) {
+    for await (const { entries, gaps } of scanEntries(call, request)) {
       this.#addGaps(gaps);
       for (const { contextId, entry } of entries) yield { contextId, entry: entryMessageOf(entry) };
     }
@@ -121,7 +168,7 @@ export class ServerErasurePort implements ErasurePort {
     const groups: string[][] = [];
     let pageToken = "";
     do {
-      const page = await countEntries(this.#call, { ...request, pageToken });
+      const page = await countEntries(this.#callFor(selected), { ...request, pageToken });
       for (const { values } of page.tally.groups()) groups.push(values.map((value) => value ?? ""));
       this.#addGaps(page.gaps);
       pageToken = page.nextPageToken;
@@ -141,10 +188,10 @@ export class ServerErasurePort implements ErasurePort {
     }
   }
 
-  async search(phrase: string, limit: number): Promise<PhraseHits> {
+  async search(text: string, limit: number): Promise<PhraseHits> {
     const { pool, holder, signal } = this.#call;
     using slot = pool.open(holder, signal);
-    const selection = { ...selectionOf({}), text: `"${phrase}"` };
+    const selection = { ...selectionOf({}), text };
     const options = { around: 0, newest: false, near: false, withoutMeaning: true, pageToken: "" };
     const request = { ...options, selection, limit, hold: slot.reading.hold };
     const { hits, gaps, nextPageToken } = await this.#parts.searcher.search(this.#pass, request, signal);

@@ -16,7 +16,7 @@ export interface PrefixWords {
 }
 
 /** They name a kind of data or a framework, and no tenant. */
-const commonWords = new Set([
+export const commonWords: ReadonlySet<string> = new Set([
   ...["otel", "otlp", "opentelemetry", "telemetry", "trace", "traces", "traced", "tracing", "spans", "logs"],
   ...["langgraph", "openai", "agents", "pydantic", "ai", "sdk", "adk", "claude", "codex", "gemini"],
   ...[

@@ -12,7 +12,7 @@ import { indexedSpellings } from "./numbers.ts";
 import { type Field, isNumericSpanField } from "../../conversations/formats/otel/span-fields.ts";
 
 /** The term of a document that has more fields than the index takes. */
-const overflowTerm = "\0";
+export const overflowTerm = "\0";
 const nonFiniteWords = wordsOf("nan infinity");
 /** Among short entries the shorter is not the better: "Thanks, the deploy worked" would outrank the message that explains it. */
 export const lengthMin: number = 100;

@@ -91,7 +91,7 @@ export class SqliteCatalog implements CatalogStore {
   async countRows(keys: readonly number[], { from, to }: IdRange): Promise<number> {
     let count = 0;
     for (const key of keys)
-      for (let after: bigint | null = 0n; after !== null; ) {
+      for (let after: bigint | null = 0n; after !== null;) {
         const window: Sql = sql`SELECT number FROM catalog_key WHERE key = ${key} AND number > ${after}
           ORDER BY number LIMIT ${this.#windowRows}`;
         const [row] = await this.#read(

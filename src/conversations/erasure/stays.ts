@@ -1,0 +1,63 @@
+/**
+ * The contexts that an erasure names without erasing them. An id such as `1` occurs everywhere, so their number is bounded.
+ *
+ * @module
+ */
+
+import { unlessDenied } from "../members.ts";
+import type { Stay } from "./parts.ts";
+import type { Erasure } from "./request.ts";
+
+/** Each kind has its own limit, so that guesses do not displace the person's data. */
+const kinds = {
+  certain: { limit: 1000, text: "with data of the user" },
+  doubtful: { limit: 100, text: "that may hold data of the user" },
+  copy: { limit: 100, text: "that may be copies" },
+} as const;
+
+export type StayKind = keyof typeof kinds;
+
+export class Stays {
+  readonly #erasure: Erasure;
+  readonly #settled: Set<string>;
+  readonly #named: Record<StayKind, Stay[]> = { certain: [], doubtful: [], copy: [] };
+  readonly #cut = new Set<StayKind>();
+
+  /** `settled` has the contexts that are erased whole, or named already. */
+  constructor(erasure: Erasure, settled: Iterable<string>) {
+    this.#erasure = erasure;
+    this.#settled = new Set(settled);
+  }
+
+  get all(): Stay[] {
+    return Object.values(this.#named).flatMap((stays) =>
+      stays.toSorted((a, b) => (a.contextId < b.contextId ? -1 : 1)),
+    );
+  }
+
+  isCut(kind: StayKind): boolean {
+    return this.#cut.has(kind);
+  }
+
+  /** A context is named once, and only if it has entries that the caller may read. It may be called during a scan. */
+  async add(kind: StayKind, contextId: string, why: string): Promise<void> {
+    const { port, notices } = this.#erasure;
+    if (this.#settled.has(contextId) || this.isCut(kind)) return;
+    if ((await unlessDenied(port.stateOf(contextId)))?.isErased !== false) return;
+    const { limit, text } = kinds[kind];
+    if (this.#named[kind].length < limit) {
+      this.#named[kind].push({ contextId, why });
+      this.#settled.add(contextId);
+    } else {
+      this.#cut.add(kind);
+      notices.add(`only the first ${limit} contexts ${text} are named; more stay`);
+    }
+  }
+
+  /** Such contexts are not named, so that nobody erases them by mistake. */
+  addOtherApplication(): void {
+    this.#erasure.notices.add(
+      "other applications have items or records with this user's id, which stay; a dry run without the prefix names them",
+    );
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * The spans and log records that name a user, but belong to none of the user's conversations.
+ *
+ * @module
+ */
+
+import { conversationOf } from "../../core/span-conversation.ts";
+import { segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../../core/trace-contexts.ts";
+import { userOf } from "../formats/otel/span.ts";
+import { recordIn } from "../formats/otel/telemetry-record.ts";
+import { sequencesOf } from "../formats/otel/trace-reader.ts";
+import type { PlacedRecord, Span, Trace } from "../formats/otel/trace.ts";
+import { parseJson } from "../formats/values.ts";
+import { unlessDenied } from "../members.ts";
+import { readTrace } from "../read-context.ts";
+import { type Part, rangesOf } from "./parts.ts";
+import { mayErase } from "./scopes.ts";
+import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
+
+export async function planUserRecords(search: UserSearch): Promise<Part[]> {
+  const { port, request, stays } = search;
+  const found = await findRecords(search);
+  for (const contextId of (await unlessDenied(loneTraces(search))) ?? []) found.getOrInsert(contextId, []);
+  const parts: Part[] = [];
+  for (const [contextId, sequences] of found) {
+    const part: Part | undefined =
+      tracePrefixOf(contextId) === undefined
+        ? { contextId, role: "logs", ranges: rangesOf(sequences) }
+        : await partOfTrace(search, await port.read((outlines) => readTrace(outlines, contextId)));
+    if (part === undefined) continue;
+    if (request.keepDeniedHalves !== true || mayErase(port, part)) parts.push(part);
+    else await stays.add("certain", contextId, "has records of the user, which this token may not erase");
+  }
+  return parts;
+}
+
+/** Returns the sequences of the application's records that name the user and are not planned, by context. */
+async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
+  const { port, user, application, stays } = search;
+  const found = new Map<string, bigint[]>();
+  for await (const { contextId, entry } of port.recordsOf(user)) {
+    if (isPlanned(search, contextId, entry.sequence)) continue;
+    const record = recordIn(parseJson(entry.payload));
+    if (record === undefined || userOf(record) !== user) continue;
+    const service = serviceSegmentOf(segmentStartOf(record.resourceAttributes["service.name"]));
+    const folder = folderOf(contextId, service);
+    const belonging = contextId.startsWith(search.request.prefix ?? "")
+      ? "own"
+      : application.ofService(folder);
+    if (belonging === "other") stays.addOtherApplication();
+    else if (belonging === "doubtful") {
+      const why = `has records with the user's id that may be another application's; the prefix ${folder} erases them`;
+      await stays.add("doubtful", contextId, why);
+    } else if (found.has(contextId) || hasRoom(search, found.size)) {
+      found.getOrInsert(contextId, []).push(entry.sequence);
+      const named = segmentStartOf(conversationOf(record.attributes, record.resourceAttributes));
+      if (named !== undefined)
+        await stays.add("doubtful", folder + named, "is named in a record of the user");
+    }
+  }
+  return found;
+}
+
+/** The list has a trace without a conversation outside its service's prefix. It also knows the users of very large spans. */
+async function loneTraces(search: UserSearch): Promise<string[]> {
+  const { request, user, planned } = search;
+  if (request.prefix === undefined) return [];
+  const beside = request.prefix.replace(/[^/]+\/?$/, "");
+  const prefixes = new Set([beside, ...[...planned.keys()].flatMap((id) => tracePrefixOf(id) ?? [])]);
+  const traces: string[] = [];
+  for (const prefix of prefixes)
+    for await (const id of listedIds(search, user, `${prefix}traces/`))
+      if (tracePrefixOf(id) === prefix && !planned.has(id) && hasRoom(search, traces.length)) traces.push(id);
+  return traces;
+}
+
+async function partOfTrace(search: UserSearch, trace: Trace): Promise<Part | undefined> {
+  const { user, application, stays, request } = search;
+  const { contextId, spans, logs, conversations } = trace;
+  const isInPrefix = contextId.startsWith(request.prefix ?? "");
+  const namesUser = (record: PlacedRecord): boolean =>
+    record.user === user &&
+    (isInPrefix || application.ofService(folderOf(contextId, record.service)) === "own");
+  const own = recordsOfUser(trace, user, namesUser);
+  const ownSequences = new Set(own.map(({ sequence }) => sequence));
+  const rest = [...spans, ...logs].filter(({ sequence }) => !ownSequences.has(sequence));
+  if (!search.planned.has(contextId) && rest.some(namesUser))
+    for (const id of conversations)
+      await stays.add("doubtful", id, "shares a trace with records of the user, which stay");
+  if (own.length === 0) return undefined;
+  // As in the list, a trace whose spans name this user and nobody else is the user's.
+  const isUsers =
+    rest.length === 0 || (spans.some(namesUser) && rest.every((record) => record.user === undefined));
+  if (isUsers && conversations.length === 0) return { contextId, role: "trace" };
+  // The records that name the user lead to the others, so they come last.
+  const ordered = own.toSorted((a, b) => Number(namesUser(a)) - Number(namesUser(b)));
+  const sequences = ordered
+    .flatMap(sequencesOf)
+    .filter((sequence) => !isPlanned(search, contextId, sequence));
+  return sequences.length === 0
+    ? undefined
+    : { contextId, role: "trace", ranges: rangesOf(new Set(sequences)) };
+}
+
+/** Returns the records outside conversations that name the user, and those below them that name nobody else. Children come first. */
+function recordsOfUser(
+  { spans, logs }: Trace,
+  user: string,
+  namesUser: (record: PlacedRecord) => boolean,
+): PlacedRecord[] {
+  const links = linksToConversations(spans, user);
+  const inherits = (record: PlacedRecord): boolean => (record.user ?? user) === user;
+  const withConversation = withAncestors(spans, (span) =>
+    [span, ...span.logs].some(({ named }) => named !== undefined),
+  );
+  const own = new Set<Span>();
+  for (const span of spans) {
+    const isBelowOwn = span.parent !== undefined && own.has(span.parent) && inherits(span);
+    // The reader gives a span the only conversation of its trace, even if the span's parent is another user's.
+    const isOwn =
+      span.conversation === undefined
+        ? isBelowOwn || namesUser(span)
+        : isBelowOwn && !withConversation.has(span);
+    if (isOwn) own.add(span);
+  }
+  const inConversations = new Set(
+    spans.flatMap((span) => (span.conversation === undefined ? [] : span.logs)),
+  );
+  return [
+    ...[...own.difference(links)].toReversed().flatMap((span) => [...span.logs.filter(inherits), span]),
+    ...logs.filter((log) => namesUser(log) && !inConversations.has(log)),
+  ];
+}
+
+/** Returns the spans in and above the conversations that have the user only from above. */
+function linksToConversations(spans: readonly Span[], user: string): Set<Span> {
+  const naming = spans.filter((span) => [span, ...span.logs].some((record) => record.user !== undefined));
+  const withOwnUser = new Set(naming.map(({ conversation }) => conversation));
+  return withAncestors(
+    spans,
+    ({ conversation, outerUser }) =>
+      conversation !== undefined && outerUser === user && !withOwnUser.has(conversation),
+  );
+}
+
+function withAncestors(spans: readonly Span[], isWanted: (span: Span) => boolean): Set<Span> {
+  const found = new Set(spans.filter(isWanted));
+  for (const { parent } of found) if (parent !== undefined) found.add(parent);
+  return found;
+}
+
+/** Returns the folder of a service's conversations. A record lies in a trace, in the service's context, or in that folder. */
+function folderOf(contextId: string, service: string): string {
+  const prefix = tracePrefixOf(contextId);
+  if (prefix !== undefined) return `${prefix}${service}/`;
+  const parent = contextId.replace(/[^/]*$/, "");
+  return parent.endsWith(`${service}/`) && contextId !== parent + service ? parent : `${contextId}/`;
+}
+
+function isPlanned({ planned }: UserSearch, contextId: string, sequence: bigint): boolean {
+  const covers = ({ ranges }: Part): boolean =>
+    ranges?.some(({ from, to }) => from <= sequence && sequence <= to) ?? true;
+  return planned.get(contextId)?.some(covers) ?? false;
+}

@@ -1,0 +1,39 @@
+import type { Application } from "./application.ts";
+import type { Part } from "./parts.ts";
+import type { Erasure } from "./request.ts";
+import type { Stays } from "./stays.ts";
+
+/** The search for a user's entries outside the planned conversations. */
+export interface UserSearch extends Erasure {
+  readonly user: string;
+  readonly application: Application;
+  /** The parts of the conversations, by context. */
+  readonly planned: ReadonlyMap<string, readonly Part[]>;
+  readonly stays: Stays;
+}
+
+/** One call takes so many contexts with items, and as many with records. */
+const contextsMax = 10_000;
+
+/** Tells if a further context may be planned. Otherwise the erasure is incomplete. */
+export function hasRoom({ port }: Erasure, contexts: number): boolean {
+  if (contexts < contextsMax) return true;
+  port.gaps.add(
+    `the user has entries in more than ${contextsMax} contexts outside conversations; repeat the erasure`,
+  );
+  return false;
+}
+
+/** Yields the ids that the list has for a user. */
+export async function* listedIds(
+  { port }: Erasure,
+  user: string,
+  prefix: string,
+): AsyncGenerator<string, void> {
+  let pageToken = "";
+  do {
+    const page = await port.chatsOf({ user, prefix, pageToken });
+    yield* page.chats.map(({ id }) => id);
+    pageToken = page.nextPageToken;
+  } while (pageToken !== "");
+}
