@@ -16,7 +16,7 @@ import { rangesOutside } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
 import { labelledInCatalog, labelledInFolders } from "./labelled-contexts.ts";
 import type { Rights } from "./rights.ts";
-import { type ListedRow, relativeIdsOf } from "./row.ts";
+import { type ListedRow, relativeIdsOf, type Row } from "./row.ts";
 import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
 import { findRows, findStored } from "./stored-rows.ts";
 import { View } from "./view.ts";
@@ -114,6 +114,19 @@ export class GuardedCatalog implements CallerCatalog {
       return others.length > 0 && this.#rights.mayRead(row.id) ? [row.id, ...others] : [];
     });
     return await this.#viewOf(call, snapshot, undefined).listedRowsOf(related);
+  }
+
+  namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
+    return this.#unlessDamaged(call, this.#namesakes(call, id));
+  }
+
+  async #namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
+    const { store } = this.#catalog.parts;
+    const snapshot = await this.#catchUp(call, scopeOfRelatives(store, this.#rights, [id]), relativesWait);
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const filter = { keys: snapshot.keys.names(id), ranges: this.#rights.rangesIn(""), withLines: false };
+    const found = await findStored(store, filter).catch(rethrowForClient);
+    return await this.#viewOf(call, snapshot, undefined).rowsOf(found.map((row) => row.id));
   }
 
   async rowsWith(

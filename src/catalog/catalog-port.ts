@@ -70,6 +70,8 @@ export interface CallerCatalog {
    * name, and none whose name is its own alone.
    */
   relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined>;
+  /** Returns the rows that may have the name of `id`. If the name is its own alone, its row may be stale or lacking. */
+  namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined>;
   /**
    * Returns the rows that have each context as a member, without reading entries. A context is left out unless the answer for it is
    * fresh and whole.

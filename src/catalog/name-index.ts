@@ -36,13 +36,13 @@ export class NameIndex {
     return index;
   }
 
-  /** Returns none unless two contexts may have the name. */
-  async sharing(name: string): Promise<string[]> {
+  /** Returns none unless `countMin` contexts may have the name. */
+  async sharing(name: string, countMin = 2): Promise<string[]> {
     const [hashes, hash] = [this.#hashes.subarray(0, this.#size), hashOfData(name)];
     const runs: (Run | undefined)[] = [];
     for (let at = hashes.indexOf(hash); at >= 0; at = hashes.indexOf(hash, at + 1))
       runs.push(this.#runs[Math.floor(at / runLength)]);
-    if (runs.length < 2) return [];
+    if (runs.length < countMin) return [];
     const found = new Set<string>();
     for (const { after, last } of new Set(runs.filter((run) => run !== undefined)))
       for await (const ids of this.#pagesAfter(after, runLength)) {

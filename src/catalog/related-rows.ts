@@ -9,7 +9,7 @@ import type { CallerCatalog } from "./catalog-port.ts";
 import { NameIndex } from "./name-index.ts";
 import { readRow } from "./read-row.ts";
 import { chatNameOf, relativesAmong } from "./relatives.ts";
-import { type ListedRow, noRelatives, relativeIdsOf, type Relatives } from "./row.ts";
+import { type ListedRow, noRelatives, relativeIdsOf, type Relatives, type Row } from "./row.ts";
 
 /** The relatives of a name with so many conversations are kept, or each of them would read all others. */
 const commonNameRowsMin = 5;
@@ -36,6 +36,16 @@ export class RelatedRows {
     return new Map(rows.map((row) => [row.id, row]));
   }
 
+  /** Returns the conversations that have the name of `id`, which may be erased. Its own row may be lacking unless there are others. */
+  async namesakesOf(id: string): Promise<Row[]> {
+    const name = chatNameOf(id);
+    const stored = await this.#catalog?.namesakes(this.#call, id);
+    if (stored !== undefined) return stored.filter((row) => chatNameOf(row.id) === name);
+    const rows = [...(await this.#rowsNamed(name, 1)).values()];
+    const relatives = relativesAmong(rows);
+    return rows.map((row) => ({ ...row, ...relatives.get(row.id) }));
+  }
+
   async #readLive(ids: readonly string[]): Promise<ListedRow[]> {
     const rows: ListedRow[] = [];
     for (const [name, asked] of Map.groupBy(ids, chatNameOf)) {
@@ -51,10 +61,10 @@ export class RelatedRows {
     return rows;
   }
 
-  async #rowsNamed(name: string): Promise<Map<string, ListedRow>> {
+  async #rowsNamed(name: string, countMin = 2): Promise<Map<string, ListedRow>> {
     const names = await (this.#names ??= NameIndex.of(this.#call));
     const rows = new Map<string, ListedRow>();
-    for (const id of await names.sharing(name)) {
+    for (const id of await names.sharing(name, countMin)) {
       const { row } = await readRow(this.#call, id);
       if (row.kind === "conversation") rows.set(id, row);
     }

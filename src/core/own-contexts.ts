@@ -9,8 +9,15 @@ export const timestampsPrefix = `${reservedPrefix}timestamps/`;
 /** How far periodic jobs have examined the contexts of a large ledger. */
 export const progressContextId = `${reservedPrefix}progress`;
 
-/** Tells if only the server writes a context, whatever scopes a caller has. Nothing of it is ever erased. */
+/** The links from the erased halves of chats to those that stay. */
+export const halvesContextId = `${reservedPrefix}halves`;
+
+/** Tells if only the server writes a context, whatever scopes a caller has. */
 export function isOwnContext(contextId: string): boolean {
+  return contextId === halvesContextId || isNeverErased(contextId);
+}
+
+export function isNeverErased(contextId: string): boolean {
   return (
     contextId === accessContextId ||
     contextId === `${reservedPrefix}backups` ||

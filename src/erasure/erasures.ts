@@ -6,7 +6,7 @@
 
 import { type LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import { isOwnContext } from "../core/own-contexts.ts";
+import { isNeverErased } from "../core/own-contexts.ts";
 import { patternHint } from "../core/context-pattern.ts";
 import { refused } from "../core/reasons.ts";
 import { checkContextId, checkIdempotencyKey, checkText } from "../core/validate.ts";
@@ -51,7 +51,7 @@ export interface Erasures {
 export function checkErase({ contextId, from, to, reason, idempotencyKey }: EraseInput): void {
   checkContextId(contextId);
   checkIdempotencyKey(idempotencyKey);
-  if (isOwnContext(contextId)) {
+  if (isNeverErased(contextId)) {
     const facts = { field: "context_id", value: contextId, remedy: "name another context" };
     throw refused(
       "CONTEXT_ID_RESERVED",

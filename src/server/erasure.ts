@@ -1,5 +1,6 @@
 import type { RecordCharges } from "../access/record-charges.ts";
 import { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
+import { notingEraser } from "../conversations/erasure/halves/noting-eraser.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
@@ -22,7 +23,7 @@ const stopTimeoutMs = 10_000;
 export function erasureFeature(
   server: Foundation,
   charges: RecordCharges,
-  readers: Omit<ServerPortParts, "eraseEntries">,
+  readers: Omit<ServerPortParts, "eraseEntries" | "notes">,
 ): ErasureFeature {
   const { config, clock, notices, log, extension, postgres, ledger } = server;
   const local = server.local.erasures;
@@ -43,10 +44,11 @@ export function erasureFeature(
     saved: savedSchedules(ledger, server.ledgerParts.store),
   };
   const eraseEntries = entryEraser(erasures, postgres?.remnants ?? [], charges);
-  const conversations = new ConversationErasures({ ...readers, eraseEntries });
+  const notes = { ...readers, ledger, erasures, clock };
+  const conversations = new ConversationErasures({ ...readers, eraseEntries, notes });
   return {
     conversations,
-    services: [erasureService(eraseEntries, conversations, local)],
+    services: [erasureService(notingEraser(eraseEntries, notes, log), conversations, local)],
     early: [
       {
         name: "erasure",
@@ -56,7 +58,7 @@ export function erasureFeature(
             startUpkeep({ local, peers, rules, clock, notices, log }),
             startRelisting({ local, peers, clock }),
             warnings.startCheckingEntries(ledger, clock),
-            ...startConversationRetention(server, allRules, { ...readers, eraseEntries }),
+            ...startConversationRetention(server, allRules, { ...readers, eraseEntries, notes }),
           ]),
       },
     ],

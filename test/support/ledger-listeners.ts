@@ -187,6 +187,13 @@ export async function startListeners(
         searcher,
         catalog: undefined,
         eraseEntries: () => Promise.reject(new Error("these listeners do not erase")),
+        notes: {
+          ledger: world.ledger,
+          erasures: world.ledger.erasures,
+          scans,
+          catalog: undefined,
+          clock: world.clock,
+        },
       }),
     renderMetrics: async () => "metrics\n",
   });

@@ -8,7 +8,7 @@ import { readIssued } from "../../access/records.ts";
 import { authorMetadataName, type Entry, sortMetadata } from "../../core/entry.ts";
 import { entryOf } from "../../core/erasure.ts";
 import type { Hasher } from "../../core/hasher.ts";
-import { accessContextId, isOwnContext } from "../../core/own-contexts.ts";
+import { accessContextId, isNeverErased } from "../../core/own-contexts.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import { pagesOf } from "../../damage/stored-rows.ts";
 import { carryOutOffline } from "../../erasure/carry-out-offline.ts";
@@ -46,7 +46,7 @@ export async function applyRemovals(
     if (removal.kind === "revoked") revoked.push(removal);
     else if (removal.kind === "unreadable") {
       if (unreadable.length < unreadableMax) unreadable.push(removal.problem);
-    } else if (!isOwnContext(removal.contextId)) {
+    } else if (!isNeverErased(removal.contextId)) {
       const head = contexts.has(removal.contextId) ? undefined : await store.head(removal.contextId);
       if (head !== undefined) contexts.set(removal.contextId, new ContextErasures(store, head));
       await contexts.get(removal.contextId)?.add(removal);

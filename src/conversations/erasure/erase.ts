@@ -11,7 +11,8 @@ import {
   ErasurePlanSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { carryOutChats, eraseParts } from "./carry-out.ts";
-import { type Chat, chatOfId, chatOfUser } from "./chats.ts";
+import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
+import { noteChats, releaseNotes } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
 import type { ErasurePort, ListedChat } from "./port.ts";
 import { findRelated } from "./related.ts";
@@ -24,6 +25,8 @@ import {
   withListedPrefix,
 } from "./request.ts";
 import { requireScopes } from "./scopes.ts";
+import { withoutErasedStays } from "./chat-stays.ts";
+import { withStrayTraces } from "./stray-traces.ts";
 
 /** It may be ended after any event, and a repetition erases the rest. */
 export async function* eraseConversations(
@@ -33,7 +36,7 @@ export async function* eraseConversations(
   checkRequest(given);
   const request = await withListedPrefix(port, given);
   const erasure: Erasure = { port, request, notices: new Set() };
-  const chats = yield* planChats(erasure);
+  const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
   const plans = chats.flatMap((chat) => chat.plans);
   const related = await findRelated(erasure, chats);
   const plan = create(ErasurePlanSchema, {
@@ -73,8 +76,7 @@ async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]
   }
   const chats: Chat[] = [];
   const planned = new Set<string>();
-  for (const listed of yield* listChats(erasure, user)) {
-    const found = await chatOfUser(erasure, listed, user);
+  for await (const found of chatsOfUser(erasure, yield* listChats(erasure, user), user)) {
     // The list has each trace of a conversation whose pointers are gone.
     const chat = { ...found, plans: found.plans.filter(({ id }) => !planned.has(id)) };
     for (const { id } of chat.plans) planned.add(id);
@@ -106,9 +108,11 @@ async function* eraseAll(
   otherParts: readonly Part[],
   chats: readonly Chat[],
 ): AsyncGenerator<ContextErasure, void> {
+  const notes = await noteChats(erasure, chats);
   yield* eraseParts(erasure, otherParts);
   yield* carryOutChats(
     erasure,
     chats.map(({ plans }) => plans),
   );
+  await releaseNotes(erasure, chats, notes);
 }

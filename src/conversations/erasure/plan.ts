@@ -5,31 +5,46 @@
  */
 
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { ConversationSource } from "../conversation.ts";
+import type { ConversationPort, ConversationSource } from "../conversation.ts";
 import { spansOfConversation } from "../formats/otel/messages.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { type Trace, usersOfSpans } from "../formats/otel/trace.ts";
-import { identify, membersOfKnown, unlessDenied } from "../members.ts";
+import { identify, membersOfKnown, sampleOf, unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
+import { childRunsOf } from "./child-runs.ts";
 import { copiesOf } from "./copies.ts";
 import { nameIn } from "./names.ts";
-import { ownRecords, type Part } from "./parts.ts";
+import { ownRecords, type Part, type Stay } from "./parts.ts";
 import type { ErasurePort } from "./port.ts";
 import type { Erasure } from "./request.ts";
 
+export interface TraceFacts {
+  /** By the server's clock. */
+  readonly arrivalMs: number;
+  readonly startMs: number;
+  readonly users: readonly string[];
+}
+
+export type TraceFilter = (trace: TraceFacts) => boolean;
+
 /** What is known of a conversation, although its main context may not tell. */
-interface Start {
+export interface Start {
   readonly id: string;
   readonly source?: ConversationSource | undefined;
   readonly trace?: string | undefined;
   /** The trace that shows best that this is the traced half of a chat. It is erased after the others. */
   readonly lastTrace?: string | undefined;
+  /** Selects the traces to erase, besides those that name the request's user. */
+  readonly takes?: TraceFilter | undefined;
 }
 
 export interface Plan extends Start {
   /** In the order of their erasure. */
   readonly parts: readonly Part[];
   readonly otherUsers?: readonly string[];
+  /** True if `takes` has refused a trace. The contexts that list the traces then stay too. */
+  readonly keepsTraces?: boolean;
+  readonly stayingDelegates?: readonly Stay[];
 }
 
 export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
@@ -50,11 +65,17 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
 
   const source = start.source ?? (await port.read((outlines) => identify(outlines, id)))?.source;
   const members = await membersOf(erasure, { ...start, source });
+  const refused = await refusedTraces(port, start, members);
+  if (refused.length > 0) {
+    const parts = members.filter((part) => part.role === "trace" && !refused.includes(part));
+    return { ...start, source, parts, keepsTraces: true };
+  }
   const userTraces = members.filter(({ userAt }) => userAt !== undefined);
   const userTrace = userTraces.find(({ userAt }) => userAt?.includes(id)) ?? userTraces[0];
   // A user's repeated erasure starts from the service whose trace names the user, so the order must too.
   const [service = id] = userTrace?.userAt?.includes(id) ? [] : (userTrace?.userAt ?? []);
-  if (service !== id) return await planOf(erasure, { id: service, source, trace: userTrace?.contextId });
+  if (service !== id)
+    return await planOf(erasure, { id: service, source, trace: userTrace?.contextId, takes: start.takes });
   // That trace leads from the user to the rest. A shared one does so only while its pointer exists.
   const rank = (part: Part): number => {
     if (part === userTrace) return part.sharedWith?.length ? 1 : 3;
@@ -67,7 +88,39 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
     .toReversed()
     .toSorted((a, b) => rank(a) - rank(b))
     .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
-  return { ...start, source, parts: [...copies, ...ordered] };
+  const delegates = await childRunsOf(port, id, [...copies, ...members]);
+  const parts = [...delegates.parts, ...copies, ...ordered];
+  return { ...start, source, parts, stayingDelegates: delegates.stays };
+}
+
+async function refusedTraces(
+  port: ErasurePort,
+  { id, takes }: Start,
+  members: readonly Part[],
+): Promise<Part[]> {
+  if (takes === undefined) return [];
+  const refused: Part[] = [];
+  for (const part of members) {
+    if (part.role !== "trace" || part.isWithheld === true || part.userAt !== undefined) continue;
+    const apart = conversationSegmentOf(id);
+    const facts = await port.read((outlines) => factsOf(outlines, id, part.contextId), { apart });
+    if (facts !== undefined && !takes(facts)) refused.push(part);
+  }
+  return refused;
+}
+
+/** Returns undefined for an erased trace. */
+async function factsOf(
+  outlines: ConversationPort,
+  id: string,
+  traceId: string,
+): Promise<TraceFacts | undefined> {
+  const [first] = await sampleOf(outlines, traceId);
+  if (first === undefined) return undefined;
+  const spans = spansOfConversation(id, [await readTrace(outlines, traceId)]);
+  const arrivalMs = Number(first.appendedAtNs) / 1e6;
+  const startMs = spans.reduce((least, { startNs }) => Math.min(least, Number(startNs) / 1e6), arrivalMs);
+  return { arrivalMs, startMs, users: usersOfSpans(spans) };
 }
 
 /** Also finds the traces whose pointers are erased, or were never written, and its spans below the turns of others. */

@@ -9,6 +9,7 @@ import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { ConversationPort } from "../conversation.ts";
 import type { EntrySelection } from "../formats/format.ts";
+import type { HalfLinks } from "./halves/note.ts";
 
 /** Both ends are inclusive. */
 export interface Range {
@@ -49,6 +50,17 @@ export interface PhraseHits {
   readonly isComplete: boolean;
 }
 
+export interface SearchScope {
+  readonly prefix: string;
+  readonly sinceNs: bigint;
+  readonly untilNs: bigint;
+}
+
+/** The first words of a user's message, and the traces that arrived at about its time. */
+export interface Question extends SearchScope {
+  readonly phrase: string;
+}
+
 export interface ReadOptions {
   /** As in `ContextReadOptions`. */
   readonly apart?: string;
@@ -61,6 +73,7 @@ export interface ErasurePort {
   readonly signal: AbortSignal;
   /** The reasons why something was not read or not erased. The port and its user add to them. */
   readonly gaps: Set<string>;
+  readonly links?: HalfLinks;
   may(scope: Scope): boolean;
   /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
   read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
@@ -78,7 +91,9 @@ export interface ErasurePort {
   /** Counts the listed chats that name no user. Returns undefined if that is not known. */
   countWithoutUser(prefix: string): Promise<number | undefined>;
   /** Takes words, or a phrase in quotation marks. */
-  search(text: string, limit: number): Promise<PhraseHits>;
+  search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
+  /** Takes a traced conversation. Only a server has it. */
+  questionsOf?(id: string): Promise<Question[]>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
   /** Returns none unless the context belongs to a chat that is stored and traced. */
   halvesOf(id: string): Promise<readonly Half[]>;

@@ -22,11 +22,14 @@ import type { Searcher } from "../../search/searcher.ts";
 import type { Selection } from "../../search/selection.ts";
 import type { ConversationPort } from "../conversation.ts";
 import type { EntrySelection } from "../formats/format.ts";
+import { readLean } from "../lean-reading.ts";
 import { entryMessageOf } from "../ledger-port.ts";
 import { listConversations } from "../list.ts";
 import { outlinePort } from "../read-context.ts";
 import { type ConversationCall, ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../twins/list-halves.ts";
+import type { NoteParts } from "./halves/note-taker.ts";
+import { ServerHalfLinks } from "./halves/server-links.ts";
 import {
   allRecords,
   announcing,
@@ -36,11 +39,14 @@ import {
   type Half,
   type ListedPage,
   type PhraseHits,
+  type Question,
   type Range,
   type ReadOptions,
+  type SearchScope,
   unansweredGap,
 } from "./port.ts";
 import { indexOfUserRecords } from "./user-index.ts";
+import { questionsIn } from "./stray-traces.ts";
 
 /** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
 export type EraseEntries = (
@@ -55,6 +61,7 @@ export interface ServerPortParts {
   readonly searcher: Searcher;
   readonly catalog: Catalog | undefined;
   readonly eraseEntries: EraseEntries;
+  readonly notes: NoteParts;
 }
 
 const pageBytes = 256 * 1024;
@@ -62,12 +69,14 @@ const pageBytes = 256 * 1024;
 export class ServerErasurePort implements ErasurePort {
   readonly signal: AbortSignal;
   readonly gaps = new Set<string>();
+  readonly links: ServerHalfLinks;
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
   readonly #call: ConversationCall;
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
+    this.links = new ServerHalfLinks(parts.notes, pass, signal, this.gaps);
     this.#parts = parts;
     this.#pass = pass;
     this.#call = {
@@ -188,10 +197,15 @@ export class ServerErasurePort implements ErasurePort {
     }
   }
 
-  async search(text: string, limit: number): Promise<PhraseHits> {
+  async search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {
     const { pool, holder, signal } = this.#call;
     using slot = pool.open(holder, signal);
-    const selection = { ...selectionOf({}), text };
+    const selection = {
+      ...selectionOf(scope ?? {}),
+      sinceNs: scope?.sinceNs,
+      untilNs: scope?.untilNs,
+      text,
+    };
     const options = { around: 0, newest: false, near: false, withoutMeaning: true, pageToken: "" };
     const request = { ...options, selection, limit, hold: slot.reading.hold };
     const { hits, gaps, nextPageToken } = await this.#parts.searcher.search(this.#pass, request, signal);
@@ -202,6 +216,12 @@ export class ServerErasurePort implements ErasurePort {
       })),
       isComplete: gaps.length === 0 && nextPageToken === "",
     };
+  }
+
+  async questionsOf(id: string): Promise<Question[]> {
+    using reader = new ScanReader(this.#call);
+    const { conversation } = await readLean(reader, id, { cutsAtLimit: true });
+    return conversation === undefined ? [] : questionsIn(conversation);
   }
 
   async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {

@@ -1,0 +1,44 @@
+/**
+ * Keeps the links between halves while they are erased, so that a repeated request finds the rest from any id, user or prefix.
+ *
+ * @module
+ */
+
+import { readFailure } from "../../../client/failure.ts";
+import type { Chat } from "../chats.ts";
+import type { Erasure } from "../request.ts";
+import { isStored, type StoredNote } from "./note.ts";
+
+/** Returns all stored notes on the chats. A note that fails, as on a full disk, does not stop the erasure. */
+export async function noteChats({ port, notices }: Erasure, chats: readonly Chat[]): Promise<StoredNote[]> {
+  const notes: (StoredNote | undefined)[] = chats.flatMap((chat) => chat.notes.filter(isStored));
+  try {
+    for (const chat of chats) {
+      for (const note of chat.notes) if (!isStored(note)) notes.push(await port.links?.add(note));
+      if (chat.currentId !== undefined) notes.push(await port.links?.noteChat(chat.currentId));
+    }
+  } catch (error) {
+    port.signal.throwIfAborted();
+    notices.add(`a half of a chat that stays can be found only by its own id: ${readFailure(error).message}`);
+  }
+  return notes.filter((note) => note !== undefined);
+}
+
+/** After a gap, only the notes go whose conversations are all erased. */
+export async function releaseNotes(
+  { port }: Erasure,
+  chats: readonly Chat[],
+  notes: readonly StoredNote[],
+): Promise<void> {
+  const settled = port.gaps.size > 0 ? [] : chats.flatMap(({ plans }) => plans.map(({ id }) => id));
+  try {
+    await port.links?.release(notes, new Set(settled));
+    await port.links?.release(
+      chats.flatMap(({ otherNotes }) => otherNotes.filter(isStored)),
+      new Set(),
+    );
+  } catch (error) {
+    port.signal.throwIfAborted();
+    port.gaps.add(`the notes that link the erased halves stay: ${readFailure(error).message}`);
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Takes the note of a chat with the server's rights, because the caller that erases one half may not see the other.
+ *
+ * @module
+ */
+
+import { anonymous } from "../../../access/caller.ts";
+import type { Catalog } from "../../../catalog/catalog.ts";
+import { readRow } from "../../../catalog/read-row.ts";
+import { RelatedRows } from "../../../catalog/related-rows.ts";
+import type { Row } from "../../../catalog/row.ts";
+import { readFailure } from "../../../client/failure.ts";
+import type { Clock } from "../../../core/ports.ts";
+import { refused } from "../../../core/reasons.ts";
+import type { Holder } from "../../../core/shared-pool.ts";
+import type { Erasures } from "../../../erasure/erasures.ts";
+import type { LedgerApi } from "../../../ledger/ledger-api.ts";
+import type { ScanPool } from "../../../search/scan/scan-pool.ts";
+import { LedgerPort, type ReadingCall } from "../../ledger-port.ts";
+import { conversationIdOf } from "../../members.ts";
+import { doubtfulOf, oppositesOf } from "./namesakes.ts";
+import { NoteStore } from "./note-store.ts";
+import {
+  digestOf,
+  hasHalf,
+  isTraced,
+  type NotedHalf,
+  randomIdMarksOf,
+  type StoredNote,
+  usersOfNote,
+} from "./note.ts";
+
+export interface NoteParts {
+  /** Unguarded. */
+  readonly ledger: LedgerApi;
+  readonly erasures: Erasures;
+  readonly scans: ScanPool;
+  readonly catalog: Catalog | undefined;
+  readonly clock: Pick<Clock, "nowNs">;
+}
+
+/** An exporter that cannot reach the server gives up sooner. */
+const lateSpansMs = 3_600_000;
+const marksMax = 16;
+/** Without the catalog, namesakes are found in the list of all contexts. One erasure reads no more pages of it. */
+const listPagesMax = 12;
+
+/** Methods reject with LedgerError. */
+export class NoteTaker {
+  readonly store: NoteStore;
+  readonly #parts: NoteParts;
+  readonly #holder: Holder;
+  readonly #signal: AbortSignal;
+
+  constructor(parts: NoteParts, holder: Holder, signal: AbortSignal) {
+    this.store = new NoteStore(parts.ledger, parts.erasures);
+    this.#parts = parts;
+    this.#holder = holder;
+    this.#signal = signal;
+  }
+
+  /** For the erasure of one context. It also notes a lone stored half whose user may be the only way to spans that are yet to come. */
+  async noteContext(id: string): Promise<void> {
+    const { ledger, scans } = this.#parts;
+    using slot = scans.open(this.#holder, this.#signal);
+    const call = { ...slot.reading, ledger };
+    if (!(await isMainContext(call, id))) return;
+    const namesakes = await this.#namesakesOf(call, id);
+    const row = namesakes?.find((each) => each.id === id);
+    if (row !== undefined && row.twins.length + oppositesOf(row, namesakes ?? []).length > 0) {
+      await this.#add(row, namesakes);
+      return;
+    }
+    const idleMs = this.#nowMs() - Number((await ledger.describe(id)).head.appendedAtNs) / 1e6;
+    if (namesakes !== undefined && idleMs > lateSpansMs) return;
+    const { row: lone } = await readRow(call, id);
+    if (!isTraced(lone) && lone.users.length > 0) await this.#add(lone, namesakes);
+  }
+
+  /** For the erasure of a conversation. `visible` gives the caller's namesakes, in case that the server's cost too much. */
+  async noteChat(id: string, visible: () => Promise<readonly Row[]>): Promise<StoredNote | undefined> {
+    const { ledger, scans } = this.#parts;
+    using slot = scans.open(this.#holder, this.#signal);
+    const namesakes = (await this.#namesakesOf({ ...slot.reading, ledger }, id)) ?? (await visible());
+    const row = namesakes.find((each) => each.id === id);
+    if (row === undefined || row.twins.length + oppositesOf(row, namesakes).length === 0) return undefined;
+    return await this.#add(row, namesakes);
+  }
+
+  async #add(row: Row, namesakes: readonly Row[] | undefined): Promise<StoredNote> {
+    const all = namesakes ?? [];
+    const rows = [row, ...all.filter(({ id }) => row.twins.includes(id))];
+    const doubtful = new Set(rows.flatMap((half) => doubtfulOf(half, all)));
+    const stored = rows.find((half) => !isTraced(half));
+    const unrelated = oppositesOf(stored ?? row, all).filter(
+      (other) => !rows.includes(other) && !doubtful.has(other),
+    );
+    return await this.store.add({
+      atMs: this.#nowMs(),
+      halves: await this.#withoutFormerUsers(
+        row.id,
+        await Promise.all(rows.map((half) => this.#halfOf(half))),
+      ),
+      doubtful: Array.from(doubtful, ({ id }) => id),
+      unrelated: namesakes && unrelated.map(({ id }) => id),
+      marks: stored === undefined ? [] : randomIdMarksOf(stored).slice(-marksMax),
+    });
+  }
+
+  async #halfOf({ id, source, users }: Row): Promise<NotedHalf> {
+    const { head } = await this.#parts.ledger.describe(id);
+    return { id, source, size: head.latest, users: users.map(digestOf) };
+  }
+
+  /** If an id has passed to another user, its traced half still names the earlier one. */
+  async #withoutFormerUsers(id: string, halves: readonly NotedHalf[]): Promise<readonly NotedHalf[]> {
+    const earlier = (await this.store.named(id)).filter((note) =>
+      halves.some((half) => hasHalf(note, half.id)),
+    );
+    const former = new Set(earlier.flatMap((note) => [...usersOfNote(note)]));
+    const current = halves.map((half) =>
+      isTraced(half) ? { ...half, users: half.users.filter((user) => !former.has(user)) } : half,
+    );
+    return current.some(({ users }) => users.length > 0) ? current : halves;
+  }
+
+  /** Returns undefined if there is no catalog, and the ledger is large. */
+  async #namesakesOf(call: ReadingCall, id: string): Promise<Row[] | undefined> {
+    const catalog = this.#parts.catalog?.of({ caller: anonymous, demand() {} });
+    try {
+      return await new RelatedRows(withShortList(call), catalog).namesakesOf(id);
+    } catch (error) {
+      if (readFailure(error).reason === "SCAN_INCOMPLETE") return undefined;
+      throw error;
+    }
+  }
+
+  #nowMs(): number {
+    return Number(this.#parts.clock.nowNs()) / 1e6;
+  }
+}
+
+async function isMainContext(call: ReadingCall, id: string): Promise<boolean> {
+  using port = new LedgerPort(call);
+  try {
+    return (await conversationIdOf(port.outlines(), id)) === id;
+  } catch (error) {
+    // Its row tells what can still be read.
+    if (readFailure(error).code === "DATA_LOSS") return true;
+    throw error;
+  }
+}
+
+function withShortList(call: ReadingCall): ReadingCall {
+  let pages = 0;
+  const list: LedgerApi["list"] = async (range) => {
+    if (range.prefix === "") pages += 1;
+    if (pages > listPagesMax) throw refused("SCAN_INCOMPLETE", "the list of contexts is too long");
+    return await call.ledger.list(range);
+  };
+  return { ...call, ledger: { list, get: (request, signal) => call.ledger.get(request, signal) } };
+}

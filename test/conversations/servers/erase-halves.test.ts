@@ -1,0 +1,246 @@
+/** The halves of a chat stay linked when one of them is erased. */
+
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { NoteStore } from "../../../src/conversations/erasure/halves/note-store.ts";
+import { ServerErasurePort } from "../../../src/conversations/erasure/server-port.ts";
+import { halvesContextId } from "../../../src/core/own-contexts.ts";
+import { refused } from "../../../src/core/reasons.ts";
+import { startInProcessServer } from "../../support/in-process-server.ts";
+import { withRepeats } from "../../support/release-tier.ts";
+import { patienceMs } from "../../support/until.ts";
+import { entriesWith } from "../erasing.ts";
+import { erasedBy } from "../erasure-events.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url);
+const server = await startInProcessServer(workerUrl, { auth: "always" });
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const client = createLedgerClient({ url, token });
+
+type Side = "stored" | "traced";
+const sides: Side[] = ["stored", "traced"];
+const prefixes = { stored: "chats/", traced: "otel/" };
+let chats = 0;
+
+/** Its user's id is also the word in its messages. */
+class Visit {
+  readonly user = `pet${(chats += 1)}x`;
+  readonly ids: Record<Side, string>;
+  readonly name: string;
+  readonly #userIn: Side | "both";
+  readonly #tenant: string;
+  readonly #spans: object[] = [];
+
+  constructor(userIn: Side | "both", name = `visit-${chats}`, tenant = "") {
+    this.name = name;
+    this.#userIn = userIn;
+    this.#tenant = tenant;
+    this.ids = { stored: `${tenant}chats/${name}`, traced: `${tenant}otel/vet/${name}` };
+  }
+
+  async talk(): Promise<this> {
+    await this.store();
+    return await this.flush();
+  }
+
+  /** The first turn alone does not show that the halves are one chat. */
+  async store(): Promise<this> {
+    await this.turn(this.user, "Yes?");
+    await this.turn(`I have a ${this.user} that limps.`, `Bring the ${this.user} at nine.`);
+    return this;
+  }
+
+  async turn(question: string, answer: string, startMs = Date.now()): Promise<void> {
+    const user = this.#userIn === "traced" ? {} : { user_id: this.user };
+    await client.append(this.ids.stored, "message", { role: "user", content: question, ...user });
+    await client.append(this.ids.stored, "message", { role: "assistant", content: answer });
+    await Bun.sleep(2);
+    const attributes = pairsOf({
+      "openinference.span.kind": "LLM",
+      "session.id": this.name,
+      "llm.input_messages.0.message.role": "user",
+      "llm.input_messages.0.message.content": question,
+      "llm.output_messages.0.message.role": "assistant",
+      "llm.output_messages.0.message.content": answer,
+      ...(this.#userIn !== "stored" && { "user.id": this.user }),
+    });
+    const traceId = crypto.randomUUID().replaceAll("-", "");
+    const times = { startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: `${startMs}000001` };
+    this.#spans.push({ traceId, spanId: traceId.slice(16), name: "answer", attributes, ...times });
+  }
+
+  async flush(): Promise<this> {
+    const resource = { attributes: pairsOf({ "service.name": "vet" }) };
+    const body = JSON.stringify({
+      resourceSpans: [{ resource, scopeSpans: [{ spans: this.#spans.splice(0) }] }],
+    });
+    const headers = {
+      authorization: `Bearer ${token}`,
+      "content-type": "application/json",
+      "ledger-prefix": `${this.#tenant}otel/`,
+    };
+    expect((await fetch(`${url}/v1/traces`, { method: "POST", headers, body })).status).toBe(200);
+    return this;
+  }
+
+  async deleteThread(): Promise<void> {
+    await client.erase(this.ids.stored, "all", { reason: "delete_thread" });
+  }
+
+  /** Returns the number of the messages and spans that have its word. */
+  async left(): Promise<number> {
+    return await entriesWith(client, this.user);
+  }
+
+  async notes(): Promise<number> {
+    const entries = await Array.fromAsync(client.get(halvesContextId));
+    return entries.filter((entry) => entry.text().includes(`"${this.ids.stored}"`)).length;
+  }
+}
+
+function pairsOf(values: Record<string, string>): object[] {
+  return Object.entries(values).map(([key, stringValue]) => ({ key, value: { stringValue } }));
+}
+
+async function clientWith(...scopes: string[]): Promise<LedgerClient> {
+  return createLedgerClient({ url, token: (await client.access.issue("backend", scopes)).token });
+}
+
+const requests = [
+  ...sides.map((side) => ({
+    name: `the ${side} id`,
+    userIn: side,
+    requestOf: ({ ids }: Visit) => ({ conversationId: ids[side] }),
+  })),
+  ...sides.flatMap((userIn) =>
+    sides.map((side) => ({
+      name: `the ${userIn} user with the ${side} prefix`,
+      userIn,
+      requestOf: ({ user }: Visit) => ({ user, prefix: prefixes[side] }),
+    })),
+  ),
+];
+
+test.each(requests)(
+  "$name takes the traces of a deleted thread, also late ones",
+  async ({ userIn, requestOf }) => {
+    for (const isLate of [false, true]) {
+      const visit = await new Visit(userIn).store();
+      const other = await new Visit(userIn, visit.name, "globex/").talk();
+      if (!isLate) await visit.flush();
+      await Promise.all([visit.deleteThread(), other.deleteThread()]);
+      await visit.flush();
+      expect(await visit.left()).toBe(2);
+      for (const _ of ["first", "repeated"])
+        expect(await erasedBy(client, requestOf(visit))).toMatchObject({ complete: true });
+      expect([await visit.left(), await other.left()]).toEqual([0, 2]);
+    }
+  },
+);
+
+test.each(requests)(
+  "the erasure of $name can be interrupted after each context",
+  async ({ userIn, requestOf }) => {
+    const { prototype } = ServerErasurePort;
+    const erase = Reflect.get(prototype, "erase");
+    for (const allowed of withRepeats([1, 3], [2, 4])) {
+      const visit = await new Visit(userIn).talk();
+      const started: Promise<unknown>[] = [];
+      {
+        using _ = spyOn(prototype, "erase").mockImplementation(async function (
+          this: ServerErasurePort,
+          ...args
+        ) {
+          const erasing = started.length < allowed ? erase.apply(this, args) : undefined;
+          if (erasing !== undefined && started.push(erasing) < allowed) return await erasing;
+          await Promise.all(started);
+          throw refused("ERASURE_UNFINISHED", "interrupted");
+        });
+        await expect(erasedBy(client, requestOf(visit))).rejects.toThrow("interrupted");
+      }
+      expect(await erasedBy(client, requestOf(visit))).toEqual({ complete: true, gaps: [], stays: {} });
+      expect([await visit.left(), await visit.notes()]).toEqual([0, 0]);
+    }
+  },
+);
+
+test.each(["stored", "traced", "both"] as const)(
+  "a reused id keeps the other user's chat, with the user in %s",
+  async (userIn) => {
+    for (const isSecondDeleted of withRepeats([false], [true]))
+      for (const isFirstErased of [true, false]) {
+        const first = await new Visit(userIn).talk();
+        await first.deleteThread();
+        const second = await new Visit(userIn, first.name).talk();
+        if (isSecondDeleted) await second.deleteThread();
+        const [gone, kept] = isFirstErased ? [first, second] : [second, first];
+        const before = await kept.left();
+        const { complete, stays } = await erasedBy(client, { user: gone.user });
+        expect([complete, await gone.left(), await kept.left()]).toEqual([true, 0, before]);
+        expect(stays[first.ids.traced]).toContain("another use");
+        await erasedBy(client, { user: kept.user });
+        expect([await kept.left(), await kept.notes()]).toEqual([0, 0]);
+      }
+  },
+);
+
+test("a token that may erase only one half leaves the link, and learns nothing from it", async () => {
+  const ofTraces = await clientWith("read:otel/*", "erase:otel/*");
+  for (const read of ["read:chats/*", "read:*"]) {
+    const visit = await new Visit("stored").talk();
+    const { user } = visit;
+    const { stays } = await erasedBy(await clientWith(read, "erase:chats/*"), {
+      user,
+      keepDeniedHalves: true,
+    });
+    expect(Object.keys(stays)).toEqual(read === "read:*" ? [visit.ids.traced] : []);
+    expect((await erasedBy(ofTraces, { user })).stays).toEqual({});
+    expect(await visit.left()).toBe(2);
+    await erasedBy(client, { user, prefix: "chats/" });
+    expect([await visit.left(), await visit.notes()]).toEqual([0, 0]);
+  }
+  await expect(client.append(halvesContextId, "name:forged", "{}")).rejects.toThrow("reserved");
+});
+
+test("without a note, the times of the tombstones decide", async () => {
+  using _ = spyOn(NoteStore.prototype, "add").mockImplementation(() =>
+    Promise.reject(new Error("the disk is full")),
+  );
+  const visit = await new Visit("stored").talk();
+  const other = await new Visit("stored", visit.name, "globex/").talk();
+  const earlier = new Visit("stored");
+  await earlier.turn(`I had a ${earlier.user} that limped.`, "Yes?", Date.now() - 3_600_000);
+  await earlier.flush();
+  for (const each of [visit, other, earlier]) await each.deleteThread();
+  await erasedBy(client, { conversationId: visit.ids.stored });
+  const { stays } = await erasedBy(client, { conversationId: earlier.ids.stored });
+  expect([await visit.left(), await other.left(), await earlier.left()]).toEqual([0, 2, 1]);
+  expect(stays[earlier.ids.traced]).toContain("may be the other half");
+});
+
+test("a doubtful half is named until it is erased", async () => {
+  const visit = new Visit("stored");
+  await visit.turn(visit.user, "Yes?", Date.now() - 3_600_000);
+  await visit.flush();
+  for (const _ of ["first", "repeated"])
+    expect((await erasedBy(client, { user: visit.user })).stays[visit.ids.traced]).toContain(
+      "may be the other half",
+    );
+  await erasedBy(client, { conversationId: visit.ids.traced });
+  expect([await visit.left(), await visit.notes()]).toEqual([0, 0]);
+});
+
+test("a repeated erasure spares a simultaneous chat of the same id", async () => {
+  const visit = new Visit("traced");
+  const conversationId = `threads/${visit.name}`;
+  await client.append(conversationId, "message", { role: "user", content: "Is my tortoise asleep?" });
+  await visit.store();
+  await visit.deleteThread();
+  await visit.flush();
+  await client.append(conversationId, "message", { role: "assistant", content: "Until the spring." });
+  for (const _ of ["first", "second", "third"]) await erasedBy(client, { conversationId });
+  expect(await visit.left()).toBe(2);
+});
