@@ -4,16 +4,25 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { startGuarded } from "../../access/guarded-server.ts";
+import { forgetRecordings, recordingsWith } from "../../recordings/forgetting.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startCliServer } from "../../support/cli-server.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
-import { withRepeats } from "../../support/release-tier.ts";
+import { isReleaseTier, withRepeats } from "../../support/release-tier.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
 import { patienceMs, until } from "../../support/until.ts";
 import { cli, entriesWith, eraseBesideNeighbours, sendChat, store } from "../erasing.ts";
 
-setDefaultTimeout(4 * patienceMs);
+setDefaultTimeout((isReleaseTier ? 60 : 4) * patienceMs);
+
+test("no file has a word of an erased recording, and the others are whole", async () => {
+  await using server = await startServerProcess();
+  const stored = ["chat.langgraph-python", "chat.ai-sdk", "nursery.pydantic-ai-both", "chat.plain-imported"];
+  const agents = ["ferry.claude", "ferry.codex", "ferry.gemini"];
+  const traced = ["refunds.adk", "refunds.mastra", "twins.openai-agents", "twins.adk"];
+  await forgetRecordings(server.url, recordingsWith(...stored, ...agents, ...traced), () => [server.data]);
+});
 
 test("no file has a word afterwards, also if the server is killed on the way", async () => {
   await using server = await startCliServer();
@@ -59,15 +68,17 @@ test.skipIf(lacksPostgres)("no table of PostgreSQL has a word after compact (nee
   const database = await postgres.newDatabase();
   await using server = await startServerProcess({ flags: ["--store", database] });
   const client = createLedgerClient({ url: server.url });
-  await eraseBesideNeighbours(server.url, client, async (word) => {
+  const compacted = async (): Promise<string> => {
     await client.compact();
     await postgres.sql("checkpoint");
     const [[oid] = []] = await postgres.sql(
       "select oid from pg_database where datname = current_database()",
       database,
     );
-    return filesWith(join(postgres.data, "base", String(oid)), word);
-  });
+    return join(postgres.data, "base", String(oid));
+  };
+  await eraseBesideNeighbours(server.url, client, async (word) => filesWith(await compacted(), word));
+  await forgetRecordings(server.url, recordingsWith("twins.pydantic-ai"), async () => [await compacted()]);
 });
 
 test("no node of a cluster has a word afterwards", async () => {
@@ -91,4 +102,5 @@ test("no node of a cluster has a word afterwards", async () => {
       .take(1)
       .toArray(),
   );
+  await forgetRecordings(first.url, recordingsWith("twins.adk"), () => nodes.map(({ data }) => data));
 });
