@@ -41,11 +41,12 @@ async function startWorld(hasCatalog = true) {
   const url = `http://127.0.0.1:${listeners.httpPort}`;
   const client = createLedgerClient({ url });
   const index = { find: unused, statistics: unused, histogram: unused, locate: async () => undefined };
+  const shared = { scans: new ScanPool(clock), catalog: hasCatalog ? world.catalog : undefined };
   const readers = {
-    scans: new ScanPool(clock),
+    ...shared,
     searcher: new Searcher({ index, clock }),
-    catalog: hasCatalog ? world.catalog : undefined,
     eraseEntries: unused,
+    notes: { ...shared, ledger, erasures, clock },
   };
 
   /** Runs the first round of a new server, and returns its delays. */
@@ -134,24 +135,21 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
     expect(await contexts()).toEqual([]);
   });
 
-  test.each(["*", "traced/*"])(
-    "rounds that end after each record erase both halves: %s",
-    async (side) => {
-      await using world = await startWorld(hasCatalog);
-      const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
-      await storeSample(world.url, sample);
-      if (side === "*") await sendChat(world.url, "logged", "quokkaword");
-      world.clock.wallNs += 31n * dayNs;
-      for (let records = Infinity; records > 1;) {
-        records = 0;
-        const beforeRecord = (): void => {
-          if ((records += 1) > 1) throw new Error("killed");
-        };
-        await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
-      }
-      expect(await world.contexts()).toEqual([]);
-    },
-  );
+  test.each(["*", "traced/*"])("rounds that end after each record erase both halves: %s", async (side) => {
+    await using world = await startWorld(hasCatalog);
+    const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
+    await storeSample(world.url, sample);
+    if (side === "*") await sendChat(world.url, "logged", "quokkaword");
+    world.clock.wallNs += 31n * dayNs;
+    for (let records = Infinity; records > 1;) {
+      records = 0;
+      const beforeRecord = (): void => {
+        if ((records += 1) > 1) throw new Error("killed");
+      };
+      await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
+    }
+    expect(await world.contexts()).toEqual([]);
+  });
 });
 
 test("a message that comes just before the record saves the conversation", async () => {

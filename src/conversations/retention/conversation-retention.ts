@@ -18,6 +18,7 @@ import type { ListCheck } from "../../erasure/complete-lists.ts";
 import type { Erasures } from "../../erasure/erasures.ts";
 import type { OnDelayed } from "../../erasure/retention.ts";
 import { chatOfId } from "../erasure/chats.ts";
+import { releaseNotes } from "../erasure/halves/keep-links.ts";
 import type { Part } from "../erasure/parts.ts";
 import type { ErasurePort } from "../erasure/port.ts";
 import type { ServerPortParts } from "../erasure/server-port.ts";
@@ -154,7 +155,9 @@ export class ConversationRetention {
 
   async #eraseIfIdle(round: Round, port: ErasurePort, id: string): Promise<void> {
     const { rules, pass, erasures } = this.#parts;
-    const { plans } = await chatOfId({ port, request: { conversationId: id }, notices: new Set() }, id);
+    const erasure = { port, request: { conversationId: id }, notices: new Set<string>() };
+    const chat = await chatOfId(erasure, id);
+    const { plans } = chat;
     if (port.gaps.size > 0) return round.onDelayed(id, [...port.gaps].join("; "));
     const halves = plans.map((plan) => ({ id: plan.id, members: plan.parts.map((part) => part.contextId) }));
     const rule = longestRule(rules, halves);
@@ -167,7 +170,9 @@ export class ConversationRetention {
       if (idleParts.length % partsPerStep === 0) await round.giveWay();
     }
     const reason = `conversation idle for ${rule.age}`;
-    if (await new ExpiryRecords({ port, erasures, reason }, idleParts).append()) round.erased += 1;
+    if (!(await new ExpiryRecords({ port, erasures, reason }, idleParts).append())) return;
+    round.erased += 1;
+    await releaseNotes(erasure, [chat], []);
   }
 
   /** The part that keeps a chat may be erased meanwhile, so the wait is bounded. */

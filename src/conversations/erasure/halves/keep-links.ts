@@ -9,9 +9,9 @@ import type { Chat } from "../chats.ts";
 import type { Erasure } from "../request.ts";
 import { isStored, type StoredNote } from "./note.ts";
 
-/** Returns all stored notes on the chats. A note that fails, as on a full disk, does not stop the erasure. */
+/** Returns the added notes. A note that fails, as on a full disk, does not stop the erasure. */
 export async function noteChats({ port, notices }: Erasure, chats: readonly Chat[]): Promise<StoredNote[]> {
-  const notes: (StoredNote | undefined)[] = chats.flatMap((chat) => chat.notes.filter(isStored));
+  const notes: (StoredNote | undefined)[] = [];
   try {
     for (const chat of chats) {
       for (const note of chat.notes) if (!isStored(note)) notes.push(await port.links?.add(note));
@@ -28,8 +28,9 @@ export async function noteChats({ port, notices }: Erasure, chats: readonly Chat
 export async function releaseNotes(
   { port }: Erasure,
   chats: readonly Chat[],
-  notes: readonly StoredNote[],
+  added: readonly StoredNote[],
 ): Promise<void> {
+  const notes = [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added];
   const settled = port.gaps.size > 0 ? [] : chats.flatMap(({ plans }) => plans.map(({ id }) => id));
   try {
     await port.links?.release(notes, new Set(settled));
