@@ -62,6 +62,7 @@ const longFiles = [
   "adapters/openai-agents/session",
   "adapters/otel/answers",
   "adapters/otel/exporters",
+  "adapters/user",
   "backup/commands",
   "backup/damaged-server",
   "backup/faults",

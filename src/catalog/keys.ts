@@ -116,7 +116,7 @@ export class Keys {
       ...row.members.slice(1).map((member) => this.#hash("branch", branchOf(member, row.id))),
       ...[row, ...twins].flatMap(({ users }) => users.map((user) => this.user(user))),
       this.name(sideOf(row), row.id),
-      ...([row, ...twins].some(hasUnreadParts) ? [this.undecided] : []),
+      ...([row, ...twins].some(mayLackUsers) ? [this.undecided] : []),
       ...labels,
       ...this.#ofMissingUsers(row, orderedHalves([row, ...twins])),
     ]);
@@ -144,6 +144,11 @@ export class Keys {
 
 export function isUndecided({ kind, gap }: Row): boolean {
   return kind === "emptied" || gap !== undefined;
+}
+
+/** The savers of LangGraph record the users of a thread beside its payloads, which may be encrypted or pickled. */
+export function mayLackUsers(row: ListedRow): boolean {
+  return row.source === "langgraph" && row.users.length > 0 ? isUndecided(row) : hasUnreadParts(row);
 }
 
 export function hasUnreadParts(row: ListedRow): boolean {

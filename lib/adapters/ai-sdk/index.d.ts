@@ -4,6 +4,7 @@
  * @module
  */
 import { type AdapterOptions } from "../connect.js";
+import { type UserId, type UserOption } from "../user.js";
 import type { Chunk } from "./chunks.js";
 import { type Message } from "./message.js";
 import { type MakeStream } from "./produce.js";
@@ -15,10 +16,14 @@ export type ResumableStreamOptions = AdapterOptions & {
     readonly silenceMs?: number;
     /** Told when a stream fails or cannot be stored: `console.error` unless given. */
     readonly onError?: (error: unknown) => void;
+    /** The user of all streams, or a function that returns the user of an id. */
+    readonly userId?: UserOption<string>;
 };
 export interface RecordOptions {
     /** The messages of the request. If the answer continues the last one, a replay has that message with its tool outputs and approvals. */
     readonly messages?: readonly Message[] | undefined;
+    /** The user of this chat, in place of the adapter's `userId`. */
+    readonly userId?: UserId;
 }
 export interface ResumeOptions {
     /** The id of the last message that the page has whole. */

@@ -2,6 +2,7 @@ import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { requiredNameOf } from "../names.js";
+import { givenUser, userResolver } from "../user.js";
 import { follow } from "./follow.js";
 import { requestOf } from "./message.js";
 import { produce } from "./produce.js";
@@ -21,6 +22,7 @@ export function createResumableStreamContext(options) {
     checkWhole("silenceMs", silenceMs, 100, 3_600_000);
     if ("keyPrefix" in options)
         throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
+    const userOf = userResolver(options.userId);
     const contextOf = async (id) => prefix + (await requiredNameOf("id", id));
     const open = async (id, skipCharacters = 0) => {
         checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
@@ -38,7 +40,7 @@ export function createResumableStreamContext(options) {
         waitUntil?.(stored);
         return replay(log, stream, { skipCharacters });
     };
-    const record = async (id, source, generation, request) => {
+    const record = async (id, source, generation, request, user) => {
         const makeStream = (signal) => {
             signal.addEventListener("abort", () => generation?.abort());
             return source;
@@ -46,7 +48,7 @@ export function createResumableStreamContext(options) {
         try {
             const started = await inOrder(id, async (log) => ({
                 log,
-                stream: await log.start(silenceMs, request),
+                stream: await log.start(silenceMs, request, user),
             }));
             await produce(started.log, started.stream, makeStream, onError);
         }
@@ -57,10 +59,11 @@ export function createResumableStreamContext(options) {
     };
     return {
         contextOf,
-        record(id, generation, { messages } = {}) {
+        record(id, generation, { messages, userId } = {}) {
+            const user = givenUser(userId) ?? userOf(id);
             const request = messages === undefined ? undefined : requestOf(messages);
             return ({ stream }) => {
-                const stored = record(id, stream, generation, request);
+                const stored = record(id, stream, generation, request, user);
                 waitUntil?.(stored);
                 return stored;
             };
@@ -80,10 +83,10 @@ export function createResumableStreamContext(options) {
             return continued !== undefined;
         }),
         deleteStreams: (id) => inOrder(id, erase),
-        createNewResumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => run(log, await log.start(silenceMs), makeStream, skipCharacters), skipCharacters),
+        createNewResumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => run(log, await log.start(silenceMs, undefined, userOf(id)), makeStream, skipCharacters), skipCharacters),
         resumeExistingStream: async (id, skipCharacters) => await resume(await openSettled(id, skipCharacters), skipCharacters),
         resumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => {
-            const stream = await log.startFirst(silenceMs);
+            const stream = await log.startFirst(silenceMs, userOf(id));
             if (stream !== undefined)
                 return run(log, stream, makeStream, skipCharacters);
             return (await resume(log, skipCharacters)) ?? null;

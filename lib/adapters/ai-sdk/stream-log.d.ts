@@ -41,9 +41,9 @@ export declare class StreamLog {
     /** Returns undefined if the message is erased. */
     message({ sequence }: ContinuedMessage): Promise<Message | undefined>;
     /** Starts a stream that replaces the current one. */
-    start(silenceMs: number, request?: ChatRequest): Promise<Stream>;
+    start(silenceMs: number, request?: ChatRequest, user?: string): Promise<Stream>;
     /** Starts a stream unless there is one. */
-    startFirst(silenceMs: number): Promise<Stream | undefined>;
+    startFirst(silenceMs: number, user?: string): Promise<Stream | undefined>;
     /** Returns undefined if another change came first. */
     change(stream: Stream, state: State): Promise<Stream | undefined>;
 }

@@ -1,5 +1,6 @@
 import { readFailure } from "../../client/index.js";
 import { erasedRangeOf, isErasureRecord } from "../erase.js";
+import { userMetadata } from "../user.js";
 const startKey = "start";
 const messageKey = "message";
 export const chunksKey = "chunks";
@@ -52,32 +53,35 @@ export class StreamLog {
             return stream;
         return { ...stream, state: changed.json().state, since: changed.sequence };
     }
-    async start(silenceMs, request) {
+    async start(silenceMs, request, user) {
         const { continued, ...questions } = request ?? {};
-        const continues = continued && (await this.#storeMessage(continued));
+        const metadata = userMetadata(user);
+        const continues = continued && (await this.#storeMessage(continued, metadata));
         const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
-        const { entry } = await this.ledger.append(this.contextId, startKey, { ...start, ...questions });
+        const { entry } = await this.ledger.append(this.contextId, startKey, { ...start, ...questions }, { metadata });
         return started(entry.sequence, start);
     }
-    async #storeMessage(message) {
-        const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message));
+    async #storeMessage(message, metadata) {
+        const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message), {
+            metadata,
+        });
         return { sequence: Number(sequence), partCount: message.parts.length };
     }
-    async startFirst(silenceMs) {
+    async startFirst(silenceMs, user) {
         const latest = await this.latestSequence();
         if ((await this.newest(startKey)) !== undefined)
             return undefined;
-        const start = await this.#claim(latest, startKey, { silenceMs });
+        const start = await this.#claim(latest, startKey, { silenceMs }, user);
         return start === undefined ? undefined : started(start, { silenceMs });
     }
     async change(stream, state) {
         const since = await this.#claim(stream.since, stateKeyOf(stream.start), { state });
         return since === undefined ? undefined : { ...stream, state, since };
     }
-    async #claim(after, key, payload) {
+    async #claim(after, key, payload, user) {
         const idempotencyKey = `${key}:after:${after}`;
         // Tells a retry of this call from the call of another process.
-        const metadata = { claim: crypto.randomUUID() };
+        const metadata = { claim: crypto.randomUUID(), ...userMetadata(user) };
         try {
             const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
             return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;

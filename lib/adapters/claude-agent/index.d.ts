@@ -4,12 +4,15 @@
  * @module
  */
 import { type AdapterOptions } from "../connect.js";
+import { type UserOption } from "../user.js";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.js";
 export type LedgerSessionStoreOptions = AdapterOptions & {
     /** The SDK's function of this name. With it the store keeps summaries, and `listSessions` of the SDK loads no transcripts. */
     readonly foldSessionSummary?: FoldSummary;
     /** Called when a transcript is loaded of which a part is erased or unreadable: `console.warn` unless given. If it throws, the load fails. */
     readonly onErased?: (error: Error) => void;
+    /** The user of all sessions, or a function that returns the user of one. */
+    readonly userId?: UserOption<SessionKey>;
 };
 export declare class LedgerSessionStore {
     #private;

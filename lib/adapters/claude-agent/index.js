@@ -3,6 +3,7 @@ import { connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../tasks/serial.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
+import { userMetadata, userResolver } from "../user.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";
 import { appendLines, isLine, readLine } from "./transcript.js";
 export class LedgerSessionStore {
@@ -11,10 +12,12 @@ export class LedgerSessionStore {
     #prefix;
     #summaries;
     #onErased;
+    #userOf;
     #writes = new KeyedSerialQueue();
     constructor(options) {
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";
+        this.#userOf = userResolver(options.userId);
         // oxlint-disable-next-line no-console -- the SDK has no way to report an incomplete transcript
         this.#onErased = options.onErased ?? console.warn;
         if (options.foldSessionSummary === undefined)
@@ -31,11 +34,13 @@ export class LedgerSessionStore {
         const lines = [...entries];
         if (lines.length === 0)
             return;
+        const user = this.#userOf(key);
         await this.#inOrder(key, async () => {
             const contextId = await this.contextOf(key);
             const id = key.subpath ?? key.sessionId;
             const name = encodeName(id);
-            const receipts = await appendLines(this.#ledger, contextId, lines, name === (await nameOf(id)) ? {} : { name });
+            const metadata = { ...(name !== (await nameOf(id)) && { name }), ...userMetadata(user) };
+            const receipts = await appendLines(this.#ledger, contextId, lines, metadata);
             // The lines are stored. Without this summary a list only reads more of them.
             if (key.subpath === undefined)
                 await this.#summaries?.update(contextId, key, receipts).catch(() => { });

@@ -1,11 +1,12 @@
+import { userMetadata } from "../user.js";
 import { checkpointKey, checkpointKeyPrefix, keyOf } from "./layout.js";
 export const window = 8;
 const pageEntriesMax = 1024;
 export function idOfEntry({ metadata }) {
     return metadata["id"] ?? "";
 }
-export async function idEntry(namespace, id) {
-    return { key: await keyOf("id", namespace, id), payload: {} };
+export async function idEntry(namespace, id, user) {
+    return { key: await keyOf("id", namespace, id), payload: {}, metadata: userMetadata(user) };
 }
 export async function findCheckpoint(namespace, id) {
     const { ledger, contextId } = namespace;

@@ -1,4 +1,5 @@
 import { TASKS } from "@langchain/langgraph-checkpoint";
+import { userMetadataName } from "../user.js";
 import { isErased } from "./checkpoints.js";
 import { keyOf } from "./layout.js";
 import { hasValue, hasVersion, readStored } from "./writer.js";
@@ -28,6 +29,16 @@ export class NeededEntries {
                 return false;
             throw error;
         }
+    }
+    addUsers() {
+        const keys = new Map();
+        for (const { kind, key, metadata } of this.#outline.entries) {
+            const user = metadata[userMetadataName];
+            if (kind === "id" && user !== undefined)
+                keys.set(user, key);
+        }
+        for (const key of keys.values())
+            this.#keys.add(key);
     }
     async #addWithAncestors(checkpoint) {
         const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);

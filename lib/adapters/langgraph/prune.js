@@ -41,6 +41,7 @@ async function pruneThread(thread, erase) {
         for (const checkpoint of checkpoints.values())
             if (checkpoint.sequence > end)
                 await needed.add(checkpoint);
+    needed.addUsers();
     const entries = outline.entries.filter((entry) => entry.sequence <= end && !fence.has(entry));
     // From the end, so that a checkpoint is erased before its values and before the writes of its ancestors.
     for (const range of rangesOf(entries, (entry) => isObsolete(outline, needed, entry)).toReversed())

@@ -6,9 +6,15 @@
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { BaseCheckpointSaver, type ChannelVersions, type Checkpoint, type CheckpointListOptions, type CheckpointMetadata, type CheckpointTuple, type DeltaChannelHistory, type PendingWrite, type SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import { type AdapterOptions } from "../connect.js";
+import { type UserOption } from "../user.js";
+type RunConfig = RunnableConfig & {
+    readonly context?: RunnableConfig["configurable"];
+};
 export type LedgerSaverOptions = AdapterOptions & {
     /** Takes the place of LangGraph's JSON serializer. */
     readonly serde?: SerializerProtocol;
+    /** The user, if the context, config and state of a run have no `userId` or `user_id`, or not the right one. */
+    readonly userId?: UserOption<RunConfig>;
 };
 export interface PruneOptions {
     /** `keep_latest`, the default, keeps the newest checkpoint of each namespace. `delete` erases the whole thread. */
@@ -36,3 +42,4 @@ export declare class LedgerSaver extends BaseCheckpointSaver {
     /** Erases the history of threads, one after the other. Throws if a node has not confirmed that. */
     prune(threadIds: readonly (string | number)[], options?: PruneOptions): Promise<void>;
 }
+export {};

@@ -2,6 +2,7 @@ import { BaseCheckpointSaver, getCheckpointId, maxChannelVersion, TASKS, } from 
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredNameOf } from "../names.js";
+import { userResolver } from "../user.js";
 import { ChannelValues } from "./channel-values.js";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry, isErased } from "./checkpoints.js";
 import { checkHistory } from "./erased-history.js";
@@ -12,6 +13,7 @@ import { OwnEntries } from "./own-entries.js";
 import { pruneThreads } from "./prune.js";
 import { snapshotChannels } from "./serialize.js";
 import { threadContexts } from "./threads.js";
+import { userOfCheckpoint } from "./user.js";
 import { nextVersion } from "./versions.js";
 import { CheckpointWriter, readStored } from "./writer.js";
 import { readWrites, writeEntries } from "./writes.js";
@@ -23,6 +25,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     #outbox;
     #values = new ChannelValues();
     #writer;
+    #userOf;
     constructor(options) {
         const ledger = connect(options);
         super(options.serde);
@@ -31,6 +34,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
         this.#outbox = new Outbox(ledger, this.#own);
         this.#writer = new CheckpointWriter(this.#outbox, this.#values);
         this.#prefix = options.prefix ?? "langgraph/";
+        this.#userOf = userResolver(options.userId);
     }
     async contextOf(threadId) {
         const id = typeof threadId === "number" ? String(threadId) : threadId;
@@ -87,13 +91,15 @@ export class LedgerSaver extends BaseCheckpointSaver {
         return history;
     }
     async put(config, checkpoint, metadata, newVersions = checkpoint.channel_versions) {
+        const user = this.#userOf(config) ?? userOfCheckpoint(config, checkpoint, metadata);
         const [channels, namespace] = await Promise.all([
             snapshotChannels(this.serde, checkpoint.channel_values),
             this.#namespaceOf(config),
         ]);
         const thread_id = String(config.configurable?.["thread_id"]);
         const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
-        await this.#writer.put(namespace, { whole, channels, parentId: getCheckpointId(config), newVersions });
+        const parentId = getCheckpointId(config);
+        await this.#writer.put(namespace, { whole, channels, parentId, newVersions, user });
         return configOf(whole, checkpoint.id);
     }
     async putWrites(config, writes, task, path = "") {

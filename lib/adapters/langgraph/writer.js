@@ -101,7 +101,7 @@ export class CheckpointWriter {
         };
         const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
         const entry = entryOf(checkpointKey(namespace), serialized, facts);
-        const own = await this.#outbox.send(namespace.contextId, [...entries, await idEntry(namespace, id), entry], { checkpointId: id, checkpointKey: checkpointKey(namespace) });
+        const own = await this.#outbox.send(namespace.contextId, [...entries, await idEntry(namespace, id, added.user), entry], { checkpointId: id, checkpointKey: checkpointKey(namespace) });
         if (id > newest)
             this.#newestIds.set(placeOf(namespace), id);
         this.remember(namespace, own.to, stored);

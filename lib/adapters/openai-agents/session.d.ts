@@ -1,12 +1,17 @@
 import { type AdapterOptions } from "../connect.js";
-import type { HistoryMutation, HistoryTransactionArgs } from "./contract.js";
+import { type UserId } from "../user.js";
+import type { HistoryMutation, HistoryTransactionArgs, RunContext } from "./contract.js";
 export type LedgerSessionOptions = AdapterOptions & {
     /** A random UUID unless given. */
     readonly sessionId?: string;
+    /** The `userId` or `user_id` of the run's context unless given. */
+    readonly userId?: UserId;
 };
 /** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
 export declare class LedgerSession<Item = any> {
     #private;
+    /** Makes the SDK pass the context of a run, which may name the user. */
+    readonly acceptsRunContext = true;
     constructor(options: LedgerSessionOptions);
     getSessionId(): Promise<string>;
     /** Returns the id of the session's context, to watch, search or prove it. */
@@ -14,15 +19,15 @@ export declare class LedgerSession<Item = any> {
     /** Returns the history, or its last `limit` items, oldest first. */
     getItems(limit?: number): Promise<Item[]>;
     /** Adds all of the items or none. */
-    addItems(items: readonly Item[]): Promise<void>;
+    addItems(items: readonly Item[], run?: RunContext): Promise<void>;
     /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
     popItem(): Promise<Item | undefined>;
     /** Empties the history. Its entries stay in the ledger: `erase` destroys them. */
     clearSession(): Promise<void>;
     /** Replaces the whole history in one step. The former items stay in the ledger. */
-    replaceHistoryWithCompaction(items: readonly Item[]): Promise<void>;
+    replaceHistoryWithCompaction(items: readonly Item[], run?: RunContext): Promise<void>;
     /** Appends items or replaces the last ones, once for each `operationId`. */
-    applyHistoryTransaction(args: HistoryTransactionArgs<Item>): Promise<void>;
+    applyHistoryTransaction(args: HistoryTransactionArgs<Item>, run?: RunContext): Promise<void>;
     applyHistoryMutations({ mutations }: {
         mutations: readonly HistoryMutation<Item>[];
     }): Promise<void>;

@@ -2,21 +2,25 @@ import { SerialQueue } from "../../tasks/serial.js";
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredId } from "../names.js";
+import { givenUser, userOfRunContext } from "../user.js";
 import { History } from "./history.js";
 import { encodeItems } from "./layout.js";
 import { planMutations, planTransaction } from "./rewrites.js";
 import { addItems, changeAtEnd, changeHistory } from "./writer.js";
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
 export class LedgerSession {
+    acceptsRunContext = true;
     #ledger;
     #prefix;
     #sessionId;
+    #user;
     #calls = new SerialQueue();
     constructor(options) {
         this.#ledger = connect(options);
         const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
         this.#prefix = prefix;
         this.#sessionId = requiredId("sessionId", sessionId);
+        this.#user = givenUser(options.userId);
     }
     getSessionId() {
         return Promise.resolve(this.#sessionId);
@@ -34,9 +38,9 @@ export class LedgerSession {
             return await history.items(entries);
         });
     }
-    async addItems(items) {
+    async addItems(items, run) {
         const encoded = encodeItems("items", items);
-        await this.#inOrder((history) => addItems(history, encoded));
+        await this.#inOrder((history) => addItems(history, encoded, this.#userOf(run)));
     }
     async popItem() {
         let item;
@@ -55,12 +59,12 @@ export class LedgerSession {
                 : { kind: "clear", through, removes: "all" };
         });
     }
-    async replaceHistoryWithCompaction(items) {
+    async replaceHistoryWithCompaction(items, run) {
         const adds = encodeItems("items", items);
-        await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }));
+        await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }, this.#userOf(run)));
     }
-    async applyHistoryTransaction(args) {
-        await this.#change(planTransaction(args));
+    async applyHistoryTransaction(args, run) {
+        await this.#change(planTransaction(args), run);
     }
     async applyHistoryMutations({ mutations }) {
         await this.#change(planMutations(mutations));
@@ -68,8 +72,11 @@ export class LedgerSession {
     async erase() {
         await this.#inOrder(({ ledger, contextId }) => eraseContexts(ledger, [contextId], "session erased"));
     }
-    #change(plan) {
-        return this.#inOrder((history) => changeHistory(history, plan));
+    #userOf(run) {
+        return this.#user ?? userOfRunContext(run?.context);
+    }
+    #change(plan, run) {
+        return this.#inOrder((history) => changeHistory(history, plan, this.#userOf(run)));
     }
     #inOrder(call) {
         return this.#calls.run(async () => await call(new History(this.#ledger, await this.getContextId())));

@@ -2,23 +2,25 @@ import { readFailure } from "../../client/index.js";
 import { utf8Length } from "../../core/utf8.js";
 import { pause } from "../../client/pause.js";
 import { limits } from "../../core/limits.js";
+import { userMetadata } from "../user.js";
 import { markerKey, ownSdk } from "./layout.js";
 const waitMsMax = 16_384;
-export async function addItems(history, items) {
+export async function addItems(history, items, user) {
     const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
     // Within these limits no item is split, and all fit in one batch.
     if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
-        await put(history, items, { sdk: ownSdk });
+        await put(history, items, { sdk: ownSdk, ...userMetadata(user) });
     else
-        await changeAtEnd(history, { kind: "add", adds: items });
+        await changeAtEnd(history, { kind: "add", adds: items }, user);
 }
-export async function changeAtEnd(history, change) {
-    await changeHistory(history, async (_, head) => ({
+export async function changeAtEnd(history, change, user) {
+    const plan = async (_, head) => ({
         ...change,
         through: (await history.tail(head, 0)).through,
-    }));
+    });
+    await changeHistory(history, plan, user);
 }
-export async function changeHistory(history, plan) {
+export async function changeHistory(history, plan, user) {
     let staged = [];
     let ranges = [];
     for (;;) {
@@ -29,7 +31,7 @@ export async function changeHistory(history, plan) {
         const { adds = [], removes = [], ...fields } = change;
         if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
             staged = adds;
-            ranges = await put(history, adds, { sdk: ownSdk, staged: "true" });
+            ranges = await put(history, adds, { sdk: ownSdk, staged: "true", ...userMetadata(user) });
             continue;
         }
         const marker = {

@@ -2,7 +2,8 @@ from agents import Agent, Runner, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
 from openai.types.responses import ResponseReasoningItem
 
-from support.found import excerpts
+from converge_ledger.openai_agents import LedgerSession
+from support.found import conversations_of, excerpts
 
 
 @function_tool
@@ -30,3 +31,13 @@ async def test_search_shows_messages_and_tools_without_bookkeeping(session, ledg
     bookkeeping = "item message python role user assistant status completed opaque call_77 msg_1 name png marker pop"
     assert excerpts(ledger, prefix, bookkeeping) == []
     assert len(ledger.search(prefix=prefix, where={"json.call_id": "call_77"}).hits) == 2
+
+
+async def test_a_cleared_session_keeps_the_user_of_its_context_or_option(ledger, prefix):
+    for name, user_id in ("context", None), ("option", 8):
+        session = LedgerSession(name, ledger, prefix=prefix, user_id=user_id)
+        agent = Agent(name="gardener", model=ScriptedModel([[assistant_message("No")]]))
+        await Runner.run(agent, "Is it dry?", session=session, context={"user_id": 7})
+        await session.clear_session()
+    assert [conversations_of(ledger, prefix, user) for user in (7, 8)] == [["context"], ["option"]]
+    assert excerpts(ledger, prefix, "python 7") == []

@@ -8,6 +8,7 @@ import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { requiredNameOf } from "../names.ts";
+import { givenUser, type UserId, type UserOption, userResolver } from "../user.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
 import { type ChatRequest, type Message, requestOf } from "./message.ts";
@@ -25,11 +26,15 @@ export type ResumableStreamOptions = AdapterOptions & {
   readonly silenceMs?: number;
   /** Told when a stream fails or cannot be stored: `console.error` unless given. */
   readonly onError?: (error: unknown) => void;
+  /** The user of all streams, or a function that returns the user of an id. */
+  readonly userId?: UserOption<string>;
 };
 
 export interface RecordOptions {
   /** The messages of the request. If the answer continues the last one, a replay has that message with its tool outputs and approvals. */
   readonly messages?: readonly Message[] | undefined;
+  /** The user of this chat, in place of the adapter's `userId`. */
+  readonly userId?: UserId;
 }
 
 export interface ResumeOptions {
@@ -85,6 +90,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   checkWhole("silenceMs", silenceMs, 100, 3_600_000);
   if ("keyPrefix" in options)
     throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
+  const userOf = userResolver(options.userId);
   const contextOf = async (id: string): Promise<string> => prefix + (await requiredNameOf("id", id));
   const open = async (id: string, skipCharacters = 0): Promise<StreamLog> => {
     checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
@@ -111,6 +117,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     source: Text,
     generation: AbortController | undefined,
     request: ChatRequest | undefined,
+    user: string | undefined,
   ): Promise<void> => {
     const makeStream: MakeStream = (signal) => {
       signal.addEventListener("abort", () => generation?.abort());
@@ -119,7 +126,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     try {
       const started = await inOrder(id, async (log) => ({
         log,
-        stream: await log.start(silenceMs, request),
+        stream: await log.start(silenceMs, request, user),
       }));
       await produce(started.log, started.stream, makeStream, onError);
     } catch (error) {
@@ -129,10 +136,11 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   };
   return {
     contextOf,
-    record(id, generation, { messages } = {}) {
+    record(id, generation, { messages, userId } = {}) {
+      const user = givenUser(userId) ?? userOf(id);
       const request = messages === undefined ? undefined : requestOf(messages);
       return ({ stream }) => {
-        const stored = record(id, stream, generation, request);
+        const stored = record(id, stream, generation, request, user);
         waitUntil?.(stored);
         return stored;
       };
@@ -153,7 +161,8 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     createNewResumableStream: (id, makeStream, skipCharacters) =>
       inOrder(
         id,
-        async (log) => run(log, await log.start(silenceMs), makeStream, skipCharacters),
+        async (log) =>
+          run(log, await log.start(silenceMs, undefined, userOf(id)), makeStream, skipCharacters),
         skipCharacters,
       ),
     resumeExistingStream: async (id, skipCharacters) =>
@@ -162,7 +171,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
       inOrder(
         id,
         async (log) => {
-          const stream = await log.startFirst(silenceMs);
+          const stream = await log.startFirst(silenceMs, userOf(id));
           if (stream !== undefined) return run(log, stream, makeStream, skipCharacters);
           return (await resume(log, skipCharacters)) ?? null;
         },

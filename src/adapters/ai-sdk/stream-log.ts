@@ -7,6 +7,7 @@
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
 import { erasedRangeOf, isErasureRecord } from "../erase.ts";
+import { userMetadata } from "../user.ts";
 import type { ChatRequest, Message } from "./message.ts";
 
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
@@ -97,24 +98,32 @@ export class StreamLog {
   }
 
   /** Starts a stream that replaces the current one. */
-  async start(silenceMs: number, request?: ChatRequest): Promise<Stream> {
+  async start(silenceMs: number, request?: ChatRequest, user?: string): Promise<Stream> {
     const { continued, ...questions } = request ?? {};
-    const continues = continued && (await this.#storeMessage(continued));
+    const metadata = userMetadata(user);
+    const continues = continued && (await this.#storeMessage(continued, metadata));
     const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
-    const { entry } = await this.ledger.append(this.contextId, startKey, { ...start, ...questions });
+    const { entry } = await this.ledger.append(
+      this.contextId,
+      startKey,
+      { ...start, ...questions },
+      { metadata },
+    );
     return started(entry.sequence, start);
   }
 
-  async #storeMessage(message: Message): Promise<ContinuedMessage> {
-    const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message));
+  async #storeMessage(message: Message, metadata: Record<string, string>): Promise<ContinuedMessage> {
+    const { sequence } = await this.ledger.put(this.contextId, messageKey, JSON.stringify(message), {
+      metadata,
+    });
     return { sequence: Number(sequence), partCount: message.parts.length };
   }
 
   /** Starts a stream unless there is one. */
-  async startFirst(silenceMs: number): Promise<Stream | undefined> {
+  async startFirst(silenceMs: number, user?: string): Promise<Stream | undefined> {
     const latest = await this.latestSequence();
     if ((await this.newest(startKey)) !== undefined) return undefined;
-    const start = await this.#claim(latest, startKey, { silenceMs });
+    const start = await this.#claim(latest, startKey, { silenceMs }, user);
     return start === undefined ? undefined : started(start, { silenceMs });
   }
 
@@ -128,10 +137,11 @@ export class StreamLog {
     after: bigint,
     key: string,
     payload: Record<string, string | number>,
+    user?: string,
   ): Promise<bigint | undefined> {
     const idempotencyKey = `${key}:after:${after}`;
     // Tells a retry of this call from the call of another process.
-    const metadata = { claim: crypto.randomUUID() };
+    const metadata = { claim: crypto.randomUUID(), ...userMetadata(user) };
     try {
       const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
       return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;

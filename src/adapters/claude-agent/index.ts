@@ -10,6 +10,7 @@ import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
 import { KeyedSerialQueue } from "../../tasks/serial.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
+import { userMetadata, type UserOption, userResolver } from "../user.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
 import { staleSummaryReason, Summaries } from "./summaries.ts";
 import { appendLines, isLine, readLine } from "./transcript.ts";
@@ -19,6 +20,8 @@ export type LedgerSessionStoreOptions = AdapterOptions & {
   readonly foldSessionSummary?: FoldSummary;
   /** Called when a transcript is loaded of which a part is erased or unreadable: `console.warn` unless given. If it throws, the load fails. */
   readonly onErased?: (error: Error) => void;
+  /** The user of all sessions, or a function that returns the user of one. */
+  readonly userId?: UserOption<SessionKey>;
 };
 
 export class LedgerSessionStore {
@@ -28,11 +31,13 @@ export class LedgerSessionStore {
   readonly #prefix: string;
   readonly #summaries: Summaries | undefined;
   readonly #onErased: (error: Error) => void;
+  readonly #userOf: (key: SessionKey) => string | undefined;
   readonly #writes = new KeyedSerialQueue();
 
   constructor(options: LedgerSessionStoreOptions) {
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "claude/";
+    this.#userOf = userResolver(options.userId);
     // oxlint-disable-next-line no-console -- the SDK has no way to report an incomplete transcript
     this.#onErased = options.onErased ?? console.warn;
     if (options.foldSessionSummary === undefined) return;
@@ -50,16 +55,13 @@ export class LedgerSessionStore {
   async append(key: SessionKey, entries: readonly SessionEntry[]): Promise<void> {
     const lines = [...entries];
     if (lines.length === 0) return;
+    const user = this.#userOf(key);
     await this.#inOrder(key, async () => {
       const contextId = await this.contextOf(key);
       const id = key.subpath ?? key.sessionId;
       const name = encodeName(id);
-      const receipts = await appendLines(
-        this.#ledger,
-        contextId,
-        lines,
-        name === (await nameOf(id)) ? {} : { name },
-      );
+      const metadata = { ...(name !== (await nameOf(id)) && { name }), ...userMetadata(user) };
+      const receipts = await appendLines(this.#ledger, contextId, lines, metadata);
       // The lines are stored. Without this summary a list only reads more of them.
       if (key.subpath === undefined) await this.#summaries?.update(contextId, key, receipts).catch(() => {});
     });

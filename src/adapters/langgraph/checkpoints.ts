@@ -6,6 +6,7 @@
  */
 
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
+import { userMetadata } from "../user.ts";
 import { checkpointKey, checkpointKeyPrefix, keyOf, type Namespace, type Thread } from "./layout.ts";
 
 /** How many checkpoints may overtake one whose writer has not seen them. */
@@ -16,9 +17,9 @@ export function idOfEntry({ metadata }: Pick<LedgerEntry, "metadata">): string {
   return metadata["id"] ?? "";
 }
 
-/** The entry by which a checkpoint is found from its id. It goes before the checkpoint. */
-export async function idEntry(namespace: Namespace, id: string): Promise<NewValue> {
-  return { key: await keyOf("id", namespace, id), payload: {} };
+/** The entry by which a checkpoint is found from its id. It goes before the checkpoint, and names its user. */
+export async function idEntry(namespace: Namespace, id: string, user: string | undefined): Promise<NewValue> {
+  return { key: await keyOf("id", namespace, id), payload: {}, metadata: userMetadata(user) };
 }
 
 export async function findCheckpoint(namespace: Namespace, id: string): Promise<LedgerEntry | undefined> {

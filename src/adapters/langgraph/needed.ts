@@ -6,6 +6,7 @@
  */
 
 import { TASKS } from "@langchain/langgraph-checkpoint";
+import { userMetadataName } from "../user.ts";
 import { isErased } from "./checkpoints.ts";
 import { keyOf } from "./layout.ts";
 import type { Outline, OutlineEntry } from "./outline.ts";
@@ -45,6 +46,16 @@ export class NeededEntries {
       if (await isErased(this.#outline.thread, checkpoint)) return false;
       throw error;
     }
+  }
+
+  /** Keeps the last mark of each user, whose words may be in a checkpoint that names nobody or somebody else. */
+  addUsers(): void {
+    const keys = new Map<string, string>();
+    for (const { kind, key, metadata } of this.#outline.entries) {
+      const user = metadata[userMetadataName];
+      if (kind === "id" && user !== undefined) keys.set(user, key);
+    }
+    for (const key of keys.values()) this.#keys.add(key);
   }
 
   async #addWithAncestors(checkpoint: OutlineEntry): Promise<void> {

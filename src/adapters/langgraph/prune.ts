@@ -60,6 +60,7 @@ async function pruneThread(thread: Thread, erase: (range: Range) => Promise<void
   for (const { checkpoints } of outline.namespaces.values())
     for (const checkpoint of checkpoints.values())
       if (checkpoint.sequence > end) await needed.add(checkpoint);
+  needed.addUsers();
 
   const entries = outline.entries.filter((entry) => entry.sequence <= end && !fence.has(entry));
   // From the end, so that a checkpoint is erased before its values and before the writes of its ancestors.

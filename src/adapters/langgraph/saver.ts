@@ -24,6 +24,7 @@ import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredNameOf } from "../names.ts";
+import { type UserOption, userResolver } from "../user.ts";
 import { ChannelValues } from "./channel-values.ts";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry, isErased } from "./checkpoints.ts";
 import { checkHistory } from "./erased-history.ts";
@@ -34,13 +35,18 @@ import { OwnEntries } from "./own-entries.ts";
 import { pruneThreads } from "./prune.ts";
 import { snapshotChannels } from "./serialize.ts";
 import { threadContexts } from "./threads.ts";
+import { userOfCheckpoint } from "./user.ts";
 import { nextVersion } from "./versions.ts";
 import { CheckpointWriter, readStored, type Stored } from "./writer.ts";
 import { readWrites, writeEntries } from "./writes.ts";
 
+type RunConfig = RunnableConfig & { readonly context?: RunnableConfig["configurable"] };
+
 export type LedgerSaverOptions = AdapterOptions & {
   /** Takes the place of LangGraph's JSON serializer. */
   readonly serde?: SerializerProtocol;
+  /** The user, if the context, config and state of a run have no `userId` or `user_id`, or not the right one. */
+  readonly userId?: UserOption<RunConfig>;
 };
 
 export interface PruneOptions {
@@ -57,6 +63,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
   readonly #outbox: Outbox;
   readonly #values = new ChannelValues();
   readonly #writer: CheckpointWriter;
+  readonly #userOf: (config: RunConfig) => string | undefined;
 
   constructor(options: LedgerSaverOptions) {
     const ledger = connect(options);
@@ -66,6 +73,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     this.#outbox = new Outbox(ledger, this.#own);
     this.#writer = new CheckpointWriter(this.#outbox, this.#values);
     this.#prefix = options.prefix ?? "langgraph/";
+    this.#userOf = userResolver(options.userId);
   }
 
   /** Returns the id of the context of a thread, to watch or prove it. */
@@ -135,13 +143,15 @@ export class LedgerSaver extends BaseCheckpointSaver {
     metadata: CheckpointMetadata,
     newVersions: ChannelVersions = checkpoint.channel_versions,
   ): Promise<RunnableConfig> {
+    const user = this.#userOf(config) ?? userOfCheckpoint(config, checkpoint, metadata);
     const [channels, namespace] = await Promise.all([
       snapshotChannels(this.serde, checkpoint.channel_values),
       this.#namespaceOf(config),
     ]);
     const thread_id = String(config.configurable?.["thread_id"]);
     const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
-    await this.#writer.put(namespace, { whole, channels, parentId: getCheckpointId(config), newVersions });
+    const parentId = getCheckpointId(config);
+    await this.#writer.put(namespace, { whole, channels, parentId, newVersions, user });
     return configOf(whole, checkpoint.id);
   }
 

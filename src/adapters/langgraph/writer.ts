@@ -73,6 +73,7 @@ export interface NewCheckpoint {
   /** Empty for none. */
   readonly parentId: string;
   readonly newVersions: ChannelVersions;
+  readonly user?: string | undefined;
 }
 
 /** What a child is built on. */
@@ -154,7 +155,7 @@ export class CheckpointWriter {
     const entry = entryOf(checkpointKey(namespace), serialized, facts);
     const own = await this.#outbox.send(
       namespace.contextId,
-      [...entries, await idEntry(namespace, id), entry],
+      [...entries, await idEntry(namespace, id, added.user), entry],
       { checkpointId: id, checkpointKey: checkpointKey(namespace) },
     );
     if (id > newest) this.#newestIds.set(placeOf(namespace), id);

@@ -23,3 +23,8 @@ export interface HistoryMutation<Item> {
   readonly callId: string;
   readonly replacement: Item;
 }
+
+export interface RunContext {
+  /** The application's object for the run. */
+  readonly context?: unknown;
+}

@@ -3,7 +3,8 @@ import { SerialQueue } from "../../tasks/serial.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredId } from "../names.ts";
-import type { HistoryMutation, HistoryTransactionArgs } from "./contract.ts";
+import { givenUser, type UserId, userOfRunContext } from "../user.ts";
+import type { HistoryMutation, HistoryTransactionArgs, RunContext } from "./contract.ts";
 import { History } from "./history.ts";
 import { encodeItems } from "./layout.ts";
 import { planMutations, planTransaction } from "./rewrites.ts";
@@ -12,14 +13,19 @@ import { addItems, changeAtEnd, changeHistory, type Plan } from "./writer.ts";
 export type LedgerSessionOptions = AdapterOptions & {
   /** A random UUID unless given. */
   readonly sessionId?: string;
+  /** The `userId` or `user_id` of the run's context unless given. */
+  readonly userId?: UserId;
 };
 
 /** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
 export class LedgerSession<Item = any> {
+  /** Makes the SDK pass the context of a run, which may name the user. */
+  readonly acceptsRunContext = true;
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
   readonly #sessionId: string;
+  readonly #user: string | undefined;
   readonly #calls = new SerialQueue();
 
   constructor(options: LedgerSessionOptions) {
@@ -27,6 +33,7 @@ export class LedgerSession<Item = any> {
     const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
     this.#prefix = prefix;
     this.#sessionId = requiredId("sessionId", sessionId);
+    this.#user = givenUser(options.userId);
   }
 
   getSessionId(): Promise<string> {
@@ -50,9 +57,9 @@ export class LedgerSession<Item = any> {
   }
 
   /** Adds all of the items or none. */
-  async addItems(items: readonly Item[]): Promise<void> {
+  async addItems(items: readonly Item[], run?: RunContext): Promise<void> {
     const encoded = encodeItems("items", items);
-    await this.#inOrder((history) => addItems(history, encoded));
+    await this.#inOrder((history) => addItems(history, encoded, this.#userOf(run)));
   }
 
   /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
@@ -77,14 +84,16 @@ export class LedgerSession<Item = any> {
   }
 
   /** Replaces the whole history in one step. The former items stay in the ledger. */
-  async replaceHistoryWithCompaction(items: readonly Item[]): Promise<void> {
+  async replaceHistoryWithCompaction(items: readonly Item[], run?: RunContext): Promise<void> {
     const adds = encodeItems("items", items);
-    await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }));
+    await this.#inOrder((history) =>
+      changeAtEnd(history, { kind: "replace", removes: "all", adds }, this.#userOf(run)),
+    );
   }
 
   /** Appends items or replaces the last ones, once for each `operationId`. */
-  async applyHistoryTransaction(args: HistoryTransactionArgs<Item>): Promise<void> {
-    await this.#change(planTransaction(args));
+  async applyHistoryTransaction(args: HistoryTransactionArgs<Item>, run?: RunContext): Promise<void> {
+    await this.#change(planTransaction(args), run);
   }
 
   async applyHistoryMutations({ mutations }: { mutations: readonly HistoryMutation<Item>[] }): Promise<void> {
@@ -96,8 +105,12 @@ export class LedgerSession<Item = any> {
     await this.#inOrder(({ ledger, contextId }) => eraseContexts(ledger, [contextId], "session erased"));
   }
 
-  #change(plan: Plan): Promise<void> {
-    return this.#inOrder((history) => changeHistory(history, plan));
+  #userOf(run: RunContext | undefined): string | undefined {
+    return this.#user ?? userOfRunContext(run?.context);
+  }
+
+  #change(plan: Plan, run?: RunContext): Promise<void> {
+    return this.#inOrder((history) => changeHistory(history, plan, this.#userOf(run)));
   }
 
   /** Calls take effect in their order, also if the caller does not await each. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { userMetadataName } from "../../adapters/user.ts";
 import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
@@ -50,6 +51,11 @@ export interface Conversation {
   readonly isStale: boolean;
 }
 
+interface ReaderOptions extends HistoryOptions {
+  /** True for the entries of an adapter, whose metadata may name the user. */
+  readonly hasUserMetadata?: boolean;
+}
+
 export interface ReadLimits {
   readonly entries: number;
   /** Of payloads, keys and metadata. */
@@ -65,7 +71,8 @@ const markBytes = 32;
 export class ConversationReader<Format extends FormatReader = FormatReader> {
   readonly format: Format;
   readonly #newFormat: () => Format;
-  readonly #options: HistoryOptions;
+  readonly #options: ReaderOptions;
+  readonly #recordedUsers = new Set<string>();
   /** The parts of split values whose last entry has not come, by their key. */
   readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
@@ -83,7 +90,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   #keptEntries = 0;
   #conversation: Conversation | undefined;
 
-  constructor(newFormat: () => Format, options: HistoryOptions = {}) {
+  constructor(newFormat: () => Format, options: ReaderOptions = {}) {
     this.#newFormat = newFormat;
     this.#options = options;
     this.format = newFormat();
@@ -110,6 +117,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     else {
       this.#sequences.push(Number(entry.sequence));
       const outcome = this.#read(entry);
+      if (outcome !== "foreign") this.#addUser(entry);
       if (outcome !== "read") {
         this.#skipped[outcome].push(entry.sequence);
         this.#ownBytes += markBytes;
@@ -121,10 +129,10 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   conversation(): Conversation {
     if (this.#conversation !== undefined) return this.#conversation;
     const history: History = this.#isStale ? { messages: [] } : this.format.history(this.#options);
-    const { messages, users = [], owner, title, caveats = [], lacksBeginning = false } = history;
+    const { messages, owner, title, caveats = [], lacksBeginning = false } = history;
     this.#conversation = {
       messages: messages.map(withTrueSpeaker),
-      users: [...users].filter((user) => user !== undefined),
+      users: this.#isStale ? [] : this.#usersOf(history),
       owner,
       title,
       subagents: history.subagents,
@@ -147,6 +155,21 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     const reader = new ConversationReader(this.#newFormat, this.#options);
     reader.#erasedLater = new Set(this.#erasedLater);
     return reader;
+  }
+
+  #addUser({ metadata }: Entry): void {
+    const user = this.#options.hasUserMetadata === true ? metadata[userMetadataName] : undefined;
+    if (!user || this.#recordedUsers.has(user)) return;
+    this.#recordedUsers.add(user);
+    this.#ownBytes += markBytes + user.length;
+  }
+
+  /** A recorded user displaces nobody: the application may list and erase by the id in the payloads. */
+  #usersOf({ users = [], owner }: History): string[] {
+    const named = [...users].filter((user) => user !== undefined);
+    if (this.#recordedUsers.size === 0) return named;
+    if (named.length === 0 && owner !== undefined) named.push(owner);
+    return [...new Set([...this.#recordedUsers, ...named])];
   }
 
   #addErased({ sequence, appendedAtNs }: Entry): void {

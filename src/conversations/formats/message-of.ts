@@ -78,7 +78,7 @@ export function userIn(...holders: unknown[]): string | undefined {
   return undefined;
 }
 
-function idText(id: unknown): string | undefined {
+export function idText(id: unknown): string | undefined {
   return typeof id === "number" ? String(id) : (digitsOf(id) ?? firstText(id));
 }
 

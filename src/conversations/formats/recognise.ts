@@ -47,5 +47,8 @@ export function readerOf(
 ): ConversationReader {
   if (format === "otel") return new ConversationReader(() => new TraceReader(new SharedContents(abridger)));
   const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
-  return new ConversationReader(() => new Reader(abridger), options);
+  return new ConversationReader(() => new Reader(abridger), {
+    ...options,
+    hasUserMetadata: format !== "plain",
+  });
 }

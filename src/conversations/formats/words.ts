@@ -4,6 +4,7 @@
  * @module
  */
 
+import { userMetadataName } from "../../adapters/user.ts";
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { isJsonObject, type JsonObject } from "../../core/json-values.ts";
@@ -90,6 +91,11 @@ export function isToolValue(holder: JsonObject, member: string): boolean {
 
 export function metadataValue({ metadata }: Entry, wanted: string): string | undefined {
   return metadata.find(([name]) => name === wanted)?.[1];
+}
+
+/** Tells if any adapter may add metadata of this name to its entries. */
+export function isAdapterMetadata(name: string): boolean {
+  return name === userMetadataName;
 }
 
 /** An entry with further metadata is not the adapter's, whatever its key is. */

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { mayLackUsers } from "../../catalog/keys.ts";
 import type { ListedRow } from "../../catalog/row.ts";
 import { partsKeyPrefix } from "../../client/split-value.ts";
 import { LedgerError } from "../../core/errors.ts";
@@ -19,7 +20,9 @@ export async function mayHideUser(
 ): Promise<boolean> {
   using port = new LedgerPort(call);
   try {
-    for (const contextId of halves.flatMap(({ line, members }) => (line.unread === "" ? [] : members)))
+    for (const contextId of halves
+      .filter(mayLackUsers)
+      .flatMap(({ line, members }) => (line.unread === "" ? [] : members)))
       if (await mayName(port, contextId, user)) return true;
     return false;
   } catch (error) {

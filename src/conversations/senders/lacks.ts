@@ -63,7 +63,8 @@ function lackingFacts({ id, source, users, messages, caveats }: Conversation, is
   const answers = messages.filter(isAnswer);
   if (isUnderstood && messages.some(lacksText)) facts.push("text");
   if (isPartial) return facts;
-  if (users.length === 0 && messages.length > 0) facts.push("user");
+  const isEncrypted = caveats.some(({ kind }) => kind === "encrypted");
+  if (users.length === 0 && (messages.length > 0 || isEncrypted)) facts.push("user");
   if (source === "otel" && tracePrefixOf(id) !== undefined) facts.push("conversation-id");
   if (isUnderstood && answers.length > 0 && !messages.some(hasTokens)) facts.push("tokens");
   return facts;

@@ -7,7 +7,7 @@
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { lastResult } from "../../core/last-result.ts";
 import { frameworkEntryOf } from "../../conversations/formats/formats.ts";
-import type { FrameworkEntry } from "../../conversations/formats/words.ts";
+import { type FrameworkEntry, isAdapterMetadata } from "../../conversations/formats/words.ts";
 import { type Passage, PassageWriter, plainMessage } from "./passage-writer.ts";
 import { decodedPayload } from "../../core/payload.ts";
 import { isPart } from "../../core/split-values.ts";
@@ -33,14 +33,17 @@ export const entryTextOf: (entry: Entry) => EntryText = lastResult((entry: Entry
   else if (json !== undefined) writer.addJson(json);
   else writer.addText(text ?? "");
   const { passages } = writer;
-  for (const header of source?.header ?? (isPart(entry) ? [] : headerOf(entry)))
+  for (const header of source?.header ?? (isPart(entry) ? [] : headerOf(entry, source !== undefined)))
     passages.push({ label: "", text: header, kind: "header", message: plainMessage });
   return { passages, source };
 });
 
-function headerOf({ key, metadata }: Entry): string[] {
+/** The user that an adapter records would make every entry of a chat a hit. */
+function headerOf({ key, metadata }: Entry, isOfFramework: boolean): string[] {
   const texts = [key];
-  for (const [name, value] of metadata)
+  for (const [name, value] of metadata) {
+    if (isOfFramework && isAdapterMetadata(name)) continue;
     if (!wordlessMetadata.has(name) && !name.startsWith(reservedMetadataPrefix)) texts.push(value);
+  }
   return texts;
 }

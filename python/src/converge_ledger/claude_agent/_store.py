@@ -23,6 +23,7 @@ from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts, erased_range_of, erasure_pending, is_erasure_record
 from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
+from converge_ledger._adapters.user import UserId, UserOption, user_metadata
 
 from ._summaries import STALE_SUMMARY_REASON, read_summary, update_summary
 from ._transcript import LineWriter, is_line, read_line
@@ -39,6 +40,8 @@ class LedgerSessionStore(SessionStore):
 
     `on_erased` is called when a transcript is loaded of which a part is erased. By default a warning is logged.
     If `on_erased` raises, the load fails.
+
+    `user_id` is the user of all sessions, or a function that returns the user of one.
     """
 
     def __init__(
@@ -48,9 +51,11 @@ class LedgerSessionStore(SessionStore):
         token: Token | None = None,
         prefix: str = "claude/",
         on_erased: Callable[[IncompleteTranscriptError], object] = _logger.warning,
+        user_id: UserId | Callable[[SessionKey], UserId] = None,
     ) -> None:
         self._ledger = connect(url, token=token)
         self._prefix = prefix
+        self._user = UserOption(user_id)
         self._on_erased = on_erased
         self._lines = LineWriter(self._ledger)
         self._write_locks: WeakValueDictionary[tuple[object, str], asyncio.Lock] = WeakValueDictionary()
@@ -67,8 +72,11 @@ class LedgerSessionStore(SessionStore):
         context, subpath = self.context_of(key), key.get("subpath")
         own_id = subpath or key["session_id"]
         name = encode_name(own_id)
+        metadata = user_metadata(self._user.of(key))
+        if name != name_of(own_id):
+            metadata["name"] = name
         async with self._write_lock(key):
-            receipts = await self._lines.append(context, lines, {} if name == name_of(own_id) else {"name": name})
+            receipts = await self._lines.append(context, lines, metadata)
             if subpath is not None:
                 return
             try:

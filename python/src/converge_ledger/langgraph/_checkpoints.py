@@ -9,6 +9,7 @@ from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
 
 from converge_ledger import Entry, NewEntry
+from converge_ledger._adapters.user import user_metadata
 
 from ._layout import CHECKPOINT_KEY_PREFIX, Namespace, Thread, checkpoint_key, key_of
 
@@ -21,9 +22,9 @@ def id_of_entry(entry: Entry) -> str:
     return entry.metadata.get("id", "")
 
 
-def id_entry(namespace: Namespace, checkpoint_id: str) -> NewEntry:
-    """The entry by which a checkpoint is found from its id. It goes before the checkpoint."""
-    return NewEntry(key_of("id", namespace, checkpoint_id), b"{}")
+def id_entry(namespace: Namespace, checkpoint_id: str, user: str | None) -> NewEntry:
+    """The entry by which a checkpoint is found from its id. It goes before the checkpoint, and names its user."""
+    return NewEntry(key_of("id", namespace, checkpoint_id), b"{}", metadata=user_metadata(user))
 
 
 async def find_checkpoint(namespace: Namespace, checkpoint_id: str) -> Entry | None:

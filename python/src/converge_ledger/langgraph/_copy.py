@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from converge_ledger import Entry, NewEntry
+from converge_ledger._adapters.user import USER
 
 from ._channel_values import ChannelValues
 from ._checkpoints import all_checkpoints_of, id_of_entry
@@ -10,7 +11,7 @@ from ._delta_history import read_history
 from ._layout import CHECKPOINT_KEY_PREFIX, Thread, entry_of, read_serialized, read_stored, serialize
 
 _KEY_PREFIXES = (CHECKPOINT_KEY_PREFIX, "id:", "value:", "write:")
-_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call")
+_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call", USER)
 _BATCH_BYTES_MAX = 4 * 1024 * 1024
 
 

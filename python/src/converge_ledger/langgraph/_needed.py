@@ -10,6 +10,7 @@ from itertools import chain
 from langgraph.checkpoint.serde.types import TASKS
 
 from converge_ledger import Entry, LedgerError
+from converge_ledger._adapters.user import USER
 
 from ._layout import Namespace, Stored, UnreadableThreadError, key_of, read_stored
 from ._outline import Outline, OutlineEntry
@@ -40,6 +41,12 @@ class NeededEntries:
                 raise
             return False
         return True
+
+    def add_users(self) -> None:
+        """Keeps the last mark of each user, whose words may be in a checkpoint that names nobody or somebody else."""
+        marks = (entry for entry in self._outline.entries if entry.kind == "id" and USER in entry.metadata)
+        keys = {mark.metadata[USER]: mark.key for mark in marks}
+        self._keys.update(keys.values())
 
     async def _add_with_ancestors(self, checkpoint: OutlineEntry) -> None:
         entry, stored = checkpoint, await self._add_one(checkpoint)

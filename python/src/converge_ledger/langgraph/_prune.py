@@ -55,6 +55,7 @@ async def _prune(thread: Thread, confirmations: Confirmations) -> None:
         for checkpoint in namespace.checkpoints.values():
             if checkpoint.sequence > end:
                 await needed.add(checkpoint)
+    needed.add_users()
 
     entries = [entry for entry in outline.entries if entry.sequence <= end and entry.sequence not in fence]
     # From the end, so that a checkpoint is erased before its values and before the writes of its ancestors.

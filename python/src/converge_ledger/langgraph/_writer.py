@@ -35,16 +35,18 @@ class Writer:
         # Checkpoints that were read or stored lately. A child of any other stores all its values again.
         self._parents = Recent[Parent](10_000)
 
-    async def put(self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions) -> None:
+    async def put(
+        self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions, user: str | None
+    ) -> None:
         """`whole` has all values in its checkpoint."""
         parent = self._parents.get((namespace.context, namespace.name, parent_id))
-        first_own = await self._append(namespace, whole, parent_id, new_versions, parent)
+        first_own = await self._append(namespace, whole, parent_id, new_versions, parent, user)
         if parent is None or not parent.value_keys or first_own <= parent.sequence + 1:
             return
         # Another writer has appended since the parent. If that was an erasure, the values built on may be gone.
         if await namespace.ledger.last(namespace.context, key=ERASURE_KEY, after=parent.sequence, limit=1):
             self.forget(namespace.context)
-            await self._append(namespace, whole, parent_id, new_versions, None)
+            await self._append(namespace, whole, parent_id, new_versions, None, user)
 
     async def put_writes(self, namespace: Namespace, checkpoint_id: str, entries: Sequence[NewEntry]) -> None:
         await self._outbox.send(namespace.context, entries, Subject(checkpoint_id))
@@ -86,7 +88,13 @@ class Writer:
         return None
 
     async def _append(
-        self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions, parent: Parent | None
+        self,
+        namespace: Namespace,
+        whole: Stored,
+        parent_id: str,
+        new_versions: ChannelVersions,
+        parent: Parent | None,
+        user: str | None,
     ) -> int:
         """Returns the sequence from which all entries up to the checkpoint are this saver's own."""
         stored, entries = plan_checkpoint(self._values, namespace, whole, new_versions, parent)
@@ -94,7 +102,7 @@ class Writer:
         entry = checkpoint_entry(namespace, stored, parent_id)
         if self.newest_id(namespace) is None:
             await self.read_newest(namespace)
-        entries += [id_entry(namespace, checkpoint_id), entry]
+        entries += [id_entry(namespace, checkpoint_id, user), entry]
         own = await self._outbox.send(namespace.context, entries, Subject(checkpoint_id, key))
         self.remember(namespace, own.last, stored)
         return own.first

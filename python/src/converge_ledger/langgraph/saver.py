@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import AsyncGenerator, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import AsyncGenerator, Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import aclosing
 from typing import Any
 from uuid import UUID
@@ -24,6 +24,7 @@ from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts
 from converge_ledger._adapters.names import required_name_of
+from converge_ledger._adapters.user import UserId, UserOption
 from converge_ledger._runtime import iterate_blocking, run_blocking
 
 from ._channel_values import ChannelValues
@@ -35,6 +36,7 @@ from ._reader import Reader, config_of
 from ._serde.allowed import loaded_classes
 from ._serde.serializer import LedgerSerializer
 from ._threads import thread_contexts
+from ._user import user_of_checkpoint
 from ._versions import Version, next_version, with_stored_versions
 from ._writer import Writer
 from ._writes import write_entries
@@ -48,6 +50,8 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
 
     `types` are the classes whose own code, such as `__post_init__`, may run on stored data. The classes of their
     fields count too. Other Pydantic models, dataclasses and enums are restored without running their code.
+
+    `user_id` names the user if the context, config and state of a run have no `user_id`, or not the right one.
     """
 
     def __init__(
@@ -58,6 +62,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         prefix: str = "langgraph/",
         types: Iterable[type] = (),
         serde: SerializerProtocol | None = None,
+        user_id: UserId | Callable[[RunnableConfig], UserId] = None,
     ) -> None:
         default = LedgerSerializer(types)
         if serde is not None and default.allowed.given:
@@ -65,6 +70,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         super().__init__(serde=serde or default)
         self._ledger = connect(url, token=token)
         self._prefix = prefix
+        self._user = UserOption(user_id)
         self._values = ChannelValues()
         self._writer = Writer(self._ledger, self._values)
         self._reader = Reader(self._values, self._writer)
@@ -126,8 +132,9 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
             metadata=get_checkpoint_metadata(config, metadata),
             values={},
         )
+        user = self._user.of(config) or user_of_checkpoint(config, checkpoint, metadata)
         await self._writer.put(
-            self._namespace(config), with_stored_versions(whole), _checkpoint_id(config), new_versions
+            self._namespace(config), with_stored_versions(whole), _checkpoint_id(config), new_versions, user
         )
         return config_of(whole, checkpoint["id"])
 

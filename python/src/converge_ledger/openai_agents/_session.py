@@ -6,7 +6,7 @@ The hooks are private to the SDK. With a version that lacks them, the session se
 from collections.abc import Callable
 from typing import Any
 
-from agents import TResponseInputItem
+from agents import RunContextWrapper, TResponseInputItem
 from agents.memory import (
     SessionABC,
     SessionSettings,
@@ -20,6 +20,7 @@ from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts
 from converge_ledger._adapters.names import required_name_of
+from converge_ledger._adapters.user import UserId, given_user, user_of_run_context
 from converge_ledger.openai_agents._history import Head, History
 from converge_ledger.openai_agents._layout import encode_items
 from converge_ledger.openai_agents._writer import Change, Writer
@@ -29,6 +30,9 @@ class LedgerSession(SessionABC):
     """A session of the OpenAI Agents SDK whose items are entries of one context.
 
     As in the SDK's own sessions, a call that changes the history finishes before a cancellation takes effect.
+
+    `user_id` is that of the run's context unless given. The SDK passes the context only if all four methods of the
+    protocol take `wrapper`.
     """
 
     def __init__(
@@ -39,16 +43,20 @@ class LedgerSession(SessionABC):
         token: Token | None = None,
         prefix: str = "openai/",
         session_settings: SessionSettings | dict[str, Any] | None = None,
+        user_id: UserId = None,
     ) -> None:
         self.session_id = session_id
         self.session_settings = coerce_session_settings({} if session_settings is None else session_settings)
         self.context = prefix + required_name_of("session_id", session_id)
         """The id of the session's context, to watch, search or prove it."""
+        self._user = given_user(user_id)
         self._ledger = connect(url, token=token)
         self._history = History(self._ledger, self.context)
         self._writer = Writer(self._ledger, self.context, self._history)
 
-    async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
+    async def get_items(
+        self, limit: int | None = None, *, wrapper: RunContextWrapper[Any] | None = None
+    ) -> list[TResponseInputItem]:
         """Returns the history, or its last `limit` items, oldest first. The default is the limit of the settings."""
         window = self._take_history_window() if hasattr(self, "_take_history_window") else None
         limit = resolve_session_limit(limit, self.session_settings)
@@ -64,11 +72,14 @@ class LedgerSession(SessionABC):
     # Lets the Runner learn the limit through a wrapper, and drop tool results whose calls the limit cut off.
     _windowed_get_items = get_items
 
-    async def add_items(self, items: list[TResponseInputItem]) -> None:
+    async def add_items(
+        self, items: list[TResponseInputItem], *, wrapper: RunContextWrapper[Any] | None = None
+    ) -> None:
         """Adds all of the items or none."""
-        await await_session_mutation(self._writer.add(encode_items(items)))
+        user = self._user or user_of_run_context(wrapper and wrapper.context)
+        await await_session_mutation(self._writer.add(encode_items(items), user))
 
-    async def pop_item(self) -> TResponseInputItem | None:
+    async def pop_item(self, *, wrapper: RunContextWrapper[Any] | None = None) -> TResponseInputItem | None:
         """Removes the last item from the history and returns it. Its entry stays in the ledger."""
         items: list[TResponseInputItem] = []
 
@@ -79,7 +90,7 @@ class LedgerSession(SessionABC):
 
         return items[0] if await await_session_mutation(self._writer.change(plan)) else None
 
-    async def clear_session(self) -> None:
+    async def clear_session(self, *, wrapper: RunContextWrapper[Any] | None = None) -> None:
         """Empties the history. Its entries stay in the ledger: `erase` destroys them."""
 
         async def plan(head: Head) -> Change | None:
@@ -96,7 +107,7 @@ class LedgerSession(SessionABC):
         """Called by the SDK for a manual compaction. With False it clears and adds instead."""
         if self._overrides_storage():
             return False
-        await self._writer.change_at_end("replace", "all", encode_items(items))
+        await self._writer.change_at_end("replace", "all", encode_items(items), self._user)
         return True
 
     async def _get_compaction_snapshot(
@@ -121,7 +132,7 @@ class LedgerSession(SessionABC):
                     return None
                 return Change("replace", tail.through, "all" if len(suffix) == len(tail.entries) else suffix)
 
-            return bool(expected) and await self._writer.change(plan, encode_items(output))
+            return bool(expected) and await self._writer.change(plan, encode_items(output), self._user)
 
         return sdk_session._CompactionSnapshot(
             items=await self._history.items(entries),

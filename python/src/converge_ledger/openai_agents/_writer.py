@@ -10,6 +10,7 @@ from dataclasses import asdict, dataclass
 from typing import Literal
 
 from converge_ledger import AsyncLedger, Entry, LedgerError, NewEntry
+from converge_ledger._adapters.user import user_metadata
 from converge_ledger._runtime import sleep
 from converge_ledger.openai_agents._history import Head, History
 from converge_ledger.openai_agents._layout import MARKER_KEY, OWN_SDK, EncodedItem, Kind, Marker
@@ -38,21 +39,28 @@ class Writer:
         self._history = history
         self._marker_metadata = marker_metadata
 
-    async def add(self, items: Sequence[EncodedItem]) -> None:
+    async def add(self, items: Sequence[EncodedItem], user: str | None) -> None:
         if len(items) <= _PLAIN_ITEMS_MAX and sum(len(item.payload) for item in items) <= _PLAIN_BYTES_MAX:
-            await self._put(items, {"sdk": OWN_SDK})
+            await self._put(items, {"sdk": OWN_SDK, **user_metadata(user)})
         else:
-            await self.change_at_end("add", (), items)
+            await self.change_at_end("add", (), items, user)
 
-    async def change_at_end(self, kind: Kind, removes: tuple[()] | Literal["all"], adds: Sequence[EncodedItem]) -> None:
+    async def change_at_end(
+        self, kind: Kind, removes: tuple[()] | Literal["all"], adds: Sequence[EncodedItem], user: str | None
+    ) -> None:
         """Makes a change that does not depend on the items of the history."""
 
         async def plan(head: Head) -> Change:
             return Change(kind, (await self._history.tail(head, 0)).through, removes)
 
-        await self.change(plan, adds)
+        await self.change(plan, adds, user)
 
-    async def change(self, plan: Callable[[Head], Awaitable[Change | None]], adds: Sequence[EncodedItem] = ()) -> bool:
+    async def change(
+        self,
+        plan: Callable[[Head], Awaitable[Change | None]],
+        adds: Sequence[EncodedItem] = (),
+        user: str | None = None,
+    ) -> bool:
         """Makes the change that `plan` returns, or returns False if that is None.
 
         Calls `plan` again whenever the history may have changed.
@@ -64,7 +72,7 @@ class Writer:
             if change is None:
                 return False
             if adds and not runs:
-                runs = await self._put(adds, {"sdk": OWN_SDK, "staged": "true"})
+                runs = await self._put(adds, {"sdk": OWN_SDK, "staged": "true", **user_metadata(user)})
                 continue
             if change.removes == "all":
                 marker = Marker(change.through, change.through, [], runs)

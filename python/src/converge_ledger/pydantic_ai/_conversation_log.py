@@ -14,6 +14,7 @@ from pydantic_ai.conversation_store import ConversationRecord
 
 from converge_ledger import AsyncLedger, LedgerError, NewEntry
 from converge_ledger._adapters.surrogates import json_value
+from converge_ledger._adapters.user import USER, user_metadata
 
 from ._entries import last_erased, newest, read_json
 
@@ -26,6 +27,7 @@ class Version(NamedTuple):
     record: ConversationRecord | None
     # The sequence of the record, or a higher one that is erased. 0 for a conversation that was never stored.
     position: int
+    user: str | None = None
 
 
 async def read_stored_record(ledger: AsyncLedger, context: str) -> ConversationRecord | None:
@@ -39,7 +41,8 @@ async def read_version(ledger: AsyncLedger, context: str) -> Version:
     entry = await newest(ledger, context, _RECORD_KEY)
     if entry is None:
         return Version(None, erased)
-    return Version(_RECORD.validate_python(await read_json(ledger, entry)), max(entry.sequence, erased))
+    record = _RECORD.validate_python(await read_json(ledger, entry))
+    return Version(record, max(entry.sequence, erased), entry.metadata.get(USER))
 
 
 async def replace_version(
@@ -48,10 +51,13 @@ async def replace_version(
     replaced: Version,
     record: ConversationRecord | None,
     messages: Sequence[NewEntry] = (),
+    user: str | None = None,
 ) -> int | None:
     """Appends messages and a version, and returns its sequence, or None if another writer came first."""
     payload = json_value(_RECORD, record)
-    version = NewEntry(_RECORD_KEY, payload, idempotency_key=f"after:{replaced.position}")
+    # A fork takes its user from the newest version. After a deletion, the id may become another person's.
+    metadata = {} if record is None else user_metadata(user or replaced.user)
+    version = NewEntry(_RECORD_KEY, payload, metadata=metadata, idempotency_key=f"after:{replaced.position}")
     try:
         *appended, receipt = await ledger.put_batch(context, [*messages, version])
     except LedgerError as error:

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextvars import ContextVar
+from typing import Any
 
+from pydantic_ai import AgentRunResult, Conversation
 from pydantic_ai.conversation_store import (
     ConversationConflict,
     ConversationDetails,
@@ -17,24 +20,49 @@ from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import Confirmations
 from converge_ledger._adapters.names import name_of
+from converge_ledger._adapters.user import UserId, UserOption, user_id_in
 
 from ._conversation_index import ConversationIndex
 from ._conversation_log import Version, read_stored_record, read_version, replace_version
 from ._entries import newest
 from ._histories import ErasedHistoryError, Link, dump_messages, history_of, load_messages, message_key, read_links
+from ._user import user_of_current_run
+
+_user_of_result: ContextVar[str | None] = ContextVar("user_of_result", default=None)
+"""Carries the user from `save` through the base class to `write_record`."""
 
 
 class LedgerConversationStore(ConversationStore):
     """Keeps each conversation in a context. A fork gets a copy of its messages, so `delete` erases all of them."""
 
-    def __init__(self, url: Target = None, *, token: Token | None = None, prefix: str = "pydantic/") -> None:
+    def __init__(
+        self,
+        url: Target = None,
+        *,
+        token: Token | None = None,
+        prefix: str = "pydantic/",
+        user_id: UserId | Callable[[ConversationRecord], UserId] = None,
+    ) -> None:
+        """`user_id` is that of the run's `metadata` unless given."""
         self._ledger = connect(url, token=token)
         self._prefix = prefix
+        self._user = UserOption(user_id)
         self._index = ConversationIndex(self._ledger, prefix)
 
     def context_of(self, conversation_id: str) -> str:
         """Returns the id of the context of a conversation, to watch, search or prove it."""
         return self._context_named(name_of(conversation_id))
+
+    async def save(
+        self, conversation: Conversation | AgentRunResult[Any], *, scope: str | None = None, **options: Any
+    ) -> list[ConversationEntry]:
+        """Saves as every store does, and records the user in the `metadata` of a run's result."""
+        metadata = conversation.metadata if isinstance(conversation, AgentRunResult) else None
+        token = _user_of_result.set(user_id_in(metadata))
+        try:
+            return await super().save(conversation, scope=scope, **options)
+        finally:
+            _user_of_result.reset(token)
 
     async def read_record(self, conversation_id: str) -> ConversationRecord | None:
         return await self._record_named(name_of(conversation_id))
@@ -61,11 +89,14 @@ class LedgerConversationStore(ConversationStore):
             except LookupError as error:
                 raise ConversationConflict(record.conversation_id) from error
         entries = [link.as_entry() for link in links]
+        user = self._user.of(record) or _user_of_result.get() or user_of_current_run(record.conversation_id)
+        if user is None and version.record is None:
+            user = await self._user_of_original(record)
         await self._index.add(record, [link.id for link in links])
         while True:
             if version.record is not None:
                 record = dataclasses.replace(record, title=version.record.title, metadata=version.record.metadata)
-            if await replace_version(self._ledger, context, version, record, entries):
+            if await replace_version(self._ledger, context, version, record, entries, user):
                 return
             # A new title or new metadata leaves the revision as it is.
             version = await self._expect(record.conversation_id, expected_revision, newer_than=version)
@@ -88,7 +119,7 @@ class LedgerConversationStore(ConversationStore):
 
     async def delete(self, conversation_id: str, *, scope: str | None = None) -> None:
         """Erases a conversation with its branches. A second call finishes an erasure that failed."""
-        record, position = await read_version(self._ledger, self.context_of(conversation_id))
+        record, position, _ = await read_version(self._ledger, self.context_of(conversation_id))
         if record is not None:
             await super().delete(conversation_id, scope=scope)
         elif position > 0:
@@ -112,6 +143,13 @@ class LedgerConversationStore(ConversationStore):
             ConversationEntry(id=link.id, parent_id=link.parent, message=message)
             for link, message in zip(links, load_messages(links), strict=True)
         ]
+
+    async def _user_of_original(self, fork: ConversationRecord) -> str | None:
+        """A fork into another scope may be another person's."""
+        if fork.forked_from is None:
+            return None
+        original = await read_version(self._ledger, self.context_of(fork.forked_from))
+        return original.user if original.record is not None and original.record.scope == fork.scope else None
 
     async def _read_links(self, head_id: str, limit: int | None = None) -> list[Link]:
         contexts = [self._context_named(name) for name in await self._index.names_with(head_id)]

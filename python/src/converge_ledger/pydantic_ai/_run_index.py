@@ -8,6 +8,7 @@ from pydantic_ai_harness.step_persistence import RunRecord
 from converge_ledger import AsyncLedger, Entry
 from converge_ledger._adapters.names import name_of
 from converge_ledger._adapters.surrogates import json_value
+from converge_ledger._adapters.user import user_metadata
 
 from ._entries import read_json
 
@@ -23,9 +24,10 @@ async def read_run(ledger: AsyncLedger, entry: Entry) -> RunRecord:
     return _RUN.validate_python(await read_json(ledger, entry))
 
 
-async def list_run(ledger: AsyncLedger, context: str, record: RunRecord) -> int:
+async def list_run(ledger: AsyncLedger, context: str, record: RunRecord, user: str | None) -> int:
     """Adds a run to an index, and returns the sequence of its entry."""
-    return (await ledger.put(context, RUN_KEY, dump_run(record), metadata={"run": name_of(record.run_id)})).sequence
+    metadata = {"run": name_of(record.run_id), **user_metadata(user)}
+    return (await ledger.put(context, RUN_KEY, dump_run(record), metadata=metadata)).sequence
 
 
 async def withdraw_run(ledger: AsyncLedger, context: str, sequence: int) -> None:

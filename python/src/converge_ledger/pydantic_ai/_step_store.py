@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import logging
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import aclosing
 from typing import Any
 
@@ -19,12 +19,14 @@ from converge_ledger._adapters.erase import Confirmations
 from converge_ledger._adapters.generation import generation_of
 from converge_ledger._adapters.names import name_of
 from converge_ledger._adapters.surrogates import json_value
+from converge_ledger._adapters.user import UserId, UserOption, user_metadata
 
 from ._entries import newest, read_json
 from ._erasure import erase_entries
 from ._histories import ErasedHistoryError, Link, load_messages
 from ._run_index import RUN_KEY, dump_run, entries_listing, list_run, listed_runs, read_run, withdraw_run
 from ._snapshot_messages import HEAD_KEY, entries_only_of, read_histories, store_history
+from ._user import user_of_current_run
 
 _EVENT_KEY = "event"
 _SNAPSHOT_KEY = "snapshot"
@@ -41,9 +43,18 @@ _logger = logging.getLogger("converge_ledger.pydantic_ai")
 class LedgerStepStore:
     """Keeps each run in a context, and the messages of its snapshots in a context of its conversation."""
 
-    def __init__(self, url: Target = None, *, token: Token | None = None, prefix: str = "pydantic/") -> None:
+    def __init__(
+        self,
+        url: Target = None,
+        *,
+        token: Token | None = None,
+        prefix: str = "pydantic/",
+        user_id: UserId | Callable[[RunRecord], UserId] = None,
+    ) -> None:
+        """`user_id` is that of the run's `deps` unless given."""
         self._ledger = connect(url, token=token)
         self._prefix = prefix
+        self._user = UserOption(user_id)
 
     def context_of(self, run_id: str) -> str:
         """Returns the id of the context of a run, to watch or prove it."""
@@ -55,9 +66,10 @@ class LedgerStepStore:
         if existing == record:
             return
         if existing is None:
+            user = self._user.of(record) or user_of_current_run(record.conversation_id)
             # The indexes come first, because a caller that finds the record does not register the run again.
-            listed = {index: await list_run(self._ledger, index, record) for index in self._indexes_of(record)}
-            if await self._put_once(record.run_id, RUN_KEY, dump_run(record), ""):
+            listed = {index: await list_run(self._ledger, index, record, user) for index in self._indexes_of(record)}
+            if await self._put_once(record.run_id, RUN_KEY, dump_run(record), "", user):
                 return
             for index, sequence in listed.items():
                 await withdraw_run(self._ledger, index, sequence)
@@ -187,14 +199,16 @@ class LedgerStepStore:
             confirmations.add(context, *await erase_entries(self._ledger, context, entries, reason))
         await confirmations.erase_context(self._ledger, own, reason)
 
-    async def _put_once(self, run_id: str, key: str, payload: object, idempotency_key: str | None) -> bool:
+    async def _put_once(
+        self, run_id: str, key: str, payload: object, idempotency_key: str | None, user: str | None = None
+    ) -> bool:
         """Returns False if the run has another entry with this key and idempotency key."""
         context = self.context_of(run_id)
         if idempotency_key is not None:
             generation = await generation_of(self._ledger, context)
             idempotency_key = f"{generation}:{key}:{name_of(idempotency_key, _IDEMPOTENCY_NAME_LENGTH_MAX)}"
         try:
-            await self._ledger.put(context, key, payload, idempotency_key=idempotency_key)
+            await self._ledger.put(context, key, payload, metadata=user_metadata(user), idempotency_key=idempotency_key)
         except LedgerError as error:
             if error.reason != "IDEMPOTENCY_KEY_REUSED":
                 raise

@@ -2,7 +2,7 @@ import type { SenderGuide } from "../sender-guide.ts";
 
 export const aiSdkGuide: SenderGuide = {
   remedies: {
-    user: "return userId from the messageMetadata of the stream (see docs/adapters.md)",
+    user: "give userId in the options of record (see docs/adapters.md)",
     tokens:
       "return the totalUsage of the finish part from the messageMetadata of the stream (see docs/adapters.md)",
   },

@@ -2,7 +2,7 @@ import type { SenderGuide } from "../sender-guide.ts";
 
 export const langGraphGuide: SenderGuide = {
   remedies: {
-    user: "add user_id to the graph's state and input; in Python, user_id in the config is enough (see docs/langgraph.md)",
+    user: "put user_id into the run's context, config or state, and use an adapter newer than 0.4.0 (see docs/langgraph.md)",
     tokens:
       "keep the model's own message, with its usage_metadata, in the state; if ChatOpenAI streams, set stream_usage=True",
   },

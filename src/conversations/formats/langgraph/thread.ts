@@ -10,15 +10,17 @@ import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../.
 import { jsonOf, type Source } from "../../message.ts";
 import { type Abridger, withAbridgedTexts } from "../abridger.ts";
 import type { StoredValue } from "../format-reader.ts";
-import { userIn } from "../message-of.ts";
+import { idText, userIn } from "../message-of.ts";
 import { timeNsOf } from "../values.ts";
 import { ChatChannel } from "./chat-channel.ts";
 import { type List, Lists } from "./lists.ts";
+import { unpackedId } from "./msgpack.ts";
 import { type Content, signals, type Step, type Value } from "./steps.ts";
 import { decoded, isBookkeeping, typeOf, unwrapped } from "./values.ts";
 
 const bytesPerEntry = 128;
 const rawBytesMax = 4 * 2 ** 20;
+const userChannels: ReadonlySet<string> = new Set(["user_id", "userId", "user"]);
 const signalChannels: ReadonlySet<string> = new Set(Object.values(signals));
 
 /** Each method that adds an entry returns false if it cannot be decoded. */
@@ -61,6 +63,9 @@ export class Thread {
 
   addPiece(name: string, channelName: string, value: StoredValue): boolean {
     const [namespace, channel] = [this.#decodedName(name), this.#decodedName(channelName)];
+    // A UUID is no JSON, so it is never among the small values of a checkpoint.
+    if (userChannels.has(channel) && typeOf(value) === "msgpack")
+      this.users.add(idText(unpackedId(value.payload)));
     if (!this.#needs(namespace, channel)) return true;
     const piece = this.#storedContent(namespace, channel, value);
     if (piece === undefined) return false;
@@ -103,8 +108,7 @@ export class Thread {
     if (!isJsonObject(checkpoint)) return false;
     const metadata = asObject(stored["metadata"]);
     const small = asObject(checkpoint["channel_values"]);
-    // In JavaScript a checkpoint's metadata has nothing of the config, so there only the state can name the user.
-    this.users.add(userIn(metadata, small) ?? firstText(metadata["langgraph_auth_user_id"]));
+    this.users.add(userIn(metadata, small) ?? idText(metadata["langgraph_auth_user_id"]));
     // A key has only the beginning of a long namespace.
     const namespace = name.includes("~")
       ? (firstText(stored["checkpoint_ns"]) ?? name)

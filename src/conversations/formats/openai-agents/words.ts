@@ -4,6 +4,7 @@
  * @module
  */
 
+import { userMetadataName } from "../../../adapters/user.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import {
@@ -47,7 +48,7 @@ function isItem(entry: Entry, json: JsonObject): boolean {
   const type = json["type"] ?? "message";
   return (
     /^(?:python|javascript)$/.test(metadataValue(entry, "sdk") ?? "") &&
-    hasOnlyMetadata(entry, "sdk", "staged", "moved", "time") &&
+    hasOnlyMetadata(entry, "sdk", "staged", "moved", "time", userMetadataName) &&
     typeof type === "string" &&
     entry.key === `item:${type}` &&
     itemType.test(type) &&

@@ -20,6 +20,8 @@ interface Dialect {
   readonly user?: Names;
   /** Stands in for a missing `user`. */
   readonly pseudonym?: Names;
+  /** A JSON object with the metadata of a run, which may have one of `runUserNames`. */
+  readonly runMetadata?: Names;
   readonly inputTokens?: Names;
   readonly outputTokens?: Names;
   readonly totalTokens?: Names;
@@ -45,6 +47,10 @@ interface Dialect {
 
 type Names = readonly string[];
 export type Fact = keyof Dialect;
+
+/** The names of the user in the metadata of a run, where LangChain also puts values of its config. */
+export const runUserNames: Names = ["user_id", "userId", "langfuse_user_id", "langgraph_auth_user_id"];
+const runMetadataPrefixes = [...metadataPrefixes, "langfuse.trace.metadata."];
 
 const mastraSpanTypes = [
   "agent_run",
@@ -136,6 +142,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     agent: ["agent.name", "graph.node.name", "graph.node.id"],
     tool: ["tool.name"],
     toolCallId: ["tool.id"],
+    runMetadata: ["metadata"],
     inputTokens: ["llm.token_count.prompt"],
     outputTokens: ["llm.token_count.completion"],
     totalTokens: ["llm.token_count.total"],
@@ -173,7 +180,11 @@ const dialects: Readonly<Record<string, Dialect>> = {
     operation: ["langfuse.observation.type"],
     requestedModel: ["langfuse.observation.model.name"],
     toolCallId: ["langfuse.observation.metadata.tool_call_id"],
-    user: ["langfuse.user.id", ...metadataPrefixes.map((prefix) => `${prefix}user_id`)],
+    user: [
+      "langfuse.user.id",
+      ...runUserNames.flatMap((name) => runMetadataPrefixes.map((prefix) => prefix + name)),
+    ],
+    runMetadata: ["langfuse.observation.metadata", "langfuse.trace.metadata"],
     usage: ["langsmith.metadata.usage_metadata", "langfuse.observation.usage_details"],
     input: ["langfuse.observation.input", "langfuse.trace.input"],
     output: ["langfuse.observation.output", "langfuse.trace.output"],

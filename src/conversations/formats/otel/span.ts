@@ -6,8 +6,10 @@
 
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
 import type { Tokens } from "../../message.ts";
+import { idText } from "../message-of.ts";
 import { tokensOf } from "../usage.ts";
-import { factText, factValue } from "./attributes.ts";
+import { decodedAttribute, factText, factValue } from "./attributes.ts";
+import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
@@ -84,7 +86,19 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
 export function userOf({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
   const userIn = (holder: JsonObject): string | undefined =>
     factText(holder, "user") ?? factText(holder, "pseudonym");
-  return userIn(attributes) ?? userIn(resourceAttributes);
+  return userIn(attributes) ?? userIn(resourceAttributes) ?? userInRunMetadata(attributes);
+}
+
+function userInRunMetadata(attributes: JsonObject): string | undefined {
+  for (const attribute of namesOf("runMetadata")) {
+    const stored = attributes[attribute];
+    // Most spans are spared the parsing.
+    if (stored === undefined || (typeof stored === "string" && !stored.includes("user"))) continue;
+    const metadata = asObject(decodedAttribute(attributes, attribute));
+    const user = firstText(...runUserNames.map((name) => idText(metadata[name])));
+    if (user !== undefined) return user;
+  }
+  return undefined;
 }
 
 function asGuessedCall(facts: SpanFacts, attributes: JsonObject): SpanFacts {

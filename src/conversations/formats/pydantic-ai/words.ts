@@ -4,6 +4,7 @@
  * @module
  */
 
+import { userMetadataName } from "../../../adapters/user.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import {
@@ -24,7 +25,7 @@ export function pydanticAiEntry(entry: Entry, json: unknown): FrameworkEntry | u
   const match = ownKey.exec(entry.key);
   if (match === null) return undefined;
   const kind = match[1] ?? match[2] ?? "";
-  const isOwnJson = isJsonObject(json) && hasOnlyMetadata(entry, "run");
+  const isOwnJson = isJsonObject(json) && hasOnlyMetadata(entry, "run", userMetadataName);
   const contents = isOwnJson ? entryContents(entry, kind, json) : isOfIndex(entry, kind) ? [] : undefined;
   return contents && { contents, header: [], isVerbatim: true };
 }

@@ -28,6 +28,7 @@ from .._layout import (
     read_stored,
 )
 from .._pieces import join_pieces
+from .._user import user_of_checkpoint
 from .._versions import live_checkpoint, with_stored_versions
 from .._writer import Parent, checkpoint_entry, plan_checkpoint
 from .._writes import Write, call_entries, counted_writes
@@ -148,7 +149,8 @@ class LedgerHistory(History):
         entry = checkpoint_entry(namespace, stored, saved.parent_id)
         if (newest_id := self._newest_ids[place.namespace]) > place.checkpoint_id:
             entry.metadata = {**(entry.metadata or {}), "newest": newest_id}
-        return [*entries, id_entry(namespace, place.checkpoint_id), entry]
+        user = user_of_checkpoint({}, saved.checkpoint, saved.metadata)
+        return [*entries, id_entry(namespace, place.checkpoint_id, user), entry]
 
     async def _piece(self, key: str) -> Serialized:
         if key not in self._value_entries:

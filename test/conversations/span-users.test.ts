@@ -1,0 +1,15 @@
+import { expect, test } from "bun:test";
+import { userOf } from "../../src/conversations/formats/otel/span.ts";
+import type { JsonObject } from "../../src/core/json-values.ts";
+
+test.each<[JsonObject, string | undefined]>([
+  [{ metadata: '{"thread_id": "t", "user_id": "u-7"}' }, "u-7"],
+  [{ metadata: '{"userId": 1152921504606846977}' }, "1152921504606846977"],
+  [{ metadata: '{"user_id": "u-7"}', "user.id": "u-8" }, "u-8"],
+  [{ metadata: '{"user_id": null, "order": {"user_id": 7}}' }, undefined],
+  [{ metadata: '{"user_id": "u-' }, undefined],
+  [{ "langsmith.metadata.userId": 7 }, "7"],
+  [{ "langfuse.observation.metadata": '{"langfuse_user_id": "u-7"}' }, "u-7"],
+])("the metadata of a run in %j names the user %p", (attributes, user) => {
+  expect(userOf({ record: {}, attributes, resourceAttributes: {} })).toBe(user);
+});
