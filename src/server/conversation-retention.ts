@@ -41,8 +41,6 @@ export function startConversationRetention(
     if (!(await local.erasures.leads())) return restMsMin;
     const beganMs = clock.monotonicMs();
     const loaded = await (retention ??= loadRetention(server, rules, readers));
-    // Plans must not find entries whose erasure a crash has interrupted. The eraser's own job reports a failure.
-    await local.erasures.finishPending(signal).catch(() => {});
     const giveWay = givingWay(server, signal);
     await runRound((onDelayed) => orAborted(loaded.round({ nowNs, signal, onDelayed, giveWay }), signal));
     return Math.max(restMsMin, intervalMs - (clock.monotonicMs() - beganMs));
@@ -67,6 +65,8 @@ async function loadRetention(
     pass: new Pass(caller, { ledger, reserved: new ReservedContexts(ledger) }),
     // A node that is asked to lead a context without a copy would begin one.
     leads: async (id) => (await storage.store.head(id)) !== undefined && (await erasures.leads(id)),
+    // The eraser's own job reports a failure.
+    finishPending: (signal) => local.erasures.finishPending(signal).catch(() => {}),
     areListsTrusted: local.erasures.areListsTrusted,
   });
 }

@@ -66,6 +66,7 @@ async function startWorld(hasCatalog = true) {
       pass: openPass(ledger),
       log: silentLog,
       leads: async () => true,
+      finishPending: () => erasures.finishPending(),
       areListsTrusted: erasures.areListsTrusted,
       erasures: {
         erase: (input, signal) => erasures.erase(input, signal),
@@ -135,7 +136,7 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
     expect(await contexts()).toEqual([]);
   });
 
-  test.each(["*", "traced/*"])("rounds that end after each record erase both halves: %s", async (side) => {
+  test.each(["*", "traced/*", "stored"])("rounds that end after each record erase both halves: %s", async (side) => {
     await using world = await startWorld(hasCatalog);
     const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
     await storeSample(world.url, sample);
@@ -149,6 +150,8 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
       await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
     }
     expect(await world.contexts()).toEqual([]);
+    const notes = await Array.fromAsync(world.client.get("converge-ledger/halves"));
+    expect(notes.filter(({ key }) => key.startsWith("name:"))).toHaveLength(0);
   });
 });
 

@@ -10,6 +10,7 @@ import type { ListedRow } from "../../catalog/row.ts";
 import { asError, LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Log } from "../../core/log.ts";
+import { halvesContextId } from "../../core/own-contexts.ts";
 import type { Clock } from "../../core/ports.ts";
 import { prefixOf, retentionOf, type RetentionRule, type RetentionRules } from "../../core/retention.ts";
 import { dayMs } from "../../core/time-text.ts";
@@ -17,10 +18,10 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { ListCheck } from "../../erasure/complete-lists.ts";
 import type { Erasures } from "../../erasure/erasures.ts";
 import type { OnDelayed } from "../../erasure/retention.ts";
-import { chatOfId } from "../erasure/chats.ts";
-import { releaseNotes } from "../erasure/halves/keep-links.ts";
+import { type Chat, chatOfId } from "../erasure/chats.ts";
+import { noteChats, releaseNotes } from "../erasure/halves/keep-links.ts";
 import type { Part } from "../erasure/parts.ts";
-import type { ErasurePort } from "../erasure/port.ts";
+import type { Erasure } from "../erasure/request.ts";
 import type { ServerPortParts } from "../erasure/server-port.ts";
 import { contextActivity, partActivity } from "./activity.ts";
 import { BatchPort } from "./batch-port.ts";
@@ -34,6 +35,8 @@ export interface ConversationRetentionParts extends Pick<Erasures, "leads"> {
   /** May read everything. */
   readonly pass: Pass;
   readonly erasures: Pick<Erasures, "erase" | "record">;
+  /** Carries out the records in this server's store. Never rejects. */
+  readonly finishPending: (signal: AbortSignal) => Promise<void>;
   readonly areListsTrusted: ListCheck;
   readonly clock: Pick<Clock, "nowNs">;
   readonly log: Log;
@@ -55,6 +58,11 @@ interface Round extends RoundOptions {
 
 type Candidate = Pick<ListedRow, "id" | "twins" | "gap">;
 
+/** The erasure of the candidates that share their look-ups, and the wipe of their notes. */
+interface Batch extends Erasure {
+  readonly erased: Chat[];
+}
+
 const partsPerStep = 64;
 /** So many failures in a row are those of the server, and end the round of a rule. */
 const failuresInRowMax = 32;
@@ -75,6 +83,8 @@ export class ConversationRetention {
     const nowMs = Number(options.nowNs / 1_000_000n);
     const round: Round = { ...options, nowMs, erased: 0, failuresInRow: 0 };
     for (const [id, untilMs] of this.#postponed) if (untilMs <= nowMs) this.#postponed.delete(id);
+    // Plans must not find entries whose erasure a crash has interrupted.
+    await this.#parts.finishPending(round.signal);
     const failures: unknown[] = [];
     for (const rule of rules.conversations)
       if (rule.ageMs < nowMs) await this.#apply(round, rule).catch((error: unknown) => failures.push(error));
@@ -95,23 +105,42 @@ export class ConversationRetention {
       onFuture: (id) => round.onDelayed(id, "entries are dated in the future"),
       giveWay: round.giveWay,
     });
-    const batch: Candidate[] = [];
+    const due: Candidate[] = [];
     for await (const row of rows) {
-      if (this.#mayBeDue(round, row)) batch.push({ id: row.id, twins: row.twins, gap: row.gap });
-      if (batch.length === limits.filterValuesMax) await this.#examineBatch(round, batch.splice(0));
+      if (this.#mayBeDue(round, row)) due.push({ id: row.id, twins: row.twins, gap: row.gap });
+      if (due.length === limits.filterValuesMax) await this.#examineBatch(round, due.splice(0));
     }
-    await this.#examineBatch(round, batch);
+    await this.#examineBatch(round, due);
   }
 
-  async #examineBatch(round: Round, batch: readonly Candidate[]): Promise<void> {
+  async #examineBatch(round: Round, due: readonly Candidate[]): Promise<void> {
     const { readers, pass } = this.#parts;
-    const ids = batch.map(({ id }) => id);
+    const ids = due.map(({ id }) => id);
     const port = new BatchPort(readers, pass, round.signal, ids);
-    for (const candidate of batch) {
+    const batch: Batch = { port, request: {}, notices: new Set(), erased: [] };
+    try {
+      await this.#examineEach(round, batch, due);
+    } finally {
+      round.erased += batch.erased.length;
+      await this.#releaseNotes(round, batch);
+    }
+  }
+
+  async #releaseNotes(round: Round, batch: Batch): Promise<void> {
+    const { port, erased } = batch;
+    // The note of another chat goes only once the records of all that it names are carried out.
+    if (erased.some(({ otherNotes }) => otherNotes.length > 0)) await this.#parts.finishPending(round.signal);
+    port.gaps.clear();
+    await releaseNotes(batch, erased, []);
+    for (const gap of port.gaps) round.onDelayed(halvesContextId, gap);
+  }
+
+  async #examineEach(round: Round, batch: Batch, due: readonly Candidate[]): Promise<void> {
+    for (const candidate of due) {
       await this.#requireAllContexts(candidate.id, round.signal);
-      port.gaps.clear();
+      batch.port.gaps.clear();
       try {
-        await this.#examine(round, port, candidate);
+        await this.#examine(round, batch, candidate);
         round.failuresInRow = 0;
       } catch (error) {
         round.signal.throwIfAborted();
@@ -144,19 +173,19 @@ export class ConversationRetention {
       throw new Error("the storage is damaged, so parts of conversations may not be listed");
   }
 
-  async #examine(round: Round, port: ErasurePort, { id, twins, gap }: Candidate): Promise<void> {
+  async #examine(round: Round, batch: Batch, { id, twins, gap }: Candidate): Promise<void> {
     const { leads, pass } = this.#parts;
     const [firstHalf = id] = [id, ...twins].toSorted();
     if (!(await leads(firstHalf)) || (await contextActivity(pass.ledger, id)).isErased) return;
     // No size keeps a plan from finding all members.
     if (gap !== undefined && gap.cause !== "too-large") round.onDelayed(id, gap.text);
-    else await this.#eraseIfIdle(round, port, id);
+    else await this.#eraseIfIdle(round, batch, id);
   }
 
-  async #eraseIfIdle(round: Round, port: ErasurePort, id: string): Promise<void> {
+  async #eraseIfIdle(round: Round, batch: Batch, id: string): Promise<void> {
     const { rules, pass, erasures } = this.#parts;
-    const erasure = { port, request: { conversationId: id }, notices: new Set<string>() };
-    const chat = await chatOfId(erasure, id);
+    const { port } = batch;
+    const chat = await chatOfId({ ...batch, request: { conversationId: id } }, id);
     const { plans } = chat;
     if (port.gaps.size > 0) return round.onDelayed(id, [...port.gaps].join("; "));
     const halves = plans.map((plan) => ({ id: plan.id, members: plan.parts.map((part) => part.contextId) }));
@@ -170,9 +199,10 @@ export class ConversationRetention {
       if (idleParts.length % partsPerStep === 0) await round.giveWay();
     }
     const reason = `conversation idle for ${rule.age}`;
-    if (!(await new ExpiryRecords({ port, erasures, reason }, idleParts).append())) return;
-    round.erased += 1;
-    await releaseNotes(erasure, [chat], []);
+    // A note leads to a half that is left after a crash, or that is in doubt and stays.
+    const added = plans.length + chat.stays.length > 1 ? await noteChats(batch, [chat]) : [];
+    if (await new ExpiryRecords({ port, erasures, reason }, idleParts).append())
+      batch.erased.push({ ...chat, notes: [...chat.notes, ...added] });
   }
 
   /** The part that keeps a chat may be erased meanwhile, so the wait is bounded. */
