@@ -12,6 +12,7 @@ import { type Plan, planOf } from "./plan.ts";
 import type { Range } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import { mayErase, requireScopes } from "./scopes.ts";
+import { hasUnplannedEntries } from "./unplanned-entries.ts";
 
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
@@ -86,12 +87,12 @@ async function* stepsOf(
 }
 
 async function eraseWhole({ port, request }: Erasure, part: Part): Promise<ContextErasure> {
-  const { contextId, role, size, isErased } = part;
+  const { contextId, role } = part;
   let result = await port.erase(contextId, "all", request.reason ?? "");
   // The receiver keeps out the spans after the record, but not those between the erased range and the record.
   if (role === "trace" && result.recordSequence > result.toSequence + 1n)
     result = await port.erase(contextId, "all", request.reason ?? "");
-  if (role === "trace" && !isErased && size !== undefined && result.toSequence > size)
+  if (role === "trace" && (await hasUnplannedEntries(port, part, result.toSequence)))
     port.gaps.add(`${contextId} got records during its erasure, which are erased too; check whose they were`);
   return create(ContextErasureSchema, { contextId, result });
 }

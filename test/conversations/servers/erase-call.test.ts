@@ -12,6 +12,7 @@ import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { mcpTypes } from "../../support/mcp-call.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { sized } from "../../support/sized.ts";
 import { patienceMs } from "../../support/until.ts";
 import { entriesWith, store, traceContext, turnOf } from "../erasing.ts";
 
@@ -126,8 +127,8 @@ test("HTTP and the client give the report that OpenAPI describes", async () => {
   expect(await entriesWith(client, "plainword")).toBe(0);
 });
 
-test("50 calls at once succeed, also those for the same chat", async () => {
-  const ids = await sendChats("many", 6);
+test("up to 50 calls at once succeed, also those for the same chat", async () => {
+  const ids = await sendChats("many", sized(2, 6));
   const subjects = ["?user=many", ...ids.flatMap((id) => Array<string>(8).fill(`/${id}`)), "?user=many"];
   const failures = await Promise.all(
     subjects.map(async (subject) => {
@@ -144,7 +145,7 @@ test("a repetition erases the rest after a dropped connection and kill -9", asyn
   using folder = temporaryDirectory();
   const data = `${folder.path}/data`;
   await using first = await startServerProcess({ data });
-  await sendChats("cut", 12, first.url);
+  await sendChats("cut", sized(8, 60), first.url);
   const impatient = createLedgerClient({ url: first.url, attemptsMax: 1 });
   for (const interrupt of [async () => {}, () => first.kill()])
     for await (const event of impatient.erasureEvents({ user: "cut" })) {
