@@ -33,7 +33,7 @@ def user_text(value: object) -> str | None:
         # Unlike `str`, this gives the value of an enum's member.
         text = str.__str__(cast(str, value))
         return text if 0 < len(text) <= _ID_LENGTH_MAX and not _UNSTORABLE.search(text) else None
-    if issubclass(kind, Integral) and kind is not bool:
+    if kind is not bool and issubclass(kind, Integral):
         number = int(cast(Integral, value))
         return str(number) if abs(number) < _NUMBER_END else None
     return str(value) if issubclass(kind, UUID) else None
