@@ -75,6 +75,7 @@ const longFiles = [
   "cli/evidence",
   "cli/executable",
   "cli/export/export",
+  "cli/hook/erased",
   "cli/hook/failures",
   "cli/hook/settings",
   "cli/hook/storing",

@@ -77,11 +77,14 @@ export const importCommand = serverCommand(grammar, async (session, files, optio
     sources.push(...(await unzipped(await describeSource(path, options.source))));
   const { importSource } = await import("../import/import-source.ts");
   const { ContextIndexes } = await import("../import/context-index.ts");
+  const { ErasureFinder } = await import("../import/erased/erasure-finder.ts");
+  const erasures = new ErasureFinder(session.client, session.signal);
   const indexes = new ContextIndexes(session.client);
   const totals: Totals = { added: 0, present: 0, contexts: new Set() };
   try {
     await using progress = new Progress(io.stderr, totalBytes(sources));
-    for (const source of sources) await importSource({ session, options, progress, totals, indexes }, source);
+    for (const source of sources)
+      await importSource({ session, options, progress, totals, indexes, erasures }, source);
   } catch (error) {
     const { added, present } = totals;
     const message = `stopped with ${countsText(totals)}; run the command again to continue`;

@@ -5,13 +5,16 @@
  */
 
 import { readFailure } from "../../client/failure.ts";
-import type { NewValue } from "../../client/split-value.ts";
 import { hex } from "../../core/hex.ts";
 import { ContextIndex } from "../import/context-index.ts";
-import type { ImportedEntry } from "../import/entry-maker.ts";
+import type { ImportedEntry, NewEntry } from "../import/entry-maker.ts";
+import { ErasureFinder } from "../import/erased/erasure-finder.ts";
+import type { LineFilter } from "../import/erased/line-filter.ts";
 import { StoredRecords } from "../import/stored-records.ts";
 import { mayRepeat, type Position, type Run, type Transcript } from "./store-transcript.ts";
 
+/** The transcripts of one run share the search for erasures. */
+const finders = new WeakMap<Run, ErasureFinder>();
 const beginning: Position = { offset: 0, place: 0 };
 
 /**
@@ -28,6 +31,9 @@ export async function appendMissing(
   const { signal } = run;
   const { contextId } = transcript;
   const client = await run.loadClient();
+  const finder = finders.getOrInsertComputed(run, () => new ErasureFinder(client, signal, run.lineIds));
+  const finding = await finder.find(contextId, transcript.path);
+  let { isClear } = finding;
   let { offset, place, anchor } = start;
   let rest: StoredRecords | undefined;
   for (;;) {
@@ -50,9 +56,16 @@ export async function appendMissing(
       }
       stored = rest ?? new StoredRecords(index);
       anchor = index.last;
+      // The erasure may be newer than the finding.
+      isClear &&= !index.hasErasureRecord;
     }
     try {
-      const receipt = (await client.putBatch(contextId, missing(stored, entries), { signal })).at(-1);
+      const added = missing(stored, entries, finding.filter);
+      const receipts = await client.putBatch(contextId, added, { signal });
+      run.lineIds?.add(contextId, added, receipts);
+      const receipt = receipts.at(-1);
+      isClear &&=
+        receipt === undefined || receipt.sequence <= (anchor?.sequence ?? 0n) + BigInt(added.length);
       if (receipt !== undefined && receipt.sequence > (anchor?.sequence ?? 0n))
         anchor = { sequence: receipt.sequence, hash: hex(receipt.contentHash) };
     } catch (error) {
@@ -62,19 +75,19 @@ export async function appendMissing(
     }
     offset = end;
     place += entries.length;
-    if (rest === undefined) transcript.save({ ...start, offset, place, anchor });
+    if (rest === undefined) transcript.save({ ...start, offset, place, anchor, isClear });
   }
   // Lines that the file has lost keep their places, and no place is above the sequence of its entry.
   place = Math.max(place, Number(anchor?.sequence ?? 0n));
-  if (rest !== undefined) transcript.save({ offset, place, anchor, rewrittenAtMs: Date.now() });
+  if (rest !== undefined) transcript.save({ offset, place, anchor, isClear, rewrittenAtMs: Date.now() });
   return true;
 }
 
-function missing(stored: StoredRecords, entries: readonly ImportedEntry[]): NewValue[] {
+function missing(stored: StoredRecords, entries: readonly ImportedEntry[], filter?: LineFilter): NewEntry[] {
   return entries.flatMap((entry) => {
-    const verdict = stored.judge(entry);
+    const verdict = stored.judge(filter?.withSafeKey(entry) ?? entry);
     if (typeof verdict === "string") return [];
-    const { key, payload, metadata } = entry;
-    return { key, payload, metadata, idempotencyKey: verdict.idempotencyKey };
+    const { payload, metadata } = filter?.apply(entry) ?? entry;
+    return { key: entry.key, payload, metadata, idempotencyKey: verdict.idempotencyKey };
   });
 }

@@ -10,6 +10,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { AgentName } from "./agents.ts";
+import { LineIds } from "./line-ids.ts";
 import type { Position } from "./store-transcript.ts";
 
 export interface Note {
@@ -26,11 +27,13 @@ export interface Note {
 type State = "due" | "done";
 
 export class Notes {
+  readonly lineIds: LineIds;
   readonly #directory: string;
 
   /** `ledger` is an address, or the directory of the local memory. */
   constructor(memoryDirectory: string, ledger: string) {
     this.#directory = join(memoryDirectory, "hook", nameOf(ledger));
+    this.lineIds = new LineIds(join(this.#directory, "ids"));
     for (const state of ["due", "done"])
       unlessThrown(() => mkdirSync(join(this.#directory, state), { recursive: true, mode: 0o700 }));
   }

@@ -54,7 +54,10 @@ export async function runHook(hook: Hook): Promise<void> {
   await using memory = hook.url === undefined ? await hook.tools.localMemory() : undefined;
   const target = { ...(await loadTarget({ ...io, ...(memory && { memory }) }, options)) };
   if (!catchUp) target.timeoutMs = Math.min(target.timeoutMs, workMs);
-  const run = runOn(target, hook, catchUp ? Infinity : performance.now() + workMs);
+  const run = {
+    ...runOn(target, hook, catchUp ? Infinity : performance.now() + workMs),
+    lineIds: notes.lineIds,
+  };
   try {
     const failures = await storeAll(run, notes, backlog(notes, own, exclude, isStart || catchUp));
     if (isStart && recent !== undefined && folders[0] !== undefined)

@@ -6,14 +6,18 @@
 
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import type { ShapeName } from "../../conversations/formats/import-shape.ts";
+import { parseJson } from "../../conversations/formats/values.ts";
 import { base64 } from "../../core/base64.ts";
 import { hex } from "../../core/hex.ts";
+import { asObject } from "../../core/json-values.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { Anchor } from "../import/context-index.ts";
 import { EntryMaker, type ImportedEntry } from "../import/entry-maker.ts";
+import { isCompaction } from "../import/erased/lines.ts";
 import { withoutSecrets } from "../import/secrets.ts";
 import { recognize } from "../import/shapes/recognize.ts";
 import { describeSource } from "../import/source.ts";
+import type { LineIds } from "./line-ids.ts";
 import { TranscriptFile, unreadable } from "./transcript-file.ts";
 
 /** The lines before `offset` are stored, and no later line is among the entries up to `anchor`. Both are checked before use. */
@@ -26,6 +30,8 @@ export interface Position {
   readonly digest?: string;
   /** When the file was found rewritten. A line from before that may have been stored and lost, and may come back. */
   readonly rewrittenAtMs?: number;
+  /** As in `Finding`. */
+  readonly isClear?: boolean;
 }
 
 export interface Run {
@@ -34,6 +40,7 @@ export interface Run {
   readonly loadClient: () => Promise<LedgerClient>;
   readonly signal: AbortSignal;
   readonly isLate: () => boolean;
+  readonly lineIds?: LineIds;
 }
 
 export interface Storing {
@@ -45,6 +52,7 @@ export interface Storing {
 
 export interface Transcript extends Pick<Storing, "save"> {
   readonly contextId: string;
+  readonly path: string;
   /** Returns the entries of the next lines, and the offset after them. */
   read(position: Position): Promise<{ entries: ImportedEntry[]; end: number }>;
 }
@@ -73,6 +81,7 @@ export async function storeTranscript(
   if (recognized === undefined || draft?.context === undefined) return true;
   const transcript: Transcript = {
     contextId: draft.prefix + draft.context,
+    path: source.realPath,
     save: (position) => storing.save(position && { ...position, digest: file.digestBefore(position.offset) }),
     async read({ offset, place }) {
       const { records, end } = await file.slice(offset, sliceBytes);
@@ -92,7 +101,11 @@ export async function storeTranscript(
 }
 
 /** The usual case: the context still ends with the anchor. After false or a failure, the client must look more closely. */
-async function appendDirectly({ post }: Run, transcript: Transcript, start: Position): Promise<boolean> {
+async function appendDirectly(
+  { post, lineIds }: Run,
+  transcript: Transcript,
+  start: Position,
+): Promise<boolean> {
   type Stored = { sequence: string; contentHash: string };
   const { contextId } = transcript;
   const anchorOf = ({ sequence, contentHash }: Stored): Anchor => ({
@@ -106,14 +119,20 @@ async function appendDirectly({ post }: Run, transcript: Transcript, start: Posi
   const [newest] = (answer as { entries: [Stored] }).entries;
   if (anchorOf(newest).hash !== start.anchor?.hash || mayRepeat(start, entries)) return false;
   if (entries.length === 0) return true;
+  // A compaction may bring lines of another conversation, which were erased since the last comparison.
+  if (start.isClear !== true || entries.some(({ payload }) => isCompaction(asObject(parseJson(payload)))))
+    return false;
   const { receipts } = (await post("converge.ledger.v1.LedgerService/AppendBatch", {
     contextId,
     entries: entries.map(({ key, payload, metadata, idempotencyKey }) => {
       return { key, payload: base64(payload), metadata, idempotencyKey };
     }),
   })) as { receipts: Stored[] };
+  lineIds?.add(contextId, entries, receipts);
   const anchor = receipts.map(anchorOf).at(-1);
-  transcript.save({ ...start, offset: end, place: start.place + entries.length, anchor });
+  // Another entry in between may record an erasure.
+  const isClear = anchor?.sequence === BigInt(newest.sequence) + BigInt(entries.length);
+  transcript.save({ ...start, offset: end, place: start.place + entries.length, anchor, isClear });
   return true;
 }
 

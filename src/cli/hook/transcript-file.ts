@@ -10,6 +10,7 @@ export interface Slice {
 }
 
 const lineFeed = 0x0a;
+const textsBytes = 256 * 1024;
 const sampleBytes = 64 * 1024;
 
 /** A file of JSON Lines that an agent may be writing. */
@@ -29,17 +30,11 @@ export class TranscriptFile implements Disposable {
 
   /** Reads about `length` bytes of lines, or one longer line. A half-written last line is left for later. */
   async slice(start: number, length: number): Promise<Slice> {
-    let bytes = this.#read(start, length);
-    while (bytes.length === length && !bytes.includes(lineFeed) && length < recordLengthMax) {
-      length = Math.min(4 * length, recordLengthMax);
-      bytes = this.#read(start, length);
-    }
-    // A line that is too long for one record is stored in pieces.
-    const whole = bytes.lastIndexOf(lineFeed) + 1 || (bytes.length === length ? length : 0);
+    const { bytes, whole, isAtEnd } = this.#readLines(start, length);
     const records: SourceRecord[] = [];
     for (const text of bytes.toString("utf8", 0, whole).split("\n"))
       records.push(...((await recordsOf(text)) ?? [{ line: 1, json: unreadable(text) }]));
-    const rest = bytes.length < length ? bytes.toString("utf8", whole) : "";
+    const rest = isAtEnd ? bytes.toString("utf8", whole) : "";
     const last = rest.endsWith("}") ? await recordsOf(rest) : undefined;
     if (last === undefined) return { records, end: start + whole };
     return { records: [...records, ...last], end: start + bytes.length };
@@ -55,8 +50,33 @@ export class TranscriptFile implements Disposable {
     }
   }
 
+  /** Yields the lines unchecked, which is much quicker than `records`. */
+  *texts(): Generator<string, void> {
+    for (let start = 0; ;) {
+      const { bytes, whole, isAtEnd } = this.#readLines(start, textsBytes);
+      yield* bytes
+        .toString("utf8", 0, isAtEnd ? bytes.length : whole)
+        .split("\n")
+        .filter((text) => text !== "");
+      if (isAtEnd) return;
+      start += whole;
+    }
+  }
+
   [Symbol.dispose](): void {
     closeSync(this.#descriptor);
+  }
+
+  /** The first `whole` bytes are complete lines. */
+  #readLines(start: number, length: number): { bytes: Buffer; whole: number; isAtEnd: boolean } {
+    let bytes = this.#read(start, length);
+    while (bytes.length === length && !bytes.includes(lineFeed) && length < recordLengthMax) {
+      length = Math.min(4 * length, recordLengthMax);
+      bytes = this.#read(start, length);
+    }
+    const isAtEnd = bytes.length < length;
+    // A line that is too long for one record is stored in pieces.
+    return { bytes, whole: bytes.lastIndexOf(lineFeed) + 1 || (isAtEnd ? 0 : length), isAtEnd };
   }
 
   #read(start: number, length: number): Buffer {

@@ -20,7 +20,12 @@ import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 
 export type Reader = Pick<LedgerClient, "get" | "read">;
 
+type Labelled = Pick<LedgerEntry, "key" | "metadata">;
+
 export const hasher = { sha256: (bytes: Uint8Array): Uint8Array => hash("sha256", bytes, "buffer") };
+
+/** The metadata of a line that is stored without the erased contents that it repeats. */
+export const withheldName = "withheld";
 
 /** An entry of a context. Its hash, in hexadecimal, tells it from the entry at its place in another history. */
 export interface Anchor {
@@ -36,6 +41,9 @@ export class ContextIndex {
   /** When the erased entries were appended, in order. Empty unless `isWhole`. */
   readonly erasedTimesNs: bigint[] = [];
   isFirstErased = false;
+  hasErasureRecord = false;
+  /** By group, for each withheld line: the number of erased entries before it. */
+  readonly erasedBeforeWithheld = new Map<number, number[]>();
   /** The group of the first message. */
   firstMessage: number | undefined;
   readonly #contextId: string;
@@ -91,6 +99,11 @@ export class ContextIndex {
     return this.#groupsByFingerprint.get(fingerprintOf(this.kind, record));
   }
 
+  /** Returns the group of the entries that may have a line without its erased contents. */
+  withheldGroupOf(line: Labelled): number | undefined {
+    return this.erasedBeforeWithheld.size > 0 ? this.#groupsByFingerprint.get(labelDigest(line)) : undefined;
+  }
+
   sizeOf(group: number): number {
     return this.#groupSizes[group] ?? 0;
   }
@@ -120,6 +133,7 @@ export class ContextIndex {
       if (this.isWhole) this.erasedTimesNs.push(entry.appendedAtNs);
       return;
     }
+    this.hasErasureRecord ||= key === erasureKey;
     const isSummary = this.kind === "transcript" && summaryKey.test(key);
     if (key === erasureKey || key.startsWith(partsKeyPrefix) || isSummary) return;
     this.size += 1;
@@ -133,10 +147,14 @@ export class ContextIndex {
       });
     const json = utf8Of(bytes) ?? "";
     if (!isJsonText(json)) return;
-    const fingerprint = fingerprintOf(this.kind, { key, id: metadata["id"], json });
+    const isWithheld = this.kind === "transcript" && withheldName in metadata;
+    const fingerprint = isWithheld
+      ? labelDigest(entry)
+      : fingerprintOf(this.kind, { key, id: metadata["id"], json });
     const group = this.#groupsByFingerprint.get(fingerprint) ?? this.#groupSizes.length;
     this.#groupsByFingerprint.set(fingerprint, group);
     this.#groupSizes[group] = this.sizeOf(group) + 1;
+    if (isWithheld) this.erasedBeforeWithheld.getOrInsert(group, []).push(this.erasedTimesNs.length);
     // A loaded entry can have an id that no idempotency key gives.
     if (/^[\da-f]{32}$/.test(entry.id)) this.#groupsByEntryId.set(entry.id, group);
     if (!isConversationEntry(this.kind, key)) this.firstMessage ??= group;
@@ -169,6 +187,10 @@ export class ContextIndexes {
     if (isRepeated) this.#kept.set(name, index);
     return index;
   }
+}
+
+function labelDigest({ key, metadata }: Labelled): string {
+  return hash("sha256", JSON.stringify([withheldName, key, metadata["id"], metadata["time"]]));
 }
 
 function recordIdDigest(id: string): string {

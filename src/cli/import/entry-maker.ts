@@ -20,6 +20,8 @@ export interface ImportedEntry {
   readonly formerJson?: string | undefined;
 }
 
+export type NewEntry = Pick<ImportedEntry, "key" | "payload" | "metadata" | "idempotencyKey">;
+
 const idNames = ["id", "uuid", "eventid", "messageid"];
 const timeNames = ["time", "timestamp", "createdat", "created", "createtime", "ts", "datetime", "date"];
 const startNames = ["starttime", "startedat", "starttimestamp", "startdate", "eventtime"];

@@ -17,6 +17,7 @@ import { BatchSender, type FailedBatch } from "./batch-sender.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
 import { EntryMaker, placeKey, unreadableTimeText } from "./entry-maker.ts";
+import type { ErasureFinder } from "./erased/erasure-finder.ts";
 import { hasEntries, isStored } from "./is-stored.ts";
 import { peek } from "./read/peek.ts";
 import { readRecords } from "./read/read-records.ts";
@@ -48,12 +49,18 @@ export interface ImportRun {
   readonly progress: Progress;
   readonly totals: Totals;
   readonly indexes: ContextIndexes;
+  readonly erasures: ErasureFinder;
 }
 
 /** Adds to the totals also if it fails. All records before a bad one are stored. */
 export async function importSource(run: ImportRun, source: Source): Promise<void> {
   const { session, totals } = run;
-  const writer = new RecordWriter(session.client, run.indexes);
+  const isFile = source.realPath !== "" && source.unzip === undefined;
+  const writer = new RecordWriter(
+    session.client,
+    run.indexes,
+    isFile ? (contextId) => run.erasures.find(contextId, source.realPath) : undefined,
+  );
   // A pipe may stay silent for long, and the failure must not wait for its next line.
   const sender = new BatchSender(writer, session.signal, () => session.io.stdin.close());
   const readFault = await queueEntries(run, source, sender).then(() => undefined, asError);

@@ -3,9 +3,13 @@ import type { LedgerClient } from "../../client/ledger-client.ts";
 import { quote } from "../../core/errors.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
+import type { Finding } from "./erased/erasure-finder.ts";
+import type { LineFilter } from "./erased/line-filter.ts";
 import { isLongId } from "../../conversations/formats/plain/import.ts";
 import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 import { StoredRecords } from "./stored-records.ts";
+
+type FindErasures = (contextId: string) => Promise<Finding>;
 
 /** Appends the records of one input that the ledger does not have. */
 export class RecordWriter {
@@ -15,8 +19,12 @@ export class RecordWriter {
   readonly #indexes: ContextIndexes;
   /** Undefined for a context that the caller may not read. */
   readonly #stored = new Map<string, StoredRecords | undefined>();
+  readonly #findErasures: FindErasures | undefined;
+  readonly #findings = new Map<string, Promise<Finding>>();
 
-  constructor(client: Pick<LedgerClient, "putBatch">, indexes: ContextIndexes) {
+  /** `findErasures` is undefined for an input that can be read only once. */
+  constructor(client: Pick<LedgerClient, "putBatch">, indexes: ContextIndexes, findErasures?: FindErasures) {
+    this.#findErasures = findErasures;
     this.#client = client;
     this.#indexes = indexes;
   }
@@ -27,10 +35,21 @@ export class RecordWriter {
     if (kind !== undefined && !this.#stored.has(contextId))
       this.#stored.set(contextId, await this.#load(contextId, kind, signal));
     const stored = this.#stored.get(contextId);
+    const filter =
+      kind === "transcript" && stored !== undefined ? await this.#filterOf(contextId) : undefined;
     const values = entries.flatMap((entry) => {
-      const idempotencyKey = stored === undefined ? entry.idempotencyKey : this.#keyIfNew(stored, entry);
-      const { key, payload, metadata } = entry;
-      return idempotencyKey === undefined ? [] : { key, payload, metadata, idempotencyKey };
+      const idempotencyKey =
+        stored === undefined
+          ? entry.idempotencyKey
+          : this.#keyIfNew(stored, filter?.withSafeKey(entry) ?? entry);
+      if (idempotencyKey === undefined) return [];
+      const { payload, metadata } = filter?.apply(entry) ?? entry;
+      if (payload !== entry.payload)
+        this.#tell(
+          "withheld",
+          `lines that may repeat erased entries are stored without that text, as in ${quote(contextId)}`,
+        );
+      return { key: entry.key, payload, metadata, idempotencyKey };
     });
     const receipts = await this.#client.putBatch(contextId, values, { signal });
     const added = receipts.filter(({ duplicate }) => !duplicate).length;
@@ -45,6 +64,11 @@ export class RecordWriter {
         `${quote(contextId)} has erased entries, and the records have moved since their import; check that no erased one was added again`,
       );
     return added;
+  }
+
+  async #filterOf(contextId: string): Promise<LineFilter | undefined> {
+    if (this.#findErasures === undefined) return undefined;
+    return (await this.#findings.getOrInsertComputed(contextId, this.#findErasures)).filter;
   }
 
   #keyIfNew(stored: StoredRecords, entry: ImportedEntry): string | undefined {

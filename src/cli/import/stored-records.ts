@@ -64,6 +64,7 @@ export class StoredRecords {
       this.hasMoved ||= found !== atPlace;
       return found === atPlace ? "present" : "moved";
     }
+    if (this.#takeWithheld(entry, atPlace)) return "present";
     const isChanged = id !== undefined && this.#index.hasRecordId(id);
     if (!isChanged && (!isConversation || this.#index.isFirstErased) && this.#takeErased(entry))
       return "erased";
@@ -79,6 +80,16 @@ export class StoredRecords {
   #groupsOf({ key, metadata: { id }, payload, formerJson }: ImportedEntry): number[] {
     const texts = [decodeUtf8(payload), ...(formerJson === undefined ? [] : [formerJson])];
     return texts.flatMap((json) => this.#index.groupOf({ key, id, json }) ?? []);
+  }
+
+  /** Lines of one type without id and time look alike, so the erased entries before a withheld one are matched first. */
+  #takeWithheld(entry: ImportedEntry, atPlace: number | undefined): boolean {
+    const group = this.#index.withheldGroupOf(entry);
+    if (group === undefined) return false;
+    const isCertain = group === atPlace || "id" in entry.metadata || "time" in entry.metadata;
+    const erasedBefore = this.#index.erasedBeforeWithheld.get(group)?.[this.#matched.get(group) ?? 0] ?? 0;
+    const erasedMatched = this.#index.erasedTimesNs.length - this.#erasedTimesNs.length;
+    return (isCertain || erasedMatched >= erasedBefore) && this.#take(group);
   }
 
   #take(group: number): boolean {

@@ -8,6 +8,7 @@ import { adkUserPrefixOf } from "../formats/adk/copies.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { Application } from "./application.ts";
 import type { Chat } from "./chats.ts";
+import { findForks, sharesMessages } from "./forks.ts";
 import { nameIn } from "./names.ts";
 import type { Part, Stay } from "./parts.ts";
 import type { Plan } from "./plan.ts";
@@ -34,6 +35,7 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
 
   const parts = user === undefined ? [] : await partsOfUser(erasure, user, plans, stays);
   await nameAdkUsers(plans, stays);
+  for (const id of await findForks(erasure.port, plans)) await stays.add("copy", id, sharesMessages);
   await nameNamesakes(erasure, plans, stays);
   for await (const contextId of contextsQuoting(erasure, [...erased]))
     await stays.add("copy", contextId, "may quote its entries");

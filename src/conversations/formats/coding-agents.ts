@@ -152,6 +152,11 @@ export function globalId(...ids: unknown[]): string | undefined {
   return ids.find((id): id is string => typeof id === "string" && id.length >= globalIdLengthMin);
 }
 
+/** Tells if only the copies of a line have this id. Gemini CLI gives the first message of every session the same hash. */
+export function isUniqueLineId(id: string): boolean {
+  return id.length >= globalIdLengthMin && /^[\w-]{1,64}$/.test(id) && !/^[\da-f]{32}$/.test(id);
+}
+
 export function millisecondsBetween(
   startNs: bigint | undefined,
   endNs: bigint | undefined,

@@ -140,3 +140,10 @@ function usageOf({ input, tool, cached, output, thoughts }: JsonObject): Tokens 
     thoughts_token_count: thoughts,
   });
 }
+
+/** A compaction stores the summary as the user, this as the model, and then the messages that it keeps, under new ids. */
+const acknowledgement = "Got it. Thanks for the additional context!";
+
+export function isAcknowledgement(record: JsonObject): boolean {
+  return isSynthetic(record) && objectsIn(record["content"])[0]?.["text"] === acknowledgement;
+}

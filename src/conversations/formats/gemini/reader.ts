@@ -15,11 +15,8 @@ import { contentKeyOf, marked } from "../history-order.ts";
 import { bytesOfAll } from "../history/timeline.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
-import { isSynthetic, messagesOf } from "./messages.ts";
+import { isAcknowledgement, isSynthetic, messagesOf } from "./messages.ts";
 import { geminiEntry, geminiKey } from "./words.ts";
-
-/** A compaction stores the summary as the user, this as the model, and then the messages that it keeps, under new ids. */
-const acknowledgement = "Got it. Thanks for the additional context!";
 
 class GeminiReader implements FormatReader {
   /** By id. */
@@ -146,8 +143,4 @@ function withEarlier(messages: StoredMessage[], before: readonly StoredMessage[]
     keys.has(keyOf(part)) || (part.kind === "text" && text.startsWith(part.text));
   const earlier = [...(before[0]?.earlier ?? []), ...before.filter((old) => !old.parts.every(isKept))];
   return earlier.length === 0 ? messages : [{ ...first, earlier }, ...others];
-}
-
-function isAcknowledgement(record: JsonObject): boolean {
-  return isSynthetic(record) && objectsIn(record["content"])[0]?.["text"] === acknowledgement;
 }

@@ -1,0 +1,146 @@
+/**
+ * Finds the erased lines that a transcript may repeat. The ledger knows which entries are erased, and the agent's files what they
+ * said, so nothing else has to remember a text.
+ *
+ * @module
+ */
+
+import { statSync } from "node:fs";
+import type { LedgerClient } from "../../../client/ledger-client.ts";
+import { isUniqueLineId } from "../../../conversations/formats/coding-agents.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
+import type { LineIds } from "../../hook/line-ids.ts";
+import { ErasedContexts } from "./erased-contexts.ts";
+import { Erased, LineFilter } from "./line-filter.ts";
+import { idsOf } from "./lines.ts";
+import { linesOf, Outline } from "./outline.ts";
+import { SessionFiles } from "./session-files.ts";
+import { partsOf } from "./stored-sessions.ts";
+
+export interface Finding {
+  /** Undefined if no erasure concerns the transcript. */
+  readonly filter: LineFilter | undefined;
+  /** True if further lines need no filter either, until there is an erasure in its context or a compaction. */
+  readonly isClear: boolean;
+}
+
+/** A transcript with those that it descends from. */
+interface Lineage {
+  readonly contextId: string;
+  readonly own: Outline;
+  /** From its own to the oldest. */
+  readonly outlines: readonly Outline[];
+  readonly sessions: ReadonlySet<string>;
+  /** A transcript or a context that has not changed since this time has none of its lines. */
+  readonly sinceMs: number;
+}
+
+/** How far the clocks of the agent and the ledger may differ. */
+const skewMsMax = 3_600_000;
+const keptOutlinesMax = 256;
+
+/** For one command. */
+export class ErasureFinder {
+  readonly #contexts: ErasedContexts;
+  readonly #lineIds: LineIds | undefined;
+  readonly #files = new SessionFiles();
+  readonly #outlines = new Map<string, Outline | undefined>();
+
+  constructor(client: LedgerClient, signal: AbortSignal, lineIds?: LineIds) {
+    this.#contexts = new ErasedContexts(client, signal);
+    this.#lineIds = lineIds;
+  }
+
+  async find(contextId: string, path: string): Promise<Finding> {
+    const lineage = this.#lineageOf(contextId, path);
+    const erased = new Erased();
+    for (const candidate of await this.#candidatesOf(lineage))
+      await this.#addErased(erased, candidate, lineage);
+    for (const { formerIds } of lineage.outlines.toReversed())
+      for (const [id, formerId] of formerIds) if (erased.ids.has(formerId)) erased.ids.add(id);
+    if (erased.lacksTexts)
+      for (const line of linesOf(path))
+        if (idsOf(line).some((id) => erased.ids.has(id))) erased.addLine(line);
+    const needsFilter = erased.isInHistory || erased.titledIds.size > 0;
+    return {
+      filter: needsFilter ? new LineFilter(erased, lineage.own) : undefined,
+      isClear: !needsFilter && lineage.own.hasBegun,
+    };
+  }
+
+  #lineageOf(contextId: string, path: string): Lineage {
+    const own = Outline.of(path);
+    const { session: ownSession, subagent } = partsOf(contextId);
+    const outlines = [own];
+    const sessions = new Set([ownSession, ...own.sessions]);
+    // The loop also visits the sessions that it adds.
+    for (const session of sessions) {
+      if (subagent === "" ? session === ownSession : subagent.endsWith(session)) continue;
+      const outline = this.#outlineOf(this.#files.find(session, path));
+      if (outline !== undefined) outlines.push(outline);
+      for (const earlier of outline?.sessions ?? []) sessions.add(earlier);
+    }
+    const startMs = Math.min(...outlines.map((outline) => outline.startMs));
+    return { contextId, own, outlines, sessions, sinceMs: startMs - skewMsMax };
+  }
+
+  /** Older forks do not name their origin, so any session of this machine that was active at their time may be it. */
+  async #candidatesOf({ contextId, own, sessions, sinceMs }: Lineage): Promise<Set<string>> {
+    const { prefix, project } = partsOf(contextId);
+    const stored = await this.#contexts.sessionsOf(prefix);
+    const changedAtMs = (id: string): number | undefined => {
+      const path = this.#files.find(partsOf(id).session, own.path);
+      return path === undefined
+        ? this.#lineIds?.changedAtMs(id)
+        : statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+    };
+    const recent = await stored.erasedSince(
+      sinceMs,
+      async (id) => changedAtMs(id) !== undefined && (await this.#contexts.recordsOf(id)).length > 0,
+    );
+    return new Set([
+      ...sessions.values().flatMap((session) => stored.ofSession(session)),
+      ...recent.filter((id) => (changedAtMs(id) ?? 0) >= sinceMs),
+      ...(own.titledIds.isSubsetOf(own.ids) ? [] : stored.ofProject(project)),
+    ]);
+  }
+
+  /** Adds the erased lines of a context, if it is related. */
+  async #addErased(erased: Erased, contextId: string, lineage: Lineage): Promise<void> {
+    const [{ session, subagent }, own] = [partsOf(contextId), partsOf(lineage.contextId)];
+    // After a move, the same transcript has a context below another project.
+    const isSame = session === own.session && subagent === own.subagent;
+    if (subagent !== "" && !isSame) return;
+    const records = await this.#contexts.recordsOf(contextId);
+    if (records.length === 0) return;
+
+    const isNamed = lineage.sessions.has(session);
+    const found = isSame ? lineage.own : this.#outlineOf(this.#files.find(session, lineage.own.path));
+    // The name of a file may have only the beginning of an id.
+    const outline =
+      isSame || found?.path.includes(session) || found?.sessions.has(session) ? found : undefined;
+    const noted = this.#lineIds?.read(contextId) ?? new Map<number, string>();
+    const ids = outline?.ids ?? new Set(noted.values());
+    for (const id of lineage.own.titledIds.intersection(ids)) erased.titledIds.add(id);
+    if (
+      !isNamed &&
+      !lineage.outlines.some((each) => each.ids.intersection(ids).values().some(isUniqueLineId))
+    )
+      return;
+
+    erased.isInHistory = true;
+    erased.isInherited ||= contextId !== lineage.contextId;
+    for (const [sequence, id] of noted)
+      if (records.some(({ from, to }) => from <= sequence && sequence <= to)) erased.ids.add(id);
+    if (outline === undefined) erased.lacksTexts = true;
+    else for await (const line of this.#contexts.erasedLines(contextId, outline.path)) erased.addLine(line);
+  }
+
+  /** Returns undefined if the file cannot be read. */
+  #outlineOf(path: string | undefined): Outline | undefined {
+    if (path === undefined) return undefined;
+    const outline = this.#outlines.get(path) ?? unlessThrown(() => Outline.of(path));
+    if (this.#outlines.size < keptOutlinesMax) this.#outlines.set(path, outline);
+    return outline;
+  }
+}
