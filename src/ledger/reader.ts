@@ -38,8 +38,8 @@ export interface GetInput {
   readonly beforeSequence?: bigint;
   /** True for the last entries of the range, the last one first. */
   readonly newestFirst?: boolean;
-  /** True if the read is no reason to keep the context in the read cache. */
-  readonly isUncached?: boolean;
+  /** True for a check of the server, which needs no resume token and is no reason to cache the context. */
+  readonly isCheck?: boolean;
   /**
    * Counts the bytes of the answer, at the latest when a page of them was read. What it throws ends the call, or the part that
    * `maxBytes` allows; bytes that found no room are given back as a negative number.
@@ -96,14 +96,15 @@ export class Reader {
         const end = beforeSequence === 0n ? latestSequence : atMost(latestSequence, beforeSequence - 1n);
         const range = { after, through: Math.max(after, end) };
         const { entries, more } = await this.#collect(state, input, range);
+        if (input.isCheck === true)
+          return { entries, latestSequence, more, resumeToken: input.resumeToken, newestFirst };
         const last = newestFirst ? entryAt(entries[0], range.through) : entries.at(-1);
         const resumeToken =
           last === undefined
             ? await this.tokenAt(state, newestFirst ? range.through : after)
             : encodeResumeToken(last.sequence, last.contentHash);
         const reached = newestFirst || entries.length === 0 ? range.through : last?.sequence;
-        const isAtEnd = reached === latestSequence || (input.key !== "" && !more);
-        if (isAtEnd && input.isUncached !== true) this.#cache.nominate(state);
+        if (reached === latestSequence || (input.key !== "" && !more)) this.#cache.nominate(state);
         return { entries, latestSequence, more, resumeToken, newestFirst };
       });
     } catch (error) {

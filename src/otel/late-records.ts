@@ -41,11 +41,14 @@ interface KnownErasures {
   readonly size: number;
 }
 
+const knownTracesMax = 4096;
 const pageBytes = 256 * 1024;
 const hasher = { sha256: (bytes: Uint8Array): Uint8Array => hash("sha256", bytes, "buffer") };
 
 export class LateRecords {
   readonly #parts: LateRecordParts;
+  /** For recent traces: how many of their first entries are known to record no erasure on request. */
+  readonly #checkedSizes = new Map<string, number>();
 
   constructor(parts: LateRecordParts) {
     this.#parts = parts;
@@ -60,8 +63,10 @@ export class LateRecords {
     write: (items: readonly Item[], written: Written[]) => Promise<void>,
     signal: AbortSignal,
   ): Promise<readonly Item[]> {
+    const { contextId } = trace;
+    const afterSequence = BigInt(this.#checkedSizes.get(contextId) ?? 0);
     // A copy that lags is enough, because the sequences of the new entries show what it lacks.
-    const { records, size } = await this.#erasuresOf(trace.contextId, true);
+    const { records, size } = await this.#erasuresOf(contextId, { anyCopy: true, afterSequence });
     let items = await this.#withoutLate(trace, records);
     if (items.length === 0) return items;
     const written: Written[] = [];
@@ -69,9 +74,15 @@ export class LateRecords {
       await write(items, written);
     } finally {
       const followsOthers = written.some(({ sequence }, index) => sequence !== size + index + 1);
+      if (records.length === 0) this.#noteChecked(contextId, followsOthers ? size : size + written.length);
       if (followsOthers) items = await this.#eraseOvertaken({ ...trace, items: [...items] }, written, signal);
     }
     return items;
+  }
+
+  #noteChecked(contextId: string, size: number): void {
+    if (this.#checkedSizes.size >= knownTracesMax) this.#checkedSizes.clear();
+    this.#checkedSizes.set(contextId, size);
   }
 
   /** Returns the records that stay. */
@@ -81,7 +92,7 @@ export class LateRecords {
     signal: AbortSignal,
   ): Promise<readonly Item[]> {
     const { contextId, items } = trace;
-    const { records } = await this.#erasuresOf(contextId, false);
+    const { records } = await this.#erasuresOf(contextId);
     const record = records.find(({ isWhole }) => isWhole) ?? records.at(-1);
     if (record === undefined) return items;
     const erase = (sequence?: bigint): Promise<unknown> => {
@@ -112,7 +123,7 @@ export class LateRecords {
     const byConversation = Map.groupBy(items, ({ place }) => place?.conversation);
     for (const [conversation, named] of byConversation) {
       if (conversation === undefined) continue;
-      const erasures = await this.#erasuresOf(conversation, false);
+      const erasures = await this.#erasuresOf(conversation);
       const isPointerErased = await this.#erasedKeysOf(conversation, erasures.records);
       if (isPointerErased(traceId)) for (const item of named) late.add(item);
     }
@@ -127,9 +138,9 @@ export class LateRecords {
     return items.filter((item) => !late.has(item));
   }
 
-  async #erasuresOf(contextId: string, anyCopy: boolean): Promise<KnownErasures> {
+  async #erasuresOf(contextId: string, range: Partial<GetRequest> = {}): Promise<KnownErasures> {
     const records: RecordedErasure[] = [];
-    const size = await this.#read({ contextId, key: erasureKey, anyCopy }, (row) => {
+    const size = await this.#read({ contextId, key: erasureKey, ...range }, (row) => {
       const record = erasureIn(row);
       if (record !== undefined && isRequested(record)) records.push(record);
     });
@@ -158,13 +169,14 @@ export class LateRecords {
     range: Partial<GetRequest> & { contextId: string },
     visit: (row: StoredEntry) => void,
   ): Promise<number> {
-    let request: GetRequest = { ...getDefaults, maxBytes: pageBytes, isUncached: true, ...range };
+    let request: GetRequest = { ...getDefaults, maxBytes: pageBytes, isCheck: true, ...range };
     try {
       for (;;) {
-        const { entries, more, latestSequence, resumeToken } = await this.#parts.ledger.get(request);
+        const { entries, more, latestSequence } = await this.#parts.ledger.get(request);
         entries.forEach(visit);
-        if (!more) return latestSequence;
-        request = { ...request, resumeToken };
+        const last = entries.at(-1);
+        if (!more || last === undefined) return latestSequence;
+        request = { ...request, afterSequence: BigInt(last.sequence) };
       }
     } catch (error) {
       if (error instanceof LedgerError && error.code === "DATA_LOSS") return 0;

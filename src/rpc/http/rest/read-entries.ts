@@ -64,7 +64,7 @@ export const entriesParameters: readonly QueryParameter[] = [
   },
 ];
 
-type Range = Required<Omit<GetRequest, "maxBytes" | "hold" | "anyCopy" | "isUncached" | "holder">>;
+type Range = Required<Omit<GetRequest, "maxBytes" | "hold" | "anyCopy" | "isCheck" | "holder">>;
 
 /** Answers a page of entries, or, to clients that accept them, a line for each entry that was asked for. */
 export async function readEntries(read: Asked): Promise<Response> {
