@@ -88,19 +88,17 @@ export class ErasureFinder {
   async #candidatesOf({ contextId, own, sessions, sinceMs }: Lineage): Promise<Set<string>> {
     const { prefix, project } = partsOf(contextId);
     const stored = await this.#contexts.sessionsOf(prefix);
-    const changedAtMs = (id: string): number | undefined => {
+    const changedAtMs = (id: string): number => {
       const path = this.#files.find(partsOf(id).session, own.path);
-      return path === undefined
-        ? this.#lineIds?.changedAtMs(id)
-        : statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+      if (path === undefined) return this.#lineIds?.changedAtMs(id) ?? -Infinity;
+      return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
     };
-    const recent = await stored.erasedSince(
-      sinceMs,
-      async (id) => changedAtMs(id) !== undefined && (await this.#contexts.recordsOf(id)).length > 0,
-    );
+    const hasErasure = async (id: string): Promise<boolean> =>
+      (await this.#contexts.recordsOf(id)).length > 0;
+    const recent = await stored.erasedSince(sinceMs, changedAtMs, hasErasure);
     return new Set([
       ...sessions.values().flatMap((session) => stored.ofSession(session)),
-      ...recent.filter((id) => (changedAtMs(id) ?? 0) >= sinceMs),
+      ...recent.filter((id) => changedAtMs(id) >= sinceMs),
       ...(own.titledIds.isSubsetOf(own.ids) ? [] : stored.ofProject(project)),
     ]);
   }

@@ -22,8 +22,8 @@ const lanes = 8;
 export class StoredSessions {
   readonly #bySession = new Map<string, string[]>();
   readonly #byProject = new Map<string, string[]>();
-  /** The main contexts that were not asked yet, the oldest first. */
-  readonly #unasked: Listed[] = [];
+  /** The main contexts that were not asked yet, with their last change, or that of their file if it is known to be earlier. */
+  readonly #unasked = new Map<string, number>();
   #erased: Promise<readonly string[]> = Promise.resolve([]);
 
   constructor(contexts: readonly Listed[]) {
@@ -32,9 +32,8 @@ export class StoredSessions {
       this.#bySession.getOrInsert(session, []).push(context.contextId);
       if (subagent !== "") continue;
       this.#byProject.getOrInsert(project, []).push(context.contextId);
-      this.#unasked.push(context);
+      this.#unasked.set(context.contextId, Number(context.lastAppendedAtNs / 1_000_000n));
     }
-    this.#unasked.sort((a, b) => Number(a.lastAppendedAtNs - b.lastAppendedAtNs));
   }
 
   /** In all projects, and with those of its subagents. */
@@ -46,15 +45,20 @@ export class StoredSessions {
     return this.#byProject.get(project) ?? [];
   }
 
-  /** Returns at least the main contexts with an erasure that have changed since a time. Each is tested once. */
+  /** Returns at least the main contexts with an erasure that have changed since a time, as their files have. Each is asked once. */
   erasedSince(
     sinceMs: number,
+    fileChangedAtMs: (contextId: string) => number,
     hasErasure: (contextId: string) => Promise<boolean>,
   ): Promise<readonly string[]> {
-    const older = this.#unasked.findLastIndex(
-      ({ lastAppendedAtNs }) => lastAppendedAtNs / 1_000_000n < sinceMs,
-    );
-    const asked = this.#unasked.splice(older + 1).map(({ contextId }) => contextId);
+    const asked: string[] = [];
+    for (const [contextId, changedAtMs] of this.#unasked) {
+      if (changedAtMs < sinceMs) continue;
+      const fileMs = fileChangedAtMs(contextId);
+      if (fileMs < sinceMs) this.#unasked.set(contextId, fileMs);
+      else asked.push(contextId);
+    }
+    for (const contextId of asked) this.#unasked.delete(contextId);
     this.#erased = this.#erased.then(async (known) => {
       const answers = await inLanes(asked, lanes, hasErasure);
       return [...known, ...asked.filter((_, index) => answers[index])];
