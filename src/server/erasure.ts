@@ -4,7 +4,7 @@ import { notingEraser } from "../conversations/erasure/halves/noting-eraser.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
-import { RuleWarnings } from "../erasure/rule-warnings.ts";
+import { RuleWarnings } from "../conversations/retention/rule-warnings.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
 import { entryEraser, erasureService } from "../rpc/erasure-service.ts";
 import { allJobs } from "../tasks/background-job.ts";

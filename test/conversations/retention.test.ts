@@ -136,23 +136,26 @@ describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
     expect(await contexts()).toEqual([]);
   });
 
-  test.each(["*", "traced/*", "stored"])("rounds that end after each record erase both halves: %s", async (side) => {
-    await using world = await startWorld(hasCatalog);
-    const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
-    await storeSample(world.url, sample);
-    if (side === "*") await sendChat(world.url, "logged", "quokkaword");
-    world.clock.wallNs += 31n * dayNs;
-    for (let records = Infinity; records > 1;) {
-      records = 0;
-      const beforeRecord = (): void => {
-        if ((records += 1) > 1) throw new Error("killed");
-      };
-      await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
-    }
-    expect(await world.contexts()).toEqual([]);
-    const notes = await Array.fromAsync(world.client.get("converge-ledger/halves"));
-    expect(notes.filter(({ key }) => key.startsWith("name:"))).toHaveLength(0);
-  });
+  test.each(["*", "traced/*", "stored"])(
+    "rounds that end after each record erase both halves: %s",
+    async (side) => {
+      await using world = await startWorld(hasCatalog);
+      const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
+      await storeSample(world.url, sample);
+      if (side === "*") await sendChat(world.url, "logged", "quokkaword");
+      world.clock.wallNs += 31n * dayNs;
+      for (let records = Infinity; records > 1;) {
+        records = 0;
+        const beforeRecord = (): void => {
+          if ((records += 1) > 1) throw new Error("killed");
+        };
+        await world.roundAfter(0, [`${side === "stored" ? id : side}=30d`], { beforeRecord });
+      }
+      expect(await world.contexts()).toEqual([]);
+      const notes = await Array.fromAsync(world.client.get("converge-ledger/halves"));
+      expect(notes.filter(({ key }) => key.startsWith("name:"))).toHaveLength(0);
+    },
+  );
 });
 
 test("a message that comes just before the record saves the conversation", async () => {

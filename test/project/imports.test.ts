@@ -156,6 +156,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "search/searcher.ts",
       "search/selection.ts",
       "erasure/erasures.ts",
+      ...["erasure/complete-lists.ts", "erasure/future-times.ts", "erasure/retention.ts"],
       "system/in-lanes.ts",
     ],
     packages: ["@bufbuild/protobuf"],

@@ -4,21 +4,21 @@
  * @module
  */
 
-import { pointedTrace } from "../conversations/formats/otel/pointers.ts";
-import { entryOf } from "../core/erasure.ts";
-import type { Log } from "../core/log.ts";
-import { reservedPrefix } from "../core/own-contexts.ts";
-import type { Clock } from "../core/ports.ts";
+import { pointedTrace } from "../formats/otel/pointers.ts";
+import { entryOf } from "../../core/erasure.ts";
+import type { Log } from "../../core/log.ts";
+import { reservedPrefix } from "../../core/own-contexts.ts";
+import type { Clock } from "../../core/ports.ts";
 import {
   prefixOf,
   retentionOf,
   type RetentionRule,
   type RetentionRules,
   roundMs,
-} from "../core/retention.ts";
-import { tracePrefixOf } from "../core/trace-contexts.ts";
-import { getDefaults, type LedgerApi } from "../ledger/ledger-api.ts";
-import { allJobs, type BackgroundJob, startJob } from "../tasks/background-job.ts";
+} from "../../core/retention.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { getDefaults, type LedgerApi } from "../../ledger/ledger-api.ts";
+import { allJobs, type BackgroundJob, startJob } from "../../tasks/background-job.ts";
 
 type SampledLedger = Pick<LedgerApi, "list" | "get">;
 
