@@ -100,7 +100,25 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
     );
     return { plan: { ...plan, otherUsers }, isNamed };
   };
-  return await chatOf(erasure, id, hasPassedOn(halves, eras) ? [] : halves.map(withoutSpared), kin, eras);
+  if (hasPassedOn(halves, eras)) return await chatOf(erasure, id, [], kin, eras);
+  if (await hasPassedOnWithoutNote(port, halves)) {
+    const ownTraces = await Array.fromAsync(halves.filter(({ isNamed }) => isNamed), async ({ plan }) => ({
+      plan: await planOf(erasure, { id: plan.id, takes: () => false }),
+      isNamed: true,
+    }));
+    return { ...(await chatOf(erasure, id, ownTraces, kin, [])), currentId: undefined };
+  }
+  return await chatOf(erasure, id, halves.map(withoutSpared), kin, eras);
+}
+
+/** True if the stored half was deleted once, and names only other users since. */
+async function hasPassedOnWithoutNote(port: ErasurePort, halves: readonly PlannedHalf[]): Promise<boolean> {
+  const stored = halves.find(({ plan }) => !isTraced(plan));
+  if (stored === undefined || stored.isNamed || stored.plan.otherUsers?.length === 0) return false;
+  return await port.read(async (outlines) => {
+    for await (const { erased } of outlines.entries(stored.plan.id, 0n, true)) return erased !== undefined;
+    return false;
+  });
 }
 
 /** True if the list has the chat only because of the traces of a deleted thread, whose id another user has had since. */

@@ -1,6 +1,7 @@
 /** The halves of a chat stay linked when one of them is erased. */
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import * as rows from "../../../src/catalog/read-row.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { NoteStore } from "../../../src/conversations/erasure/halves/note-store.ts";
 import { ServerErasurePort } from "../../../src/conversations/erasure/server-port.ts";
@@ -9,7 +10,6 @@ import { refused } from "../../../src/core/reasons.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { withRepeats } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
-import { entriesWith } from "../erasing.ts";
 import { erasedBy } from "../erasure-events.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -32,6 +32,7 @@ class Visit {
   readonly name: string;
   readonly #userIn: Side | "both";
   readonly #tenant: string;
+  readonly #traces: string[] = [];
   readonly #spans: object[] = [];
 
   constructor(userIn: Side | "both", name = `visit-${chats}`, tenant = "") {
@@ -69,6 +70,7 @@ class Visit {
     });
     const traceId = crypto.randomUUID().replaceAll("-", "");
     const times = { startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: `${startMs}000001` };
+    this.#traces.push(`${this.#tenant}otel/traces/${traceId}`);
     this.#spans.push({ traceId, spanId: traceId.slice(16), name: "answer", attributes, ...times });
   }
 
@@ -92,7 +94,8 @@ class Visit {
 
   /** Returns the number of the messages and spans that have its word. */
   async left(): Promise<number> {
-    return await entriesWith(client, this.user);
+    const found = await Array.fromAsync([this.ids.stored, ...this.#traces], (id) => Array.fromAsync(client.get(id)));
+    return found.flat().filter((entry) => entry.text().includes(this.user)).length;
   }
 
   async notes(): Promise<number> {
@@ -107,6 +110,10 @@ function pairsOf(values: Record<string, string>): object[] {
 
 async function clientWith(...scopes: string[]): Promise<LedgerClient> {
   return createLedgerClient({ url, token: (await client.access.issue("backend", scopes)).token });
+}
+
+function withoutNotes(): Disposable {
+  return spyOn(NoteStore.prototype, "add").mockImplementation(() => Promise.reject(new Error("the disk is full")));
 }
 
 const requests = [
@@ -134,7 +141,7 @@ test.each(requests)(
       await Promise.all([visit.deleteThread(), other.deleteThread()]);
       await visit.flush();
       expect(await visit.left()).toBe(2);
-      for (const _ of ["first", "repeated"])
+      for (const _ of withRepeats(["first"], ["repeated"]))
         expect(await erasedBy(client, requestOf(visit))).toMatchObject({ complete: true });
       expect([await visit.left(), await other.left()]).toEqual([0, 2]);
     }
@@ -146,7 +153,7 @@ test.each(requests)(
   async ({ userIn, requestOf }) => {
     const { prototype } = ServerErasurePort;
     const erase = Reflect.get(prototype, "erase");
-    for (const allowed of withRepeats([1, 3], [2, 4])) {
+    for (const allowed of withRepeats([3], [1, 2, 4])) {
       const visit = await new Visit(userIn).talk();
       const started: Promise<unknown>[] = [];
       {
@@ -206,9 +213,7 @@ test("a token that may erase only one half leaves the link, and learns nothing f
 });
 
 test("without a note, the times of the tombstones decide", async () => {
-  using _ = spyOn(NoteStore.prototype, "add").mockImplementation(() =>
-    Promise.reject(new Error("the disk is full")),
-  );
+  using _ = withoutNotes();
   const visit = await new Visit("stored").talk();
   const other = await new Visit("stored", visit.name, "globex/").talk();
   const earlier = new Visit("stored");
@@ -219,6 +224,30 @@ test("without a note, the times of the tombstones decide", async () => {
   const { stays } = await erasedBy(client, { conversationId: earlier.ids.stored });
   expect([await visit.left(), await other.left(), await earlier.left()]).toEqual([0, 2, 1]);
   expect(stays[earlier.ids.traced]).toContain("may be the other half");
+});
+
+test("without a note, a reused id keeps the chat of its new user", async () => {
+  using _ = withoutNotes();
+  const first = await new Visit("both").talk();
+  await first.deleteThread();
+  const second = await new Visit("both", first.name).talk();
+  await erasedBy(client, { user: first.user });
+  expect([await first.left(), await second.left()]).toEqual([0, 5]);
+});
+
+test("a half that cannot be compared makes a gap, and its namesake is named", async () => {
+  const { readRow } = rows;
+  const visit = new Visit("stored");
+  const gap = { cause: "too-large", text: "it is too large" } as const;
+  using _ = spyOn(rows, "readRow").mockImplementation(async (call, id) => {
+    const { row, ownsMembers } = await readRow(call, id);
+    const isCut = id === visit.ids.stored && row.kind === "conversation";
+    return { row: isCut ? { ...row, steps: [], gap } : row, ownsMembers };
+  });
+  await visit.talk();
+  const { gaps, stays } = await erasedBy(client, { conversationId: visit.ids.stored });
+  expect(gaps.join()).toContain(`${visit.ids.traced} may be the other half`);
+  expect(Object.keys(stays)).toEqual([visit.ids.traced]);
 });
 
 test("a doubtful half is named until it is erased", async () => {
