@@ -102,10 +102,13 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
   };
   if (hasPassedOn(halves, eras)) return await chatOf(erasure, id, [], kin, eras);
   if (await hasPassedOnWithoutNote(port, halves)) {
-    const ownTraces = await Array.fromAsync(halves.filter(({ isNamed }) => isNamed), async ({ plan }) => ({
-      plan: await planOf(erasure, { id: plan.id, takes: () => false }),
-      isNamed: true,
-    }));
+    const ownTraces = await Array.fromAsync(
+      halves.filter(({ isNamed }) => isNamed),
+      async ({ plan }) => ({
+        plan: await planOf(erasure, { id: plan.id, takes: () => false }),
+        isNamed: true,
+      }),
+    );
     return { ...(await chatOf(erasure, id, ownTraces, kin, [])), currentId: undefined };
   }
   return await chatOf(erasure, id, halves.map(withoutSpared), kin, eras);

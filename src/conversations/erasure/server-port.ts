@@ -22,7 +22,6 @@ import type { Searcher } from "../../search/searcher.ts";
 import type { Selection } from "../../search/selection.ts";
 import type { ConversationPort } from "../conversation.ts";
 import type { EntrySelection } from "../formats/format.ts";
-import { readLean } from "../lean-reading.ts";
 import { entryMessageOf } from "../ledger-port.ts";
 import { listConversations } from "../list.ts";
 import { outlinePort } from "../read-context.ts";
@@ -46,7 +45,7 @@ import {
   unansweredGap,
 } from "./port.ts";
 import { indexOfUserRecords } from "./user-index.ts";
-import { questionsIn } from "./stray-traces.ts";
+import { questionsOf } from "./questions.ts";
 
 /** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
 export type EraseEntries = (
@@ -218,10 +217,8 @@ export class ServerErasurePort implements ErasurePort {
     };
   }
 
-  async questionsOf(id: string): Promise<Question[]> {
-    using reader = new ScanReader(this.#call);
-    const { conversation } = await readLean(reader, id, { cutsAtLimit: true });
-    return conversation === undefined ? [] : questionsIn(conversation);
+  questionsOf(id: string): Promise<Question[]> {
+    return questionsOf(this.#call, id);
   }
 
   async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {

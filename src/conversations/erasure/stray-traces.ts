@@ -5,37 +5,16 @@
  * @module
  */
 
-import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { Conversation } from "../conversation.ts";
 import { readTrace } from "../read-context.ts";
 import type { Chat } from "./chats.ts";
 import type { Stay } from "./parts.ts";
-import type { ErasurePort, Question } from "./port.ts";
+import type { ErasurePort } from "./port.ts";
 import type { Erasure } from "./request.ts";
 
 /** A service that has no stray trace for so many questions is taken to make none. */
 const probesMax = 6;
-const nearNs = 5n * 60_000_000_000n;
 const hitsMax = 100;
-/** Greetings and words of consent are shorter. */
-const phraseLengthMin = 12;
 const why = "names no conversation, and repeats a question of the chat at its time";
-
-export function questionsIn({ messages, members }: Conversation): Question[] {
-  const arrivals = new Map(members.map(({ contextId, updatedAtNs }) => [contextId, updatedAtNs]));
-  return messages.flatMap(({ role, parts, contextId }) => {
-    const text = role === "user" ? parts.find((part) => part.kind === "text")?.text : undefined;
-    const phrase =
-      text
-        ?.slice(0, 200)
-        .match(/[\p{L}\p{N}\p{M}'’.,]+/gu)
-        ?.slice(0, 8)
-        .join(" ") ?? "";
-    const [prefix, atNs] = [tracePrefixOf(contextId), arrivals.get(contextId)];
-    if (phrase.length < phraseLengthMin || prefix === undefined || atNs === undefined) return [];
-    return [{ phrase, prefix: `${prefix}traces/`, sinceNs: atNs - nearNs, untilNs: atNs + nearNs }];
-  });
-}
 
 export async function withStrayTraces({ port, notices }: Erasure, chats: readonly Chat[]): Promise<Chat[]> {
   const search = new StraySearch(port, chats);
@@ -69,7 +48,9 @@ class StraySearch {
     const port = this.#port;
     const probes = this.#probes.getOrInsert(id.slice(0, id.lastIndexOf("/")), { left: probesMax });
     if (probes.left === 0) return;
-    for (const question of (await port.questionsOf?.(id)) ?? []) {
+    const questions = (await port.questionsOf?.(id)) ?? [];
+    if (questions.length === 0) probes.left -= 1;
+    for (const question of questions) {
       for (const { contextId } of (await port.search(`"${question.phrase}"`, hitsMax, question)).hits) {
         if (!(await this.#isNewStray(contextId))) continue;
         probes.left = Infinity;

@@ -14,7 +14,7 @@ import { erasedBy } from "../erasure-events.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url);
-const server = await startInProcessServer(workerUrl, { auth: "always" });
+const server = await startInProcessServer(workerUrl, { auth: "always", index: ["none"] });
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
@@ -94,7 +94,9 @@ class Visit {
 
   /** Returns the number of the messages and spans that have its word. */
   async left(): Promise<number> {
-    const found = await Array.fromAsync([this.ids.stored, ...this.#traces], (id) => Array.fromAsync(client.get(id)));
+    const found = await Array.fromAsync([this.ids.stored, ...this.#traces], (id) =>
+      Array.fromAsync(client.get(id)),
+    );
     return found.flat().filter((entry) => entry.text().includes(this.user)).length;
   }
 
@@ -113,7 +115,9 @@ async function clientWith(...scopes: string[]): Promise<LedgerClient> {
 }
 
 function withoutNotes(): Disposable {
-  return spyOn(NoteStore.prototype, "add").mockImplementation(() => Promise.reject(new Error("the disk is full")));
+  return spyOn(NoteStore.prototype, "add").mockImplementation(() =>
+    Promise.reject(new Error("the disk is full")),
+  );
 }
 
 const requests = [

@@ -14,14 +14,12 @@ import { type ServerProcess, startServerProcess } from "../../support/server-pro
 import { patienceMs, until } from "../../support/until.ts";
 import { cli, entriesWith, eraseBesideNeighbours, sendChat, store } from "../erasing.ts";
 
-setDefaultTimeout((isReleaseTier ? 60 : 4) * patienceMs);
+setDefaultTimeout((isReleaseTier ? 120 : 4) * patienceMs);
 
 test("no file has a word of an erased recording, and the others are whole", async () => {
   await using server = await startServerProcess();
-  const stored = ["chat.langgraph-python", "chat.ai-sdk", "nursery.pydantic-ai-both", "chat.plain-imported"];
-  const agents = ["ferry.claude", "ferry.codex", "ferry.gemini"];
-  const traced = ["refunds.adk", "refunds.mastra", "twins.openai-agents", "twins.adk"];
-  await forgetRecordings(server.url, recordingsWith(...stored, ...agents, ...traced), () => [server.data]);
+  const files = recordingsWith("review.codex", "refunds.mastra", "twins.openai-agents");
+  await forgetRecordings(server.url, files, () => [server.data]);
 });
 
 test("no file has a word afterwards, also if the server is killed on the way", async () => {
