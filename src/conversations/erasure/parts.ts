@@ -22,6 +22,8 @@ export interface Part extends Partial<ContextState & Pick<Member, "isWithheld" |
   readonly role: Member["role"] | Copies["role"] | "items";
   /** In the order of their erasure. Missing if the whole context is erased. */
   readonly ranges?: readonly Range[];
+  /** For the report of a whole context without `size`, which is erased even if it has grown. */
+  readonly entries?: bigint | undefined;
   /** Of a trace that names the request's user: the contexts that its services have for the conversation. */
   readonly userAt?: readonly string[];
   /** True if a repeated erasure needs it to find the earlier parts. */

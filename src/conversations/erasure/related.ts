@@ -56,11 +56,16 @@ async function partsOfUser(
 ): Promise<Part[]> {
   const application = new Application(erasure.request.prefix ?? "", plans);
   const planned = Map.groupBy(
-    plans.flatMap(({ parts }) => parts),
+    plans.flatMap((plan) => plan.parts),
     ({ contextId }) => contextId,
   );
   const search: UserSearch = { ...erasure, user, application, planned, stays };
-  return [...(await new StoreItems(search).plan()), ...(await planUserRecords(search))];
+  const parts = [...(await new StoreItems(search).plan()), ...(await planUserRecords(search))];
+  return await Array.fromAsync(parts, async (part) =>
+    part.ranges === undefined
+      ? { ...part, entries: (await erasure.port.stateOf(part.contextId))?.size }
+      : part,
+  );
 }
 
 /** A session may have written to the state and the memory of its user. */

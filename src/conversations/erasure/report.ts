@@ -39,7 +39,7 @@ export function plannedPart(part: Part): PlannedPart {
   return create(PlannedPartSchema, {
     contextId,
     role,
-    entries: ranges?.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) ?? size,
+    entries: ranges?.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) ?? size ?? part.entries,
     whole: ranges === undefined,
     erased: isErased,
     sharedWith: [...sharedWith],
