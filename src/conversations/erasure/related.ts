@@ -37,7 +37,7 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   await nameAdkUsers(plans, stays);
   for (const id of await findForks(erasure.port, plans)) await stays.add("copy", id, sharesMessages);
   await nameNamesakes(erasure, plans, stays);
-  for await (const contextId of contextsQuoting(erasure, [...erased]))
+  for await (const contextId of contextsQuoting(erasure, erased))
     await stays.add("copy", contextId, "may quote its entries");
 
   const alsoErased = wholeContextsOf(parts);

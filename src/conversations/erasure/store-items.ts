@@ -67,7 +67,8 @@ export class StoreItems {
     const { port, user, application } = this.#search;
     const keys = new Map<string, string>();
     for (const key of keysOf(user)) keys.set(await nameOf(key), key);
-    for await (const { contextId, entry } of port.scan({ where: { key: [...keys.keys()], ...ofStore } })) {
+    // The kind comes first, so the keys are looked up only in the index segments that have items.
+    for await (const { contextId, entry } of port.scan({ where: { ...ofStore, key: [...keys.keys()] } })) {
       const mention = mentionInKey(labelsOf(contextId), keys.get(entry.key) ?? "", user);
       if (mention === undefined || !contextId.endsWith("/")) continue;
       const belonging = application.ofItems(contextId, mention.before);

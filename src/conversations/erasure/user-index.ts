@@ -4,16 +4,18 @@
  * @module
  */
 
+import { attributeValue } from "../../core/span-conversation.ts";
 import { equalityTerms, overflowTerm } from "../../search/documents/terms.ts";
 import type { CallerIndex } from "../../search/index-port.ts";
 import { namesOf } from "../formats/otel/dialects.ts";
 
 export function indexOfUserRecords(index: CallerIndex, user: string): CallerIndex | undefined {
-  // Langfuse writes the values of metadata as JSON.
-  const values = [user, JSON.stringify(user)];
+  const quoted = JSON.stringify(user);
   const terms = new Set<string>();
   for (const name of [...namesOf("user"), ...namesOf("pseudonym")])
     for (const field of [`json.attributes.${name}`, `json.resource.attributes.${name}`]) {
+      // Some tracers write the value as JSON.
+      const values = attributeValue({ [name]: quoted }, name) === user ? [user, quoted] : [user];
       const ofField = equalityTerms({ field, values });
       if (ofField === undefined) return undefined;
       for (const term of ofField) terms.add(term);
