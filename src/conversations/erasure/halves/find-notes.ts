@@ -63,10 +63,10 @@ export async function* notedChatsOf(
       for (const { id } of halves) met.add(id);
     }
   }
-  for (const {
-    halves: [half],
-  } of (await port.links?.notesOfUser(user)) ?? [])
+  for (const note of (await port.links?.notesOfUser(user)) ?? []) {
+    const [half] = note.halves;
     if (half !== undefined && !met.has(half.id)) yield* newChatsIn(await kinOf(port, half.id));
+  }
   if (prefix === "" || port.links === undefined) return;
 
   const traced = await port.links.tracedAloneOf(user);
