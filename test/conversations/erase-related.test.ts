@@ -8,7 +8,7 @@ import { startGuarded } from "../access/guarded-server.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
-import { cli, entriesWith, type RunOptions, traceContext } from "./erasing.ts";
+import { cli, entriesWith, type RunOptions, traceContext, turnOf } from "./erasing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
@@ -139,4 +139,53 @@ test("a token that may erase only the chats is told of the user's log records", 
     code: 0,
     out: expect.stringContaining("stays: otel/shop (has records"),
   });
+});
+
+test("a namespace that has another user below the id is only named", async () => {
+  await client.append("teams/langgraph/1", "message", { role: "user", content: "Hi", user_id: "guest" });
+  await new LedgerStore({ client, prefix: "teams/store/" }).put(["memories", "77", "guest"], "first", {});
+  expect(await erase("--user 77 --prefix teams/ --related")).toEqual(["teams/store/memories/77/guest/"]);
+});
+
+test("another user who takes the id during the erasure keeps the new chat", async () => {
+  const say = (user: string) =>
+    client.append("chats/taken", "message", { role: "user", content: user, user_id: user });
+  await say("leaver");
+  const onOutput = (count: number): unknown => count === 2 && say("newcomer");
+  const { code, err } = await cli(url, ["erase", "--user", "leaver"], { onOutput });
+  expect([code, await left("leaver"), await left("newcomer")]).toEqual([1, 0, 1]);
+  expect(err).toContain("another user has written to chats/taken");
+});
+
+test("a trace that gets another user's span after the plan is not erased whole", async () => {
+  const common = {
+    traceId: traceContext("batch").slice(-32),
+    resource: { attributes: { "service.name": "jobs" } },
+  };
+  const work = (at: number, user: string) =>
+    send(url, [{ ...common, spanId: spanIdOf(at), name: "job", attributes: { "user.id": user } }]);
+  await work(1, "earlybird");
+  const args = ["erase", "--user", "earlybird", "--prefix", "otel/jobs/"];
+  expect((await cli(url, args, { onOutput: (count) => count === 1 && work(2, "latecomer") })).code).toBe(1);
+  expect((await cli(url, args)).code).toBe(0);
+  expect([await left("earlybird"), await left("latecomer")]).toEqual([0, 1]);
+});
+
+test("without pointers, another user's traces of the same id stay", async () => {
+  for (const user of ["formerword", "latterword"])
+    await send(url, turnOf({ trace: user, conversation: "reused", word: user, user }));
+  await client.erase("otel/shop/reused", { from: 1, to: 1 });
+  await client.erase("otel/shop/reused", { from: 2, to: 2 });
+  const before = await left("latterword");
+  await erase("--user formerword");
+  expect([await left("formerword"), await left("latterword")]).toEqual([0, before]);
+});
+
+test("the id of an erased chat still leads to its log records", async () => {
+  await send(url, turnOf({ trace: "logged", conversation: "logged", word: "loggedword" }));
+  await erase("--conversation otel/shop/logged");
+  const resource = { attributes: { "service.name": "shop" } };
+  await send(url, [{ body: "loggedword", attributes: { "session.id": "logged" }, resource }]);
+  await erase("--conversation otel/shop/logged");
+  expect(await left("loggedword")).toBe(0);
 });

@@ -38,6 +38,7 @@ test.each([
   ["guest", "unrelated", "users/late_guest/ users/guest-two/"],
   ["a1@example.com", "clear", "user_a1%40example.com/ inbox/a1%40example.com"],
   ["a1@example.com", "unrelated", "users/team.a1%40example.com/ users/a1%40example.com.au/"],
+  ["a1@example.com", "doubtful", "recipes%3Aa1%40example.com/"],
   [uuid, "clear", `user-${uuid}/ drafts/${uuid}/${otherUuid}/`],
   [uuid, "doubtful", `memories/${otherUuid}/${uuid}`],
 ])("for the user %s these paths are %s", (user, verdict, paths) => {
@@ -49,6 +50,7 @@ test.each([
   ["langgraph/", "own", "langgraph-store/"],
   ["langgraph/", "doubtful", "acme/langgraph-store/ langgraph-store/acme/"],
   ["openai/", "doubtful", "langgraph-store/"],
+  ["otel/chat/", "doubtful", "langgraph-store/"],
   ["acme/", "own", "acme/kv/"],
   ["acme/langgraph/", "own", "acme/langgraph-store/ acme/store/recipes/ langgraph-store/acme/ acme-store/"],
   [

@@ -19,8 +19,8 @@ export function userOfCheckpoint(
   return (
     userOfRunContext(memberOf(config, "context")) ??
     userIdIn(...settings, state, memberOf(state, "__start__")) ??
-    setting("user") ??
     setting("langgraph_auth_user_id") ??
-    userText(memberOf(config.configurable?.["langgraph_auth_user"], "identity"))
+    userText(memberOf(config.configurable?.["langgraph_auth_user"], "identity")) ??
+    setting("user")
   );
 }

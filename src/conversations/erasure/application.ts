@@ -20,11 +20,13 @@ export class Application {
   readonly #names: readonly string[];
   /** Of the planned conversations, with their other halves and services. */
   readonly #folders: ReadonlySet<string>;
+  readonly #usesLangGraph: boolean;
 
   /** With the empty prefix, everything belongs to it. */
   constructor(prefix: string, plans: readonly Plan[]) {
     this.#prefix = prefix;
     this.#names = namesIn(labelsOf(prefix));
+    this.#usesLangGraph = prefix.includes("langgraph") || plans.some(({ source }) => source === "langgraph");
     const mains = plans
       .flatMap(({ parts }) => parts)
       .filter(({ role }) => role === "main" || role === "service");
@@ -42,9 +44,7 @@ export class Application {
     // Once a store's path has shown the tenant, further labels are the tenant's choice.
     const hasTenant = end > 0 && own.length > 0 && ofStore.length <= own.length;
     if (!areEqual(own, hasTenant ? names.slice(0, own.length) : names)) return this.#unlessApart(names);
-    const isOtherFramework =
-      own.length === 0 && /\b(?:adk|claude|codex|gemini|openai|pydantic|streams)\b/.test(this.#prefix);
-    return isOtherFramework ? "doubtful" : "own";
+    return own.length > 0 || this.#usesLangGraph ? "own" : "doubtful";
   }
 
   /** `sessions` is the folder of the user's sessions in the ADK application `app`. */

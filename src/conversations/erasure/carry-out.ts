@@ -8,7 +8,7 @@ import { create } from "@bufbuild/protobuf";
 import { type ContextErasure, ContextErasureSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import type { Part } from "./parts.ts";
-import { type Plan, planOf } from "./plan.ts";
+import { type Plan, planOf, usersIn } from "./plan.ts";
 import type { Range } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import { mayErase, requireScopes } from "./scopes.ts";
@@ -34,8 +34,8 @@ export async function* carryOutChats(erasure: Erasure, chats: readonly (readonly
     }
 }
 
-/** Takes plans without a context in common. Returns those that keep getting entries. */
-export async function* carryOut(
+/** Takes plans without a context in common. Returns those that are not finished. */
+async function* carryOut(
   erasure: Erasure,
   ...plans: readonly Plan[]
 ): AsyncGenerator<ContextErasure, Plan[]> {
@@ -44,23 +44,52 @@ export async function* carryOut(
   const left = new Map(
     plans.map((plan) => [plan, plan.parts.filter((part) => !part.isErased || mayErase(port, part))]),
   );
+  const stopped: Plan[] = [];
   for (let round = 0; round < roundsMax && left.size > 0; round += 1) {
     yield* eraseParts(erasure, ...left.values());
     for (const plan of left.keys()) {
       const next = await planOf(erasure, plan);
       requireScopes(port, next.parts);
       const parts = next.parts.filter(({ isErased }) => !isErased);
-      if (parts.length > 0) left.set(plan, parts);
-      else left.delete(plan);
+      left.set(plan, parts);
+      if (parts.length === 0) left.delete(plan);
+      else if (await hasNewUser(erasure, plan, next)) {
+        port.gaps.add(`another user has written to ${plan.id} during its erasure; check it with a dry run`);
+        left.delete(plan);
+        stopped.push(plan);
+      }
     }
   }
   for (const { id } of left.keys())
     port.gaps.add(`${id} keeps getting entries; stop its writer, and repeat the erasure`);
-  return [...left.keys()];
+  return [...stopped, ...left.keys()];
+}
+
+async function hasNewUser(
+  { port, request }: Erasure,
+  { otherUsers = [] }: Plan,
+  next: Plan,
+): Promise<boolean> {
+  if (request.user === undefined) return false;
+  return (await usersIn(port, next)).some((user) => user !== request.user && !otherUsers.includes(user));
+}
+
+/** Erases parts that are not planned again. Returns false, and adds a gap, if one has changed since the plan. */
+export async function* carryOutParts(
+  erasure: Erasure,
+  parts: readonly Part[],
+): AsyncGenerator<ContextErasure, boolean> {
+  const left = new Set(parts.filter(({ size }) => size !== undefined).map(({ contextId }) => contextId));
+  for await (const erased of eraseParts(erasure, parts)) {
+    left.delete(erased.contextId);
+    yield erased;
+  }
+  if (left.size > 0) erasure.port.gaps.add("a trace of the user has got new records; repeat the erasure");
+  return left.size === 0;
 }
 
 /** Erases the lists side by side, each in its order. Nothing runs while the consumer has a result. */
-export async function* eraseParts(erasure: Erasure, ...lists: readonly (readonly Part[])[]): Erased {
+async function* eraseParts(erasure: Erasure, ...lists: readonly (readonly Part[])[]): Erased {
   for (let running = lists.map((parts) => stepsOf(erasure, parts)); running.length > 0;) {
     const steps = await inLanes(running, chatsMax, (each) => each.next());
     yield* steps.flatMap(({ value }) => value ?? []);

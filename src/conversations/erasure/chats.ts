@@ -8,14 +8,13 @@ import { readFailure } from "../../client/failure.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import { usersOf } from "../conversation-users.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { identify, noConversation } from "../members.ts";
 import { type Era, isAnothers, isInNamedEra, storedStateOf } from "./halves/eras.ts";
 import { type Kin, kinOf, notedChatsOf } from "./halves/find-notes.ts";
 import { digestOf, hasHalf, isTraced, namesUser, type Note, usersOfNote } from "./halves/note.ts";
 import type { Stay } from "./parts.ts";
-import { type Plan, planOf, type Start, type TraceFilter } from "./plan.ts";
+import { type Plan, planOf, type Start, type TraceFilter, usersIn } from "./plan.ts";
 import type { ErasurePort, Half, ListedChat } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import { missingScopes } from "./scopes.ts";
@@ -255,16 +254,6 @@ function wrongConversation(id: string, fault: string, remedy: string): LedgerErr
     value: id,
     remedy,
   });
-}
-
-async function usersIn(port: ErasurePort, { id, source }: Plan): Promise<string[]> {
-  try {
-    return source === undefined ? [] : await port.read((outlines) => usersOf(outlines, { id, source }));
-  } catch {
-    // A conversation that cannot be read can still be erased.
-    port.signal.throwIfAborted();
-    return [];
-  }
 }
 
 /** Returns none unless `id` itself is a half: the server takes a chat below another's turns for a part of that. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { onContext } from "../../access/scopes.ts";
 import { sha256Of } from "../../adapters/text.ts";
 import { ledgerEntry } from "../../client/entry.ts";
 import { partListOf } from "../../client/value-calls.ts";
@@ -28,7 +29,7 @@ export async function copiesOf(
   const stored = formats.flatMap((format) => format?.copiesOf(id, nameIn(id)) ?? []);
   const memberIds = new Set(members.map(({ contextId }) => contextId));
   const parts: Part[] = [];
-  for (const copies of [...stored, ...logsWithoutTrace(id, members)])
+  for (const copies of [...stored, ...logsWithoutTrace(port, id, members)])
     for (const part of await selectedParts(port, copies.role, await selectionOf(copies))) {
       const { contextId, role, ranges } = part;
       if (role !== "run") parts.push(part);
@@ -46,12 +47,16 @@ async function selectionOf({ selection, digest }: Copies): Promise<EntrySelectio
 }
 
 /** The server stores a record that has only `session.id` with the service. The others must be gone before the user's id is. */
-function logsWithoutTrace(id: string, members: readonly Part[]): Copies[] {
-  if (tracePrefixOf(id) !== undefined || !members.some(({ role }) => role === "trace")) return [];
+function logsWithoutTrace(port: ErasurePort, id: string, members: readonly Part[]): Copies[] {
+  const serviceOf = (contextId: string): string => contextId.replace(/(?<=.)\/[^/]*$/, "");
+  // An earlier erasure may have lacked the scope for the service.
+  const isRepeated = members[0]?.isErased === true && port.may(onContext("read", serviceOf(id)));
+  const mayHaveLogs = isRepeated || members.some(({ role }) => role === "trace");
+  if (!mayHaveLogs || tracePrefixOf(id) !== undefined) return [];
   const services = members.filter(({ role }) => role === "service").map(({ contextId }) => contextId);
   const where = { "json.attributes.session.id": nameIn(id) };
   const atServices = Array.from(new Set([id, ...services]), (contextId) => ({
-    context: contextId.slice(0, contextId.lastIndexOf("/")),
+    context: serviceOf(contextId),
     key: "log",
     where,
   }));
@@ -66,7 +71,9 @@ export async function selectedParts(
 ): Promise<Part[]> {
   const found = await unlessDenied(sequencesByContext(port, selection));
   if (found === undefined)
-    port.gaps.add(`no scope to read ${selection.context ?? `${selection.prefix}*`}, which may have copies`);
+    port.gaps.add(
+      `no scope to read ${selection.context ?? `${selection.prefix}*`}, which may have copies; with that scope, erase the conversations again by their ids`,
+    );
   return Array.from(found ?? [], ([contextId, sequences]) => ({
     contextId,
     role,

@@ -5,12 +5,13 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { onContext } from "../../access/scopes.ts";
 import {
   type ContextErasure,
   ErasureOutcomeSchema,
   ErasurePlanSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
-import { carryOutChats, eraseParts } from "./carry-out.ts";
+import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
 import { noteChats, releaseNotes } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
@@ -108,11 +109,15 @@ async function* eraseAll(
   otherParts: readonly Part[],
   chats: readonly Chat[],
 ): AsyncGenerator<ContextErasure, void> {
-  const notes = await noteChats(erasure, chats);
-  yield* eraseParts(erasure, otherParts);
+  if (!(yield* carryOutParts(erasure, otherParts))) return;
+  // A chat that is gone already needs no scope, but a change of its notes does.
+  const erasable = chats.filter(({ plans }) =>
+    plans.some(({ id }) => erasure.port.may(onContext("erase", id))),
+  );
+  const notes = await noteChats(erasure, erasable);
   yield* carryOutChats(
     erasure,
     chats.map(({ plans }) => plans),
   );
-  await releaseNotes(erasure, chats, notes);
+  await releaseNotes(erasure, erasable, notes);
 }

@@ -65,14 +65,16 @@ function mentionAt(path: readonly string[], at: number, user: string, isKey: boo
   if (reading === undefined) return undefined;
   const hasKnownAffixes = reading.affixes.every(isKindLabel);
   // `mary_ann` is another id than `ann`, but `cart_42` may be the cart of 42.
-  if (!hasKnownAffixes && (!/\d/.test(user) || user.includes("@"))) return undefined;
+  const mayBeLongerId =
+    (!/\d/.test(user) || user.includes("@")) && !path[at]?.split(/[:=#|/]/).includes(user);
+  if (!hasKnownAffixes && mayBeLongerId) return undefined;
   const start = Math.max(0, storeLabelIn(path)) + 1;
   const [outer, inner] = [path.slice(start, at), path.slice(at + 1)];
   const isInNamespace = at >= start;
   return {
     isClear: isInNamespace && hasKnownAffixes && isOwner(reading, { outer, inner, isKey }),
     before: path.slice(0, at),
-    rivals: path.slice(start, at + 1).filter((label) => label !== user && !isKindLabel(label)),
+    rivals: path.slice(start).filter((label) => label !== user && !isKindLabel(label)),
   };
 }
 

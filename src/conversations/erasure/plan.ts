@@ -5,6 +5,7 @@
  */
 
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { usersOf } from "../conversation-users.ts";
 import type { ConversationPort, ConversationSource } from "../conversation.ts";
 import { spansOfConversation } from "../formats/otel/messages.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
@@ -61,7 +62,11 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
     );
     return { id, parts: [] };
   }
-  if (named[0] !== undefined) return await planOf(erasure, { id: named[0], source: "otel", trace: id });
+  if (named[0] !== undefined) {
+    // The list does not join these traces, and the id may have passed from one user to another.
+    const takes: TraceFilter = ({ users }) => erasure.request.user === undefined || users.length === 0;
+    return await planOf(erasure, { id: named[0], source: "otel", trace: id, takes });
+  }
 
   const source = start.source ?? (await port.read((outlines) => identify(outlines, id)))?.source;
   const members = await membersOf(erasure, { ...start, source });
@@ -91,6 +96,16 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const delegates = await childRunsOf(port, id, [...copies, ...members]);
   const parts = [...delegates.parts, ...copies, ...ordered];
   return { ...start, source, parts, stayingDelegates: delegates.stays };
+}
+
+export async function usersIn(port: ErasurePort, { id, source }: Plan): Promise<string[]> {
+  try {
+    return source === undefined ? [] : await port.read((outlines) => usersOf(outlines, { id, source }));
+  } catch {
+    // A conversation that cannot be read can still be erased.
+    port.signal.throwIfAborted();
+    return [];
+  }
 }
 
 async function refusedTraces(

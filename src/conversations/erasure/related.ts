@@ -20,7 +20,7 @@ import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "./user-search.ts";
 
 export interface Related {
-  /** They are erased before the conversations, and not planned again, so they have no `size`. */
+  /** They are erased before the conversations, and not planned again. */
   readonly parts: readonly Part[];
   readonly stays: readonly Stay[];
   readonly conversationsWithoutUser?: number | undefined;

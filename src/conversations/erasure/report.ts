@@ -62,13 +62,13 @@ export function limitsOf(
   { conversationsWithoutUser }: ErasurePlan,
 ): string[] {
   const limits: string[] = [];
-  if (request.user !== undefined) {
-    if (conversationsWithoutUser !== 0) {
-      const count = conversationsWithoutUser === undefined ? "" : `: ${conversationsWithoutUser}`;
-      limits.push(`conversations that name no user stay${count}; search for the person`);
-    }
-    if (!port.may(onAll("read"))) limits.push("contexts that this token may not read stay");
+  if (request.user !== undefined && conversationsWithoutUser !== 0) {
+    const count = conversationsWithoutUser === undefined ? "" : `: ${conversationsWithoutUser}`;
+    limits.push(`conversations that name no user stay${count}; search for the person`);
   }
+  if (!port.may(onAll("read"))) limits.push("contexts that this token may not read stay");
+  if (plans.some(({ parts }) => parts.length > 0 && parts.every(({ isErased }) => isErased)))
+    limits.push("forks and other copies of a conversation that was erased before cannot be found any more");
   if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))
     limits.push(loneTraceText);
   if (plans.some(({ source = "" }) => isCodingAgent(source)))

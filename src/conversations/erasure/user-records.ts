@@ -26,7 +26,7 @@ export async function planUserRecords(search: UserSearch): Promise<Part[]> {
     const part: Part | undefined =
       tracePrefixOf(contextId) === undefined
         ? { contextId, role: "logs", ranges: rangesOf(sequences) }
-        : await partOfTrace(search, await port.read((outlines) => readTrace(outlines, contextId)));
+        : await partOfTrace(search, contextId);
     if (part === undefined) continue;
     if (request.keepDeniedHalves !== true || mayErase(port, part)) parts.push(part);
     else await stays.add("certain", contextId, "has records of the user, which this token may not erase");
@@ -74,9 +74,11 @@ async function loneTraces(search: UserSearch): Promise<string[]> {
   return traces;
 }
 
-async function partOfTrace(search: UserSearch, trace: Trace): Promise<Part | undefined> {
-  const { user, application, stays, request } = search;
-  const { contextId, spans, logs, conversations } = trace;
+async function partOfTrace(search: UserSearch, contextId: string): Promise<Part | undefined> {
+  const { port, user, application, stays, request } = search;
+  const state = await port.stateOf(contextId);
+  const trace = await port.read((outlines) => readTrace(outlines, contextId));
+  const { spans, logs, conversations } = trace;
   const isInPrefix = contextId.startsWith(request.prefix ?? "");
   const namesUser = (record: PlacedRecord): boolean =>
     record.user === user &&
@@ -91,7 +93,7 @@ async function partOfTrace(search: UserSearch, trace: Trace): Promise<Part | und
   // As in the list, a trace whose spans name this user and nobody else is the user's.
   const isUsers =
     rest.length === 0 || (spans.some(namesUser) && rest.every((record) => record.user === undefined));
-  if (isUsers && conversations.length === 0) return { contextId, role: "trace" };
+  if (isUsers && conversations.length === 0) return { contextId, role: "trace", ...state };
   // The records that name the user lead to the others, so they come last.
   const ordered = own.toSorted((a, b) => Number(namesUser(a)) - Number(namesUser(b)));
   const sequences = ordered

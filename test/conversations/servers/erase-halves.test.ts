@@ -277,3 +277,21 @@ test("a repeated erasure spares a simultaneous chat of the same id", async () =>
   for (const _ of ["first", "second", "third"]) await erasedBy(client, { conversationId });
   expect(await visit.left()).toBe(2);
 });
+
+test("a token that may only read writes no note", async () => {
+  const visit = await new Visit("stored").talk();
+  {
+    using _ = withoutNotes();
+    await visit.deleteThread();
+  }
+  await erasedBy(await clientWith("read:*"), { conversationId: visit.ids.stored, keepDeniedHalves: true });
+  expect([await visit.left(), await visit.notes()]).toEqual([2, 0]);
+});
+
+test("a token that cannot see the other half is told so", async () => {
+  const { ids } = await new Visit("stored").talk();
+  const narrow = await clientWith("read:chats/*", "erase:chats/*");
+  expect((await narrow.eraseConversation(ids.stored)).notices).toContain(
+    "contexts that this token may not read stay",
+  );
+});

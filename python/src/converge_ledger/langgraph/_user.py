@@ -16,6 +16,7 @@ def user_of_checkpoint(config: RunnableConfig, checkpoint: Checkpoint, metadata:
     return (
         user_of_run_context(member_of(configurable.get(_RUNTIME_KEY), "context"))
         or user_id_in(*settings, state, state.get("__start__"), state.get("__root__"))
-        or user_id_in(*settings, names=("user", "langgraph_auth_user_id"))
+        or user_id_in(*settings, names=("langgraph_auth_user_id",))
         or user_id_in(configurable.get("langgraph_auth_user"), names=("identity",))
+        or user_id_in(*settings, names=("user",))
     )
