@@ -17,14 +17,20 @@ import {
 } from "../core/erasure.ts";
 import { LedgerError } from "../core/errors.ts";
 import { hex } from "../core/hex.ts";
+import { limits } from "../core/limits.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { utf8Length } from "../core/utf8.ts";
 import type { Erasures } from "../erasure/erasures.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
+import { nextTurn } from "../rpc/large/large-message.ts";
 import type { Destination, Item } from "./layout.ts";
+import { batchesOf, entriesOf, runsOf } from "./runs.ts";
+import { servicesUnder } from "./services.ts";
 
 export interface LateRecordParts {
   /** Unguarded, because the token of an exporter may only append. */
-  readonly ledger: Pick<LedgerApi, "get">;
+  readonly ledger: Pick<LedgerApi, "get" | "list">;
   readonly erasures: Pick<Erasures, "erase">;
 }
 
@@ -56,7 +62,7 @@ export class LateRecords {
 
   /**
    * Calls `write` with the records of a trace that are not late, and returns those that stay. `write` adds each new entry to its
-   * second argument. Entries that an erasure has overtaken are erased, also if `write` fails later.
+   * second argument. Entries that an erasure has overtaken are erased, also if `write` fails later, or else by the retry.
    */
   async keepOut(
     trace: Destination,
@@ -67,7 +73,7 @@ export class LateRecords {
     const afterSequence = BigInt(this.#checkedSizes.get(contextId) ?? 0);
     // A copy that lags is enough, because the sequences of the new entries show what it lacks.
     const { records, size } = await this.#erasuresOf(contextId, { anyCopy: true, afterSequence });
-    let items = await this.#withoutLate(trace, records);
+    let items = records.length === 0 ? trace.items : await this.#eraseOvertaken(trace, [], signal);
     if (items.length === 0) return items;
     const written: Written[] = [];
     try {
@@ -75,7 +81,9 @@ export class LateRecords {
     } finally {
       const followsOthers = written.some(({ sequence }, index) => sequence !== size + index + 1);
       if (records.length === 0) this.#noteChecked(contextId, followsOthers ? size : size + written.length);
-      if (followsOthers) items = await this.#eraseOvertaken({ ...trace, items: [...items] }, written, signal);
+      // Duplicates have no new sequences that would show a lag.
+      if (followsOthers || written.length === 0)
+        items = await this.#eraseOvertaken({ ...trace, items: [...items] }, written, signal);
     }
     return items;
   }
@@ -108,24 +116,53 @@ export class LateRecords {
       return this.#parts.erasures.erase(input, signal);
     };
     const kept = await this.#withoutLate(trace, records);
-    if (record.isWhole) await erase();
-    else for (const sequence of sequencesOfLate(items, kept, written)) await erase(BigInt(sequence));
+    if (kept.length === items.length) return kept;
+    const sequences = new Set(
+      sequencesOfLate(items, kept, [...written, ...(await this.#writtenSince(trace, records))]),
+    );
+    if (record.isWhole && sequences.size + written.length > 0) await erase();
+    else for (const sequence of sequences) await erase(BigInt(sequence));
     return kept;
+  }
+
+  /** Returns the entries that any attempt of a request has added after an erasure, and that are not erased. */
+  async #writtenSince(
+    { contextId, items }: Destination,
+    records: readonly RecordedErasure[],
+  ): Promise<Written[]> {
+    const after = records.findLast(({ isWhole }) => isWhole)?.to ?? records[0]?.sequence ?? 0;
+    const sequences = new Map<string, number>();
+    await this.#read({ contextId, afterSequence: BigInt(after) }, (row) => {
+      const isErased = records.some(({ from, to }) => from <= row.sequence && row.sequence <= to);
+      if (!isErased && erasureIn(row) === undefined) sequences.set(entryOf(row)?.id ?? "", row.sequence);
+    });
+    const written: Written[] = [];
+    if (sequences.size === 0) return written;
+    for (const runs of batchesOf(runsOf(items))) {
+      await nextTurn();
+      for (const { idempotencyKey } of (await Array.fromAsync(entriesOf(runs, 0))).flat()) {
+        const sequence = sequences.get(idempotentId(contextId, idempotencyKey, hasher));
+        if (sequence !== undefined) written.push({ idempotencyKey, sequence });
+      }
+    }
+    return written;
   }
 
   async #withoutLate(trace: Destination, records: readonly RecordedErasure[]): Promise<readonly Item[]> {
     const { contextId, traceId, items } = trace;
-    if (records.length === 0) return items;
     if (records.some(({ isWhole }) => isWhole)) return [];
     const isErased = await this.#erasedKeysOf(contextId, records);
     const late = new Set<Item>();
     // A record that names a conversation belongs to it, whatever its parent is.
     const byConversation = Map.groupBy(items, ({ place }) => place?.conversation);
+    let services: Set<string> | undefined;
     for (const [conversation, named] of byConversation) {
       if (conversation === undefined) continue;
-      const erasures = await this.#erasuresOf(conversation);
-      const isPointerErased = await this.#erasedKeysOf(conversation, erasures.records);
-      if (isPointerErased(traceId)) for (const item of named) late.add(item);
+      // In one trace, a name means the same conversation in every service.
+      services ??= await servicesUnder(this.#parts.ledger, tracePrefixOf(contextId) ?? "");
+      const ending = conversation.slice(conversation.lastIndexOf("/"));
+      const lists = new Set([conversation, ...services.values().map((service) => service + ending)]);
+      if (await this.#isPointerErased(lists, traceId)) for (const item of named) late.add(item);
     }
     const byParent = Map.groupBy(
       byConversation.get(undefined) ?? [],
@@ -136,6 +173,16 @@ export class LateRecords {
     // The loop also visits the records that it adds.
     for (const { stamp } of late) for (const child of byParent.get(stamp) ?? []) late.add(child);
     return items.filter((item) => !late.has(item));
+  }
+
+  async #isPointerErased(lists: Iterable<string>, traceId: string): Promise<boolean> {
+    for (const list of lists) {
+      if (utf8Length(list) > limits.contextIdBytesMax) continue;
+      await nextTurn();
+      const isErased = await this.#erasedKeysOf(list, (await this.#erasuresOf(list)).records);
+      if (isErased(traceId)) return true;
+    }
+    return false;
   }
 
   async #erasuresOf(contextId: string, range: Partial<GetRequest> = {}): Promise<KnownErasures> {

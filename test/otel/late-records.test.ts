@@ -1,4 +1,4 @@
-import { beforeEach, expect, test } from "bun:test";
+import { beforeEach, expect, spyOn, test } from "bun:test";
 import { entryOf, retentionAuthor } from "../../src/core/erasure.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { getDefaults, type LedgerApi } from "../../src/ledger/ledger-api.ts";
@@ -27,7 +27,11 @@ async function send(body: string, afterCheck?: () => Promise<void>): Promise<voi
     if (++reads === 1) await afterCheck?.();
     return result;
   };
-  const receive = createReceiver(1, { warn() {} }, { ledger: { get }, erasures: ledger.erasures });
+  const receive = createReceiver(
+    1,
+    { warn() {} },
+    { ledger: { get, list: (range) => ledger.list(range) }, erasures: ledger.erasures },
+  );
   const path = body.includes("resourceLogs") ? "/v1/logs" : "/v1/traces";
   const request = new Request(`http://localhost${path}`, {
     method: "POST",
@@ -119,3 +123,34 @@ test.each(["before", "during"])(
     expect(await stored(trace)).toEqual(["theirs", "their child", "their turn", "their log"]);
   },
 );
+
+test("a second service cannot add to a chat that is erased from a shared trace", async () => {
+  await send(
+    spansOf(
+      "desk",
+      Array.from({ length: 20 }, (_, chat) => span(newId(), "other", inChat(`c${chat}`))),
+    ),
+  );
+  await send(spansOf("shop", [span(traceId, "theirs", inChat("b"))]));
+  await erase(trace, 1n);
+  await erase("otel/shop/a");
+  await send(
+    spansOf("titles", [span(traceId, "my title", inChat("a")), span(traceId, "their title", inChat("b"))]),
+  );
+  expect([await stored(trace), await stored("otel/titles/a")]).toEqual([["theirs", "their title"], []]);
+});
+
+test.each([
+  ["trace", undefined],
+  ["parent", 1n],
+])("the retry erases a span that the erasure of its %s has overtaken", async (_, sequence) => {
+  const body = spansOf("shop", [span(traceId, "late", { parentSpanId: mine })]);
+  const failed = send(body, async () => {
+    await erase(trace, sequence);
+    spyOn(ledger.erasures, "erase").mockRejectedValueOnce(new Error("no disk"));
+  });
+  await expect(failed).rejects.toThrow();
+  expect(await stored(trace)).toEqual(["late"]);
+  await send(body);
+  expect(await stored(trace)).toEqual([]);
+});
