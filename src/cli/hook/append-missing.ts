@@ -32,7 +32,8 @@ export async function appendMissing(
   const { contextId } = transcript;
   const client = await run.loadClient();
   const finder = finders.getOrInsertComputed(run, () => new ErasureFinder(client, signal, run.lineIds));
-  const finding = await finder.find(contextId, transcript.path);
+  const finding = await finder.find(contextId, transcript.path, start.searchedCompactions);
+  const { searchedCompactions } = finding;
   let { isClear } = finding;
   let { offset, place, anchor } = start;
   let rest: StoredRecords | undefined;
@@ -75,11 +76,13 @@ export async function appendMissing(
     }
     offset = end;
     place += entries.length;
-    if (rest === undefined) transcript.save({ ...start, offset, place, anchor, isClear });
+    if (rest === undefined)
+      transcript.save({ ...start, offset, place, anchor, isClear, searchedCompactions });
   }
   // Lines that the file has lost keep their places, and no place is above the sequence of its entry.
   place = Math.max(place, Number(anchor?.sequence ?? 0n));
-  if (rest !== undefined) transcript.save({ offset, place, anchor, isClear, rewrittenAtMs: Date.now() });
+  if (rest !== undefined)
+    transcript.save({ offset, place, anchor, isClear, searchedCompactions, rewrittenAtMs: Date.now() });
   return true;
 }
 

@@ -32,6 +32,8 @@ export interface Position {
   readonly rewrittenAtMs?: number;
   /** As in `Finding`. */
   readonly isClear?: boolean;
+  /** As in `Finding`. */
+  readonly searchedCompactions?: number | undefined;
 }
 
 export interface Run {

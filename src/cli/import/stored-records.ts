@@ -28,10 +28,13 @@ export class StoredRecords {
   readonly #versions = new Map<string, number>();
   /** When the erased entries were appended that no record has matched yet, in order. */
   readonly #erasedTimesNs: bigint[];
+  readonly #skewNs: bigint;
   #hasMessages = false;
   #hasNewMessages = false;
 
-  constructor(index: ContextIndex) {
+  /** `skewMs` is how far the times of the records may be ahead of the ledger's clock. */
+  constructor(index: ContextIndex, skewMs = 0) {
+    this.#skewNs = BigInt(skewMs) * 1_000_000n;
     this.#index = index;
     this.#erasedTimesNs = [...index.erasedTimesNs];
   }
@@ -108,7 +111,7 @@ export class StoredRecords {
     const isDoubtful =
       placeNs !== undefined &&
       (givenNs <= placeNs + offsetMaxNs || givenNs > BigInt(Date.now()) * 1_000_000n);
-    const timeNs = isDoubtful ? 0n : givenNs;
+    const timeNs = isDoubtful ? 0n : givenNs - this.#skewNs;
     const at = this.#erasedTimesNs.findIndex((appendedAtNs) => appendedAtNs >= timeNs);
     if (at !== -1) this.#erasedTimesNs.splice(at, 1);
     return at !== -1;

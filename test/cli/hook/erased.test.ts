@@ -3,7 +3,8 @@
 import { hash } from "node:crypto";
 import { mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { Code, ConnectError } from "@connectrpc/connect";
 import { type AgentName, agents } from "../../../src/cli/hook/agents.ts";
 import { LineIds } from "../../../src/cli/hook/line-ids.ts";
 import { type Position, type Run, storeTranscript } from "../../../src/cli/hook/store-transcript.ts";
@@ -114,6 +115,10 @@ async function textsOf({ context }: Transcript, wanted = "user"): Promise<string
   );
 }
 
+function linesIn({ context }: Transcript): Promise<string[]> {
+  return Array.fromAsync(client.get(context), (entry) => entry.text());
+}
+
 function twoTurns({ lines }: Transcript): number {
   return lines.findIndex((line) => line.includes("There are seven.")) + 1;
 }
@@ -173,8 +178,7 @@ describe.each(["claude", "codex", "gemini"] as const)("%s", (agent) => {
     const home = new Home(agent);
     const other = home.transcript("ferry");
     await home.store(other);
-    const entries = await Array.fromAsync(client.get(other.context));
-    expect(entries.map((entry) => entry.text())).toEqual([...other.lines]);
+    expect(await linesIn(other)).toEqual([...other.lines]);
   });
 });
 
@@ -191,6 +195,92 @@ test.each(["claude", "gemini"] as const)(
     expect(await textsOf(moved)).toEqual([first, "Is it on time?", "And tomorrow?"]);
   },
 );
+
+test.each(["claude", "gemini"] as const)(
+  "the original of an erased fork of %s is stored as it is",
+  async (agent) => {
+    const home = new Home(agent);
+    const [original, fork] = [home.transcript("ferry"), home.transcript("ferry-fork")];
+    await home.store(fork);
+    await client.erase(fork.context, "all");
+    await home.store(original);
+    expect(await linesIn(original)).toEqual([...original.lines]);
+  },
+);
+
+test("an erased prompt of a deleted fork costs the original nothing", async () => {
+  const home = new Home("claude");
+  const [original, fork] = [home.transcript("ferry"), home.transcript("ferry-fork")];
+  await home.store(fork);
+  await home.eraseEntriesWith("And on Sunday?");
+  rmSync(fork.path);
+  await home.store(original);
+  expect(await linesIn(original)).toEqual([...original.lines]);
+});
+
+describe("after an erased prompt", () => {
+  const template = "Review the following ticket and answer in the usual form, please: ";
+  const prompt = (content: string, timestamp = "2020-01-01T00:00:00Z"): string =>
+    JSON.stringify({
+      type: "user",
+      uuid: crypto.randomUUID(),
+      sessionId: "s",
+      timestamp,
+      message: { role: "user", content },
+    });
+  const lastPrompt = (text: string): string => JSON.stringify({ type: "last-prompt", lastPrompt: text });
+  const attachment = (content: string): string =>
+    JSON.stringify({ type: "attachment", uuid: crypto.randomUUID(), attachment: { type: "file", content } });
+
+  async function erasedPrompt(text: string, timestamp?: string) {
+    const home = new Home("claude");
+    const lines = [prompt("Hello"), prompt(text, timestamp)];
+    const transcript = { ...home.transcript("ferry"), lines };
+    await home.store(transcript);
+    await home.eraseEntriesWith(text);
+    /** Tells if the line is stored as it is. */
+    const keeps = async (line: string): Promise<boolean> => {
+      lines.push(line);
+      await home.store(transcript);
+      return (await home.entriesWith(line)).length > 0;
+    };
+    return { home, transcript, keeps };
+  }
+
+  test("another one from the same template stays", async () => {
+    const { keeps } = await erasedPrompt(`${template}the ferry is late. Again.`);
+    expect(await keeps(lastPrompt(`${template}the bus is full.`))).toBe(true);
+    expect(await keeps(lastPrompt(`${template}the ferry is late...`))).toBe(false);
+    expect(await keeps(attachment(`See ${template}the ferry is late. Again. Thanks`))).toBe(false);
+  });
+
+  test("a file with the same phrase stays, and a message with a tag of Gemini CLI", async () => {
+    const { keeps } = await erasedPrompt("run the tests");
+    expect(await keeps(attachment("Always run the tests first."))).toBe(true);
+    expect(await keeps(attachment("<prompt>run the tests</prompt>"))).toBe(false);
+    expect(await keeps(prompt("<scratchpad>New thoughts</scratchpad>"))).toBe(true);
+  });
+
+  test("a move does not bring it back if the agent's clock is ahead", async () => {
+    const { home, transcript } = await erasedPrompt(first, new Date(Date.now() + 60_000).toISOString());
+    rmSync(transcript.path);
+    const lines = [...transcript.lines, prompt(second), lastPrompt(first)];
+    await home.store({ ...home.transcript("ferry", "moved"), lines }, undefined, "import");
+    expect(await home.entriesWith(first)).toEqual([]);
+    expect(await home.entriesWith(second)).toHaveLength(1);
+  });
+
+  test("the contexts are listed until one list succeeds, and again for a compaction", async () => {
+    const { keeps } = await erasedPrompt(first);
+    using list = spyOn(client, "list").mockImplementationOnce(async function* () {
+      yield await Promise.reject(new ConnectError("damaged", Code.DataLoss));
+    });
+    for (let runs = 0; runs < 3; runs += 1) expect(await keeps(lastPrompt(first))).toBe(false);
+    expect(list).toHaveBeenCalledTimes(2);
+    expect(await keeps(prompt("This session is being continued from a previous conversation"))).toBe(false);
+    expect(list).toHaveBeenCalledTimes(3);
+  });
+});
 
 test("no idempotency key of a fork follows from an erased prompt in its first line", async () => {
   const home = new Home("gemini");

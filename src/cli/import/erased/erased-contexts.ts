@@ -12,11 +12,14 @@ import { asObject, type JsonObject } from "../../../core/json-values.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { TranscriptFile } from "../../hook/transcript-file.ts";
 import { ContextIndex } from "../context-index.ts";
-import { EntryMaker } from "../entry-maker.ts";
+import { EntryMaker, placeKey } from "../entry-maker.ts";
 import { recognize } from "../shapes/recognize.ts";
 import { describeSource } from "../source.ts";
 import { StoredRecords } from "../stored-records.ts";
 import { StoredSessions } from "./stored-sessions.ts";
+
+/** How far the clocks of the agent and the ledger may differ. */
+export const skewMsMax = 3_600_000;
 
 export class ErasedContexts {
   readonly #client: LedgerClient;
@@ -33,14 +36,15 @@ export class ErasedContexts {
   sessionsOf(prefix: string): Promise<StoredSessions> {
     return this.#sessions.getOrInsertComputed(prefix, async () => {
       const contexts = this.#client.list({ prefix, withErased: true, signal: this.#signal });
-      return new StoredSessions(await unlessRefused(contexts));
+      const { read, isComplete } = await unlessRefused(contexts);
+      return new StoredSessions(read, isComplete);
     });
   }
 
   /** Returns the erasures on request. */
   recordsOf(contextId: string): Promise<RecordedErasure[]> {
     return this.#records.getOrInsertComputed(contextId, async () => {
-      const entries = await unlessRefused(
+      const { read: entries } = await unlessRefused(
         this.#client.get(contextId, { key: erasureKey, signal: this.#signal }),
       );
       return entries
@@ -61,13 +65,16 @@ export class ErasedContexts {
   async *erasedLines(contextId: string, path: string): AsyncGenerator<JsonObject, void> {
     const index = new ContextIndex(contextId, "transcript");
     await index.readOn(this.#client, this.#signal, (await this.recordsOf(contextId)).at(-1)?.sequence);
-    const stored = new StoredRecords(index);
     using file = new TranscriptFile(path);
     const recognized = await recognize(file.records(), await describeSource(path, undefined), undefined, {
       findFolders: async () => new Map(),
       hasContext: async () => false,
     });
     if (recognized === undefined) return;
+    // The keys of a moved file match no erased entry, so only the order and the times of its lines identify them.
+    const firstKey = placeKey(recognized.sourceId, 1);
+    const hasMoved = (index.storedUnder(firstKey) ?? index.erasedUnder(firstKey)) === undefined;
+    const stored = new StoredRecords(index, hasMoved ? skewMsMax : 0);
     const maker = new EntryMaker(recognized.sourceId, { context: contextId });
     let unmatched = index.erasedTimesNs.length;
     for await (const { json } of recognized.records) {
@@ -81,12 +88,15 @@ export class ErasedContexts {
 }
 
 /** A token may only append, and a damaged context must not hold up the others. */
-async function unlessRefused<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+async function unlessRefused<Item>(
+  items: AsyncIterable<Item>,
+): Promise<{ read: Item[]; isComplete: boolean }> {
   const read: Item[] = [];
   try {
     for await (const item of items) read.push(item);
   } catch (error) {
     if (!["PERMISSION_DENIED", "DATA_LOSS"].includes(readFailure(error).code)) throw error;
+    return { read, isComplete: false };
   }
-  return read;
+  return { read, isComplete: true };
 }

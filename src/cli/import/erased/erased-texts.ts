@@ -9,7 +9,10 @@ import { withoutSecrets } from "../secrets.ts";
 
 /** A shorter text counts only as a whole value, since other sentences may contain it by chance. */
 const quotedLengthMin = 12;
-const comparedLengthMax = 48;
+/** A shorter text may be a common phrase. */
+const distinctLengthMin = 48;
+/** Bounds the work at each place inside a value. */
+const innerLengthMax = 1024;
 const contentName =
   /^(?:text|content|message|prompt|lastPrompt|firstUserMessage|last_agent_message|arguments|output|data|image_url)$/;
 
@@ -19,8 +22,8 @@ export function isContent(text: string, name: string): boolean {
 }
 
 export class ErasedTexts {
-  /** The beginnings of the texts, by their first characters. */
-  readonly #beginnings = new Map<string, Set<string>>();
+  /** By their first characters. */
+  readonly #texts = new Map<string, Set<string>>();
 
   /** Adds all contents of a JSON value. */
   add(value: unknown, name = ""): void {
@@ -35,21 +38,46 @@ export class ErasedTexts {
     }
   }
 
+  /** Tells if a value has a text anywhere, whole or cut. */
   isQuotedIn(value: string): boolean {
-    const text = normalized(value).replace(/ ?(?:…|\.\.\.)$/, "");
-    if (text.length < quotedLengthMin)
-      return this.#beginnings.has(text) || this.#beginnings.has(normalized(value));
-    for (let at = 0; at + quotedLengthMin <= text.length; at += 1)
-      for (const beginning of this.#beginnings.get(text.slice(at, at + quotedLengthMin)) ?? [])
-        if (text.startsWith(beginning, at) || beginning.startsWith(text)) return true;
-    return false;
+    return !this.#quotesIn(normalized(value)).next().done;
   }
 
-  #addText(text: string): void {
-    const beginning = normalized(text).slice(0, comparedLengthMax);
-    if (beginning !== "")
-      this.#beginnings.getOrInsert(beginning.slice(0, quotedLengthMin), new Set()).add(beginning);
+  /** Like `isQuotedIn`, but a phrase in another sentence does not count. */
+  isCopiedIn(value: string): boolean {
+    const text = normalized(value);
+    return this.#quotesIn(text).some(
+      ([start, end]) => end - start >= distinctLengthMin || standsAlone(text, start, end),
+    );
   }
+
+  *#quotesIn(text: string): Generator<[start: number, end: number], void> {
+    for (const whole of [text, text.replace(/ ?(?:…|\.\.\.)$/, "")])
+      if (whole.length < quotedLengthMin && this.#texts.has(whole)) yield [0, text.length];
+    for (let start = 0; start + quotedLengthMin <= text.length; start += 1)
+      for (const erased of this.#texts.get(text.slice(start, start + quotedLengthMin)) ?? []) {
+        const compared = start === 0 ? erased.length : Math.min(erased.length, innerLengthMax);
+        let length = quotedLengthMin;
+        while (length < compared && text[start + length] === erased[length]) length += 1;
+        const isCut = (start === 0 || length >= distinctLengthMin) && isCutAt(text, start + length);
+        if (length === compared || isCut) yield [start, start + length];
+      }
+  }
+
+  #addText(value: string): void {
+    const text = normalized(value);
+    if (text !== "") this.#texts.getOrInsert(text.slice(0, quotedLengthMin), new Set()).add(text);
+  }
+}
+
+/** The first dot of an ellipsis may have matched a full stop. */
+function isCutAt(text: string, end: number): boolean {
+  return /^ ?(?:$|…|\.\.|<\/|\[(?:…|\.\.\.|truncated))/i.test(text.slice(end, end + 16));
+}
+
+/** Tells if a part is the whole text, the content of an element, or all that follows a label. */
+function standsAlone(text: string, start: number, end: number): boolean {
+  return /(?:^|[>:] ?)$/.test(text.slice(Math.max(0, start - 2), start)) && isCutAt(text, end);
 }
 
 function normalized(text: string): string {

@@ -10,11 +10,11 @@ import type { LedgerClient } from "../../../client/ledger-client.ts";
 import { isUniqueLineId } from "../../../conversations/formats/coding-agents.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { LineIds } from "../../hook/line-ids.ts";
-import { ErasedContexts } from "./erased-contexts.ts";
+import { ErasedContexts, skewMsMax } from "./erased-contexts.ts";
 import { Erased, LineFilter } from "./line-filter.ts";
 import { idsOf } from "./lines.ts";
 import { linesOf, Outline } from "./outline.ts";
-import { SessionFiles } from "./session-files.ts";
+import { isNameOf, SessionFiles } from "./session-files.ts";
 import { partsOf } from "./stored-sessions.ts";
 
 export interface Finding {
@@ -22,6 +22,8 @@ export interface Finding {
   readonly filter: LineFilter | undefined;
   /** True if further lines need no filter either, until there is an erasure in its context or a compaction. */
   readonly isClear: boolean;
+  /** The number of its compactions, if no erasure in another context concerns it. Only a further one needs a new search. */
+  readonly searchedCompactions: number | undefined;
 }
 
 /** A transcript with those that it descends from. */
@@ -35,8 +37,6 @@ interface Lineage {
   readonly sinceMs: number;
 }
 
-/** How far the clocks of the agent and the ledger may differ. */
-const skewMsMax = 3_600_000;
 const keptOutlinesMax = 256;
 
 /** For one command. */
@@ -51,10 +51,13 @@ export class ErasureFinder {
     this.#lineIds = lineIds;
   }
 
-  async find(contextId: string, path: string): Promise<Finding> {
-    const lineage = this.#lineageOf(contextId, path);
+  /** `searchedCompactions` is that of an earlier finding for the transcript. */
+  async find(contextId: string, path: string, searchedCompactions?: number): Promise<Finding> {
+    const own = Outline.of(path);
+    const isSearched = own.compactions === searchedCompactions && own.titledIds.isSubsetOf(own.ids);
+    const lineage = this.#lineageOf(contextId, own, isSearched ? [] : own.sessions);
     const erased = new Erased();
-    for (const candidate of await this.#candidatesOf(lineage))
+    for (const candidate of isSearched ? [contextId] : await this.#candidatesOf(lineage))
       await this.#addErased(erased, candidate, lineage);
     for (const { formerIds } of lineage.outlines.toReversed())
       for (const [id, formerId] of formerIds) if (erased.ids.has(formerId)) erased.ids.add(id);
@@ -62,21 +65,24 @@ export class ErasureFinder {
       for (const line of linesOf(path))
         if (idsOf(line).some((id) => erased.ids.has(id))) erased.addLine(line);
     const needsFilter = erased.isInHistory || erased.titledIds.size > 0;
+    const isSettled =
+      own.hasBegun && (isSearched || (await this.#contexts.sessionsOf(partsOf(contextId).prefix)).isComplete);
     return {
-      filter: needsFilter ? new LineFilter(erased, lineage.own) : undefined,
-      isClear: !needsFilter && lineage.own.hasBegun,
+      filter: needsFilter ? new LineFilter(erased, own) : undefined,
+      isClear: isSettled && !needsFilter,
+      searchedCompactions:
+        isSettled && erased.isInHistory && !erased.isInherited ? own.compactions : undefined,
     };
   }
 
-  #lineageOf(contextId: string, path: string): Lineage {
-    const own = Outline.of(path);
+  #lineageOf(contextId: string, own: Outline, origins: Iterable<string>): Lineage {
     const { session: ownSession, subagent } = partsOf(contextId);
     const outlines = [own];
-    const sessions = new Set([ownSession, ...own.sessions]);
+    const sessions = new Set([ownSession, ...origins]);
     // The loop also visits the sessions that it adds.
     for (const session of sessions) {
       if (subagent === "" ? session === ownSession : subagent.endsWith(session)) continue;
-      const outline = this.#outlineOf(this.#files.find(session, path));
+      const outline = this.#outlineOf(this.#files.find(session, own.path));
       if (outline !== undefined) outlines.push(outline);
       for (const earlier of outline?.sessions ?? []) sessions.add(earlier);
     }
@@ -96,7 +102,11 @@ export class ErasureFinder {
     const hasErasure = async (id: string): Promise<boolean> =>
       (await this.#contexts.recordsOf(id)).length > 0;
     const recent = await stored.erasedSince(sinceMs, changedAtMs, hasErasure);
+    const unlisted = stored.isComplete
+      ? []
+      : [contextId, ...sessions.values().map((session) => `${prefix}${project}/${session}`)];
     return new Set([
+      ...unlisted,
       ...sessions.values().flatMap((session) => stored.ofSession(session)),
       ...recent.filter((id) => changedAtMs(id) >= sinceMs),
       ...(own.titledIds.isSubsetOf(own.ids) ? [] : stored.ofProject(project)),
@@ -117,21 +127,26 @@ export class ErasureFinder {
     // The name of a file may have only the beginning of an id.
     const outline =
       isSame || found?.path.includes(session) || found?.sessions.has(session) ? found : undefined;
+    const isDescendant = !isNamed && outline?.sessions.values().some((name) => isNameOf(own.session, name));
     const noted = this.#lineIds?.read(contextId) ?? new Map<number, string>();
     const ids = outline?.ids ?? new Set(noted.values());
-    for (const id of lineage.own.titledIds.intersection(ids)) erased.titledIds.add(id);
-    if (
-      !isNamed &&
-      !lineage.outlines.some((each) => each.ids.intersection(ids).values().some(isUniqueLineId))
-    )
-      return;
+    for (const id of lineage.own.titledIds.intersection(ids).difference(lineage.own.ids))
+      erased.titledIds.add(id);
+    const history = sharedHistory([...ids], lineage);
+    if (isDescendant || (!isNamed && history.length === 0)) return;
+
+    const lines =
+      outline === undefined ? [] : await Array.fromAsync(this.#contexts.erasedLines(contextId, outline.path));
+    const erasedIds = new Set(lines.flatMap(idsOf));
+    for (const [sequence, id] of noted)
+      if (records.some(({ from, to }) => from <= sequence && sequence <= to)) erasedIds.add(id);
+    if (!isNamed && !history.some((id) => erasedIds.has(id))) return;
 
     erased.isInHistory = true;
     erased.isInherited ||= contextId !== lineage.contextId;
-    for (const [sequence, id] of noted)
-      if (records.some(({ from, to }) => from <= sequence && sequence <= to)) erased.ids.add(id);
-    if (outline === undefined) erased.lacksTexts = true;
-    else for await (const line of this.#contexts.erasedLines(contextId, outline.path)) erased.addLine(line);
+    erased.lacksTexts ||= outline === undefined;
+    for (const id of erasedIds) erased.ids.add(id);
+    for (const line of lines) erased.addLine(line);
   }
 
   /** Returns undefined if the file cannot be read. */
@@ -141,4 +156,10 @@ export class ErasureFinder {
     if (this.#outlines.size < keptOutlinesMax) this.#outlines.set(path, outline);
     return outline;
   }
+}
+
+/** Returns the ids of another transcript up to the last one that the lineage has too. A shared summary may retell any of them. */
+function sharedHistory(ids: readonly string[], { outlines }: Lineage): string[] {
+  const last = ids.findLastIndex((id) => isUniqueLineId(id) && outlines.some((each) => each.ids.has(id)));
+  return ids.slice(0, last + 1);
 }

@@ -43,6 +43,7 @@ const erasedSummary = "[not stored: this summary may repeat erased messages]";
 const retellingType = /^(?:summary|ai-title|task-summary|away_summary|api-request-blob)$/;
 /** The members in which Codex and Gemini CLI retell it. */
 const retellingName = /^(?:summary|thread_name|memoryScratchpad)$/;
+const labelName = /^(?:type|role|status|cwd)$/;
 
 export class LineFilter {
   readonly #erased: Erased;
@@ -100,7 +101,8 @@ export class LineFilter {
       type === "system" ||
       asObject(attachment)["type"] === "queued_command";
     if (isMessage) return this.#withoutSummary(line);
-    const isUnknown = this.#erased.lacksTexts && !("uuid" in line) && someText(line, isContent);
+    if ("uuid" in line) return this.#copies(line) ? undefined : line;
+    const isUnknown = this.#erased.lacksTexts && someText(line, isContent);
     return isUnknown || this.#quotes(line) ? undefined : line;
   }
 
@@ -114,12 +116,12 @@ export class LineFilter {
     }
     const mayBeCopy =
       (type === "response_item" || type === "event_msg") && timeMsOf(line) <= this.#outline.copiesUntilMs;
-    return mayBeCopy && this.#quotes(line) ? undefined : this.#withoutSummary(line);
+    return mayBeCopy && this.#copies(line) ? undefined : this.#withoutSummary(line);
   }
 
   #ofGeminiMessage(message: JsonObject): unknown {
     const isNew = this.#outline.originalIds.has(message["id"]) || isAcknowledgement(message);
-    return isNew || !this.#quotes(message) ? this.#withoutSummary(message) : undefined;
+    return isNew || !this.#copies(message) ? this.#withoutSummary(message) : undefined;
   }
 
   /** For values that only repeat messages: Codex's replacement history, and the state of Gemini CLI. */
@@ -147,7 +149,12 @@ export class LineFilter {
   }
 
   #isSummary(text: string): boolean {
-    return this.#summaries.has(text) || isSummaryText(text);
+    return this.#summaries.has(text) || isSummaryText(text, this.#outline.isGemini);
+  }
+
+  /** For lines that may have contents of their own. */
+  #copies(line: JsonObject): boolean {
+    return someText(line, (text, name) => !labelName.test(name) && this.#erased.texts.isCopiedIn(text));
   }
 
   #quotes(line: JsonObject): boolean {
@@ -155,7 +162,7 @@ export class LineFilter {
   }
 
   #isQuote(text: string, name: string): boolean {
-    return !/^(?:type|role|status|cwd)$/.test(name) && this.#erased.texts.isQuotedIn(text);
+    return !labelName.test(name) && this.#erased.texts.isQuotedIn(text);
   }
 }
 

@@ -6,9 +6,10 @@
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 
-/** The beginnings of the summaries of Claude Code, Codex and Gemini CLI. */
+/** The beginnings of the summaries of Claude Code and Codex. */
 const summaryText =
-  /^(?:This session is being continued from a previous conversation|Another language model started to solve this problem|\s*<(?:state_snapshot|scratchpad)>)/;
+  /^(?:This session is being continued from a previous conversation|Another language model started to solve this problem)/;
+const geminiSummaryText = /^\s*<(?:state_snapshot|scratchpad)>/;
 
 /** Returns the ids that the copies of a line keep, its own first. */
 export function idsOf({ uuid, id, payload, forkedFrom }: JsonObject): string[] {
@@ -24,15 +25,15 @@ export function textOf(line: JsonObject): string {
   return firstText(content, message, Array.isArray(content) && asObject(content[0])["text"]) ?? "";
 }
 
-export function isSummaryText(text: string): boolean {
-  return summaryText.test(text);
+export function isSummaryText(text: string, isGemini: boolean): boolean {
+  return (isGemini ? geminiSummaryText : summaryText).test(text);
 }
 
 /** Tells if a line has a model's summary of the history. */
 export function isCompaction(line: JsonObject): boolean {
   const { type, isCompactSummary, $set } = line;
   if (type === "compacted" || isCompactSummary === true || "messages" in asObject($set)) return true;
-  return type === "user" && isSummaryText(textOf(line));
+  return type === "user" && isSummaryText(textOf(line), "id" in line);
 }
 
 /** Returns the sessions that a line names as its own or as its origin: by their ids, or by the names of their files. */

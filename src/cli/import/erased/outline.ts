@@ -9,7 +9,7 @@ import { objectsIn } from "../../../conversations/formats/words.ts";
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { TranscriptFile } from "../../hook/transcript-file.ts";
-import { idsOf, sessionsIn, textOf, timeMsOf } from "./lines.ts";
+import { idsOf, isCompaction, sessionsIn, textOf, timeMsOf } from "./lines.ts";
 
 /** Codex gives copied lines the time of the copying, which takes no longer than this. */
 const copyingMsMax = 2000;
@@ -34,6 +34,9 @@ export class Outline {
   startMs = Date.now();
   /** False while it has only the lines that come before the copies of a fork. */
   hasBegun = false;
+  compactions = 0;
+  /** False once a line has a member that only Claude Code or Codex writes. */
+  isGemini = true;
   #isAfterSummary = false;
   #lastText = "";
   #threads = 0;
@@ -61,6 +64,8 @@ export class Outline {
     this.hasBegun ||= id !== undefined || line["type"] === "response_item";
     const titledId = line["type"] === "summary" ? firstText(line["leafUuid"]) : undefined;
     if (titledId !== undefined) this.titledIds.add(titledId);
+    if (isCompaction(line)) this.compactions += 1;
+    if ("payload" in line || "uuid" in line) this.isGemini = false;
     if ("payload" in line) this.#addCodex(line);
     else if (!("uuid" in line)) this.#addGemini(line);
   }

@@ -37,6 +37,11 @@ export class SessionFiles {
   }
 }
 
+/** `name` is an id, or a file's name without its extension. */
+export function isNameOf(session: string, name: string): boolean {
+  return [session, session.slice(0, 8)].includes(idIn(name));
+}
+
 /** Codex ends a name with the id, and Gemini CLI with its first eight characters. */
 function idIn(name: string): string {
   return /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$|(?<=^session-.*)\w{8}$/.exec(name)?.[0] ?? name;

@@ -20,13 +20,16 @@ type Listed = Pick<ContextInfo, "contextId" | "lastAppendedAtNs">;
 const lanes = 8;
 
 export class StoredSessions {
+  /** False if the list has failed. */
+  readonly isComplete: boolean;
   readonly #bySession = new Map<string, string[]>();
   readonly #byProject = new Map<string, string[]>();
   /** The main contexts that were not asked yet, with their last change, or that of their file if it is known to be earlier. */
   readonly #unasked = new Map<string, number>();
   #erased: Promise<readonly string[]> = Promise.resolve([]);
 
-  constructor(contexts: readonly Listed[]) {
+  constructor(contexts: readonly Listed[], isComplete: boolean) {
+    this.isComplete = isComplete;
     for (const context of contexts) {
       const { project, session, subagent } = partsOf(context.contextId);
       this.#bySession.getOrInsert(session, []).push(context.contextId);
