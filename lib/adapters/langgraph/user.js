@@ -4,7 +4,7 @@ export function userOfCheckpoint(config, { channel_values: state }, metadata) {
     const setting = (name) => settings.map((holder) => userText(memberOf(holder, name))).find((user) => user !== undefined);
     return (userOfRunContext(memberOf(config, "context")) ??
         userIdIn(...settings, state, memberOf(state, "__start__")) ??
-        setting("user") ??
         setting("langgraph_auth_user_id") ??
-        userText(memberOf(config.configurable?.["langgraph_auth_user"], "identity")));
+        userText(memberOf(config.configurable?.["langgraph_auth_user"], "identity")) ??
+        setting("user"));
 }
