@@ -158,6 +158,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "erasure/erasures.ts",
       ...["erasure/complete-lists.ts", "erasure/future-times.ts", "erasure/retention.ts"],
       "system/in-lanes.ts",
+      "system/sha256.ts",
     ],
     packages: ["@bufbuild/protobuf"],
   },
@@ -175,6 +176,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "ledger",
       "rpc",
       "client/split-value.ts",
+      "erasure/erasures.ts",
       "system/in-lanes.ts",
       "tasks/serial.ts",
     ],
@@ -207,6 +209,7 @@ const rules: Readonly<Record<string, Rule>> = {
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
+      "otel/late-records.ts",
       "otel/receive.ts",
       "system/libc.ts",
       "tasks/release-on-abort.ts",
@@ -294,6 +297,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "demo/demo.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
+      "system/in-lanes.ts",
       "system/memory-directory.ts",
       "tasks/or-aborted.ts",
       "tasks/read-all.ts",

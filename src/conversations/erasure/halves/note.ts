@@ -5,8 +5,8 @@
  * @module
  */
 
-import { createHash } from "node:crypto";
 import type { Row } from "../../../catalog/row.ts";
+import { sha256Hex } from "../../../system/sha256.ts";
 import type { ConversationSource } from "../../conversation.ts";
 import { isDistinctive, markAt } from "../../twins/step-marks.ts";
 
@@ -53,7 +53,7 @@ export interface HalfLinks {
 }
 
 export function digestOf(text: string): string {
-  return createHash("sha256").update(`converge-ledger/halves\n${text}`).digest("hex").slice(0, 32);
+  return sha256Hex(`converge-ledger/halves\n${text}`).slice(0, 32);
 }
 
 export function usersOfNote({ halves }: Note): Set<string> {
