@@ -292,9 +292,12 @@ describe("bindBoth()", () => {
   });
 
   test("says that UDP is in use, and leaves TCP free", async () => {
+    // A port that is free for UDP may belong to a TCP connection.
+    const free = await bind(endpoint("127.0.0.1", 0));
+    const { port } = free;
+    await free.close();
     const socket = createSocket("udp4");
-    await new Promise<void>((resolve) => socket.bind(0, "127.0.0.1", resolve));
-    const { port } = socket.address();
+    await new Promise<void>((resolve) => socket.bind(port, "127.0.0.1", resolve));
     await expect(bind(endpoint("127.0.0.1", port))).rejects.toEqual(
       refusal("GOSSIP_ADDRESS_IN_USE", new RegExp(`--gossip 127\\.0\\.0\\.1:${port} for UDP: it is in use`)),
     );
