@@ -111,12 +111,20 @@ export async function store(
   word: string,
 ): Promise<void> {
   const name = contextId.slice(contextId.lastIndexOf("/") + 1);
+  // Threads with the same checkpoint ids would be copies of each other.
+  const ownDigits = Bun.hash.crc32(word).toString(16).padStart(8, "0");
+  const withOwnIds = (text: string): string =>
+    text.replaceAll(/(-6[\da-f]{3}-[\da-f]{4}-)[\da-f]{8}/g, (_, start: string) => start + ownDigits);
   const entries = readRecording(recording).entries.map(({ key, metadata, payload }) => ({
-    key,
+    key: withOwnIds(key),
     metadata: Object.fromEntries(
-      Object.entries(metadata).filter(([field]) => !field.startsWith("converge-ledger/")),
+      Object.entries(metadata)
+        .filter(([field]) => !field.startsWith("converge-ledger/"))
+        .map(([field, value]) => [field, withOwnIds(value)]),
     ),
-    payload: new TextDecoder().decode(payload).replaceAll("fern", word).replaceAll('"garden"', `"${name}"`),
+    payload: withOwnIds(new TextDecoder().decode(payload))
+      .replaceAll("fern", word)
+      .replaceAll('"garden"', `"${name}"`),
   }));
   await client.appendBatch(contextId, entries);
 }
