@@ -38,6 +38,9 @@ const pollMs = 10_000;
 /** The rest between two passes over the marks while the ledger is busy. */
 const passEveryMs = 5000;
 const contextsPerStep = { usual: 64, underFullLoad: 8 } as const;
+/** The job rests to measure the load after this time, if so many entries have arrived. */
+const probeAfter = { ms: 2000, entries: 64 } as const;
+const usualEntryBytes = 2048;
 const retriedGapsMax = 1000;
 const backoff = { firstMs: 1000, maxMs: 60_000 };
 
@@ -50,6 +53,7 @@ export class CatalogJob {
   #pass: AsyncGenerator<void, void> | undefined;
   #passEndedMs = -Infinity;
   #followedMs = -Infinity;
+  #probed = { atMs: -Infinity, entries: 0 };
   #hasRetriedGaps = false;
   /** The contexts of the step at which a pass has first failed. */
   #failedIds: readonly string[] = [];
@@ -61,7 +65,7 @@ export class CatalogJob {
     const { clock } = catalog.parts;
     this.#catalog = catalog;
     this.#parts = parts;
-    this.#pace = new Pace({ ...parts, clock });
+    this.#pace = new Pace({ ...parts, clock, entryBytes: usualEntryBytes });
     this.#quiet = new QuietMarks(clock);
     this.progress = new CatalogProgress(catalog);
   }
@@ -97,7 +101,8 @@ export class CatalogJob {
       return idleMs;
     }
     while (!signal.aborted) {
-      this.#pace.observe(await this.#parts.entries());
+      await this.#measureLoad(signal);
+      if (signal.aborted) break;
       if (this.#pace.restMs > 0) {
         await delayUnlessAborted(clock, Math.min(idleMs, this.#pace.restMs), signal);
         continue;
@@ -111,6 +116,22 @@ export class CatalogJob {
       await clock.yield();
     }
     return this.#isIdle ? 0 : idleMs;
+  }
+
+  /** The job's own work slows appends, so a full load looks light unless it is measured during a rest. */
+  async #measureLoad(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#catalog.parts;
+    let entries = await this.#parts.entries();
+    const isDue =
+      clock.monotonicMs() - this.#probed.atMs >= probeAfter.ms &&
+      Math.abs(entries - this.#probed.entries) >= probeAfter.entries;
+    if (isDue) {
+      await delayUnlessAborted(clock, this.#pace.restartMeasurement(entries), signal);
+      if (signal.aborted) return;
+      entries = await this.#parts.entries();
+      this.#probed = { atMs: clock.monotonicMs(), entries };
+    }
+    this.#pace.observe(entries);
   }
 
   async #step(signal: AbortSignal): Promise<StepOutcome> {

@@ -11,6 +11,8 @@ export interface PaceParts {
   /** The CPU time of the process. */
   readonly cpuMs: () => number;
   readonly cores: number;
+  /** The assumed size of an entry, until a step reports one. */
+  readonly entryBytes?: number;
 }
 
 /** Appends a second from which the job works half the time at most. An entry counts once more for each `bytesPerAppend`. */
@@ -19,6 +21,7 @@ const bytesPerAppend = 2048;
 /** Cores that the process uses while the job rests, from which a heavy load counts as full. */
 const fullCores = 0.5;
 const rateMsMin = 200;
+const timerSlackMs = 10;
 const cpuMsMin = 30;
 const shares = { heavy: 0.5, full: 0.015, fullWithSpareCores: 0.25 } as const;
 const spareCoresFrom = 4;
@@ -33,10 +36,11 @@ export class Pace {
   #restFrom: { readonly cpuMs: number; readonly atMs: number };
   #fullSinceMs: number | undefined;
   #step = { tookMs: 0, endMs: 0 };
-  #entryBytes = 0;
+  #entryBytes: number;
 
   constructor(parts: PaceParts) {
     this.#parts = parts;
+    this.#entryBytes = parts.entryBytes ?? 0;
     this.#restFrom = { cpuMs: parts.cpuMs(), atMs: parts.clock.monotonicMs() };
   }
 
@@ -71,6 +75,14 @@ export class Pace {
     }
     this.#fullSinceMs =
       this.#isHeavy && this.#restingCores >= fullCores ? (this.#fullSinceMs ?? atMs) : undefined;
+  }
+
+  /** Makes the next measurement cover only the time from now on. Returns the milliseconds that it needs. */
+  restartMeasurement(end: number): number {
+    const atMs = this.#parts.clock.monotonicMs();
+    this.#rateFrom = { end, atMs };
+    this.#restFrom = { cpuMs: this.#parts.cpuMs(), atMs };
+    return rateMsMin + timerSlackMs;
   }
 
   /** Takes a step that began at `beganMs` and has just ended, with the entries that it read. */

@@ -3,7 +3,7 @@
 import { expect, test } from "bun:test";
 import { CatalogJob, type CatalogJobParts } from "../../src/catalog/catalog-job.ts";
 import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
-import { QuietMarks, quietMs } from "../../src/catalog/quiet-marks.ts";
+import { idleMs, QuietMarks, quietMs } from "../../src/catalog/quiet-marks.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
@@ -63,6 +63,19 @@ test("in a busy ledger a conversation is read once it is quiet, and in an idle o
   await running.wait(3);
   expect([...new Set(world.reads)]).toEqual(["old", "quiet", "busy"]);
   expect(world.clock.pending).toBe(0);
+});
+
+test("the job measures a burst of appends during a rest, before it works", async () => {
+  const world = catalogWorld();
+  await say(world.ledger, "chat", "hello");
+  const startMs = world.clock.monotonicMs();
+  const dutyAtMs: number[] = [];
+  await using running = start(world, {
+    entries: async () => 7 * (world.clock.monotonicMs() - startMs),
+    isOnDuty: () => dutyAtMs.push(world.clock.monotonicMs() - startMs) > 0,
+  });
+  await running.wait(3);
+  expect(dutyAtMs[0]).toBeGreaterThanOrEqual(idleMs + 200);
 });
 
 test("the first build shows its progress", async () => {
