@@ -12,6 +12,7 @@ import { decodeUtf8 } from "../../core/utf8.ts";
 import { clientPort } from "../client-port.ts";
 import { outlinePort } from "../read-context.ts";
 import { allRecords, announcing, type ErasurePort, unansweredGap } from "./port.ts";
+import { readsWithin } from "./scopes.ts";
 
 export async function clientErasurePort(client: LedgerClient, signal: AbortSignal): Promise<ErasurePort> {
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
@@ -25,6 +26,7 @@ export async function clientErasurePort(client: LedgerClient, signal: AbortSigna
     signal,
     gaps,
     may: (scope) => covers(scopes, scope),
+    mayReadWithin: (prefix) => readsWithin(scopes, prefix),
     read: (work, options = {}) => work(outlinePort(announcing(entries, options), options.apart)),
     async stateOf(contextId) {
       try {

@@ -13,7 +13,7 @@ import {
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
-import { noteChats, releaseNotes } from "./halves/keep-links.ts";
+import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
 import type { ErasurePort, ListedChat } from "./port.ts";
 import { findRelated } from "./related.ts";
@@ -25,7 +25,7 @@ import {
   type ErasureRequest,
   withListedPrefix,
 } from "./request.ts";
-import { requireScopes } from "./scopes.ts";
+import { requireReadablePrefix, requireScopes } from "./scopes.ts";
 import { withoutErasedStays } from "./chat-stays.ts";
 import { withStrayTraces } from "./stray-traces.ts";
 
@@ -36,6 +36,7 @@ export async function* eraseConversations(
 ): AsyncGenerator<ErasureEvent, void> {
   checkRequest(given);
   const request = await withListedPrefix(port, given);
+  requireReadablePrefix(port, request.prefix);
   const erasure: Erasure = { port, request, notices: new Set() };
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
   const plans = chats.flatMap((chat) => chat.plans);
@@ -119,5 +120,6 @@ async function* eraseAll(
     erasure,
     chats.map(({ plans }) => plans),
   );
+  await reportHiddenHalves(erasure, erasable, notes);
   await releaseNotes(erasure, erasable, notes);
 }

@@ -75,6 +75,8 @@ export interface ErasurePort {
   readonly gaps: Set<string>;
   readonly links?: HalfLinks;
   may(scope: Scope): boolean;
+  /** Tells if the caller may read any context with the prefix. */
+  mayReadWithin(prefix: string): boolean;
   /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
   read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
   /** Returns undefined if the context has no entries. */

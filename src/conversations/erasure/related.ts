@@ -4,6 +4,7 @@
  * @module
  */
 
+import { foldersOf } from "../../catalog/keys.ts";
 import { adkUserPrefixOf } from "../formats/adk/copies.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { Application } from "./application.ts";
@@ -40,6 +41,8 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   for await (const contextId of contextsQuoting(erasure, erased))
     await stays.add("copy", contextId, "may quote its entries");
 
+  if (user !== undefined) await noteLoneTraces(erasure, prefix);
+
   const alsoErased = wholeContextsOf(parts);
   return {
     parts,
@@ -66,6 +69,18 @@ async function partsOfUser(
       ? { ...part, entries: (await erasure.port.stateOf(part.contextId))?.size }
       : part,
   );
+}
+
+/** A trace whose pointers have expired leads to no stored chat, and is listed outside the application's prefix. */
+async function noteLoneTraces({ port, notices }: Erasure, prefix: string): Promise<void> {
+  for (const traces of foldersOf(prefix).map((folder) => `${folder}otel/traces/`)) {
+    if (traces.startsWith(prefix) || !port.mayReadWithin(traces)) continue;
+    const count = (await port.countWithoutUser(traces)) ?? 0;
+    if (count > 0)
+      notices.add(
+        `traces in ${traces} that have neither a user nor a conversation stay: ${count}; search for the person`,
+      );
+  }
 }
 
 /** A session may have written to the state and the memory of its user. */

@@ -72,6 +72,8 @@ export function limitsOf(
   if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))
     limits.push(loneTraceText);
   if (plans.some(({ source = "" }) => isCodingAgent(source)))
-    limits.push("the coding agent's own transcript still has the text; delete it too");
+    limits.push(
+      "the coding agent's own transcript still has the text; delete it too, with its forks, which may otherwise bring the text back",
+    );
   return limits;
 }

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { onContext } from "../../access/scopes.ts";
+import { covers, onContext, type Scope, type Scopes } from "../../access/scopes.ts";
+import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Part } from "./parts.ts";
@@ -14,6 +15,17 @@ const namedScopesMax = 5;
 
 export function mayErase(port: ErasurePort, { contextId }: Part): boolean {
   return port.may(onContext("erase", contextId));
+}
+
+export function readsWithin(scopes: Scopes, prefix: string): boolean {
+  const asked: Scope = { verb: "read", id: prefix, isPrefix: true };
+  return covers(scopes, asked) || scopes.some((scope) => covers([asked], scope));
+}
+
+/** Throws PERMISSION_DENIED. With another tenant's token, an empty list would pass for a complete erasure. */
+export function requireReadablePrefix(port: ErasurePort, prefix: string | undefined): void {
+  if (prefix === undefined || port.mayReadWithin(prefix)) return;
+  throw refused("SCOPE_MISSING", `the erasure needs the scope ${quote(`read:${prefix}*`)}`);
 }
 
 export function missingScopes(port: ErasurePort, parts: readonly Part[]): string[] {

@@ -44,6 +44,7 @@ import {
   type SearchScope,
   unansweredGap,
 } from "./port.ts";
+import { readsWithin } from "./scopes.ts";
 import { indexOfUserRecords } from "./user-index.ts";
 import { questionsOf } from "./questions.ts";
 
@@ -90,6 +91,10 @@ export class ServerErasurePort implements ErasurePort {
 
   may(scope: Scope): boolean {
     return this.#pass.may(scope);
+  }
+
+  mayReadWithin(prefix: string): boolean {
+    return readsWithin(this.#pass.caller.scopes, prefix);
   }
 
   async read<Result>(

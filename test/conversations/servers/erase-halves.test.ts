@@ -288,10 +288,28 @@ test("a token that may only read writes no note", async () => {
   expect([await visit.left(), await visit.notes()]).toEqual([2, 0]);
 });
 
-test("a token that cannot see the other half is told so", async () => {
-  const { ids } = await new Visit("stored").talk();
+test("an erasure is incomplete while a half stays that the token cannot see", async () => {
+  const visit = await new Visit("stored").talk();
+  const request = { user: visit.user, prefix: "chats/" };
   const narrow = await clientWith("read:chats/*", "erase:chats/*");
-  expect((await narrow.eraseConversation(ids.stored)).notices).toContain(
-    "contexts that this token may not read stay",
-  );
+  const incomplete = { complete: false, gaps: [expect.stringContaining("may not read stays")] };
+  expect(await erasedBy(narrow, request)).toMatchObject(incomplete);
+  expect(await erasedBy(narrow, request)).toMatchObject(incomplete);
+  expect(await erasedBy(client, request)).toMatchObject({ complete: true });
+  expect(await visit.left()).toBe(0);
+});
+
+test("another tenant's token is refused", async () => {
+  const other = await clientWith("read:north/*", "erase:north/*");
+  await expect(erasedBy(other, { user: "7", prefix: "south/" })).rejects.toThrow("read:south/*");
+});
+
+test("traces that have lost their pointers are counted", async () => {
+  const { ids, user } = await new Visit("stored", "expired", "east/").talk();
+  {
+    using _ = withoutNotes();
+    await client.erase(ids.traced, "all");
+  }
+  const { notices } = await client.eraseUser(user, { prefix: "east/chats/" });
+  expect(notices).toContainEqual(expect.stringMatching(/^traces in east\/otel\/traces\/ .* stay: 2;/));
 });

@@ -24,6 +24,20 @@ export async function noteChats({ port, notices }: Erasure, chats: readonly Chat
   return notes.filter((note) => note !== undefined);
 }
 
+/** Adds a gap, without an id, if a chat has a half that the caller may not read. */
+export async function reportHiddenHalves(
+  { port, request }: Erasure,
+  chats: readonly Chat[],
+  added: readonly StoredNote[],
+): Promise<void> {
+  if (request.keepDeniedHalves === true) return;
+  for (const note of [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added])
+    if (await port.links?.hasHiddenHalf(note))
+      port.gaps.add(
+        "a chat is both stored and traced, and the half that this token may not read stays; repeat the erasure with the scopes for both",
+      );
+}
+
 /** After a gap, only the notes go whose conversations are all erased. */
 export async function releaseNotes(
   { port }: Erasure,

@@ -47,6 +47,8 @@ export interface HalfLinks {
   tracedAloneOf(user: string): Promise<string[] | undefined>;
   /** Notes the chat of a main context if it has relatives, also such as the caller may not read. */
   noteChat(id: string): Promise<StoredNote | undefined>;
+  /** Tells if the note has a further half that the caller may not read, and that is not erased. */
+  hasHiddenHalf(note: StoredNote): Promise<boolean>;
   add(note: Note): Promise<StoredNote>;
   /** Erases those of the notes that lead to nothing any more. Nothing of their chats is left in the conversations `settled`. */
   release(notes: readonly StoredNote[], settled: ReadonlySet<string>): Promise<void>;

@@ -74,6 +74,12 @@ export class ServerHalfLinks implements HalfLinks {
     return note && this.#restricted(note);
   }
 
+  async hasHiddenHalf({ sequence }: StoredNote): Promise<boolean> {
+    const ids = this.#whole.get(sequence)?.halves.map(({ id }) => id) ?? [];
+    const hidden = ids.filter((id) => !this.#pass.may(onContext("read", id)));
+    return !(await this.#areGone(hidden, new Set()));
+  }
+
   async add(note: Note): Promise<StoredNote> {
     return this.#restricted(await this.#taker.store.add(note));
   }
