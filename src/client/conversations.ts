@@ -59,6 +59,15 @@ export interface ConversationsOptions {
   readonly waiting?: boolean | undefined;
   /** The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`. */
   readonly sort?: string | undefined;
+  readonly agent?: string | undefined;
+  /** Only conversations with a step, within `during`, that has this tool, this model and this error of a usage report. */
+  readonly tool?: string | undefined;
+  readonly model?: string | undefined;
+  readonly error?: string | undefined;
+  /** `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`. */
+  readonly feedback?: string | undefined;
+  /** Words, as for a search. */
+  readonly text?: string | undefined;
   /** False lists each half of a chat that is stored and traced by itself. */
   readonly joinTwins?: boolean | undefined;
   /** Only conversations with a failure. */
@@ -175,6 +184,12 @@ function listFiltersOf(options: ConversationsOptions): ListFilters {
     sort: options.sort ?? "",
     byId: options.byId ?? false,
     joinTwins: options.joinTwins ?? true,
+    agent: options.agent ?? "",
+    tool: options.tool ?? "",
+    model: options.model ?? "",
+    error: options.error ?? "",
+    feedback: options.feedback ?? "",
+    text: options.text ?? "",
   };
 }
 

@@ -6,13 +6,17 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Feedback, FeedbackSummary } from "./feedback_pb.ts";
+import { file_converge_ledger_v1_feedback } from "./feedback_pb.ts";
+import type { Spend } from "./prices_pb.ts";
+import { file_converge_ledger_v1_prices } from "./prices_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIoQCChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgipgEKGUxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2USPgoNY29udmVyc2F0aW9ucxgBIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIMCgRnYXBzGAMgAygJEhAKCGV4YW1pbmVkGAQgASgNEhAKCHJldmlzaW9uGAUgASgNIqIEChNDb252ZXJzYXRpb25TdW1tYXJ5EgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIMCgR1c2VyGAMgASgJEhYKDmZpcnN0X3F1ZXN0aW9uGAQgASgJEg0KBXR1cm5zGAUgASgNEhIKCnRvb2xfY2FsbHMYBiABKA0SEAoIZmFpbHVyZXMYByABKA0SFAoMaW5wdXRfdG9rZW5zGAggASgEEhUKDW91dHB1dF90b2tlbnMYCSABKAQSEQoEY29zdBgKIAEoAUgAiAEBEhUKDXN0YXJ0ZWRfYXRfbnMYCyABKAQSFQoNdXBkYXRlZF9hdF9ucxgMIAEoBBIWCg5lcmFzZWRfZW50cmllcxgNIAEoDRIPCgdwcm9ibGVtGA4gASgJEg0KBXRpdGxlGA8gASgJEg4KBmZhaWxlZBgQIAEoCBIVCg1jYWNoZWRfdG9rZW5zGBEgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgSIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGBMgASgEEg0KBXR3aW5zGBQgAygJEhMKC2VuZGVkX2F0X25zGBUgASgEEhgKC2R1cmF0aW9uX21zGBYgASgBSAGIAQESEwoLbGFzdF9hbnN3ZXIYFyABKAkSEgoKbGFzdF9lcnJvchgYIAEoCRIRCgl3YWl0c19mb3IYGSABKAlCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zIi0KF1JlYWRDb252ZXJzYXRpb25SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiyAEKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZSInChFMaXN0SGFsdmVzUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIlgKEkxpc3RIYWx2ZXNSZXNwb25zZRI0CgZoYWx2ZXMYASADKAsyJC5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uSGFsZhIMCgRnYXBzGAIgAygJIkYKEENvbnZlcnNhdGlvbkhhbGYSCgoCaWQYASABKAkSDgoGc291cmNlGAIgASgJEhYKDm1hdGNoaW5nX3RyYWNlGAMgASgJIrMBChJTZWFsRXh0cmFjdFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRI2CgxsYXN0X2VudHJpZXMYAiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5EjIKCHdpdGhob2xkGAMgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIdChV3aXRoX2VhcmxpZXJfd29yZGluZ3MYBCABKAgiNAoMRXh0cmFjdEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQiSwoTU2VhbEV4dHJhY3RSZXNwb25zZRIPCgdyZWFkaW5nGAEgASgJEgwKBHNlYWwYAiABKAkSFQoNdmVyaWZpZXJfa2V5cxgDIAMoCSJZChJDb252ZXJzYXRpb25NZW1iZXISEgoKY29udGV4dF9pZBgBIAEoCRIMCgRyb2xlGAIgASgJEgwKBHNpemUYAyABKAQSEwoLc2hhcmVkX3dpdGgYBCADKAkipQMKE0NvbnZlcnNhdGlvbk1lc3NhZ2USEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgRyb2xlGAMgASgJEi4KBXBhcnRzGAQgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0Eg8KB3RpbWVfbnMYBSABKAQSDQoFbW9kZWwYBiABKAkSDQoFYWdlbnQYByABKAkSDwoHZHJvcHBlZBgIIAEoCRIUCgxpbnB1dF90b2tlbnMYCSABKAQSFQoNb3V0cHV0X3Rva2VucxgKIAEoBBIVCg1jYWNoZWRfdG9rZW5zGAsgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgMIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGA0gASgEEhgKC2R1cmF0aW9uX21zGA4gASgBSACIAQESEQoJc2lkZV9jYWxsGA8gASgIEjMKB2VhcmxpZXIYECADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuRWFybGllcldvcmRpbmdCDgoMX2R1cmF0aW9uX21zImYKDkVhcmxpZXJXb3JkaW5nEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQimgEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0EhAKCHJlamVjdGVkGAcgASgIImoKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJEhgKC2R1cmF0aW9uX21zGAQgASgBSACIAQFCDgoMX2R1cmF0aW9uX21zIjYKEkxpc3RTZW5kZXJzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEAoIc2luY2VfbnMYAiABKAQicwoTTGlzdFNlbmRlcnNSZXNwb25zZRIrCgdzZW5kZXJzGAEgAygLMhouY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlchIPCgdzYW1wbGVkGAIgASgIEhAKCGNvbnRleHRzGAMgASgNEgwKBGdhcHMYBCADKAki9QEKBlNlbmRlchIOCgZzb3VyY2UYASABKAkSDgoGcHJlZml4GAIgASgJEg8KB3NlcnZpY2UYAyABKAkSPQoQaW5zdHJ1bWVudGF0aW9ucxgEIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5JbnN0cnVtZW50YXRpb24SFAoMbGFzdF9zZWVuX25zGAUgASgEEhUKDWNvbnZlcnNhdGlvbnMYBiABKA0SDgoGb3RoZXJzGAcgASgNEg8KB3NhbXBsZWQYCCABKAgSLQoFbGFja3MYCSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyTGFjayIwCg9JbnN0cnVtZW50YXRpb24SDAoEbmFtZRgBIAEoCRIPCgd2ZXJzaW9uGAIgASgJIm8KClNlbmRlckxhY2sSDAoEa2luZBgBIAEoCRINCgVjb3VudBgCIAEoDRINCgVjYXVzZRgDIAEoCRIOCgZyZW1lZHkYBCABKAkSDwoHZXhhbXBsZRgFIAEoCRIUCgxsYXN0X3NlZW5fbnMYBiABKAQypgQKE0NvbnZlcnNhdGlvblNlcnZpY2USdQoRTGlzdENvbnZlcnNhdGlvbnMSLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi0uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEmAKCkxpc3RIYWx2ZXMSJS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1Jlc3BvbnNlIgOQAgESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwARJjCgtMaXN0U2VuZGVycxImLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1JlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXNwb25zZSIDkAIBYgZwcm90bzM");
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIt8CChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJIlcKGUNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QSOgoEbGlzdBgBIAEoCzIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QilwIKGkNvdW50Q29udmVyc2F0aW9uc1Jlc3BvbnNlEiYKA2FsbBgBIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIpCgZmYWlsZWQYAiABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKgoHd2FpdGluZxgDIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIqCgdmbGFnZ2VkGAQgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EjAKDW90aGVyX2VudHJpZXMYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSDgoGYWdlbnRzGAYgAygJEgwKBGdhcHMYByADKAkiKAoFVGFsbHkSDQoFY291bnQYASABKA0SEAoIYXRfbGVhc3QYAiABKAgiWAoRQ29udmVyc2F0aW9uTWF0Y2gSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgRyb2xlGAMgASgJEg8KB2V4Y2VycHQYBCABKAkipgEKGUxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2USPgoNY29udmVyc2F0aW9ucxgBIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIMCgRnYXBzGAMgAygJEhAKCGV4YW1pbmVkGAQgASgNEhAKCHJldmlzaW9uGAUgASgNIrkFChNDb252ZXJzYXRpb25TdW1tYXJ5EgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIMCgR1c2VyGAMgASgJEhYKDmZpcnN0X3F1ZXN0aW9uGAQgASgJEg0KBXR1cm5zGAUgASgNEhIKCnRvb2xfY2FsbHMYBiABKA0SEAoIZmFpbHVyZXMYByABKA0SFAoMaW5wdXRfdG9rZW5zGAggASgEEhUKDW91dHB1dF90b2tlbnMYCSABKAQSEQoEY29zdBgKIAEoAUgAiAEBEhUKDXN0YXJ0ZWRfYXRfbnMYCyABKAQSFQoNdXBkYXRlZF9hdF9ucxgMIAEoBBIWCg5lcmFzZWRfZW50cmllcxgNIAEoDRIPCgdwcm9ibGVtGA4gASgJEg0KBXRpdGxlGA8gASgJEg4KBmZhaWxlZBgQIAEoCBIVCg1jYWNoZWRfdG9rZW5zGBEgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgSIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGBMgASgEEg0KBXR3aW5zGBQgAygJEhMKC2VuZGVkX2F0X25zGBUgASgEEhgKC2R1cmF0aW9uX21zGBYgASgBSAGIAQESEwoLbGFzdF9hbnN3ZXIYFyABKAkSEgoKbGFzdF9lcnJvchgYIAEoCRIRCgl3YWl0c19mb3IYGSABKAkSKAoFc3BlbmQYGiABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSNQoIZmVlZGJhY2sYGyABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2tTdW1tYXJ5EjQKBW1hdGNoGBwgASgLMiUuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1hdGNoQgcKBV9jb3N0Qg4KDF9kdXJhdGlvbl9tcyItChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIsgBChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2UiJwoRTGlzdEhhbHZlc1JlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJYChJMaXN0SGFsdmVzUmVzcG9uc2USNAoGaGFsdmVzGAEgAygLMiQuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbkhhbGYSDAoEZ2FwcxgCIAMoCSJGChBDb252ZXJzYXRpb25IYWxmEgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIWCg5tYXRjaGluZ190cmFjZRgDIAEoCSKzAQoSU2VhbEV4dHJhY3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSNgoMbGFzdF9lbnRyaWVzGAIgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIyCgh3aXRoaG9sZBgDIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSHQoVd2l0aF9lYXJsaWVyX3dvcmRpbmdzGAQgASgIIjQKDEV4dHJhY3RFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEIksKE1NlYWxFeHRyYWN0UmVzcG9uc2USDwoHcmVhZGluZxgBIAEoCRIMCgRzZWFsGAIgASgJEhUKDXZlcmlmaWVyX2tleXMYAyADKAkiWQoSQ29udmVyc2F0aW9uTWVtYmVyEhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIMCgRzaXplGAMgASgEEhMKC3NoYXJlZF93aXRoGAQgAygJIo4EChNDb252ZXJzYXRpb25NZXNzYWdlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIuCgVwYXJ0cxgEIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydBIPCgd0aW1lX25zGAUgASgEEg0KBW1vZGVsGAYgASgJEg0KBWFnZW50GAcgASgJEg8KB2Ryb3BwZWQYCCABKAkSFAoMaW5wdXRfdG9rZW5zGAkgASgEEhUKDW91dHB1dF90b2tlbnMYCiABKAQSFQoNY2FjaGVkX3Rva2VucxgLIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYDCABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgNIAEoBBIYCgtkdXJhdGlvbl9tcxgOIAEoAUgAiAEBEhEKCXNpZGVfY2FsbBgPIAEoCBIzCgdlYXJsaWVyGBAgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVhcmxpZXJXb3JkaW5nEigKBXNwZW5kGBEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEg0KBWluZGV4GBIgASgNEi4KCGZlZWRiYWNrGBMgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrQg4KDF9kdXJhdGlvbl9tcyJmCg5FYXJsaWVyV29yZGluZxISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEi4KBXBhcnRzGAMgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IpoBCgtNZXNzYWdlUGFydBIMCgRraW5kGAEgASgJEgwKBHRleHQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdjYWxsX2lkGAQgASgJEg4KBmZhaWxlZBgFIAEoCBIuCgZyZXN1bHQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuVG9vbFJlc3VsdBIQCghyZWplY3RlZBgHIAEoCCJqCgpUb29sUmVzdWx0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEdGV4dBgDIAEoCRIYCgtkdXJhdGlvbl9tcxgEIAEoAUgAiAEBQg4KDF9kdXJhdGlvbl9tcyI2ChJMaXN0U2VuZGVyc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhAKCHNpbmNlX25zGAIgASgEInMKE0xpc3RTZW5kZXJzUmVzcG9uc2USKwoHc2VuZGVycxgBIAMoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXISDwoHc2FtcGxlZBgCIAEoCBIQCghjb250ZXh0cxgDIAEoDRIMCgRnYXBzGAQgAygJIvUBCgZTZW5kZXISDgoGc291cmNlGAEgASgJEg4KBnByZWZpeBgCIAEoCRIPCgdzZXJ2aWNlGAMgASgJEj0KEGluc3RydW1lbnRhdGlvbnMYBCADKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuSW5zdHJ1bWVudGF0aW9uEhQKDGxhc3Rfc2Vlbl9ucxgFIAEoBBIVCg1jb252ZXJzYXRpb25zGAYgASgNEg4KBm90aGVycxgHIAEoDRIPCgdzYW1wbGVkGAggASgIEi0KBWxhY2tzGAkgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlckxhY2siMAoPSW5zdHJ1bWVudGF0aW9uEgwKBG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoCSJvCgpTZW5kZXJMYWNrEgwKBGtpbmQYASABKAkSDQoFY291bnQYAiABKA0SDQoFY2F1c2UYAyABKAkSDgoGcmVtZWR5GAQgASgJEg8KB2V4YW1wbGUYBSABKAkSFAoMbGFzdF9zZWVuX25zGAYgASgEMqAFChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESeAoSQ291bnRDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEmAKCkxpc3RIYWx2ZXMSJS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1Jlc3BvbnNlIgOQAgESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwARJjCgtMaXN0U2VuZGVycxImLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1JlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXNwb25zZSIDkAIBYgZwcm90bzM", [file_converge_ledger_v1_feedback, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -102,7 +106,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   waiting: boolean;
 
   /**
-   * The highest first: changed (updated_at_ns), time (ended_at_ns), duration or tokens; empty means changed. Not with by_id.
+   * The highest first: changed (updated_at_ns), time (ended_at_ns), duration, tokens or cost; empty means changed. Not with by_id.
    *
    * @generated from field: string sort = 13;
    */
@@ -114,6 +118,44 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
    * @generated from field: bool join_twins = 14;
    */
   joinTwins: boolean;
+
+  /**
+   * Only those of this agent, as CountConversationsResponse names it.
+   *
+   * @generated from field: string agent = 15;
+   */
+  agent: string;
+
+  /**
+   * Only those with a step, within during, that has this tool, this model and this error of a FailureGroup; empty means any.
+   *
+   * @generated from field: string tool = 16;
+   */
+  tool: string;
+
+  /**
+   * @generated from field: string model = 17;
+   */
+  model: string;
+
+  /**
+   * @generated from field: string error = 18;
+   */
+  error: string;
+
+  /**
+   * Only those with such feedback: flagged, any, up, down, note, or a test of a score such as relevance<0.5.
+   *
+   * @generated from field: string feedback = 19;
+   */
+  feedback: string;
+
+  /**
+   * Only those that have these words, written as for a search. Each has a match.
+   *
+   * @generated from field: string text = 20;
+   */
+  text: string;
 };
 
 /**
@@ -122,6 +164,140 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
  */
 export const ListConversationsRequestSchema: GenMessage<ListConversationsRequest> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 0);
+
+/**
+ * @generated from message converge.ledger.v1.CountConversationsRequest
+ */
+export type CountConversationsRequest = Message<"converge.ledger.v1.CountConversationsRequest"> & {
+  /**
+   * Its filters apply, except failed, waiting and feedback.
+   *
+   * @generated from field: converge.ledger.v1.ListConversationsRequest list = 1;
+   */
+  list?: ListConversationsRequest | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.CountConversationsRequest.
+ * Use `create(CountConversationsRequestSchema)` to create a new message.
+ */
+export const CountConversationsRequestSchema: GenMessage<CountConversationsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 1);
+
+/**
+ * @generated from message converge.ledger.v1.CountConversationsResponse
+ */
+export type CountConversationsResponse = Message<"converge.ledger.v1.CountConversationsResponse"> & {
+  /**
+   * @generated from field: converge.ledger.v1.Tally all = 1;
+   */
+  all?: Tally | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Tally failed = 2;
+   */
+  failed?: Tally | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Tally waiting = 3;
+   */
+  waiting?: Tally | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Tally flagged = 4;
+   */
+  flagged?: Tally | undefined;
+
+  /**
+   * With text: the matching entries that belong to no conversation.
+   *
+   * @generated from field: converge.ledger.v1.Tally other_entries = 5;
+   */
+  otherEntries?: Tally | undefined;
+
+  /**
+   * Values for the filter agent, the most frequent first. Of many conversations, the newest are looked at.
+   *
+   * @generated from field: repeated string agents = 6;
+   */
+  agents: string[];
+
+  /**
+   * As in ListConversationsResponse.
+   *
+   * @generated from field: repeated string gaps = 7;
+   */
+  gaps: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.CountConversationsResponse.
+ * Use `create(CountConversationsResponseSchema)` to create a new message.
+ */
+export const CountConversationsResponseSchema: GenMessage<CountConversationsResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 2);
+
+/**
+ * @generated from message converge.ledger.v1.Tally
+ */
+export type Tally = Message<"converge.ledger.v1.Tally"> & {
+  /**
+   * @generated from field: uint32 count = 1;
+   */
+  count: number;
+
+  /**
+   * True if there may be more.
+   *
+   * @generated from field: bool at_least = 2;
+   */
+  atLeast: boolean;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Tally.
+ * Use `create(TallySchema)` to create a new message.
+ */
+export const TallySchema: GenMessage<Tally> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 3);
+
+/**
+ * The message of a conversation that has the words of a search.
+ *
+ * @generated from message converge.ledger.v1.ConversationMatch
+ */
+export type ConversationMatch = Message<"converge.ledger.v1.ConversationMatch"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+
+  /**
+   * As in ConversationMessage; empty if it is not known.
+   *
+   * @generated from field: string role = 3;
+   */
+  role: string;
+
+  /**
+   * The matching sentence.
+   *
+   * @generated from field: string excerpt = 4;
+   */
+  excerpt: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ConversationMatch.
+ * Use `create(ConversationMatchSchema)` to create a new message.
+ */
+export const ConversationMatchSchema: GenMessage<ConversationMatch> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 4);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsResponse
@@ -168,7 +344,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
  * Use `create(ListConversationsResponseSchema)` to create a new message.
  */
 export const ListConversationsResponseSchema: GenMessage<ListConversationsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 1);
+  messageDesc(file_converge_ledger_v1_conversations, 5);
 
 /**
  * @generated from message converge.ledger.v1.ConversationSummary
@@ -338,6 +514,27 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
    * @generated from field: string waits_for = 25;
    */
   waitsFor: string;
+
+  /**
+   * Unlike cost, it includes estimates.
+   *
+   * @generated from field: converge.ledger.v1.Spend spend = 26;
+   */
+  spend?: Spend | undefined;
+
+  /**
+   * Missing if it has none.
+   *
+   * @generated from field: converge.ledger.v1.FeedbackSummary feedback = 27;
+   */
+  feedback?: FeedbackSummary | undefined;
+
+  /**
+   * In a list with text.
+   *
+   * @generated from field: converge.ledger.v1.ConversationMatch match = 28;
+   */
+  match?: ConversationMatch | undefined;
 };
 
 /**
@@ -345,7 +542,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
  * Use `create(ConversationSummarySchema)` to create a new message.
  */
 export const ConversationSummarySchema: GenMessage<ConversationSummary> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 2);
+  messageDesc(file_converge_ledger_v1_conversations, 6);
 
 /**
  * @generated from message converge.ledger.v1.ReadConversationRequest
@@ -364,7 +561,7 @@ export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversati
  * Use `create(ReadConversationRequestSchema)` to create a new message.
  */
 export const ReadConversationRequestSchema: GenMessage<ReadConversationRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 3);
+  messageDesc(file_converge_ledger_v1_conversations, 7);
 
 /**
  * @generated from message converge.ledger.v1.ReadConversationResponse
@@ -397,7 +594,7 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
  * Use `create(ReadConversationResponseSchema)` to create a new message.
  */
 export const ReadConversationResponseSchema: GenMessage<ReadConversationResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 4);
+  messageDesc(file_converge_ledger_v1_conversations, 8);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesRequest
@@ -416,7 +613,7 @@ export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> 
  * Use `create(ListHalvesRequestSchema)` to create a new message.
  */
 export const ListHalvesRequestSchema: GenMessage<ListHalvesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 5);
+  messageDesc(file_converge_ledger_v1_conversations, 9);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesResponse
@@ -442,7 +639,7 @@ export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"
  * Use `create(ListHalvesResponseSchema)` to create a new message.
  */
 export const ListHalvesResponseSchema: GenMessage<ListHalvesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 6);
+  messageDesc(file_converge_ledger_v1_conversations, 10);
 
 /**
  * @generated from message converge.ledger.v1.ConversationHalf
@@ -475,7 +672,7 @@ export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & 
  * Use `create(ConversationHalfSchema)` to create a new message.
  */
 export const ConversationHalfSchema: GenMessage<ConversationHalf> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 7);
+  messageDesc(file_converge_ledger_v1_conversations, 11);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractRequest
@@ -515,7 +712,7 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
  * Use `create(SealExtractRequestSchema)` to create a new message.
  */
 export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 8);
+  messageDesc(file_converge_ledger_v1_conversations, 12);
 
 /**
  * @generated from message converge.ledger.v1.ExtractEntry
@@ -537,7 +734,7 @@ export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
  * Use `create(ExtractEntrySchema)` to create a new message.
  */
 export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 9);
+  messageDesc(file_converge_ledger_v1_conversations, 13);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractResponse
@@ -570,7 +767,7 @@ export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractRespons
  * Use `create(SealExtractResponseSchema)` to create a new message.
  */
 export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 10);
+  messageDesc(file_converge_ledger_v1_conversations, 14);
 
 /**
  * A context that belongs to a conversation.
@@ -610,7 +807,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 11);
+  messageDesc(file_converge_ledger_v1_conversations, 15);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -711,6 +908,25 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
    * @generated from field: repeated converge.ledger.v1.EarlierWording earlier = 16;
    */
   earlier: EarlierWording[];
+
+  /**
+   * Of its call of a model.
+   *
+   * @generated from field: converge.ledger.v1.Spend spend = 17;
+   */
+  spend?: Spend | undefined;
+
+  /**
+   * As in MessagePlace.
+   *
+   * @generated from field: uint32 index = 18;
+   */
+  index: number;
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.Feedback feedback = 19;
+   */
+  feedback: Feedback[];
 };
 
 /**
@@ -718,7 +934,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 12);
+  messageDesc(file_converge_ledger_v1_conversations, 16);
 
 /**
  * @generated from message converge.ledger.v1.EarlierWording
@@ -745,7 +961,7 @@ export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
  * Use `create(EarlierWordingSchema)` to create a new message.
  */
 export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 13);
+  messageDesc(file_converge_ledger_v1_conversations, 17);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -805,7 +1021,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 14);
+  messageDesc(file_converge_ledger_v1_conversations, 18);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -841,7 +1057,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 15);
+  messageDesc(file_converge_ledger_v1_conversations, 19);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersRequest
@@ -867,7 +1083,7 @@ export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"
  * Use `create(ListSendersRequestSchema)` to create a new message.
  */
 export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 16);
+  messageDesc(file_converge_ledger_v1_conversations, 20);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersResponse
@@ -907,7 +1123,7 @@ export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersRespons
  * Use `create(ListSendersResponseSchema)` to create a new message.
  */
 export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 17);
+  messageDesc(file_converge_ledger_v1_conversations, 21);
 
 /**
  * A traced service, or a format below a prefix.
@@ -980,7 +1196,7 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
  * Use `create(SenderSchema)` to create a new message.
  */
 export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 18);
+  messageDesc(file_converge_ledger_v1_conversations, 22);
 
 /**
  * An instrumentation scope of OpenTelemetry.
@@ -1004,7 +1220,7 @@ export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
  * Use `create(InstrumentationSchema)` to create a new message.
  */
 export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 19);
+  messageDesc(file_converge_ledger_v1_conversations, 23);
 
 /**
  * @generated from message converge.ledger.v1.SenderLack
@@ -1052,7 +1268,7 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 20);
+  messageDesc(file_converge_ledger_v1_conversations, 24);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
@@ -1069,6 +1285,16 @@ export const ConversationService: GenService<{
     methodKind: "unary";
     input: typeof ListConversationsRequestSchema;
     output: typeof ListConversationsResponseSchema;
+  },
+  /**
+   * Counts the conversations of a list, with bounded work. Servers up to version 0.4.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ConversationService.CountConversations
+   */
+  countConversations: {
+    methodKind: "unary";
+    input: typeof CountConversationsRequestSchema;
+    output: typeof CountConversationsResponseSchema;
   },
   /**
    * Streams one conversation, which is whole if the stream ends with OK. NOT_FOUND if the context belongs to none.
