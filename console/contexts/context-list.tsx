@@ -33,7 +33,7 @@ export function ContextList({ shown, wanted }: ListProps): JSX.Element {
   const { prefix, filter, order } = wanted;
   const isRecent = order === "recent";
   const link = (changes: Partial<Wanted>): string =>
-    pageLink("", { prefix, filter, order, span: parameter("span"), ...changes });
+    pageLink("contexts", { prefix, filter, order, span: parameter("span"), ...changes });
   // The field stays while its text is deleted: the address then still names the order.
   const hasFilter = !isRecent || parameter("order") !== "";
   return (

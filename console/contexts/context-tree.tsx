@@ -45,7 +45,7 @@ function folderRow(folder: string, depth: number, name: string): JSX.Element {
   return (
     <tr key={`folder ${depth} ${folder}`} class="folder">
       <td colSpan={4} style={indented(depth)}>
-        <a href={pageLink("", { prefix: folder, order: "id" })}>
+        <a href={pageLink("contexts", { prefix: folder, order: "id" })}>
           <Text of={name} />
         </a>
       </td>

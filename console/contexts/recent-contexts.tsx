@@ -2,9 +2,9 @@ import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { type Answers, readOverview } from "../home/overview.ts";
-import { counted, dateOf, utcTime } from "../shell/format.ts";
+import { counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
-import { Badge, Text } from "../shell/parts.tsx";
+import { Badge, Text, Time } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
 import { hasJustGrown } from "./growth.ts";
 import { recentShownMax, type Shown } from "./listing.ts";
@@ -21,7 +21,7 @@ export function RecentContexts({ shown }: { readonly shown: Shown }): JSX.Elemen
             </a>{" "}
             {hasJustGrown(shown, context) && <Badge tone="good">active</Badge>}
           </span>
-          <Age of={dateOf(context.lastAppendedAtNs)} />
+          <Time ns={context.lastAppendedAtNs} relative />
           {index < recentShownMax && <Preview context={context} />}
           <span class="note recent-count">{counted(context.latestSequence, "entry", "entries")}</span>
         </li>
@@ -47,19 +47,4 @@ function Preview({ context }: { readonly context: ContextInfo }): JSX.Element {
       <Text of={line.current} />
     </p>
   );
-}
-
-function Age({ of: date }: { readonly of: Date }): JSX.Element {
-  return (
-    <time class="note" dateTime={date.toISOString()} title={utcTime(date)}>
-      {ageText(date)}
-    </time>
-  );
-}
-
-function ageText(date: Date): string {
-  const minutes = Math.floor((Date.now() - date.getTime()) / 60_000);
-  if (minutes < -1 || minutes >= 24 * 60) return `${utcTime(date).slice(0, 16)}Z`;
-  if (minutes < 1) return "just now";
-  return minutes < 60 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
 }

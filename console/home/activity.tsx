@@ -43,7 +43,7 @@ export function Activity({ prefix }: { readonly prefix: string }): JSX.Element {
         <div class="spans">
           {spans.map((span) => (
             <a
-              href={pageLink("", { ...query, span: span.id })}
+              href={pageLink("contexts", { ...query, span: span.id })}
               aria-current={span === (named ?? value?.span)}
             >
               {span.name}

@@ -20,7 +20,7 @@ export function Folders({ prefix }: { readonly prefix: string }): JSX.Element | 
       <ul class="card">
         {value?.folders.map((folder) => (
           <li key={folder.prefix}>
-            <a href={pageLink("", { prefix: folder.prefix, span: parameter("span") })}>
+            <a href={pageLink("contexts", { prefix: folder.prefix, span: parameter("span") })}>
               <Text of={folder.prefix.slice(prefix.lastIndexOf("/") + 1)} />
             </a>
             <span class="note">{countsOf(folder)}</span>

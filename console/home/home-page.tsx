@@ -40,7 +40,7 @@ function Overview({ prefix }: { readonly prefix: string }): JSX.Element {
           <Badge tone={isLive ? "good" : "warn"}>{isLive ? "live" : "not live"}</Badge>
         </span>
         {prefix !== "" && (
-          <a href={pageLink("", { prefix: parent, order: parameter("order"), span: parameter("span") })}>
+          <a href={pageLink("contexts", { prefix: parent, order: parameter("order"), span: parameter("span") })}>
             Up to <Text of={parent || "all contexts"} />
           </a>
         )}

@@ -71,7 +71,7 @@ async function shortcutsOf(text: string, prefix: string, signal: AbortSignal): P
     entryNamed(text, signal),
     ...starts.map((start) => contextsFrom(start, signal)),
   ]);
-  const filter = pageLink("", { prefix, filter: text, order: "recent" });
+  const filter = pageLink("contexts", { prefix, filter: text, order: "recent" });
   return [
     ...entries,
     ...contexts.flat(),
@@ -98,7 +98,7 @@ async function contextsFrom(start: string, signal: AbortSignal): Promise<Shortcu
   return [
     ...[...folders].map((prefix) => ({
       label: `Folder ${prefix}`,
-      link: pageLink("", { prefix }),
+      link: pageLink("contexts", { prefix }),
       isMeant: prefix === start,
     })),
     ...ids.map((id) => ({

@@ -1,5 +1,6 @@
 const whole = new Intl.NumberFormat("en");
 const rough = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
+const monthAndDay = new Intl.DateTimeFormat("en", { month: "short", day: "numeric" });
 
 export function count(value: number | bigint): string {
   return whole.format(value);
@@ -26,4 +27,31 @@ export function dateOf(ns: bigint): Date {
 /** Returns `2026-12-25 11:22:10Z`, in UTC like every time that is typed. */
 export function utcTime(date: Date): string {
   return `${date.toISOString().slice(0, 19).replace("T", " ")}Z`;
+}
+
+/** Returns `2026-12-25 12:22:10`, in the reader's zone. */
+export function localTime(date: Date): string {
+  return utcTime(new Date(date.getTime() - date.getTimezoneOffset() * 60_000)).slice(0, -1);
+}
+
+/** Returns `5 min ago` within a day, `Dec 25, 12:22` within the year, and otherwise `Dec 25, 2025`. */
+export function ageText(date: Date, now: Date): string {
+  const minutes = Math.floor((now.getTime() - date.getTime()) / 60_000);
+  if (minutes < -1 || minutes >= 24 * 60) {
+    const isThisYear = date.getFullYear() === now.getFullYear();
+    return `${monthAndDay.format(date)}, ${isThisYear ? localTime(date).slice(11, 16) : date.getFullYear()}`;
+  }
+  if (minutes < 1) return "just now";
+  return minutes < 60 ? `${minutes} min ago` : `${Math.floor(minutes / 60)} h ago`;
+}
+
+/** Returns `81 ms`, `1.4 s`, `12 s`, `5 min`, `3 h` or `2 d`. */
+export function durationText(ms: number): string {
+  if (ms > 0 && ms < 1) return "<1 ms";
+  const seconds = Math.round(ms) / 1000;
+  if (seconds < 1) return `${Math.round(ms)} ms`;
+  if (seconds < 120) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;
+  const hours = seconds / 3600;
+  if (hours < 2) return `${Math.round(seconds / 60)} min`;
+  return hours < 48 ? `${Math.round(hours)} h` : `${Math.round(hours / 24)} d`;
 }

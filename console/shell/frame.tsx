@@ -52,7 +52,7 @@ function Pages(): JSX.Element {
   const link = (name: string): JSX.Element => {
     const page = name.toLowerCase();
     return (
-      <a href={pageLink(page === "contexts" ? "" : page)} aria-current={route.value.page === page && "page"}>
+      <a href={pageLink(page)} aria-current={route.value.page === page && "page"}>
         {name}
       </a>
     );

@@ -7,7 +7,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { withoutControls } from "../../src/core/utf8.ts";
-import { dateOf, utcTime } from "./format.ts";
+import { ageText, dateOf, durationText, localTime, utcTime } from "./format.ts";
 
 export interface Parent {
   readonly children?: ComponentChildren;
@@ -51,13 +51,28 @@ export function Badge({ tone, children }: Parent & { readonly tone: Tone }): JSX
   return <span class={`badge ${tone}`}>{children}</span>;
 }
 
-export function Time({ ns }: { readonly ns: bigint }): JSX.Element {
-  const date = dateOf(ns);
+type TimeProps = ({ readonly ns: bigint } | { readonly of: Date | undefined }) & {
+  /** Shows `5 min ago`, or a short date. */
+  readonly relative?: boolean;
+};
+
+/** A time in the reader's zone, with UTC on hover. */
+export function Time(props: TimeProps): JSX.Element {
+  const date = "ns" in props ? dateOf(props.ns) : props.of;
+  if (date === undefined) return <Unknown />;
   return (
-    <time dateTime={date.toISOString()} title={date.toString()}>
-      {utcTime(date)}
+    <time dateTime={date.toISOString()} title={utcTime(date)}>
+      {props.relative ? ageText(date, new Date()) : localTime(date)}
     </time>
   );
+}
+
+export function Duration({ ms }: { readonly ms: number | undefined }): JSX.Element {
+  return ms === undefined ? <Unknown /> : <span>{durationText(ms)}</span>;
+}
+
+export function Unknown(): JSX.Element {
+  return <span class="muted" title="Not known">–</span>;
 }
 
 /** A column is its name, or its name and its classes: `number`, and `wide` for one that phones leave out. */

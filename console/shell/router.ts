@@ -7,10 +7,13 @@
 import { computed, signal } from "@preact/signals";
 import { basePathOf } from "./base-path.ts";
 
-const namedPages = ["conversations", "search", "traces", "verify", "cluster", "health"] as const;
+const namedPages = ["conversations", "usage", "person", "more", "contexts", "search", "traces", "verify", "cluster", "health"] as const;
+
+/** Up to version 0.4.0 the first screen listed contexts, with these parameters. */
+const contextParameters = ["prefix", "filter", "order", "after", "span"];
 
 export type Route =
-  | { readonly page: "contexts" | (typeof namedPages)[number] | "unknown" }
+  | { readonly page: (typeof namedPages)[number] | "unknown" }
   | { readonly page: "context" | "member"; readonly contextId: string }
   | { readonly page: "entry" | "why"; readonly contextId: string; readonly sequence: bigint };
 
@@ -24,12 +27,24 @@ const root = `${basePath}/console/`;
 
 export const address = signal(new URL(location.href));
 export const path = computed(() => address.value.pathname);
+const namesContexts = computed(() => contextParameters.some((name) => address.value.searchParams.has(name)));
 export const route = computed((): Route =>
   isSavedCopy ? { page: "verify" } : routeOf(path.value.slice(root.length)),
 );
 
+export const allTime = "all";
+/** The period of the pages whose address names none. */
+export const lastPeriod = signal("7d");
+/** The period of the top bar, as the address has it. A list's address without one means all time, as in version 0.4.0. */
+export const periodChoice = computed(
+  () => parameter("during") || (path.value === `${root}conversations` ? allTime : lastPeriod.value),
+);
+/** The period as `during` of a call; undefined for all time. */
+export const period = computed(() => (periodChoice.value === allTime ? undefined : periodChoice.value));
+export const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+
 function routeOf(rest: string): Route {
-  if (rest === "") return { page: "contexts" };
+  if (rest === "") return { page: namesContexts.value ? "contexts" : "conversations" };
   const named = namedPages.find((page) => page === rest);
   if (named !== undefined) return { page: named };
   // The id comes last, because proxies and people turn %2F into a slash.
@@ -83,8 +98,23 @@ export function searchLink(query: Query = {}): string {
   return pageLink("search", query);
 }
 
+/** Takes the filters of `listParameters`. Like the next two links, it keeps the period unless `during` is given. */
 export function conversationsLink(query: Query = {}): string {
-  return pageLink("conversations", query);
+  return pageLink("conversations", { during: periodChoice.value, ...query });
+}
+
+export function usageLink(query: Query = {}): string {
+  return pageLink("usage", { during: periodChoice.value, ...query });
+}
+
+export function personLink(user: string, prefix = ""): string {
+  return pageLink("person", { user, prefix, during: periodChoice.value });
+}
+
+/** Returns the present address with some parameters changed. An empty value removes one. */
+export function changedLink(changes: Query): string {
+  const present = Object.fromEntries(address.value.searchParams);
+  return pageLink(route.value.page, { ...present, during: periodChoice.value, ...changes });
 }
 
 export function tracesLink(query: Query = {}): string {
@@ -92,6 +122,7 @@ export function tracesLink(query: Query = {}): string {
 }
 
 export function go(link: string, how: "pushState" | "replaceState" = "pushState"): void {
+  lastPeriod.value = periodChoice.peek();
   history[how](null, "", link);
   if (location.pathname !== path.peek()) scrollTo(0, 0);
   address.value = new URL(location.href);

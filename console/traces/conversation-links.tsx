@@ -35,7 +35,7 @@ export function ConversationLinks(props: LinksProps): JSX.Element | null {
       {ids.length === 0 && (
         <>
           <a href={searchLink({ q: conversation })}>Search for its id</a>
-          <a href={pageLink("", { filter: conversation, order: "recent" })}>Contexts with its id</a>
+          <a href={pageLink("contexts", { filter: conversation, order: "recent" })}>Contexts with its id</a>
         </>
       )}
     </p>

@@ -1,0 +1,95 @@
+import type { JSX } from "preact";
+import { useLayoutEffect } from "preact/hooks";
+import type { ConversationSummary } from "../../src/client/conversations.ts";
+import { count, counted } from "../shell/format.ts";
+import { Money } from "../shell/money.tsx";
+import { moveFocus } from "../shell/move-focus.ts";
+import { Badge, Duration, Text, Time, Unknown } from "../shell/parts.tsx";
+import { changedLink, parameter, personLink } from "../shell/router.ts";
+import { lastList, rowLink } from "./last-list.ts";
+import { Outcome } from "./outcome.tsx";
+
+interface RowsProps {
+  readonly of: readonly ConversationSummary[];
+  /** The order of the rows. If it is given, the headers are links that set the parameter `sort`. */
+  readonly sort?: string;
+  /** Of a search. */
+  readonly words?: string;
+}
+
+const sortNames = { time: "Time", duration: "Duration", tokens: "Tokens", cost: "Cost" } as const;
+
+/** The table of conversations. It becomes the list in which a conversation has a previous and a next one. */
+export function ConversationRows({ of: conversations, sort, words = "" }: RowsProps): JSX.Element {
+  useLayoutEffect(() => {
+    lastList.value = { link: location.href, conversations, words };
+  }, [conversations, words]);
+  return (
+    <div class="card flush conversation-rows">
+      <table aria-label="Conversations">
+        <thead>
+          <tr>
+            <th scope="col">Conversation</th>
+            <th scope="col" class="row-user">User</th>
+            {Object.entries(sortNames).map(([order, name]) => (
+              <th scope="col" class={`number row-${order}`} aria-sort={order === sort ? "descending" : undefined}>
+                {sort === undefined ? name : <a href={changedLink({ sort: order })}>{name}</a>}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody onKeyDown={(event) => moveFocus(event, ".row-title a")}>
+          {conversations.map((summary) => (
+            <Row key={summary.id} summary={summary} words={words} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Row({ summary, words }: { readonly summary: ConversationSummary; readonly words: string }): JSX.Element {
+  const { id, user, problem } = summary;
+  const tokens = summary.inputTokens + summary.outputTokens;
+  return (
+    <tr class={summary.waitsFor ? "row-waiting" : summary.failed ? "row-failed" : ""}>
+      <th scope="row">
+        <div class="row-title">
+          <a href={rowLink(summary, words)}>
+            <Text of={summary.title || summary.firstQuestion || id} />
+          </a>
+          <Marks of={summary} />
+        </div>
+        <Outcome of={summary} words={words} />
+        {problem && (
+          <p class="row-problem">
+            <Text of={`Incomplete: ${problem}.`} />
+          </p>
+        )}
+      </th>
+      <td class="row-user">
+        {user === "" ? <Unknown /> : (
+          <a href={personLink(user, parameter("prefix"))}>
+            <Text of={user} />
+          </a>
+        )}
+      </td>
+      <td class="number muted"><Time of={summary.ended ?? summary.updated} relative /></td>
+      <td class="number"><Duration ms={summary.durationMs} /></td>
+      <td class="number row-tokens">{tokens > 0 ? <data value={tokens}>{count(tokens)}</data> : <Unknown />}</td>
+      <td class="number row-cost"><Money of={summary.spend} /></td>
+    </tr>
+  );
+}
+
+function Marks({ of: { feedback, erasedEntries } }: { readonly of: ConversationSummary }): JSX.Element {
+  const { thumbsUp = 0, thumbsDown = 0, notes = 0 } = feedback ?? {};
+  return (
+    <>
+      {thumbsDown > 0 && <Badge tone="bad">{counted(thumbsDown, "thumb")} down</Badge>}
+      {thumbsUp > 0 && <Badge tone="good">{counted(thumbsUp, "thumb")} up</Badge>}
+      {notes > 0 && <Badge tone="plain">{counted(notes, "note")}</Badge>}
+      {erasedEntries > 0 && <Badge tone="warn">partly erased</Badge>}
+    </>
+  );
+}
