@@ -111,6 +111,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   },
   "converge.ledger.v1.ConversationService": {
     ListConversations: onEach("read"),
+    CountConversations: onEach("read"),
     ListSenders: onEach("read"),
     ReadConversation: on("read"),
     ListHalves: on("read"),

@@ -57,8 +57,9 @@ export interface ConversationsOptions {
   readonly timeZone?: string | undefined;
   /** Only conversations with an open approval or interrupt. */
   readonly waiting?: boolean | undefined;
-  /** The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`. */
+  /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
   readonly sort?: string | undefined;
+  /** An application, a service or a named agent, as `countConversations` lists them. */
   readonly agent?: string | undefined;
   /** Only conversations with a step, within `during`, that has this tool, this model and this error of a usage report. */
   readonly tool?: string | undefined;
@@ -66,7 +67,7 @@ export interface ConversationsOptions {
   readonly error?: string | undefined;
   /** `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`. */
   readonly feedback?: string | undefined;
-  /** Words, as for a search. */
+  /** One message has all these words and "quoted phrases". */
   readonly text?: string | undefined;
   /** False lists each half of a chat that is stored and traced by itself. */
   readonly joinTwins?: boolean | undefined;
@@ -91,6 +92,12 @@ export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversati
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 
+export type ConversationCountOptions = Omit<
+  ConversationsOptions,
+  "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress"
+>;
+export type ConversationCounts = Readable<wire.CountConversationsResponse>;
+
 export type HalfList = Readable<wire.ListHalvesResponse>;
 
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
@@ -104,6 +111,8 @@ export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | 
 export interface ConversationCalls {
   /** Returns a page of conversations, the newest first. It is full unless it is the last. */
   conversations(options?: ConversationsOptions): Promise<ConversationPage>;
+  /** Counts all conversations of a list, and its failed, waiting and flagged ones. Throws UNIMPLEMENTED up to version 0.4.0. */
+  countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
   /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */
@@ -142,6 +151,11 @@ export function conversationCalls(
         await options.onProgress?.(examined);
       } while (pageToken !== "" && conversations.length < limit && (pagesLeft -= 1) > 0);
       return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
+    },
+    async countConversations(options = {}) {
+      const request = { list: listFiltersOf(options) };
+      const counts = call(options.signal, (how) => service.countConversations(request, how));
+      return readable(await counts.catch(explainNoCounts));
     },
     conversation: (contextId, { signal } = {}) =>
       call(signal, async (how) => {
@@ -193,8 +207,9 @@ function listFiltersOf(options: ConversationsOptions): ListFilters {
   };
 }
 
-function refuseIgnored({ during, waiting, sort }: ListFilters): void {
-  const uses = { during: during !== "", waiting, sort: sort !== "" && sort !== "changed" };
+function refuseIgnored(filters: ListFilters): void {
+  const { during, waiting, sort, agent, tool, model, error, feedback, text } = filters;
+  const uses = { during, waiting, sort: sort !== "changed" && sort, agent, tool, model, error, feedback, text };
   for (const [name, isUsed] of Object.entries(uses))
     if (isUsed)
       throw new ConnectError(
@@ -237,6 +252,9 @@ function noHalves(error: unknown): HalfList {
 
 const explain = explainUnimplemented(
   "the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address",
+);
+const explainNoCounts = explainUnimplemented(
+  "the server cannot count conversations: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
 );
 const explainNoExtracts = explainUnimplemented(
   "the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file",
