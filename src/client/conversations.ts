@@ -20,19 +20,22 @@ const renamed = {
   startedAtNs: "started",
   endedAtNs: "ended",
   updatedAtNs: "updated",
+  firstSeenNs: "firstSeen",
   lastSeenNs: "lastSeen",
+  sinceNs: "since",
+  untilNs: "until",
 } as const;
 
 type ReadableName<Name> = Name extends keyof typeof renamed ? (typeof renamed)[Name] : Name;
 
 type ReadableField<Name, Value> = Name extends `${string}Ns`
   ? Date | undefined
-  : Name extends `${string}Tokens`
-    ? number
+  : Name extends `${string}Tokens` | "tokens"
+    ? number | Extract<Value, undefined>
     : Readable<Value>;
 
 /** A message of the API as the client, plain HTTP and `--json` give it: times are dates, and tokens are numbers. */
-type Readable<Value> = Value extends readonly (infer Item)[]
+export type Readable<Value> = Value extends readonly (infer Item)[]
   ? Readable<Item>[]
   : Value extends Message
     ? {
@@ -241,7 +244,7 @@ export function readableName(name: string): string {
 function readableField(name: string, value: unknown): unknown {
   if (typeof value !== "bigint") return readable(value);
   if (name.endsWith("Ns")) return value === 0n ? undefined : new Date(Number(value / 1_000_000n));
-  return name.endsWith("Tokens") ? Number(value) : value;
+  return name.endsWith("Tokens") || name === "tokens" ? Number(value) : value;
 }
 
 function noHalves(error: unknown): HalfList {

@@ -53,6 +53,16 @@ export type { ListRecentOptions, RecentContexts } from "./list-recent.ts";
 export type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "./search.ts";
 export { type Embedding, vectorMetadata } from "./vector.ts";
 export type { FieldValue, PointInTime, SelectionOptions } from "./selection.ts";
+export type {
+  CallUsage,
+  DayUsage,
+  Durations,
+  FailureGroup,
+  Spender,
+  UsageOptions,
+  UsageReport,
+  UsageTotals,
+} from "./usage.ts";
 export type { ScannedEntry, ScanOptions } from "./scan.ts";
 export type { LatestOptions, LatestPage } from "./latest.ts";
 export type { CountOptions } from "./count.ts";

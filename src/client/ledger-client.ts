@@ -39,6 +39,7 @@ import {
   type SnapshotStreamResponse,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.ts";
+import { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
 import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { AddressRotation, readAddresses } from "./addresses.ts";
 import { defaultBackoff } from "./backoff.ts";
@@ -68,6 +69,7 @@ import { scan, type ScannedEntry, type ScanOptions } from "./scan.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
+import { usageCalls, type UsageCalls } from "./usage.ts";
 import { type Receipt, valueCalls, type ValueCalls } from "./value-calls.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
 import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOptions } from "./watch.ts";
@@ -162,7 +164,8 @@ export interface LoadOptions extends CallOptions {
   readonly allowUnverified?: boolean;
 }
 
-export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ValueCalls {
+export interface LedgerClient
+  extends ConversationCalls, ConversationErasureCalls, ErasureCalls, UsageCalls, ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -368,6 +371,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       acknowledged.note(contextId, answer.latestSequence);
       return answer;
     },
+    ...usageCalls(createClient(UsageService, transport), call),
     ...conversationCalls(createClient(ConversationService, transport), call),
     ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
     ...conversationErasureCalls(createClient(ErasureService, transport), policy),

@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/usage.proto.
  */
 export const file_converge_ledger_v1_usage: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9sZWRnZXIvdjEvdXNhZ2UucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSJ7ChVHZXRVc2FnZVJlcG9ydFJlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDQoFYWdlbnQYAyABKAkSDgoGZHVyaW5nGAQgASgJEhEKCXRpbWVfem9uZRgFIAEoCRISCgpwYWdlX3Rva2VuGAYgASgJImIKFkdldFVzYWdlUmVwb3J0UmVzcG9uc2USLwoGcmVwb3J0GAEgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlUmVwb3J0EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSLAAwoLVXNhZ2VSZXBvcnQSEAoIc2luY2VfbnMYASABKAQSEAoIdW50aWxfbnMYAiABKAQSLwoGdG90YWxzGAMgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlVG90YWxzEjEKCHByZXZpb3VzGAQgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlVG90YWxzEioKBGRheXMYBSADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRGF5VXNhZ2USMgoIZmFpbHVyZXMYBiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRmFpbHVyZUdyb3VwEiwKBXRvb2xzGAcgAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkNhbGxVc2FnZRItCgZtb2RlbHMYCCADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuQ2FsbFVzYWdlEjIKDWNvbnZlcnNhdGlvbnMYCSADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmRlchIqCgV1c2VycxgKIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZGVyEgwKBGdhcHMYCyADKAki/QEKC1VzYWdlVG90YWxzEhUKDWNvbnZlcnNhdGlvbnMYASABKA0SHAoUZmFpbGVkX2NvbnZlcnNhdGlvbnMYAiABKA0SKAoFc3BlbmQYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSGQoMaW5wdXRfdG9rZW5zGAQgASgESACIAQESGgoNb3V0cHV0X3Rva2VucxgFIAEoBEgBiAEBEjUKDnRpbWVfdG9fYW5zd2VyGAYgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkR1cmF0aW9uc0IPCg1faW5wdXRfdG9rZW5zQhAKDl9vdXRwdXRfdG9rZW5zIkAKCUR1cmF0aW9ucxIQCghtZWFzdXJlZBgBIAEoDRIRCgltZWRpYW5fbXMYAiABKAESDgoGcDk1X21zGAMgASgBInAKCERheVVzYWdlEgsKA2RheRgBIAEoCRINCgVtb2RlbBgCIAEoCRIoCgVzcGVuZBgDIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBCABKARIAIgBAUIJCgdfdG9rZW5zInUKDEZhaWx1cmVHcm91cBIMCgRraW5kGAEgASgJEgwKBG5hbWUYAiABKAkSDQoFZXJyb3IYAyABKAkSDQoFY291bnQYBCABKA0SFQoNZmlyc3Rfc2Vlbl9ucxgFIAEoBBIUCgxsYXN0X3NlZW5fbnMYBiABKAQitgEKCUNhbGxVc2FnZRIMCgRuYW1lGAEgASgJEg0KBWNhbGxzGAIgASgNEhAKCGZhaWx1cmVzGAMgASgNEjAKCWR1cmF0aW9ucxgEIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSKAoFc3BlbmQYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAYgASgESACIAQFCCQoHX3Rva2VucyKTAQoHU3BlbmRlchIKCgJpZBgBIAEoCRINCgV0aXRsZRgCIAEoCRIMCgR1c2VyGAMgASgJEhUKDWNvbnZlcnNhdGlvbnMYBCABKA0SKAoFc3BlbmQYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAYgASgESACIAQFCCQoHX3Rva2VuczJ8CgxVc2FnZVNlcnZpY2USbAoOR2V0VXNhZ2VSZXBvcnQSKS5jb252ZXJnZS5sZWRnZXIudjEuR2V0VXNhZ2VSZXBvcnRSZXF1ZXN0GiouY29udmVyZ2UubGVkZ2VyLnYxLkdldFVzYWdlUmVwb3J0UmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_converge_ledger_v1_prices]);
+  fileDesc("Ch5jb252ZXJnZS9sZWRnZXIvdjEvdXNhZ2UucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSJ7ChVHZXRVc2FnZVJlcG9ydFJlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDQoFYWdlbnQYAyABKAkSDgoGZHVyaW5nGAQgASgJEhEKCXRpbWVfem9uZRgFIAEoCRISCgpwYWdlX3Rva2VuGAYgASgJImIKFkdldFVzYWdlUmVwb3J0UmVzcG9uc2USLwoGcmVwb3J0GAEgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlUmVwb3J0EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSLRAwoLVXNhZ2VSZXBvcnQSEAoIc2luY2VfbnMYASABKAQSEAoIdW50aWxfbnMYAiABKAQSLwoGdG90YWxzGAMgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlVG90YWxzEjEKCHByZXZpb3VzGAQgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlVG90YWxzEioKBGRheXMYBSADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRGF5VXNhZ2USMgoIZmFpbHVyZXMYBiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRmFpbHVyZUdyb3VwEiwKBXRvb2xzGAcgAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkNhbGxVc2FnZRItCgZtb2RlbHMYCCADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuQ2FsbFVzYWdlEjIKDWNvbnZlcnNhdGlvbnMYCSADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmRlchIqCgV1c2VycxgKIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZGVyEgwKBGdhcHMYCyADKAkSDwoHbm90aWNlcxgMIAMoCSKhAgoLVXNhZ2VUb3RhbHMSFQoNY29udmVyc2F0aW9ucxgBIAEoDRIcChRmYWlsZWRfY29udmVyc2F0aW9ucxgCIAEoDRIoCgVzcGVuZBgDIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBIZCgxpbnB1dF90b2tlbnMYBCABKARIAIgBARIaCg1vdXRwdXRfdG9rZW5zGAUgASgESAGIAQESNQoOdGltZV90b19hbnN3ZXIYBiABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuRHVyYXRpb25zEhAKCHNpbmNlX25zGAcgASgEEhAKCHVudGlsX25zGAggASgEQg8KDV9pbnB1dF90b2tlbnNCEAoOX291dHB1dF90b2tlbnMiQAoJRHVyYXRpb25zEhAKCG1lYXN1cmVkGAEgASgNEhEKCW1lZGlhbl9tcxgCIAEoARIOCgZwOTVfbXMYAyABKAEicAoIRGF5VXNhZ2USCwoDZGF5GAEgASgJEg0KBW1vZGVsGAIgASgJEigKBXNwZW5kGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhMKBnRva2VucxgEIAEoBEgAiAEBQgkKB190b2tlbnMihgEKDEZhaWx1cmVHcm91cBIMCgRraW5kGAEgASgJEgwKBG5hbWUYAiABKAkSDQoFZXJyb3IYAyABKAkSDQoFY291bnQYBCABKA0SFQoNZmlyc3Rfc2Vlbl9ucxgFIAEoBBIUCgxsYXN0X3NlZW5fbnMYBiABKAQSDwoHcm91dGluZRgHIAEoCCK2AQoJQ2FsbFVzYWdlEgwKBG5hbWUYASABKAkSDQoFY2FsbHMYAiABKA0SEAoIZmFpbHVyZXMYAyABKA0SMAoJZHVyYXRpb25zGAQgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkR1cmF0aW9ucxIoCgVzcGVuZBgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBiABKARIAIgBAUIJCgdfdG9rZW5zIpMBCgdTcGVuZGVyEgoKAmlkGAEgASgJEg0KBXRpdGxlGAIgASgJEgwKBHVzZXIYAyABKAkSFQoNY29udmVyc2F0aW9ucxgEIAEoDRIoCgVzcGVuZBgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBiABKARIAIgBAUIJCgdfdG9rZW5zMnwKDFVzYWdlU2VydmljZRJsCg5HZXRVc2FnZVJlcG9ydBIpLmNvbnZlcmdlLmxlZGdlci52MS5HZXRVc2FnZVJlcG9ydFJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuR2V0VXNhZ2VSZXBvcnRSZXNwb25zZSIDkAIBYgZwcm90bzM", [file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.GetUsageReportRequest
@@ -110,7 +110,7 @@ export type UsageReport = Message<"converge.ledger.v1.UsageReport"> & {
   totals?: UsageTotals | undefined;
 
   /**
-   * Of the period before; missing if the period has no beginning.
+   * Of the period before; missing if the period has no beginning. A running day or month is compared with as much of the one before.
    *
    * @generated from field: converge.ledger.v1.UsageTotals previous = 4;
    */
@@ -124,7 +124,7 @@ export type UsageReport = Message<"converge.ledger.v1.UsageReport"> & {
   days: DayUsage[];
 
   /**
-   * The most frequent first.
+   * The most frequent first, and routine ones last.
    *
    * @generated from field: repeated converge.ledger.v1.FailureGroup failures = 6;
    */
@@ -160,6 +160,13 @@ export type UsageReport = Message<"converge.ledger.v1.UsageReport"> & {
    * @generated from field: repeated string gaps = 11;
    */
   gaps: string[];
+
+  /**
+   * Remarks that are no fault of the ledger: lists that were cut, rounded durations, and what senders have left out.
+   *
+   * @generated from field: repeated string notices = 12;
+   */
+  notices: string[];
 };
 
 /**
@@ -208,6 +215,18 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
    * @generated from field: converge.ledger.v1.Durations time_to_answer = 6;
    */
   timeToAnswer?: Durations | undefined;
+
+  /**
+   * Their period, as in UsageReport.
+   *
+   * @generated from field: uint64 since_ns = 7;
+   */
+  sinceNs: bigint;
+
+  /**
+   * @generated from field: uint64 until_ns = 8;
+   */
+  untilNs: bigint;
 };
 
 /**
@@ -321,6 +340,13 @@ export type FailureGroup = Message<"converge.ledger.v1.FailureGroup"> & {
    * @generated from field: uint64 last_seen_ns = 6;
    */
   lastSeenNs: bigint;
+
+  /**
+   * True if all are a part of a coding agent's usual work, such as a failing test. They fail no conversation.
+   *
+   * @generated from field: bool routine = 7;
+   */
+  routine: boolean;
 };
 
 /**

@@ -1,0 +1,56 @@
+/**
+ * Gets the report on the failures, cost and durations of a period.
+ *
+ * @module
+ */
+
+import type { Client } from "@connectrpc/connect";
+import type * as wire from "../gen/converge/ledger/v1/usage_pb.ts";
+import { type ConversationsOptions, type Readable, readable } from "./conversations.ts";
+import { explainUnimplemented } from "./failure.ts";
+import type { SendCall } from "./integrity-calls.ts";
+
+export interface UsageOptions extends Pick<
+  ConversationsOptions,
+  "prefix" | "user" | "agent" | "during" | "timeZone" | "signal"
+> {
+  /** Awaited whenever the server needs a further call, as while it builds its catalog. */
+  readonly onProgress?: (() => unknown) | undefined;
+}
+
+export type UsageReport = Readable<wire.UsageReport> & { readonly totals: UsageTotals };
+export type UsageTotals = Readable<wire.UsageTotals>;
+export type Durations = Readable<wire.Durations>;
+export type DayUsage = Readable<wire.DayUsage>;
+export type FailureGroup = Readable<wire.FailureGroup>;
+export type CallUsage = Readable<wire.CallUsage>;
+export type Spender = Readable<wire.Spender>;
+
+export interface UsageCalls {
+  /** Reports the failures, cost and durations of `during`, or else of all time. Throws UNIMPLEMENTED up to version 0.4.0. */
+  usage(options?: UsageOptions): Promise<UsageReport>;
+}
+
+export function usageCalls(service: Client<typeof wire.UsageService>, call: SendCall): UsageCalls {
+  return {
+    async usage(options = {}) {
+      for (const name of ["user", "agent", "during"] as const)
+        if (options[name] === "") throw new RangeError(`${name} is empty: give a value, or leave it out`);
+      const { prefix = "", user = "", agent = "", during = "", timeZone = "", signal } = options;
+      let pageToken = "";
+      do {
+        const request = { prefix, user, agent, during, timeZone, pageToken };
+        const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
+        const report = readable(response.report);
+        if (report?.totals !== undefined) return { ...report, totals: report.totals };
+        pageToken = response.nextPageToken;
+        await options.onProgress?.();
+      } while (pageToken !== "");
+      throw new Error("the answer has no usage report");
+    },
+  };
+}
+
+const explain = explainUnimplemented(
+  "the server cannot report usage: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
+);
