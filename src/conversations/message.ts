@@ -73,6 +73,21 @@ export interface Tokens {
   readonly cacheWritten?: number | undefined;
   /** The part of `output` that the model spent on reasoning. */
   readonly reasoning?: number | undefined;
+  /** Missing if all are 0. */
+  readonly extras?: ExtraCounts | undefined;
+  /** The service that bills them, such as `aws` or `ollama`. Missing if the source tells no more than the model's name does. */
+  readonly provider?: string | undefined;
+}
+
+/** The rarer counts that have prices of their own. */
+export interface ExtraCounts {
+  /** A part of `cacheWritten`. */
+  readonly writtenForAnHour: number;
+  /** Parts of `input`, `cached` and `output`. */
+  readonly audioInput: number;
+  readonly audioCached: number;
+  readonly audioOutput: number;
+  readonly webSearches: number;
 }
 
 export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice;

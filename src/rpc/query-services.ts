@@ -24,6 +24,7 @@ import {
   type Totals as TotalsMessage,
   TotalsSchema,
 } from "../gen/converge/ledger/v1/search_pb.ts";
+import type { Prices } from "../prices/prices.ts";
 import type { ScanPool } from "../search/scan/scan-pool.ts";
 import type { ScannedEntry } from "../search/scan/scan.ts";
 import type { FoundEntry } from "../search/search-port.ts";
@@ -38,6 +39,7 @@ export interface QueryParts {
   readonly walker: Walker;
   readonly scans: ScanPool;
   readonly catalog?: Catalog | undefined;
+  readonly prices: Prices;
   readonly answers: ByteBudget;
 }
 
@@ -187,7 +189,7 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
 }
 
 function callOf(
-  { scans, searcher, catalog }: QueryParts,
+  { scans, searcher, catalog, prices }: QueryParts,
   context: HandlerContext,
   signal = context.signal,
 ): ConversationCall {
@@ -197,6 +199,7 @@ function callOf(
     ledger: pass.ledger,
     index: searcher.indexOf(pass),
     catalog: catalog?.of(pass),
+    prices,
     holder: pass.caller,
     signal,
   };

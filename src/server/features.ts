@@ -8,6 +8,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import { linkedWrites } from "../causes/linked-writes.ts";
 import { LookUpPools } from "../causes/look-up-pools.ts";
 import { Walker } from "../causes/walker.ts";
+import { Prices } from "../prices/prices.ts";
 import { ScanPool } from "../search/scan/scan-pool.ts";
 import { Searcher } from "../search/searcher.ts";
 import { createSystemClock } from "../system/system-clock.ts";
@@ -33,6 +34,7 @@ export interface Features {
   readonly searcher: Searcher;
   readonly scans: ScanPool;
   readonly conversationErasures: ErasureFeature["conversations"];
+  readonly prices: Prices;
   readonly walker: Walker;
   readonly catalog: Catalog;
 }
@@ -54,6 +56,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const embeddings = embeddingsFeature(server, searchIndex);
   const conversations = catalogFeature(server);
   const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
+  const prices = new Prices();
   const searcher = new Searcher({
     index,
     questions: embeddings.questions,
@@ -84,6 +87,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     consumers: workers.consumers,
     searcher,
     scans,
+    prices,
     conversationErasures: erasure.conversations,
     catalog: conversations.catalog,
     walker: new Walker({ index, clock: server.clock }),

@@ -14,6 +14,7 @@ import { Catalog } from "../../src/catalog/catalog.ts";
 import { StoreFeed } from "../../src/catalog/store-feed.ts";
 import type { ReadingCall } from "../../src/conversations/ledger-port.ts";
 import type { ConversationCall } from "../../src/conversations/scan-reader.ts";
+import { Prices } from "../../src/prices/prices.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { hasher, ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
@@ -63,12 +64,13 @@ export function catalogWorld(
   );
   ledger.erasures.addDerived(catalog);
   const pool = new ScanPool(clock);
+  const prices = new Prices();
   const call = (...patterns: string[]): CatalogCall => {
     const caller =
       patterns.length === 0 ? anonymous : { ...anonymous, id: "tenant", scopes: patterns.map(readScope) };
     const pass = new Pass(caller, { ledger, reserved: new ReservedContexts(ledger) });
     const reading = { pause: () => undefined, hold() {} };
-    return { ...reading, pool, ledger: pass.ledger, catalog: catalog.of(pass), holder: caller, signal };
+    return { ...reading, pool, prices, ledger: pass.ledger, catalog: catalog.of(pass), holder: caller, signal };
   };
   return { ...world, catalog, catalogStore, reads, logged, call };
 }

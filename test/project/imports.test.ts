@@ -103,7 +103,7 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   catalog: {
     mayUse: [
-      ...["core", "access", "conversations", "derived", "gen", "ledger", "search", "tasks"],
+      ...["core", "access", "conversations", "derived", "gen", "ledger", "prices", "search", "tasks"],
       ...["adapters/names.ts", "erasure/derived-data.ts", "store/end-of-prefix.ts", "system/in-lanes.ts"],
     ],
     packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/", "node:"],
@@ -111,6 +111,7 @@ const rules: Readonly<Record<string, Rule>> = {
   search: {
     mayUse: [
       "catalog",
+      "prices",
       "core",
       "access",
       "derived",
@@ -123,6 +124,10 @@ const rules: Readonly<Record<string, Rule>> = {
       "system/keep-within-memory.ts",
     ],
     packages: ["node:"],
+  },
+  prices: {
+    mayUse: ["core", "conversations", "gen", "ledger", "own-contexts", "search/steps", "tasks"],
+    packages: ["@bufbuild/protobuf", "@pydantic/genai-prices"],
   },
   latest: { mayUse: ["core", "ledger", "search", "tasks/fair-queue.ts"], packages: none },
   causes: {
@@ -150,6 +155,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "proofs",
       "adapters",
       "catalog",
+      "prices",
       "search/documents",
       "search/scan",
       "search/index-port.ts",
@@ -222,6 +228,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "conversations",
       "consumers",
       "latest",
+      "prices",
       "search",
       "http2",
       "console",

@@ -4,6 +4,7 @@ import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
 import { ConversationErasures } from "../../src/conversations/erasure/conversation-erasures.ts";
 import { Consumers } from "../../src/consumers/consumers.ts";
 import { Walker } from "../../src/causes/walker.ts";
+import { Prices } from "../../src/prices/prices.ts";
 import { Searcher } from "../../src/search/searcher.ts";
 import { memoryTable } from "../consumers/table-contract.ts";
 import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
@@ -122,8 +123,10 @@ export async function startListeners(
   };
   const [searcher, walker] = [new Searcher(indexed), new Walker(indexed)];
   const scans = new ScanPool(world.clock);
+  const prices = new Prices();
   const parts = {
     ledger,
+    prices,
     searcher,
     walker,
     services: [...services(world.ledger, draining), discoveryOf(discovery)],
@@ -175,6 +178,7 @@ export async function startListeners(
     searcher,
     walker,
     scans,
+    prices,
     consumers: new Consumers({
       store: new ConsumerStore(memoryTable(), world.clock),
       ledger: world.ledger,

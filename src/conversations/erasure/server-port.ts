@@ -15,6 +15,7 @@ import type { EraseInput } from "../../erasure/erasures.ts";
 import { ListConversationsRequestSchema } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { getDefaults } from "../../ledger/ledger-api.ts";
+import { noPrices } from "../../prices/pricer.ts";
 import { countEntries } from "../../search/scan/count.ts";
 import type { ScanPool } from "../../search/scan/scan-pool.ts";
 import { scanEntries } from "../../search/scan/scan.ts";
@@ -84,6 +85,7 @@ export class ServerErasurePort implements ErasurePort {
       ledger: pass.ledger,
       index: parts.searcher.indexOf(pass),
       catalog: parts.catalog?.of(pass),
+      prices: noPrices,
       holder: pass.caller,
       signal,
     };

@@ -12,6 +12,7 @@ import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
+import type { PriceSource } from "../../prices/pricer.ts";
 import { checkSelection } from "../documents/check-selection.ts";
 import type { StepFields } from "../documents/step-fields.ts";
 import type { CallerIndex } from "../index-port.ts";
@@ -32,6 +33,7 @@ export interface ScanCall {
   readonly ledger: ScannedLedger;
   readonly catalog?: CallerCatalog | undefined;
   readonly index?: CallerIndex | undefined;
+  readonly prices: PriceSource;
   readonly holder: Holder | undefined;
   readonly signal: AbortSignal;
 }

@@ -31,6 +31,7 @@ export interface StepRow {
   readonly error: string | undefined;
   readonly tokens: Tokens | undefined;
   readonly cost: number | undefined;
+  readonly isCostInTotal?: true | undefined;
   readonly durationMs: number | undefined;
   readonly marks: StepMarks;
   /** Equal for the copies of the step in forked conversations: a finite number other than 0, whose bits are a hash. */

@@ -4,6 +4,7 @@ import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../../src/core/limits.ts";
 import { latestEntries } from "../../../src/latest/latest.ts";
+import { noPrices } from "../../../src/prices/pricer.ts";
 import { countEntries } from "../../../src/search/scan/count.ts";
 import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
 import { type ScanCall, scanEntries, type ScannedEntry } from "../../../src/search/scan/scan.ts";
@@ -19,7 +20,7 @@ const rareEntry = { key: "item", payload: '{"v":"rare"}' };
 const placeOf = ({ contextId, entry }: ScannedEntry): string => `${contextId}@${entry.sequence}`;
 
 function plainCall({ ledger, derived }: IndexServer): ScanCall {
-  return { pool: new ScanPool(derived.parts.clock), ledger, holder: undefined, signal: never };
+  return { pool: new ScanPool(derived.parts.clock), ledger, prices: noPrices, holder: undefined, signal: never };
 }
 
 function indexedCall(server: IndexServer, costEntries = 0): ScanCall {

@@ -1,5 +1,6 @@
 import { splitValue } from "../../../src/client/split-value.ts";
 import type { Ledger } from "../../../src/ledger/ledger.ts";
+import { noPrices } from "../../../src/prices/pricer.ts";
 import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
 import type { ScanCall } from "../../../src/search/scan/scan.ts";
 import type { ScannedLedger } from "../../../src/search/scan/selection-reader.ts";
@@ -21,7 +22,7 @@ export function selection(parts: Partial<Selection> = {}): Selection {
 
 export function callOf(world: LedgerWorld, parts: Partial<ScanCall> = {}): ScanCall {
   const { signal } = new AbortController();
-  return { pool: new ScanPool(world.clock), ledger: world.ledger, holder: undefined, signal, ...parts };
+  return { pool: new ScanPool(world.clock), ledger: world.ledger, prices: noPrices, holder: undefined, signal, ...parts };
 }
 
 /** Appends an entry at a time, or directly after the context's newest if that is later. */

@@ -250,6 +250,7 @@ export function createRest(parts: RestParts): Rest {
       const { ledger, caller: holder } = pass;
       return await route.answer({
         ...shared,
+        prices: parts.prices,
         pass,
         holder,
         budget: budget.of(holder),
@@ -266,6 +267,7 @@ export function createRest(parts: RestParts): Rest {
           ledger,
           index: parts.searcher.indexOf(pass),
           catalog: parts.catalog?.of(pass),
+          prices: parts.prices,
           holder,
           signal,
         }),

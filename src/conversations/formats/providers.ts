@@ -1,0 +1,61 @@
+/**
+ * The service that has run a model, from the names and addresses that sources report.
+ *
+ * @module
+ */
+
+import type { Tokens } from "../message.ts";
+
+export interface ProviderHints {
+  readonly name: unknown;
+  /** The URL or the `host:port` that was called. */
+  readonly address?: unknown;
+  readonly model: string | undefined;
+}
+
+/** Frameworks and proxies report their own names. The clients of OpenAI and Anthropic do so for every compatible service. */
+const silentNames = new Set(
+  `openai anthropic litellm gateway models langchain langgraph llamaindex strands microsoft autogen crewai agno haystack mastra
+  pydantic spring vercel function test unknown`.split(/\s+/),
+);
+const googleNames = /^(?:gcp|google|gemini|vertex)/;
+const serviceHosts =
+  /\b(openrouter|azure(?=\.com)|bedrock|groq|together|fireworks|cerebras|deepinfra|novita|baseten|huggingface|ollama)\b/;
+const localPorts: ReadonlyMap<string | undefined, string> = new Map([
+  ["11434", "ollama"],
+  ["1234", "lmstudio"],
+]);
+/** Other spellings of the ids of the price list. */
+const spellings: readonly (readonly [name: RegExp, id: string])[] = [
+  [/^az(?:ure|\.)/, "azure"],
+  [/^aws|bedrock/, "aws"],
+  [/^x[-_]?ai|^grok$/, "x-ai"],
+  [/^together/, "together"],
+  [/^fireworks/, "fireworks"],
+  [/^ollama/, "ollama"],
+];
+const nameLengthMax = 64;
+
+/** Returns undefined if the hints tell no more than the model's name does. */
+export function providerOf({ name, address, model = "" }: ProviderHints): string | undefined {
+  const reported = (typeof address === "string" ? serviceAt(address) : undefined) ?? name;
+  if (typeof reported !== "string") return undefined;
+  const text = reported.slice(0, nameLengthMax).toLowerCase();
+  const respelled = spellings.find(([pattern]) => pattern.test(text))?.[1];
+  if (respelled !== undefined) return respelled;
+  // ADK reports Google for every model. Of other makers' models, the list has only Claude at Google.
+  if (googleNames.test(text)) return model.startsWith("claude") ? "google" : undefined;
+  // The AI SDK appends the kind of API, as in `groq.chat`.
+  const [id, firstWord = ""] = /([a-z\d]+)[\w-]*/.exec(text) ?? [];
+  return silentNames.has(firstWord) ? undefined : id;
+}
+
+export function withProvider(tokens: Tokens | undefined, hints: ProviderHints): Tokens | undefined {
+  const provider = tokens && providerOf(hints);
+  return tokens === undefined || provider === undefined ? tokens : { ...tokens, provider };
+}
+
+function serviceAt(address: string): string | undefined {
+  const [, host = "", port] = /^(?:\w+:\/\/)?([^/:]*)(?::(\d+))?/.exec(address) ?? [];
+  return serviceHosts.exec(host)?.[1] ?? localPorts.get(port);
+}

@@ -1,0 +1,51 @@
+/**
+ * Costs as people read them, in commands and in the console.
+ *
+ * @module
+ */
+
+/** The fields of the message `Spend`. */
+export interface SpendFigures {
+  readonly total?: number | undefined;
+  readonly calls: number;
+  readonly estimatedCalls: number;
+  readonly unpricedCalls: number;
+  readonly listDate: string;
+}
+
+const smallestShown = 0.0001;
+
+/** Returns a text such as `$1,204.50` or `$0.0031`. Only a free call is `$0.00`. */
+export function dollarText(amount: number): string {
+  if (amount > 0 && amount < smallestShown) return `<$${smallestShown}`;
+  const [whole = "", fraction] = amount.toFixed(amount > 0 && amount < 0.01 ? 4 : 2).split(".");
+  return `$${grouped(whole)}.${fraction}`;
+}
+
+/** Returns a dash if no call has a price. `~` marks an estimate, and `+` a sum that lacks calls: `~$0.02+`. */
+export function moneyText(spend: SpendFigures | undefined): string {
+  if (spend?.total === undefined) return "–";
+  return `${spend.estimatedCalls > 0 ? "~" : ""}${dollarText(spend.total)}${spend.unpricedCalls > 0 ? "+" : ""}`;
+}
+
+/** Explains the marks of `moneyText`. Empty if every call has a reported cost. */
+export function spendNote(spend: SpendFigures | undefined): string {
+  if (spend === undefined) return "";
+  return [estimateNote(spend), unpricedNote(spend)].filter((note) => note !== "").join("; ");
+}
+
+function estimateNote({ calls, estimatedCalls, unpricedCalls, listDate }: SpendFigures): string {
+  if (estimatedCalls === 0) return "";
+  const extent = estimatedCalls + unpricedCalls < calls ? "partly estimated" : "estimated";
+  return `${extent} with ${listDate === "" ? "your own prices" : `the price list of ${listDate}`}`;
+}
+
+function unpricedNote({ calls, unpricedCalls }: SpendFigures): string {
+  if (unpricedCalls === 0) return "";
+  if (calls === 1) return "the call has no price";
+  return `${grouped(unpricedCalls)} of ${grouped(calls)} calls ${unpricedCalls === 1 ? "has" : "have"} no price`;
+}
+
+function grouped(whole: number | string): string {
+  return String(whole).replace(/\B(?=(?:\d{3})+$)/g, ",");
+}
