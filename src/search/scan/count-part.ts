@@ -6,6 +6,7 @@
  */
 
 import { limits } from "../../core/limits.ts";
+import type { ChatObserver } from "./chat-observer.ts";
 import type { CountBounds, CountRequest } from "./count-request.ts";
 import type { Counter } from "./counter.ts";
 import { EntryCount } from "./entry-count.ts";
@@ -23,6 +24,8 @@ export interface PartOptions {
   readonly request: CountRequest;
   readonly bounds: CountBounds;
   readonly counter: Counter;
+  /** Gets the steps in place of the counter. The request must use no field of entries. */
+  readonly observer?: ChatObserver;
   /** Tells if the counter has no room for more. */
   readonly isFull: () => boolean;
 }
@@ -75,11 +78,11 @@ export class CountPart {
 
   /** Throws UNAVAILABLE if the pool has no room for the counter. */
   spend(entries: number, bytes = 0): void {
-    const { slot, counter } = this.options;
+    const { slot, counter, observer } = this.options;
     this.#earlierMs ??= slot.workMs;
     this.#entries += entries;
     this.#bytes += bytes;
-    const growth = counter.bytes - this.#heldBytes;
+    const growth = (observer ?? counter).bytes - this.#heldBytes;
     if (growth < heldStepBytes) return;
     this.#heldBytes += growth;
     slot.reading.hold(growth);

@@ -5,7 +5,11 @@
  */
 
 import type { Clock } from "../../core/ports.ts";
-import type { WholeCount } from "./whole-count.ts";
+
+export interface KeptCount {
+  /** An estimate of its memory. */
+  readonly bytes: number;
+}
 
 const countsMax = 100;
 /** Its groups may name what has been erased since. */
@@ -15,7 +19,7 @@ export class KeptCounts {
   /** Of one count, and of all that are kept. */
   readonly bytesMax: number;
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #kept = new Map<string, { readonly count: WholeCount; readonly sinceMs: number }>();
+  readonly #kept = new Map<string, { readonly count: KeptCount; readonly sinceMs: number }>();
 
   constructor(clock: Pick<Clock, "monotonicMs">, bytesMax: number) {
     this.#clock = clock;
@@ -23,14 +27,14 @@ export class KeptCounts {
   }
 
   /** Removes the count, so that no two calls work on it. */
-  take(key: string): WholeCount | undefined {
+  take(key: string): KeptCount | undefined {
     this.dropIdle();
     const kept = this.#kept.get(key);
     this.#kept.delete(key);
     return kept?.count;
   }
 
-  keep(key: string, count: WholeCount): void {
+  keep(key: string, count: KeptCount): void {
     let bytes = this.#kept.values().reduce((sum, kept) => sum + kept.count.bytes, count.bytes);
     for (const [oldest, kept] of this.#kept) {
       if (bytes <= this.bytesMax && this.#kept.size < countsMax) break;

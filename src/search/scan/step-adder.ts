@@ -42,11 +42,10 @@ export class StepAdder {
     if (!filter.passesChat(chat)) return undefined;
     this.#addNotices(half);
     const cursor = stepCursorOf(contextId === undefined ? half : stepsIn(half, contextId), this.#packed);
-    const { counter } = this.#part.options;
     for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
       const step = cursor.next();
       if (step === undefined) return undefined;
-      if (this.#selects(step, comparison) && this.#claims(step, comparison)) counter.addStep(step, chat);
+      if (this.#selects(step, comparison)) this.#addSelected(step, comparison);
     }
     return this.#addWithPauses(cursor, comparison);
   }
@@ -68,7 +67,7 @@ export class StepAdder {
   }
 
   async #addWithPauses(cursor: StepCursor, comparison: Comparison): Promise<void> {
-    const { slot, counter } = this.#part.options;
+    const { slot } = this.#part.options;
     for (let step = cursor.next(); step !== undefined; step = cursor.next()) {
       if (slot.mustPause) await slot.pause();
       if (!this.#selects(step, comparison)) continue;
@@ -76,8 +75,15 @@ export class StepAdder {
         const entry = await this.#matcher.matchingEntry(step);
         if (entry !== undefined && this.#claims(step, comparison))
           this.#part.add(this.#counted(step, comparison.chat, entry));
-      } else if (this.#claims(step, comparison)) counter.addStep(step, comparison.chat);
+      } else this.#addSelected(step, comparison);
     }
+  }
+
+  #addSelected(step: StepRow, comparison: Comparison): void {
+    const { counter, observer } = this.#part.options;
+    if (!this.#claims(step, comparison)) observer?.addCopy(step);
+    else if (observer === undefined) counter.addStep(step, comparison.chat);
+    else observer.addStep(step);
   }
 
   /** A step that counts as its copy in the other half is not selected, and keeps its forks from counting. */

@@ -8,13 +8,14 @@
 import type { Backlog, CatalogView } from "../../catalog/catalog-port.ts";
 import type { RowPosition } from "../../catalog/catalog-store.ts";
 import { chatIdOf } from "../../catalog/relatives.ts";
-import type { Row } from "../../catalog/row.ts";
+import type { Row, RowGap } from "../../catalog/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { isInPart } from "../selection.ts";
 import { halvesOf, neededRelatives } from "../steps/chat-pairing.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import { chatOf, type Half } from "../steps/step-values.ts";
+import type { ChatObserver } from "./chat-observer.ts";
 import type { CountPart } from "./count-part.ts";
 import { CountedOrigins } from "./counted-origins.ts";
 import { StepAdder } from "./step-adder.ts";
@@ -31,6 +32,7 @@ export class StepCount {
   readonly #from: CountPlace;
   readonly #origins: CountedOrigins;
   readonly #adder: StepAdder;
+  readonly #observer: ChatObserver | undefined;
   /** True if the count uses a field that a half may take from its twin. */
   readonly #usesUser: boolean;
   readonly #usesId: boolean;
@@ -38,11 +40,12 @@ export class StepCount {
   readonly #changedFromNs: bigint;
 
   constructor(part: CountPart, matcher: StepMatcher, from: CountPlace) {
-    const { call, slot, request, counter } = part.options;
+    const { call, slot, request, counter, observer } = part.options;
     const fields = [...counter.fields, ...request.selection.filters.map(({ field }) => field)];
     this.#part = part;
     this.#matcher = matcher;
     this.#from = from;
+    this.#observer = observer;
     this.#origins = new CountedOrigins(
       call.pool.origins,
       from.originsKey ?? from.unread?.afterHash,
@@ -59,6 +62,7 @@ export class StepCount {
     const view = await this.#view();
     if (view?.kind === "backlog") return { ...this.#from, waitToken: view.waitToken };
     const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
+    if (view !== undefined) await this.#observer?.settle((ids) => view.listedRowsOf(ids));
     if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
     if (cut === undefined) return undefined;
     const key = this.#origins.suspend();
@@ -80,7 +84,12 @@ export class StepCount {
   async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
     const [part, matcher] = [this.#part, this.#matcher];
     const { slot } = part.options;
-    const query = { ...matcher.filter.narrowing(), order: "id", limit: pageRows } as const;
+    const query = {
+      ...matcher.filter.narrowing(),
+      ...this.#observer?.narrowing,
+      order: "id",
+      limit: pageRows,
+    } as const;
     let { afterRow } = this.#from;
     let after: RowPosition | undefined = afterRow === undefined ? undefined : { id: afterRow, rank: 0n };
     do {
@@ -93,17 +102,39 @@ export class StepCount {
         if (part.isSpent) return { afterRow, waitToken: this.#from.waitToken };
         part.spend(1);
         afterRow = row.id;
-        if (row.gap !== undefined && (await this.#mayReachPeriod(row)))
-          matcher.tellGap(row.id, chatOf(row, relatives), row.gap);
-        if (this.#countsWithTwin(row)) continue;
-        const adding = hasRelatives(row)
-          ? this.#addChat(row, relatives)
-          : this.#adder.add(row, { chat: row });
+        const adding = this.#countRow(row, relatives);
         if (adding !== undefined) await adding;
       }
       after = page.next;
     } while (after !== undefined);
     return undefined;
+  }
+
+  /** Returns a promise only if it must wait. */
+  #countRow(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> | undefined {
+    return row.gap === undefined ? this.#addRow(row, relatives) : this.#addWithGap(row, relatives, row.gap);
+  }
+
+  async #addWithGap(row: Row, relatives: ReadonlyMap<string, Row>, gap: RowGap): Promise<void> {
+    const chat = chatOf(row, relatives);
+    // All users of a conversation that is merely too large are known.
+    const isOfOthers =
+      gap.cause === "too-large" &&
+      this.#observer?.narrowing.users?.some((user) => chat.users.includes(user)) === false;
+    if (!isOfOthers && (await this.#mayReachPeriod(row))) this.#matcher.tellGap(row.id, chat, gap);
+    await this.#addRow(row, relatives);
+  }
+
+  #addRow(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> | undefined {
+    if (this.#countsWithTwin(row)) return undefined;
+    if (this.#observer?.beginChat(this.#halvesOf(row, relatives)) === false) return undefined;
+    return hasRelatives(row) ? this.#addChat(row, relatives) : this.#adder.add(row, { chat: row });
+  }
+
+  #halvesOf(row: Row, relatives: ReadonlyMap<string, Row>): [Row, ...Row[]] {
+    if (row.twins.length === 0) return [row];
+    const standIn = this.#standInOf(row);
+    return standIn === undefined ? [row, ...halvesOf(row.twins, relatives)] : [row, standIn];
   }
 
   /** Takes a row with a gap. Its known steps tell if the clock of its writer is ahead. */
@@ -160,15 +191,27 @@ export class StepCount {
     const { reader } = part;
     const { afterRow, unread } = this.#from;
     let last = unread;
-    if (this.#changedFromNs > 0n) part.notices.add(datedAheadNotice);
+    if (this.#changedFromNs > 0n && this.#observer === undefined) part.notices.add(datedAheadNotice);
     for await (const contexts of reader.contexts(unread?.contextId))
       for (const { contextId, head } of contexts) {
         if (part.isSpent) return { afterRow, unread: last };
         part.spend(1);
         last = { contextId, after: head.latest, through: head.latest };
-        if (head.appendedAtNs >= this.#changedFromNs) await this.#countContext(contextId);
+        if (this.#observer !== undefined) await this.#observeContext(contextId, this.#observer);
+        else if (head.appendedAtNs >= this.#changedFromNs) await this.#countContext(contextId);
       }
     return undefined;
+  }
+
+  /** An observer needs each chat in one piece, so it gets the rows that the catalog would have. */
+  async #observeContext(contextId: string, observer: ChatObserver): Promise<void> {
+    // An earlier part has taken it from the catalog.
+    if (compareCodePoints(contextId, this.#from.afterRow ?? "") <= 0) return;
+    const rows = await this.#matcher.rowsAround(contextId);
+    const row = rows.get(contextId);
+    if (row === undefined) return;
+    await this.#countRow(row, rows);
+    await observer.settle((ids) => Promise.resolve(halvesOf(ids, rows)));
   }
 
   /**

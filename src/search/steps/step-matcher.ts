@@ -5,8 +5,9 @@
  */
 
 import type { CallerCatalog } from "../../catalog/catalog-port.ts";
+import { readRow } from "../../catalog/read-row.ts";
 import { RelatedRows } from "../../catalog/related-rows.ts";
-import { noRelatives, type Row, type RowGap } from "../../catalog/row.ts";
+import { type ListedRow, noRelatives, type Row, type RowGap } from "../../catalog/row.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { ReadingCall } from "../../conversations/ledger-port.ts";
 import type { Entry } from "../../core/entry.ts";
@@ -133,6 +134,14 @@ export class StepMatcher {
       if (row.gap !== undefined) this.tellGap(row.id, (await this.comparisonOf(row)).chat, row.gap);
       if (row.members.includes(contextId)) yield row;
     }
+  }
+
+  /** Reads the row of a main context and those of its relatives. Returns none for any other context. */
+  async rowsAround(contextId: string): Promise<Map<string, ListedRow>> {
+    const { row } = await readRow(this.#call, contextId);
+    if (row.kind !== "conversation") return new Map();
+    const rows = await this.#related.of(tracePrefixOf(contextId) === undefined ? [contextId] : []);
+    return rows.has(contextId) ? rows : rows.set(contextId, row);
   }
 
   /** Returns the selected steps that an entry brings. The caller checks the entry against `entries`. */
