@@ -117,6 +117,8 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListHalves: on("read"),
     SealExtract: on("read"),
   },
+  // AddFeedback also asks for `append` on the context of the feedback.
+  "converge.ledger.v1.FeedbackService": { AddFeedback: onEach("read"), ListFeedback: onEach("read") },
   "converge.ledger.v1.ErasureService": {
     Erase: on("erase"),
     EraseConversations: onEach("read"),

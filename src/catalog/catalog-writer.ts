@@ -9,7 +9,7 @@ import { randomId } from "../derived/manifest.ts";
 import { SerialQueue, singleFlight } from "../tasks/serial.ts";
 import type { CatalogParts, FeedPage } from "./catalog-parts.ts";
 import type { CatalogState, CatalogWrite } from "./catalog-store.ts";
-import { Keys } from "./keys.ts";
+import { Keys, withFeedbackOwners } from "./keys.ts";
 import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
 
 /** One version of a catalog that this server can read and write. */
@@ -110,7 +110,7 @@ export class CatalogWriter {
       const marked = await this.edit(async ({ version, manifest, keys }) => {
         if (manifest.seed !== base.manifest.seed || manifest.position !== base.manifest.position)
           return undefined;
-        const marks = ids.map((id) => keys.mark(id, version + 1, version + 1));
+        const marks = withFeedbackOwners(ids).map((id) => keys.mark(id, version + 1, version + 1));
         return { manifest: { ...manifest, position }, marks, staleKeys: keys.dependents(ids) };
       });
       if (marked?.manifest.position === position) return followedTo(page, marked);

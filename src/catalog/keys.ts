@@ -5,6 +5,7 @@
  */
 
 import { orderedHalves } from "../conversations/twins/step-pairs.ts";
+import { feedbackOwnerOf, isSessionFeedbackContext } from "../feedback/contexts.ts";
 import type { WrittenMark } from "./catalog-store.ts";
 import { idsInLabels, isStoreContext } from "./labels.ts";
 import { chatNameOf } from "./relatives.ts";
@@ -19,6 +20,11 @@ export function sideOf({ source }: Row): Side {
 /** Returns the prefixes of an id that end with a slash, from the empty one on. */
 export function foldersOf(id: string): string[] {
   return ["", ...Array.from(id.matchAll(/\//g), ({ index }) => id.slice(0, index + 1))];
+}
+
+/** Returns the contexts whose rows a change of these makes stale. */
+export function withFeedbackOwners(contextIds: readonly string[]): string[] {
+  return [...new Set([...contextIds, ...contextIds.flatMap((id) => feedbackOwnerOf(id) ?? [])])];
 }
 
 export class Keys {
@@ -82,7 +88,8 @@ export class Keys {
   dependents(contextIds: readonly string[]): number[] {
     const folders = new Set(contextIds.flatMap(foldersOf));
     return distinct([
-      ...contextIds.map((contextId) => this.context(contextId)),
+      ...withFeedbackOwners(contextIds).map((contextId) => this.context(contextId)),
+      ...contextIds.filter(isSessionFeedbackContext).map((contextId) => this.name("traced", contextId)),
       ...folders.values().map((folder) => this.#hash("folder", folder)),
     ]);
   }

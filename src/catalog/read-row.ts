@@ -20,6 +20,7 @@ import {
 import type { ContextReads } from "../conversations/read-context.ts";
 import { stepsOf } from "../conversations/steps.ts";
 import { LedgerError } from "../core/errors.ts";
+import { withFeedback } from "../feedback/read.ts";
 import { conversationSteps } from "../search/steps/step-rows.ts";
 import type { KeptReaders } from "./kept-readers.ts";
 import { isStoreContext } from "./labels.ts";
@@ -106,7 +107,7 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
     members: members.map(({ contextId }) => contextId),
     steps: rows,
     notices,
-    line: copyOfData(lineOf(conversation, steps)),
+    line: copyOfData(lineOf(await withFeedback(port, conversation), steps)),
   };
 }
 

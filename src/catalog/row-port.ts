@@ -11,6 +11,7 @@ import { erasureKey, type RecordedErasure, recordedErasure } from "../core/erasu
 import { LedgerError } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { asLedgerError, refused } from "../core/reasons.ts";
+import { isFeedbackContext } from "../feedback/contexts.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 
 const emptyPage: Page = { entries: [], bytes: 0, next: undefined };
@@ -50,8 +51,10 @@ export class RowPort extends LedgerPort {
 
   protected override async page(range: PageRange): Promise<Page> {
     const { contextId } = range;
-    this.probed.add(contextId);
+    // The first feedback finds its row by its id, so a row without any needs no key for it.
+    if (!isFeedbackContext(contextId)) this.probed.add(contextId);
     const page = await this.#intactPage(range);
+    if (page.entries.length > 0) this.probed.add(contextId);
     // A record comes after the entries that it erases.
     const erasures =
       page.next === undefined ? erasuresAmong(page.entries) : await this.#erasuresOf(contextId);

@@ -65,6 +65,8 @@ class Plan {
     const oldKeys = new Set(before && keys.dependencies(before));
     // Changes and erasures during the reading have found the row only by its old keys.
     const newKeys = keys.dependencies(row).filter((key) => !oldKeys.has(key));
+    // The scores of a session find its row by the name.
+    if (row.source === "otel" && before?.source !== "otel") newKeys.push(keys.name("traced", row.id));
     const isMarkedAgain = mark.last > begun.version;
     if ((isMarkedAgain || newKeys.length > 0) && this.#mayHaveErased(reading)) {
       // With the keys in place, erasures of other contexts do not refuse the next reading.

@@ -212,7 +212,17 @@ function listFiltersOf(options: ConversationsOptions): ListFilters {
 
 function refuseIgnored(filters: ListFilters): void {
   const { during, waiting, sort, agent, tool, model, error, feedback, text } = filters;
-  const uses = { during, waiting, sort: sort !== "changed" && sort, agent, tool, model, error, feedback, text };
+  const uses = {
+    during,
+    waiting,
+    sort: sort !== "changed" && sort,
+    agent,
+    tool,
+    model,
+    error,
+    feedback,
+    text,
+  };
   for (const [name, isUsed] of Object.entries(uses))
     if (isUsed)
       throw new ConnectError(
@@ -225,7 +235,8 @@ export function readableTranscript(responses: readonly wire.ReadConversationResp
   const [first] = responses;
   if (first?.summary === undefined) throw new Error("the answer does not describe a conversation");
   const messages = responses.flatMap((response) => readable(response.messages));
-  return { ...readable(first.summary), members: readable(first.members), messages };
+  const generalFeedback = readable(first.generalFeedback);
+  return { ...readable(first.summary), members: readable(first.members), generalFeedback, messages };
 }
 
 export function readable<Value>(value: Value): Readable<Value> {

@@ -35,6 +35,7 @@ export type { EntryPlace, EntryReference } from "./causes.ts";
 export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.ts";
 export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.ts";
 export { type Failure, readFailure } from "./failure.ts";
+export type { Feedback, FeedbackOptions, MessagePlace } from "./feedback.ts";
 export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";
 export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts";

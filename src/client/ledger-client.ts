@@ -30,6 +30,7 @@ import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
 import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.ts";
 import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import {
   type AppendBatchResponse,
@@ -54,6 +55,7 @@ import { conversationErasureCalls, type ConversationErasureCalls } from "./erase
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
 import { Nodes } from "./failover.ts";
 import { type Failure, readFailure } from "./failure.ts";
+import { feedbackCalls, type FeedbackCalls } from "./feedback.ts";
 import type { Fetch } from "./foreign-answer.ts";
 import { groupCalls, type GroupCalls } from "./group-calls.ts";
 import { integrityCalls, type IntegrityCalls, type SendCall } from "./integrity-calls.ts";
@@ -165,7 +167,7 @@ export interface LoadOptions extends CallOptions {
 }
 
 export interface LedgerClient
-  extends ConversationCalls, ConversationErasureCalls, ErasureCalls, UsageCalls, ValueCalls {
+  extends ConversationCalls, ConversationErasureCalls, ErasureCalls, FeedbackCalls, UsageCalls, ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -375,6 +377,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     ...conversationCalls(createClient(ConversationService, transport), call),
     ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
     ...conversationErasureCalls(createClient(ErasureService, transport), policy),
+    ...feedbackCalls(createClient(FeedbackService, transport), call),
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
     access: accessCalls(createClient(AccessService, transport), call),

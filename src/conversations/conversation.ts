@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { StoredFeedback } from "../feedback/record.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { Caveat } from "./caveat.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
@@ -49,6 +50,8 @@ export type ReadMember = Member &
 
 export interface PlacedMessage extends StoredMessage {
   readonly contextId: string;
+  /** In a chat that is stored and traced: the traced messages that this one stands for. */
+  readonly tracedCopies?: readonly PlacedMessage[];
 }
 
 export interface Conversation {
@@ -68,6 +71,10 @@ export interface Conversation {
   /** True if the history refers to earlier messages that are erased. */
   readonly lacksBeginning: boolean;
   readonly caveats: readonly Caveat[];
+  /** The results of evaluations that its traces have. */
+  readonly evaluations?: readonly StoredFeedback[];
+  /** With the evaluations. Only `withFeedback` reads it. */
+  readonly feedback?: readonly StoredFeedback[];
   /** The name that the program or the user has given it. */
   readonly title?: string | undefined;
 }

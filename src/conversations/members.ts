@@ -10,6 +10,7 @@ import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { isEvaluationLog } from "../feedback/evaluations.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import {
   type Conversation,
@@ -52,7 +53,8 @@ const tracePointers: Layout = {
   ownerOf: () => undefined,
   candidatesOf: () => [],
   pointerIn(contextId, entry) {
-    const trace = isCallWithoutTrace(entry) ? contextId : pointedTrace(contextId, entry);
+    const trace =
+      isCallWithoutTrace(entry) || isEvaluationLog(entry) ? contextId : pointedTrace(contextId, entry);
     return trace === undefined ? undefined : { contextId: trace, role: "trace" };
   },
 };
@@ -128,7 +130,7 @@ export async function membersOfKnown(
       for (const contextId of await furtherTraces(owner.contextId))
         candidates.push({ contextId, role: "trace" });
     for (const found of candidates ?? []) {
-      // Calls without a trace are stored beside the pointers.
+      // Calls and evaluations without a trace are stored beside the pointers.
       if (found.role === "trace" && found.contextId === owner.contextId)
         onTrace?.(await readTrace(port, owner.contextId));
       if (seen.has(found.contextId)) continue;

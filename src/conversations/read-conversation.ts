@@ -5,6 +5,7 @@
  */
 
 import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { evaluationsOfTrace } from "../feedback/evaluations.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
 import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
 import { caveatsOfSubagents } from "./formats/coding-agents.ts";
@@ -13,6 +14,7 @@ import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { spansOfConversation, tellSpans } from "./formats/otel/messages.ts";
+import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
@@ -26,7 +28,7 @@ interface MemberContents extends Contents {
   readonly member: ReadMember;
 }
 
-type Told = Pick<Conversation, "spans" | "users" | "messages" | "lacksBeginning" | "caveats" | "title">;
+type Told = Omit<Conversation, "id" | "source" | "user" | "members">;
 
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
@@ -88,7 +90,9 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
   for (; step.done !== true; step = telling.next()) await pause?.();
   const told = step.value;
   const [first] = traces;
+  const segment = tracePrefixOf(id) === undefined ? conversationSegmentOf(id) : undefined;
   return {
+    evaluations: traces.flatMap((trace) => evaluationsOfTrace(trace, segment)),
     users: usersOfSpans(spans),
     spans: traces.flatMap((trace) => trace.spans),
     messages: told.messages.map(withTrueSpeaker),

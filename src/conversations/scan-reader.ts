@@ -8,10 +8,12 @@ import { RelatedRows } from "../catalog/related-rows.ts";
 import type { Row } from "../catalog/row.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { checkContextId } from "../core/validate.ts";
+import { withFeedback } from "../feedback/read.ts";
 import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import type { ScanCall } from "../search/scan/scan.ts";
+import type { Conversation } from "./conversation.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
 import { conversationIdOf, noConversation } from "./members.ts";
 import { responsesOf } from "./transcript.ts";
@@ -53,6 +55,17 @@ export class ScanReader extends LedgerPort {
     return { id, halves: halves.length > 1 ? orderedHalves(halves) : [] };
   }
 
+  /** Reads each half of the chat of a member, with its feedback. Rejects with LedgerError. */
+  async readChat(
+    contextId: string,
+  ): Promise<{ readonly halves: Conversation[]; readonly keptBytes: number }> {
+    const { id, halves: rows } = await this.chatOf(contextId);
+    const reads = this.reads(contextId);
+    const read = await readHalves(reads, rows.length === 0 ? [id] : rows.map((row) => row.id), this.options);
+    const halves = await Array.fromAsync(read, (half) => withFeedback(this, half));
+    return { halves, keptBytes: reads.keptBytes };
+  }
+
   override [Symbol.dispose](): void {
     this.slot[Symbol.dispose]();
     this.release();
@@ -83,14 +96,12 @@ async function responsesFrom(
   reader: ScanReader,
   contextId: string,
 ): Promise<Generator<ReadConversationResponse, void>> {
-  const { id, halves } = await reader.chatOf(contextId);
-  const reads = reader.reads(contextId);
-  const ids = halves.length === 0 ? [id] : halves.map((half) => half.id);
-  const responses = responsesOf(await readHalves(reads, ids, reader.options));
+  const { halves, keptBytes } = await reader.readChat(contextId);
+  const responses = responsesOf(halves);
   if (responses === undefined) throw noConversation(contextId);
   // A slow client must not keep the turn from other large reads.
   reader.release();
-  reader.slot.hold("value", reads.keptBytes);
+  reader.slot.hold("value", keptBytes);
   return responses;
 }
 

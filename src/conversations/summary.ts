@@ -7,6 +7,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { Line } from "../catalog/row.ts";
 import { lineLengthMax, partOf } from "../core/json-view.ts";
+import { feedbackSummaryOf, joinedFeedbackSummary } from "../feedback/summary.ts";
 import {
   type ConversationSummary,
   ConversationSummarySchema,
@@ -61,6 +62,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     // Instructions alone have a start, but no end or duration.
     startedAtNs: extent.startedAtNs || unsigned(messages[0]?.timeNs),
     updatedAtNs: lastChangeOf(conversation),
+    feedback: feedbackSummaryOf(conversation.feedback),
     erasedEntries: members.reduce((total, { erased }) => total + erased, 0),
     problem: [unread, ...caveats.map(({ text }) => text)].filter(Boolean).join("; "),
   });
@@ -92,6 +94,7 @@ export function joinedSummary(lines: readonly Line[], steps: readonly TimedStep[
     ...totals,
     ...extentOf(ownTimesOf(lines, steps)),
     updatedAtNs: latestOf(halves.map(({ updatedAtNs }) => updatedAtNs)),
+    feedback: joinedFeedbackSummary(halves.map(({ feedback }) => feedback)),
     erasedEntries: halves.reduce((total, { erasedEntries }) => total + erasedEntries, 0),
     problem: [...new Set(halves.map(({ problem }) => problem))].filter(Boolean).join("; "),
   });

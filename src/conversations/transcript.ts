@@ -6,6 +6,7 @@
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { textOf } from "../core/json-view.ts";
+import { messageIndexer, placedFeedback } from "../feedback/targets.ts";
 import {
   type ConversationMessage,
   ConversationMessageSchema,
@@ -14,9 +15,10 @@ import {
   type ReadConversationResponse,
   ReadConversationResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import type { Feedback } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import type { Conversation, PlacedMessage, ReadMember } from "./conversation.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
-import { type Part, toolDurationOf } from "./message.ts";
+import { type Message, type Part, toolDurationOf } from "./message.ts";
 import { joinedSummary, lineOf, unsigned } from "./summary.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
 import { joinedChat, stepsOfHalves } from "./twins/chat.ts";
@@ -63,17 +65,23 @@ function* responsesWith(
   summary: ConversationSummary,
   items: Iterable<TranscriptItem>,
 ): Generator<ReadConversationResponse, void> {
+  const placed = Map.groupBy(placedFeedback(conversation), ({ message }) => message);
+  const feedbackOn = (message: Message | undefined): Feedback[] =>
+    placed.get(message)?.map(({ feedback }) => feedback) ?? [];
   let response = create(ReadConversationResponseSchema, {
     summary,
+    generalFeedback: feedbackOn(undefined),
     members: conversation.members.map((member) => ({ ...member, sharedWith: [...member.sharedWith] })),
   });
   let length = 0;
-  for (const { message } of items) {
+  for (const { message, turn } of items) {
     if (length > responseLength) {
       yield response;
       [response, length] = [create(ReadConversationResponseSchema), 0];
     }
+    if (turn !== undefined) message.feedback = feedbackOn(turn.message);
     response.messages.push(message);
+    for (const { note } of message.feedback) length += messageOverhead + note.length;
     for (const { text, result } of message.parts)
       length += messageOverhead + text.length + (result?.text.length ?? 0);
   }
@@ -101,9 +109,11 @@ function* withGaps(
   gaps: readonly ConversationMessage[],
   rankOf: (message: ConversationMessage) => bigint,
 ): Generator<TranscriptItem> {
+  const indexOf = messageIndexer();
   let next = 0;
   for (const turn of turns) {
     const message = wireMessage(turn);
+    message.index = indexOf(message);
     for (let gap; (gap = gaps[next]); next += 1) {
       if (
         gap.contextId === message.contextId ? gap.sequence > message.sequence : rankOf(gap) > rankOf(message)

@@ -133,6 +133,15 @@ export const limits = {
   /** Answer of one Get, of one Snapshot or Load message, and a snapshot of the first implementation, packed or not. */
   answerBytesMax: 64 * MiB,
   listContextsMax: 1000,
+  /** Characters of a note of feedback, and of a score's name or label. */
+  feedbackNoteLengthMax: 4000,
+  feedbackNameLengthMax: 200,
+  /** In one context of feedback, with those that were replaced. */
+  feedbackEntriesMax: 1000,
+  /** Items that are read for one conversation, from all its contexts and traces. */
+  feedbackReadMax: 2000,
+  /** The names of scores by which one conversation can be found. */
+  feedbackScoreNamesMax: 64,
   /** Conversations in one page of a list. */
   conversationsDefault: 20,
   conversationsMax: 1000,

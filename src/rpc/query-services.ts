@@ -16,6 +16,7 @@ import { vectorFromBytes } from "../core/vector.ts";
 import { LinkState as LinkStateMessage } from "../gen/converge/ledger/v1/causes_pb.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import type { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import {
   type FoundEntrySchema,
@@ -24,6 +25,7 @@ import {
   type Totals as TotalsMessage,
   TotalsSchema,
 } from "../gen/converge/ledger/v1/search_pb.ts";
+import type { LateRecordParts } from "../otel/late-records.ts";
 import type { Prices } from "../prices/prices.ts";
 import type { ScanPool } from "../search/scan/scan-pool.ts";
 import type { ScannedEntry } from "../search/scan/scan.ts";
@@ -41,6 +43,8 @@ export interface QueryParts {
   readonly catalog?: Catalog | undefined;
   readonly prices: Prices;
   readonly answers: ByteBudget;
+  /** To keep feedback on erased conversations out. */
+  readonly unguarded: LateRecordParts;
 }
 
 type QueryMethod = "search" | "walkCauses" | "scanEntries" | "countEntries" | "getLatest";
@@ -184,6 +188,21 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
     async *sealExtract(request, context) {
       const { streamExtract } = await import("../conversations/evidence/extract/serve.ts");
       yield* streamExtract(callOf(parts, context), request);
+    },
+  };
+}
+
+export function createFeedbackService(parts: QueryParts): ServiceImpl<typeof FeedbackService> {
+  return {
+    async addFeedback(request, context) {
+      const { addFeedback } = await import("../feedback/service.ts");
+      const call = { ...callOf(parts, context), pass: passOf(context), unguarded: parts.unguarded };
+      return { feedback: await addFeedback(call, request) };
+    },
+
+    async listFeedback({ conversationId }, context) {
+      const { listFeedback } = await import("../feedback/service.ts");
+      return { feedback: await listFeedback(callOf(parts, context), conversationId) };
     },
   };
 }

@@ -11,6 +11,7 @@ import { limits } from "../core/limits.ts";
 import type { Log } from "../core/log.ts";
 import { ContextService } from "../gen/converge/context/v1/context_pb.ts";
 import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
+import { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { file_google_rpc_error_details } from "../gen/google/rpc/error_details_pb.ts";
@@ -25,7 +26,7 @@ import {
   compressions,
 } from "./compression.ts";
 import { createContextService } from "./context-service.ts";
-import { createConversationService, type QueryParts } from "./query-services.ts";
+import { createConversationService, createFeedbackService, type QueryParts } from "./query-services.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
@@ -109,6 +110,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     served(LedgerService, createLedgerService(parts, draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
     served(ConversationService, createConversationService(parts)),
+    served(FeedbackService, createFeedbackService(parts)),
     ...parts.services,
   ];
   const measuredServices = measured.map(({ service }) => service);

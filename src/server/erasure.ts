@@ -6,6 +6,7 @@ import { parseIdleRetention, parseRetention, type RetentionRules } from "../core
 import type { RetentionPeers } from "../erasure/retention.ts";
 import { RuleWarnings } from "../conversations/retention/rule-warnings.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
+import { withFeedbackErasure } from "../feedback/eraser.ts";
 import { entryEraser, erasureService } from "../rpc/erasure-service.ts";
 import { allJobs } from "../tasks/background-job.ts";
 import { startConversationRetention } from "./conversation-retention.ts";
@@ -43,7 +44,7 @@ export function erasureFeature(
     ledger,
     saved: savedSchedules(ledger, server.ledgerParts.store),
   };
-  const eraseEntries = entryEraser(erasures, postgres?.remnants ?? [], charges);
+  const eraseEntries = withFeedbackErasure(entryEraser(erasures, postgres?.remnants ?? [], charges), ledger);
   const notes = { ...readers, ledger, erasures, clock };
   const conversations = new ConversationErasures({ ...readers, eraseEntries, notes });
   return {

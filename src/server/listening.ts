@@ -41,11 +41,13 @@ export function listenerParts(
   const budget = requestBudget();
   const { compressAnswers } = config;
   const services = features.flatMap((feature) => feature.services ?? []);
+  const unguarded = { ledger, erasures: server.extension?.erasures ?? server.local.erasures };
   const handlers = createRpcHandlers({
     ...parts,
     ...engines,
     log,
     ledger,
+    unguarded,
     services,
     budget,
     compressAnswers,
@@ -53,11 +55,7 @@ export function listenerParts(
   const tls = followTls(server, (renewed) => {
     for (const { running } of [grpc, http]) running?.renew(renewed);
   });
-  const erasures = server.extension?.erasures ?? server.local.erasures;
-  const receiveOtlp = lazyReceiver(config.otlpRequestMib, log, {
-    ledger,
-    erasures,
-  });
+  const receiveOtlp = lazyReceiver(config.otlpRequestMib, log, unguarded);
   const common = { metrics, handlers, shutdown, budget, answers, compressAnswers, notices, log, receiveOtlp };
   /** A restarted listener shows the certificate that was read last. */
   const listening = (
@@ -96,6 +94,7 @@ export function listenerParts(
   const http = listening("http", (options) =>
     startHttp({
       ...options,
+      unguarded,
       bound: httpBound,
       grpcPort: () => grpc.running?.port ?? config.grpc.port,
       readiness,

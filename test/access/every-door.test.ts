@@ -33,7 +33,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|SealExtract)$/,
   "read:*":
-    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Erase)Conversations|ListSenders|Search|GetLatest|(Scan|Count)Entries)$/,
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Erase)Conversations|ListSenders|(Add|List)Feedback|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -201,6 +201,7 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     firstSize: 1n,
     options: { contextId: "c" },
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
+    ...(method.name.endsWith("Feedback") && { conversationId: "c", thumb: "up" }),
     ...(method.name === "EraseConversations" && { user: "nobody" }),
     ...(isAppend && { key: "k", entries: [{ key: "k" }], appends: [{ contextId: "c", key: "k" }] }),
   };

@@ -24,6 +24,7 @@ const services = [
   "converge.ledger.v1.MembershipService",
   "converge.ledger.v1.ClusterService",
   "converge.ledger.v1.DiscoveryService",
+  "converge.ledger.v1.FeedbackService",
   "converge.ledger.v1.BackupService",
 ];
 const check = "grpc.health.v1.Health/Check";

@@ -103,6 +103,7 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   catalog: {
     mayUse: [
+      "feedback",
       ...["core", "access", "conversations", "derived", "gen", "ledger", "prices", "search", "tasks"],
       ...["adapters/names.ts", "erasure/derived-data.ts", "store/end-of-prefix.ts", "system/in-lanes.ts"],
     ],
@@ -146,6 +147,7 @@ const rules: Readonly<Record<string, Rule>> = {
   },
   conversations: {
     mayUse: [
+      "feedback",
       "core",
       "gen",
       "access",
@@ -168,6 +170,10 @@ const rules: Readonly<Record<string, Rule>> = {
     ],
     packages: ["@bufbuild/protobuf"],
   },
+  feedback: {
+    mayUse: ["core", "access", "client", "conversations", "gen", "ledger", "otel", "system/in-lanes.ts"],
+    packages: ["@bufbuild/protobuf"],
+  },
   consumers: { mayUse: ["core", "access", "ledger", "tasks/fair-queue.ts"], packages: none },
   identity: { mayUse: ["core", "access", "tasks/read-all.ts"], packages: ["jose", "jose/", "node:"] },
   quotas: {
@@ -177,6 +183,7 @@ const rules: Readonly<Record<string, Rule>> = {
   groups: { mayUse: ["core", "ledger", "rpc", "gen", "tasks/release-on-abort.ts"], packages: connect },
   otel: {
     mayUse: [
+      "feedback/evaluations.ts",
       "core",
       "access",
       "ledger",
@@ -215,6 +222,7 @@ const rules: Readonly<Record<string, Rule>> = {
   http2: { mayUse: ["core"], packages: ["node:"] },
   rpc: {
     mayUse: [
+      "feedback",
       "otel/late-records.ts",
       "otel/receive.ts",
       "system/libc.ts",
@@ -286,6 +294,7 @@ const rules: Readonly<Record<string, Rule>> = {
   // The flags of serve and config are the table of settings, which itself uses core alone.
   cli: {
     mayUse: [
+      "feedback/text.ts",
       "core",
       "client",
       "proofs",
@@ -325,6 +334,7 @@ const rules: Readonly<Record<string, Rule>> = {
   config: { mayUse: ["core", "proofs/tlog"], packages: none },
   server: {
     mayUse: [
+      "feedback",
       "catalog",
       ...["identity", "consumers", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
       ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],

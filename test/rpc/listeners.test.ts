@@ -463,6 +463,7 @@ describe.each([
       "converge.context.v1.ContextService",
       "converge.ledger.v1.ConversationService",
       "converge.ledger.v1.DiscoveryService",
+      "converge.ledger.v1.FeedbackService",
       "converge.ledger.v1.IntegrityService",
       "converge.ledger.v1.LedgerService",
       "grpc.health.v1.Health",

@@ -124,8 +124,10 @@ export async function startListeners(
   const [searcher, walker] = [new Searcher(indexed), new Walker(indexed)];
   const scans = new ScanPool(world.clock);
   const prices = new Prices();
+  const unguarded = { ledger, erasures: world.ledger.erasures };
   const parts = {
     ledger,
+    unguarded,
     prices,
     searcher,
     walker,
@@ -155,10 +157,7 @@ export async function startListeners(
     budget,
     answers,
     compressAnswers,
-    receiveOtlp: lazyReceiver(64, log, {
-      ledger,
-      erasures: world.ledger.erasures,
-    }),
+    receiveOtlp: lazyReceiver(64, log, unguarded),
     notices: { raise: () => {}, clear: () => {} },
   };
   const grpc = await startGrpcListener({ ...common, ...(options.rooms && { rooms: options.rooms }) });
@@ -171,6 +170,7 @@ export async function startListeners(
   });
   const http = startHttpListener({
     ...common,
+    unguarded,
     bound,
     readiness,
     heartbeatMs: 1000,

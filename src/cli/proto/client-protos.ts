@@ -15,6 +15,7 @@ import consumer from "../../../proto/converge/ledger/v1/consumer.proto" with { t
 import conversations from "../../../proto/converge/ledger/v1/conversations.proto" with { type: "text" };
 import discovery from "../../../proto/converge/ledger/v1/discovery.proto" with { type: "text" };
 import erasure from "../../../proto/converge/ledger/v1/erasure.proto" with { type: "text" };
+import feedback from "../../../proto/converge/ledger/v1/feedback.proto" with { type: "text" };
 import integrity from "../../../proto/converge/ledger/v1/integrity.proto" with { type: "text" };
 import latest from "../../../proto/converge/ledger/v1/latest.proto" with { type: "text" };
 import ledger from "../../../proto/converge/ledger/v1/ledger.proto" with { type: "text" };
@@ -34,6 +35,7 @@ export const clientProtos: Readonly<Record<string, string>> = {
   "converge/ledger/v1/conversations.proto": conversations,
   "converge/ledger/v1/discovery.proto": discovery,
   "converge/ledger/v1/erasure.proto": erasure,
+  "converge/ledger/v1/feedback.proto": feedback,
   "converge/ledger/v1/integrity.proto": integrity,
   "converge/ledger/v1/latest.proto": latest,
   "converge/ledger/v1/ledger.proto": ledger,

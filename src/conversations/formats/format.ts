@@ -60,10 +60,10 @@ export interface Disclosure {
 
 /**
  * `history` and `run` are of Pydantic AI's step store. `service` lists the traces of the same conversation at another service, and
- * `traced` those of a conversation that is also stored.
+ * `traced` those of a conversation that is also stored. `feedback` is a member only in erasures and in evidence.
  */
 export type MemberRole =
-  "main" | "subgraph" | "subagent" | "history" | "run" | "trace" | "service" | "traced";
+  "main" | "subgraph" | "subagent" | "history" | "run" | "trace" | "service" | "traced" | "feedback";
 
 /** A context that may belong to another. It does only if `ownerOf` says so too, because any writer can append a pointer. */
 export interface Candidate {

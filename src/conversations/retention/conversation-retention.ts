@@ -194,7 +194,8 @@ export class ConversationRetention {
     const idleParts: Part[] = [];
     for (const part of plans.flatMap(({ parts }) => parts)) {
       const { size, lastAtNs, isErased } = await partActivity(pass.ledger, part);
-      if (expiryMs(lastAtNs, rule) > round.nowMs) return this.#postpone(round, id, expiryMs(lastAtNs, rule));
+      if (part.role !== "feedback" && expiryMs(lastAtNs, rule) > round.nowMs)
+        return this.#postpone(round, id, expiryMs(lastAtNs, rule));
       if (!isErased) idleParts.push({ ...part, size: part.size ?? size });
       if (idleParts.length % partsPerStep === 0) await round.giveWay();
     }

@@ -73,8 +73,11 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
   const users = [...new Set([...chat.users, ...traced.users])];
   // Two services may share a trace.
   const isNew = ({ contextId }: { readonly contextId: string }): boolean => !known.has(contextId);
+  const knownFeedback = new Set(chat.feedback?.map(({ contextId }) => contextId));
+  const feedback = traced.feedback?.filter(({ contextId }) => !knownFeedback.has(contextId)) ?? [];
   return {
     ...chat,
+    feedback: [...(chat.feedback ?? []), ...feedback],
     user: users[0],
     users,
     title: chat.title ?? traced.title,

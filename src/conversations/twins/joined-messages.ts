@@ -43,6 +43,8 @@ class MessageJoin {
   readonly #positions: ReadonlyMap<PlacedMessage, number>;
   /** The position of the stored message that a traced one repeats. */
   readonly #anchors = new Map<PlacedMessage, number>();
+  /** By the stored message. */
+  readonly #tracedCopies = new Map<PlacedMessage, PlacedMessage[]>();
   readonly #changedFacts = new Map<PlacedMessage, Partial<PlacedMessage>>();
   /** By message, because traced messages share equal parts. An omitted part has undefined. */
   readonly #changedParts = new Map<PlacedMessage, Map<Part, Part | undefined>>();
@@ -150,7 +152,7 @@ class MessageJoin {
 
   /** A message has one duration, so one with several timed results is divided. */
   #storedForms(stored: PlacedMessage): PlacedMessage[] {
-    const message = this.#changed(stored);
+    const message = { ...this.#changed(stored), tracedCopies: this.#tracedCopies.get(stored) ?? [] };
     const { role, parts, earlier } = message;
     if (role !== "tool" || !parts.some((part) => this.#durationsMs.has(part))) return [message];
     return parts.map((part, at) => ({
@@ -169,6 +171,7 @@ class MessageJoin {
   }
 
   #anchor(traced: PlacedMessage, stored: PlacedMessage): void {
+    this.#tracedCopies.set(stored, [...(this.#tracedCopies.get(stored) ?? []), traced]);
     this.#anchors.set(traced, Math.max(this.#anchors.get(traced) ?? 0, this.#positions.get(stored) ?? 0));
   }
 

@@ -6,6 +6,8 @@
 
 import { firstText, objectAt, scalarText } from "../../../core/json-values.ts";
 import { conversationOf, releasedConversationOf } from "../../../core/span-conversation.ts";
+import { evaluationsIn } from "../../../feedback/evaluations.ts";
+import type { FeedbackRecord } from "../../../feedback/record.ts";
 import type { Message, Source } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { parseJson } from "../values.ts";
@@ -25,6 +27,8 @@ export interface ParsedRecord extends Source {
   readonly facts?: SpanFacts | undefined;
   /** Of a log record that tells a whole call of a model. */
   readonly loggedCall?: SpanFacts | undefined;
+  /** The results of evaluations among a span's events, or the one that a log record is. */
+  readonly evaluations?: readonly FeedbackRecord[] | undefined;
   /** The id of the span, or of the span that a log record belongs to. */
   readonly spanId: string;
   /** Of the span, or of a log record's event. */
@@ -175,6 +179,7 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
     timeNs,
     facts: isSpan ? factsOf(stored, timeNs) : undefined,
     loggedCall: isSpan ? undefined : loggedCallOf(stored, { sequence, timeNs }),
+    evaluations: evaluationsIn(record, isSpan),
     spanId: firstText(record["spanId"]) ?? "",
     name: isSpan ? (scalarText(record["name"]) ?? "") : eventOf(record).name,
     user: userOf(stored),
@@ -186,7 +191,8 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
   };
 }
 
-function contentsIn(stored: TelemetryRecord, { facts }: RecordHead): SpanContents {
+function contentsIn(stored: TelemetryRecord, { facts, evaluations }: RecordHead): SpanContents {
+  if (facts === undefined && evaluations !== undefined) return noContents;
   const contents = facts === undefined ? contentsOfLog(stored) : contentsOf(stored, []);
   if (!kindsWithoutValues.has(facts?.kind)) return contents;
   const { input, output } = contents;

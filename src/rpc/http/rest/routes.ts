@@ -250,6 +250,7 @@ export function createRest(parts: RestParts): Rest {
       const { ledger, caller: holder } = pass;
       return await route.answer({
         ...shared,
+        unguarded: parts.unguarded,
         prices: parts.prices,
         pass,
         holder,

@@ -114,7 +114,7 @@ export function tokensOf({ span: { tokens }, layers }: Operation): Tokens | unde
 export function placeOf(layers: Call<Span>): Place {
   const [{ contextId, sequence, startNs }] = layers;
   const records = layers
-    .flatMap((span) => [span, ...span.logs])
+    .flatMap((span) => [span, ...span.logs.filter(({ evaluations }) => evaluations === undefined)])
     .filter((record) => record.contextId === contextId);
   const alsoIn = records.flatMap((record) => [record.sequence, ...(record.alsoIn ?? [])]).slice(1);
   return { contextId, sequence, alsoIn: alsoIn.length > 0 ? alsoIn : undefined, timeNs: startNs };

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/feedback.proto.
  */
 export const file_converge_ledger_v1_feedback: GenFile = /*@__PURE__*/
-  fileDesc("CiFjb252ZXJnZS9sZWRnZXIvdjEvZmVlZGJhY2sucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSJDCgxNZXNzYWdlUGxhY2USEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBINCgVpbmRleBgDIAEoDSLmAQoSQWRkRmVlZGJhY2tSZXF1ZXN0EhcKD2NvbnZlcnNhdGlvbl9pZBgBIAEoCRIxCgdtZXNzYWdlGAIgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRITCgtyZXNwb25zZV9pZBgDIAEoCRINCgV0aHVtYhgEIAEoCRISCgVzY29yZRgFIAEoAUgAiAEBEgwKBG5hbWUYBiABKAkSDQoFbGFiZWwYByABKAkSDAoEbm90ZRgIIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYCSABKAlCCAoGX3Njb3JlIkUKE0FkZEZlZWRiYWNrUmVzcG9uc2USLgoIZmVlZGJhY2sYASABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2siLgoTTGlzdEZlZWRiYWNrUmVxdWVzdBIXCg9jb252ZXJzYXRpb25faWQYASABKAkiRgoUTGlzdEZlZWRiYWNrUmVzcG9uc2USLgoIZmVlZGJhY2sYASADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2si7AEKCEZlZWRiYWNrEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSMQoHbWVzc2FnZRgDIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2USDQoFdGh1bWIYBCABKAkSEgoFc2NvcmUYBSABKAFIAIgBARIMCgRuYW1lGAYgASgJEg0KBWxhYmVsGAcgASgJEgwKBG5vdGUYCCABKAkSDgoGYXV0aG9yGAkgASgJEg4KBnNvdXJjZRgKIAEoCRIPCgd0aW1lX25zGAsgASgEQggKBl9zY29yZSJYCg9GZWVkYmFja1N1bW1hcnkSEQoJdGh1bWJzX3VwGAEgASgNEhMKC3RodW1ic19kb3duGAIgASgNEg0KBW5vdGVzGAMgASgNEg4KBnNjb3JlcxgEIAEoDTLZAQoPRmVlZGJhY2tTZXJ2aWNlEl4KC0FkZEZlZWRiYWNrEiYuY29udmVyZ2UubGVkZ2VyLnYxLkFkZEZlZWRiYWNrUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5BZGRGZWVkYmFja1Jlc3BvbnNlEmYKDExpc3RGZWVkYmFjaxInLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0RmVlZGJhY2tSZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RGZWVkYmFja1Jlc3BvbnNlIgOQAgFiBnByb3RvMw");
+  fileDesc("CiFjb252ZXJnZS9sZWRnZXIvdjEvZmVlZGJhY2sucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSJSCgxNZXNzYWdlUGxhY2USEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBISCgVpbmRleBgDIAEoDUgAiAEBQggKBl9pbmRleCLmAQoSQWRkRmVlZGJhY2tSZXF1ZXN0EhcKD2NvbnZlcnNhdGlvbl9pZBgBIAEoCRIxCgdtZXNzYWdlGAIgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRITCgtyZXNwb25zZV9pZBgDIAEoCRINCgV0aHVtYhgEIAEoCRISCgVzY29yZRgFIAEoAUgAiAEBEgwKBG5hbWUYBiABKAkSDQoFbGFiZWwYByABKAkSDAoEbm90ZRgIIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYCSABKAlCCAoGX3Njb3JlIkUKE0FkZEZlZWRiYWNrUmVzcG9uc2USLgoIZmVlZGJhY2sYASABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2siLgoTTGlzdEZlZWRiYWNrUmVxdWVzdBIXCg9jb252ZXJzYXRpb25faWQYASABKAkiRgoUTGlzdEZlZWRiYWNrUmVzcG9uc2USLgoIZmVlZGJhY2sYASADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2si7AEKCEZlZWRiYWNrEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSMQoHbWVzc2FnZRgDIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2USDQoFdGh1bWIYBCABKAkSEgoFc2NvcmUYBSABKAFIAIgBARIMCgRuYW1lGAYgASgJEg0KBWxhYmVsGAcgASgJEgwKBG5vdGUYCCABKAkSDgoGYXV0aG9yGAkgASgJEg4KBnNvdXJjZRgKIAEoCRIPCgd0aW1lX25zGAsgASgEQggKBl9zY29yZSKIAQoPRmVlZGJhY2tTdW1tYXJ5EhEKCXRodW1ic191cBgBIAEoDRITCgt0aHVtYnNfZG93bhgCIAEoDRINCgVub3RlcxgDIAEoDRIOCgZzY29yZXMYBCABKA0SLgoGcmFuZ2VzGAUgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlNjb3JlUmFuZ2UiOwoKU2NvcmVSYW5nZRIMCgRuYW1lGAEgASgJEg4KBmxvd2VzdBgCIAEoARIPCgdoaWdoZXN0GAMgASgBMtkBCg9GZWVkYmFja1NlcnZpY2USXgoLQWRkRmVlZGJhY2sSJi5jb252ZXJnZS5sZWRnZXIudjEuQWRkRmVlZGJhY2tSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLkFkZEZlZWRiYWNrUmVzcG9uc2USZgoMTGlzdEZlZWRiYWNrEicuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RGZWVkYmFja1JlcXVlc3QaKC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEZlZWRiYWNrUmVzcG9uc2UiA5ACAWIGcHJvdG8z");
 
 /**
  * Names a message by the entry that first stored it.
@@ -31,11 +31,11 @@ export type MessagePlace = Message<"converge.ledger.v1.MessagePlace"> & {
   sequence: bigint;
 
   /**
-   * Among the conversation's messages of that entry, from 0.
+   * Among the conversation's messages of that entry, from 0. A request without it means the last.
    *
-   * @generated from field: uint32 index = 3;
+   * @generated from field: optional uint32 index = 3;
    */
-  index: number;
+  index?: number | undefined;
 };
 
 /**
@@ -186,7 +186,7 @@ export type Feedback = Message<"converge.ledger.v1.Feedback"> & {
   sequence: bigint;
 
   /**
-   * Missing if it is about the whole conversation.
+   * Missing if it is about the whole conversation, or its message is not there.
    *
    * @generated from field: converge.ledger.v1.MessagePlace message = 3;
    */
@@ -263,14 +263,23 @@ export type FeedbackSummary = Message<"converge.ledger.v1.FeedbackSummary"> & {
   thumbsDown: number;
 
   /**
+   * Without the explanations of scores.
+   *
    * @generated from field: uint32 notes = 3;
    */
   notes: number;
 
   /**
+   * With labels.
+   *
    * @generated from field: uint32 scores = 4;
    */
   scores: number;
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.ScoreRange ranges = 5;
+   */
+  ranges: ScoreRange[];
 };
 
 /**
@@ -279,6 +288,35 @@ export type FeedbackSummary = Message<"converge.ledger.v1.FeedbackSummary"> & {
  */
 export const FeedbackSummarySchema: GenMessage<FeedbackSummary> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_feedback, 6);
+
+/**
+ * The scores of one name.
+ *
+ * @generated from message converge.ledger.v1.ScoreRange
+ */
+export type ScoreRange = Message<"converge.ledger.v1.ScoreRange"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: double lowest = 2;
+   */
+  lowest: number;
+
+  /**
+   * @generated from field: double highest = 3;
+   */
+  highest: number;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ScoreRange.
+ * Use `create(ScoreRangeSchema)` to create a new message.
+ */
+export const ScoreRangeSchema: GenMessage<ScoreRange> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_feedback, 7);
 
 /**
  * Servers up to version 0.4.0 return UNIMPLEMENTED.

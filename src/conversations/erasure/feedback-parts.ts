@@ -1,0 +1,52 @@
+/**
+ * The feedback that the erasure of a conversation takes.
+ *
+ * @module
+ */
+
+import { onContext } from "../../access/scopes.ts";
+import { feedbackContextsOf, feedbackOwnerOf } from "../../feedback/contexts.ts";
+import { readAllFeedback } from "../../feedback/read.ts";
+import type { ConversationPort } from "../conversation.ts";
+import { readTrace } from "../read-context.ts";
+import { type Part, rangesOf } from "./parts.ts";
+import type { ErasurePort, Range } from "./port.ts";
+
+/** Returns the feedback of those of the parts that can have any. It must be erased first, because only they lead to it. */
+export async function feedbackPartsOf(port: ErasurePort, parts: readonly Part[]): Promise<Part[]> {
+  const isTraced = parts.some(({ role }) => role === "trace");
+  const found: Part[] = [];
+  for (const owner of parts) {
+    if (!["main", "service", "trace"].includes(owner.role)) continue;
+    for (const contextId of feedbackContextsOf(owner.contextId, isTraced && owner.role === "main", [])) {
+      const part = await partOf(port, contextId, owner);
+      if (part !== undefined) found.push(part);
+    }
+  }
+  return found;
+}
+
+async function partOf(port: ErasurePort, contextId: string, owner: Part): Promise<Part | undefined> {
+  // Without this scope, the server still erases the feedback of each context that it erases whole.
+  const state = port.may(onContext("read", contextId)) ? await port.stateOf(contextId) : undefined;
+  if (state === undefined) return undefined;
+  const erased = owner.ranges;
+  if (erased === undefined) return { contextId, role: "feedback", ...state };
+  const ranges = await port.read((outlines) => rangesInSharedTrace(outlines, contextId, erased));
+  return ranges.length === 0 ? undefined : { contextId, role: "feedback", ranges };
+}
+
+/** Only the feedback on a span that stays is kept. That on the whole trace may be about any of its conversations. */
+async function rangesInSharedTrace(
+  outlines: ConversationPort,
+  contextId: string,
+  erased: readonly Range[],
+): Promise<Range[]> {
+  const { spans } = await readTrace(outlines, feedbackOwnerOf(contextId) ?? "");
+  const staying = spans.filter(
+    ({ sequence }) => !erased.some(({ from, to }) => from <= sequence && sequence <= to),
+  );
+  const stayingIds = new Set<string | undefined>(staying.map(({ id }) => id));
+  const items = await readAllFeedback(outlines, contextId);
+  return rangesOf(items.filter(({ spanId }) => !stayingIds.has(spanId)).map(({ sequence }) => sequence));
+}

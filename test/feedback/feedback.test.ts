@@ -1,0 +1,100 @@
+import { afterAll, expect, test } from "bun:test";
+import { createLedgerClient, readFailure } from "../../src/client/index.ts";
+import { limits } from "../../src/core/limits.ts";
+import { entriesWith, sendChat, store } from "../conversations/erasing.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {});
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+
+async function storeChat(id: string): Promise<void> {
+  await client.append(id, "message", { role: "user", content: "Where is my parcel?" });
+  await client.append(id, "message", { role: "assistant", content: "It comes tomorrow." });
+}
+
+const rowOf = async (prefix: string) => (await client.conversations({ prefix })).conversations;
+const reasonOf = (call: Promise<unknown>) => call.then(String, (error: unknown) => readFailure(error).reason);
+
+test.each([
+  ["claude/p/one", () => store(client, "claude-python", "claude/p/one", "moss")],
+  ["otel/shop/two", () => sendChat(url, "two", "moss")],
+])("each message of %s takes a note, which changes nothing else of its row", async (id, write) => {
+  await write();
+  const before = await rowOf(id);
+  const { messages } = await client.conversation(id);
+  for (const [at, message] of messages.entries())
+    await client.addFeedback(id, { message, note: `note ${at}` });
+  const notes = (await client.conversation(id)).messages.map(({ feedback }) =>
+    feedback.map(({ note }) => note),
+  );
+  expect(notes).toEqual(messages.map((_, at) => [`note ${at}`]));
+  const feedback = { thumbsUp: 0, thumbsDown: 0, notes: messages.length, scores: 0, ranges: [] };
+  expect(await rowOf(id)).toEqual(before.map((row) => ({ ...row, feedback })));
+});
+
+test("a thumb replaces the earlier one, and can be taken back", async () => {
+  const id = "chats/thumbs";
+  await storeChat(id);
+  await client.addFeedback(id, { thumb: "up", note: "quick" });
+  await client.addFeedback(id, { thumb: "down" });
+  expect(await client.feedback(id)).toMatchObject([
+    { thumb: "", note: "quick" },
+    { thumb: "down", message: { context: id, sequence: 2n, index: 0 } },
+  ]);
+  await client.addFeedback(id, { thumb: "none" });
+  expect(await rowOf(id)).toMatchObject([{ feedback: { thumbsUp: 0, thumbsDown: 0, notes: 1 } }]);
+});
+
+test("feedback follows a message that has moved to another entry", async () => {
+  const id = "chats/pruned";
+  const history = [
+    { role: "user", content: "Is it ripe?" },
+    { role: "assistant", content: "Not yet." },
+  ];
+  await client.append(id, "state", { messages: history });
+  await client.addFeedback(id, { thumb: "up" });
+  await client.append(id, "state", { messages: [...history, { role: "user", content: "When?" }] });
+  await client.erase(id, { from: 1n, to: 1n });
+  await client.addFeedback(id, { thumb: "down" });
+  expect(await client.feedback(id)).toMatchObject([{ thumb: "down", message: { sequence: 2n, index: 1 } }]);
+});
+
+test("bad feedback is refused, and so is too much", async () => {
+  const id = "chats/refusals";
+  await storeChat(id);
+  for (const bad of [
+    {},
+    { note: " " },
+    { score: Number.NaN },
+    { note: "x".repeat(limits.feedbackNoteLengthMax + 1) },
+  ])
+    expect(await reasonOf(client.addFeedback(id, bad))).toBe("PARAMETER_INVALID");
+  for (const place of [{ message: { context: id, sequence: 3 } }, { responseId: "none" }])
+    expect(await reasonOf(client.addFeedback(id, { ...place, thumb: "up" }))).toBe("MESSAGE_NOT_FOUND");
+  const entries = Array.from({ length: limits.feedbackEntriesMax }, () => ({
+    key: "feedback",
+    payload: "[",
+  }));
+  await client.appendBatch(`${id}/@feedback`, entries);
+  expect(await reasonOf(client.addFeedback(id, { thumb: "up" }))).toBe("FEEDBACK_FULL");
+  await client.erase(`${id}/@feedback`, "all");
+  await client.addFeedback(id, { thumb: "up" });
+});
+
+test.each<[string, (id: string) => Promise<unknown>]>([
+  ["conversation", (id) => client.eraseConversation(id)],
+  ["context", (id) => client.erase(id, "all")],
+  ["range", (id) => client.erase(id, { from: 1n, to: 2n })],
+])("the erasure of the %s takes its feedback, also that which arrives meanwhile", async (name, erase) => {
+  const [id, note] = [`chats/erased-${name}`, `axolotl-${name}`];
+  await storeChat(id);
+  await client.addFeedback(id, { note });
+  await Promise.all([reasonOf(client.addFeedback(id, { note })), erase(id)]);
+  expect(await reasonOf(client.addFeedback(id, { note }))).toBe("CONVERSATION_NOT_FOUND");
+  expect(await entriesWith(client, note)).toBe(0);
+  await storeChat(id);
+  await client.addFeedback(id, { thumb: "up" });
+  expect(await client.feedback(id)).toMatchObject([{ thumb: "up" }]);
+});
