@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { isatty } from "node:tty";
 import { buildInfo } from "./cli/build-info.ts";
-import { processIo } from "./cli/cli-io.ts";
+import { ownCommand, processIo } from "./cli/cli-io.ts";
 import { runCli } from "./cli/cli.ts";
 import { readSettingsFile } from "./cli/options.ts";
 import type { Tools } from "./cli/tools.ts";
@@ -182,6 +182,7 @@ async function start(
   const server = await startServer({
     ...options,
     build: { version: buildInfo.version, runtime: `bun ${Bun.version}` },
+    ownCommand: ownCommand(process),
     openStore() {
       const opening = early ?? openStore();
       early = undefined;

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useLayoutEffect } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
 import { count, counted } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
@@ -19,8 +19,18 @@ interface RowsProps {
 
 const sortNames = { time: "Time", duration: "Duration", tokens: "Tokens", cost: "Cost" } as const;
 
+let openedId: string | undefined;
+
 /** The table of conversations. It becomes the list in which a conversation has a previous and a next one. */
 export function ConversationRows({ of: conversations, sort, words = "" }: RowsProps): JSX.Element {
+  const body = useRef<HTMLTableSectionElement>(null);
+  // The way back from a conversation ends at its row.
+  useLayoutEffect(() => {
+    const index = conversations.findIndex(({ id }) => id === openedId);
+    openedId = undefined;
+    if (lastList.peek()?.link === location.href && document.activeElement?.matches("body, main"))
+      body.current?.rows[index]?.querySelector("a")?.focus();
+  }, []);
   useLayoutEffect(() => {
     lastList.value = { link: location.href, conversations, words };
   }, [conversations, words]);
@@ -30,15 +40,21 @@ export function ConversationRows({ of: conversations, sort, words = "" }: RowsPr
         <thead>
           <tr>
             <th scope="col">Conversation</th>
-            <th scope="col" class="row-user">User</th>
+            <th scope="col" class="row-user">
+              User
+            </th>
             {Object.entries(sortNames).map(([order, name]) => (
-              <th scope="col" class={`number row-${order}`} aria-sort={order === sort ? "descending" : undefined}>
+              <th
+                scope="col"
+                class={`number row-${order}`}
+                aria-sort={order === sort ? "descending" : undefined}
+              >
                 {sort === undefined ? name : <a href={changedLink({ sort: order })}>{name}</a>}
               </th>
             ))}
           </tr>
         </thead>
-        <tbody onKeyDown={(event) => moveFocus(event, ".row-title a")}>
+        <tbody ref={body} onKeyDown={(event) => moveFocus(event, ".row-title a")}>
           {conversations.map((summary) => (
             <Row key={summary.id} summary={summary} words={words} />
           ))}
@@ -48,14 +64,20 @@ export function ConversationRows({ of: conversations, sort, words = "" }: RowsPr
   );
 }
 
-function Row({ summary, words }: { readonly summary: ConversationSummary; readonly words: string }): JSX.Element {
+function Row({
+  summary,
+  words,
+}: {
+  readonly summary: ConversationSummary;
+  readonly words: string;
+}): JSX.Element {
   const { id, user, problem } = summary;
   const tokens = summary.inputTokens + summary.outputTokens;
   return (
     <tr class={summary.waitsFor ? "row-waiting" : summary.failed ? "row-failed" : ""}>
       <th scope="row">
         <div class="row-title">
-          <a href={rowLink(summary, words)}>
+          <a href={rowLink(summary, words)} onClick={() => (openedId = id)}>
             <Text of={summary.title || summary.firstQuestion || id} />
           </a>
           <Marks of={summary} />
@@ -68,16 +90,26 @@ function Row({ summary, words }: { readonly summary: ConversationSummary; readon
         )}
       </th>
       <td class="row-user">
-        {user === "" ? <Unknown /> : (
+        {user === "" ? (
+          <Unknown />
+        ) : (
           <a href={personLink(user, parameter("prefix"))}>
             <Text of={user} />
           </a>
         )}
       </td>
-      <td class="number muted"><Time of={summary.ended ?? summary.updated} relative /></td>
-      <td class="number"><Duration ms={summary.durationMs} /></td>
-      <td class="number row-tokens">{tokens > 0 ? <data value={tokens}>{count(tokens)}</data> : <Unknown />}</td>
-      <td class="number row-cost"><Money of={summary.spend} /></td>
+      <td class="number muted">
+        <Time of={summary.ended ?? summary.updated} relative />
+      </td>
+      <td class="number">
+        <Duration ms={summary.durationMs} />
+      </td>
+      <td class="number row-tokens">
+        {tokens > 0 ? <data value={tokens}>{count(tokens)}</data> : <Unknown />}
+      </td>
+      <td class="number row-cost">
+        <Money of={summary.spend} />
+      </td>
     </tr>
   );
 }

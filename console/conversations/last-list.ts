@@ -33,7 +33,9 @@ export function rowLink({ id, match }: ConversationSummary, words: string): stri
 export function neighboursOf(conversationId: string): Neighbours | undefined {
   if (lastList.value === undefined) return undefined;
   const { link, conversations, words } = lastList.value;
-  const index = conversations.findIndex(({ id, twins, match }) => [id, ...twins, match?.context].includes(conversationId));
+  const index = conversations.findIndex(({ id, twins, match }) =>
+    [id, ...twins, match?.context].includes(conversationId),
+  );
   if (index < 0) return undefined;
   const [previous, next] = [conversations[index - 1], conversations[index + 1]];
   return { list: link, previous: previous && rowLink(previous, words), next: next && rowLink(next, words) };

@@ -14,9 +14,21 @@ interface SentenceProps {
 export function MatchingSentence({ role, excerpt, words }: SentenceProps): JSX.Element {
   const pieces = markedPieces(plainLine(excerpt), new Set(parseQueryText(words).words));
   return (
-    <p class="outcome outcome-match" dir="auto">
-      {role !== "" && <b><Text of={role} />: </b>}
-      {pieces.map((piece, index) => index % 2 === 0 ? <Text of={piece} /> : <mark><Text of={piece} /></mark>)}
+    <p class="outcome outcome-match marked">
+      {role !== "" && (
+        <b>
+          <Text of={role} />:{" "}
+        </b>
+      )}
+      {pieces.map((piece, index) =>
+        index % 2 === 0 ? (
+          <Text of={piece} />
+        ) : (
+          <mark>
+            <Text of={piece} />
+          </mark>
+        ),
+      )}
     </p>
   );
 }

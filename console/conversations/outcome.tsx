@@ -20,7 +20,8 @@ export function Outcome({ of: summary, words }: OutcomeProps): JSX.Element {
       <Text of={text} />
     </p>
   );
-  if (match !== undefined) return <MatchingSentence role={match.role} excerpt={match.excerpt} words={words} />;
+  if (match !== undefined)
+    return <MatchingSentence role={match.role} excerpt={match.excerpt} words={words} />;
   if (waitsFor !== "" && parameter("failed") === "") return line("outcome-waiting", `Waits for ${waitsFor}`);
   if (summary.failed) return line("outcome-failed", lastError === "" ? "Failed" : `Failed: ${lastError}`);
   return line("", plainLine(lastAnswer));

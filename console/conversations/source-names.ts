@@ -1,6 +1,6 @@
 import type { ConversationSource } from "../../src/conversations/conversation.ts";
 
-export const sourceNames: Readonly<Record<string, string>> = {
+const sourceNames: Readonly<Record<string, string>> = {
   langgraph: "LangGraph",
   "openai-agents": "OpenAI Agents",
   claude: "Claude Code or Agent SDK",
@@ -12,3 +12,7 @@ export const sourceNames: Readonly<Record<string, string>> = {
   otel: "OpenTelemetry",
   plain: "Plain messages",
 } satisfies Record<ConversationSource, string>;
+
+export function sourceName(source: string): string {
+  return Object.entries(sourceNames).find(([id]) => id === source)?.[1] ?? source;
+}

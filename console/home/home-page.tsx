@@ -1,5 +1,5 @@
 /**
- * The first screen. Its parts load independently, so that a slow one delays no other.
+ * The page of contexts. Its parts load independently, so that a slow one delays no other.
  *
  * @module
  */
@@ -8,12 +8,10 @@ import type { JSX } from "preact";
 import { listedPrefix } from "../../src/client/context-pattern.ts";
 import { ContextList, useContexts, wantedContexts } from "../contexts/context-list.tsx";
 import type { Shown, Wanted } from "../contexts/listing.ts";
-import { NewestConversations } from "../conversations/newest-conversations.tsx";
-import { Command, commandLine, Snippet } from "../shell/copy.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
 import { pageLink, parameter } from "../shell/router.ts";
-import { caller, ledger, outage, serverUrl } from "../shell/server.ts";
+import { ledger, may, outage } from "../shell/server.ts";
 import { defaultPrefix, tracePrefixOf } from "../traces/links.ts";
 import { Activity } from "./activity.tsx";
 import { Folders } from "./folders.tsx";
@@ -40,18 +38,25 @@ function Overview({ prefix }: { readonly prefix: string }): JSX.Element {
           <Badge tone={isLive ? "good" : "warn"}>{isLive ? "live" : "not live"}</Badge>
         </span>
         {prefix !== "" && (
-          <a href={pageLink("contexts", { prefix: parent, order: parameter("order"), span: parameter("span") })}>
+          <a
+            href={pageLink("contexts", {
+              prefix: parent,
+              order: parameter("order"),
+              span: parameter("span"),
+            })}
+          >
             Up to <Text of={parent || "all contexts"} />
           </a>
         )}
       </Heading>
       <Problem text={problem} />
       {isEmpty ? (
-        <Beginning />
+        <p class="card">
+          {may("read:*") ? "There are no contexts yet." : "There is no context that this token may read."}
+        </p>
       ) : (
         <>
           <SearchBox prefix={prefix} />
-          <NewestConversations prefix={prefix} />
           <Activity prefix={prefix} />
           <div class="overview">
             <Folders prefix={prefix} />
@@ -70,39 +75,4 @@ function withoutTraceLists(shown: Shown, { prefix, filter, order }: Wanted): Sho
     ({ contextId }) => !contextId.startsWith(defaultPrefix) || tracePrefixOf(contextId) !== undefined,
   );
   return contexts.length === 0 ? shown : { ...shown, contexts };
-}
-
-function Beginning(): JSX.Element {
-  if (caller.value?.id !== "") return <p class="card">There is no context that this token may read.</p>;
-  const python = [
-    "from converge_ledger.langgraph import LedgerSaver",
-    `graph = builder.compile(checkpointer=LedgerSaver(${JSON.stringify(serverUrl)}))`,
-  ];
-  const variables = Object.entries({
-    OTEL_EXPORTER_OTLP_ENDPOINT: serverUrl,
-    OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",
-    OTEL_METRICS_EXPORTER: "none",
-    OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true",
-  }).map(([name, value]) => commandLine(["export", `${name}=${value}`]));
-  return (
-    <div class="card page">
-      <p>There are no contexts yet. Connect an agent, and its conversations appear here.</p>
-      <p>With LangGraph, make the ledger the checkpointer:</p>
-      <Snippet name="the Python code" text={python.join("\n")} />
-      <p>For a program with OpenTelemetry, set these variables:</p>
-      <Snippet name="the variables" text={variables.join("\n")} />
-      <p>Or append an entry by hand:</p>
-      <Command
-        name="the command"
-        words={[
-          "curl",
-          "-d",
-          '{"role":"user","content":"Hello"}',
-          `${serverUrl}/v1/contexts/demo/entries?key=messages`,
-        ]}
-      />
-      <p>To look around first, start a temporary ledger with a month of example conversations and traces:</p>
-      <Command name="the demo command" words={["converge-ledger", "demo"]} />
-    </div>
-  );
 }

@@ -14,6 +14,7 @@ export interface Answers {
     readonly more: boolean;
     readonly gaps: readonly string[];
   };
+  readonly installation: { readonly command: readonly string[]; readonly pythonClient: string };
   readonly preview: { readonly text: string; readonly gaps: readonly string[] };
 }
 

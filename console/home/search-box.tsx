@@ -42,13 +42,13 @@ export function SearchBox({ prefix }: { readonly prefix: string }): JSX.Element 
       <input
         type="search"
         name="q"
-        aria-label="Search"
+        aria-label="Find in contexts"
         placeholder="Words, an id, or id@17"
         autocomplete="off"
         value={typed}
         onInput={({ currentTarget }) => setTyped(currentTarget.value)}
       />
-      <button class="primary">Search</button>
+      <button class="primary">Find</button>
       {shortcuts !== undefined && (
         <ul class="card flush" aria-label="Shortcuts">
           {shortcuts.map(({ label, link }) => (
@@ -79,7 +79,7 @@ async function shortcutsOf(text: string, prefix: string, signal: AbortSignal): P
   ];
 }
 
-async function entryNamed(text: string, signal: AbortSignal): Promise<Shortcut[]> {
+export async function entryNamed(text: string, signal: AbortSignal): Promise<Shortcut[]> {
   const reference = parseReference(text);
   if (reference === undefined) return [];
   const { contextId, sequence } = reference;

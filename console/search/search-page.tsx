@@ -23,7 +23,6 @@ import {
   selectionParameters,
   valueOf,
 } from "./question.ts";
-import { ReadyQuestions } from "./ready-questions.tsx";
 import { Totals } from "./totals.tsx";
 
 const hitsPerPage = 20;
@@ -71,14 +70,11 @@ export function SearchPage(): JSX.Element {
   const parts = idParts(/^"(.*)"$/.exec(words)?.[1] ?? "");
   return (
     <>
-      <div class="unseen">
-        <Heading title="Search" />
-      </div>
+      <Heading title="Search entries" />
       <div class="card page search-question">
         <QuestionForm question={question} onRepeat={() => setRepeats(repeats + 1)} />
         <Filters question={question} suggestions={suggestions} />
       </div>
-      {words === "" && <ReadyQuestions />}
       <Problem text={problem} />
       {hasMatches && isAsked && <Totals key={selection} question={question} suggestions={suggestions} />}
       <div class="search-summary">

@@ -3,17 +3,18 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { Command } from "./copy.tsx";
 import { useAction, useLoaded } from "./loading.ts";
 import { Heading, type Parent, Problem, submitted, Text } from "./parts.tsx";
-import { isSavedCopy, pageLink, path, route } from "./router.ts";
-import { caller, identify, may, outage, signIn, signOut, tokenWanted } from "./server.ts";
+import { isSavedCopy, pageKey, route } from "./router.ts";
+import { caller, identify, outage, signIn, signOut, tokenWanted } from "./server.ts";
+import { TopBar } from "./top-bar.tsx";
 
 /** What is around every page. It shows a page once the server has said who is looking. */
 export function Frame({ children }: Parent): JSX.Element {
   const main = useRef<HTMLElement>(null);
-  const shownPath = useRef(path.value);
+  const shownPath = useRef(pageKey.value);
   const { problem } = useLoaded(async (signal) => isSavedCopy || (await identify(signal)), [], 5000);
   useLayoutEffect(() => {
-    if (shownPath.current !== path.value) main.current?.focus({ preventScroll: true });
-    shownPath.current = path.value;
+    if (shownPath.current !== pageKey.value) main.current?.focus({ preventScroll: true });
+    shownPath.current = pageKey.value;
   });
   const needsServer = route.value.page !== "verify";
   const waiting =
@@ -25,11 +26,11 @@ export function Frame({ children }: Parent): JSX.Element {
           Skip to the content
         </button>
         <strong class="brand">Converge Ledger</strong>
-        {!isSavedCopy && <Pages />}
+        {!isSavedCopy && <TopBar />}
         {caller.value?.id && <Caller name={caller.value.name} />}
       </header>
       <main ref={main} tabIndex={-1}>
-        <div key={`${caller.value?.id && needsServer ? caller.value.id : ""} ${path.value}`} class="page">
+        <div key={`${caller.value?.id && needsServer ? caller.value.id : ""} ${pageKey.value}`} class="page">
           {caller.value !== undefined || !needsServer ? children : waiting}
         </div>
         <div class="outage">
@@ -38,26 +39,6 @@ export function Frame({ children }: Parent): JSX.Element {
       </main>
     </>
   );
-}
-
-function Pages(): JSX.Element {
-  const names = [
-    "Contexts",
-    "Conversations",
-    "Search",
-    "Traces",
-    "Verify",
-    ...(may("operate") ? ["Cluster", "Health"] : []),
-  ];
-  const link = (name: string): JSX.Element => {
-    const page = name.toLowerCase();
-    return (
-      <a href={pageLink(page)} aria-current={route.value.page === page && "page"}>
-        {name}
-      </a>
-    );
-  };
-  return <nav aria-label="Pages">{names.map(link)}</nav>;
 }
 
 function Caller({ name }: { readonly name: string }): JSX.Element {

@@ -43,7 +43,13 @@ export function Menu({ label, name, children }: MenuProps): JSX.Element {
   };
   return (
     <div ref={menu} class="menu" onKeyDown={onKeyDown}>
-      <button ref={button} type="button" aria-label={name} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      <button
+        ref={button}
+        type="button"
+        aria-label={name}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
         {label}
       </button>
       <div ref={items} class="menu-items" hidden={!isOpen} onClick={onChoice}>

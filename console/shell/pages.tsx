@@ -10,6 +10,8 @@ const ConversationsPage = lazy(
   async () => (await import("../conversations/conversations-page.tsx")).ConversationsPage,
 );
 
+const MorePage = lazy(async () => (await import("../more/more-page.tsx")).MorePage);
+
 const MemberPage = lazy(async () => (await import("../context/member-page.tsx")).MemberPage);
 
 const SearchPage = lazy(async () => (await import("../search/search-page.tsx")).SearchPage);
@@ -29,6 +31,8 @@ const HealthPage = lazy(async () => (await import("../health/health-page.tsx")).
 export function Page(): JSX.Element {
   const now = route.value;
   switch (now.page) {
+    case "more":
+      return <MorePage />;
     case "contexts":
       return <HomePage />;
     case "search":

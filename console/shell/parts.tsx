@@ -72,7 +72,11 @@ export function Duration({ ms }: { readonly ms: number | undefined }): JSX.Eleme
 }
 
 export function Unknown(): JSX.Element {
-  return <span class="muted" title="Not known">–</span>;
+  return (
+    <span class="muted" title="Not known">
+      –
+    </span>
+  );
 }
 
 /** A column is its name, or its name and its classes: `number`, and `wide` for one that phones leave out. */

@@ -7,7 +7,18 @@
 import { computed, signal } from "@preact/signals";
 import { basePathOf } from "./base-path.ts";
 
-const namedPages = ["conversations", "usage", "person", "more", "contexts", "search", "traces", "verify", "cluster", "health"] as const;
+const namedPages = [
+  "conversations",
+  "usage",
+  "person",
+  "more",
+  "contexts",
+  "search",
+  "traces",
+  "verify",
+  "cluster",
+  "health",
+] as const;
 
 /** Up to version 0.4.0 the first screen listed contexts, with these parameters. */
 const contextParameters = ["prefix", "filter", "order", "after", "span"];
@@ -31,6 +42,9 @@ const namesContexts = computed(() => contextParameters.some((name) => address.va
 export const route = computed((): Route =>
   isSavedCopy ? { page: "verify" } : routeOf(path.value.slice(root.length)),
 );
+
+/** Changes when another page is shown. The first screen has two paths, and one of them also shows contexts. */
+export const pageKey = computed(() => ("contextId" in route.value ? path.value : route.value.page));
 
 export const allTime = "all";
 /** The period of the pages whose address names none. */
@@ -98,7 +112,7 @@ export function searchLink(query: Query = {}): string {
   return pageLink("search", query);
 }
 
-/** Takes the filters of `listParameters`. Like the next two links, it keeps the period unless `during` is given. */
+/** Takes the filters of conversations/filters.ts. Like the next two links, it keeps the period unless `during` is given. */
 export function conversationsLink(query: Query = {}): string {
   return pageLink("conversations", { during: periodChoice.value, ...query });
 }
@@ -121,7 +135,11 @@ export function tracesLink(query: Query = {}): string {
   return pageLink("traces", query);
 }
 
+/** False on the verify page that stands alone, which has the code of no other page. */
+let hasAllPages = false;
+
 export function go(link: string, how: "pushState" | "replaceState" = "pushState"): void {
+  if (!hasAllPages) return location.assign(link);
   lastPeriod.value = periodChoice.peek();
   history[how](null, "", link);
   if (location.pathname !== path.peek()) scrollTo(0, 0);
@@ -130,6 +148,7 @@ export function go(link: string, how: "pushState" | "replaceState" = "pushState"
 
 /** Opens the console's own links without loading the page again. */
 export function followLinks(): void {
+  hasAllPages = true;
   addEventListener("popstate", () => (address.value = new URL(location.href)));
   document.addEventListener("click", (event) => {
     const link = event.target instanceof Element ? event.target.closest("a") : null;

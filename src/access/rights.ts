@@ -163,6 +163,7 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   // Its tools call the methods above with the pass of their caller.
   [/^\/mcp$/, anyCaller],
   [/^\/metrics$/, operate],
+  [/^\/v1\/overview\/installation$/, operate],
   // The page has no data, and asks for the token itself.
   [/^\/console(?:$|\/)/, open],
   // A witness believes nothing but the signature of a log, and what it has cosigned is public.

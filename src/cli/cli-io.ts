@@ -56,7 +56,7 @@ export function processIo(host: NodeJS.Process): CliIo {
   };
 }
 
-function ownCommand({ argv, env, execArgv, execPath }: NodeJS.Process): readonly string[] {
+export function ownCommand({ argv, env, execArgv, execPath }: NodeJS.Process): readonly string[] {
   if (Bun.isStandaloneExecutable) return [execPath];
   // bin/converge-ledger.js sets these.
   const [runtime, script] = [env["CONVERGE_LAUNCHER_RUNTIME"], env["CONVERGE_LAUNCHER_SCRIPT"]];

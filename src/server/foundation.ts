@@ -31,6 +31,8 @@ export interface FoundationOptions {
   readonly config: ServerConfig;
   readonly log: Log;
   readonly build: { readonly version: string; readonly runtime: string };
+  /** The words that start this program. */
+  readonly ownCommand?: readonly string[] | undefined;
   /** Opens the storage; called once for every start of that part. Rejects with StoreOpenError. */
   readonly openStore: () => Promise<OpenStore>;
   /** Set if `openStore` opens this database. */

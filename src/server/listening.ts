@@ -104,6 +104,7 @@ export function listenerParts(
       ...engines,
       witnessDoors: server.witnessing?.doors,
       version: server.build.version,
+      ownCommand: server.ownCommand,
     }),
   );
   return { grpc, http, httpBound };

@@ -87,6 +87,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /v1/senders": { "GET /v1/senders": "read:*" },
   "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
   "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },
+  "GET /v1/overview/installation": { "GET /v1/overview/installation": "operate" },
   "GET /v1/overview/preview": { "GET /v1/overview/preview?context=c": "read:c" },
   "GET /v1/contexts": { "GET /v1/contexts": "read:*" },
   "GET /v1/contexts/{context}": { "GET /v1/contexts/c": "read:c" },

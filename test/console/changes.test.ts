@@ -61,7 +61,7 @@ describe.skipIf(lacksChromium)("a page of the console that stays open (needs Chr
     const request = (await held.promise).request();
     await Promise.all([
       page.waitForEvent("requestfailed", (failed) => failed === request),
-      page.getByRole("link", { name: "Contexts" }).press("Enter"),
+      page.getByRole("link", { name: "More" }).press("Enter"),
     ]);
   });
 

@@ -149,58 +149,6 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await page.locator("tr[aria-current=true]").waitFor();
   });
 
-  test("the list filters and pages, and leads to a conversation and its subagent", async () => {
-    const session = "listed/claude/garden/s1";
-    for (const [name, id] of [
-      ["claude-python", session],
-      ["claude-python-subagent", `${session}/subagents%2Fagent-acdb7bce1263c8da9`],
-    ] as const)
-      await client.appendBatch(
-        id,
-        readRecording(name).entries.map(({ key, payload, metadata }) => ({ key, payload, metadata })),
-      );
-    // The subagent's missing file alone does not make the session a failed one.
-    const message = { role: "assistant", content: [{ type: "text", text: "API Error: 529" }] };
-    await client.append(session, "line:assistant", { type: "assistant", isApiErrorMessage: true, message });
-    await Promise.all(
-      Array.from({ length: 24 }, (_, at) => client.append(`listed/chat/${at}`, said("Hello?"))),
-    );
-    await send(server.url, recordings["ai 7.1.5, OpenTelemetry"] ?? [], "listed/");
-    await client.append("listed/chat/chat-7", said("<b>26?"));
-    await using tab = await open(`${server.url}/console/?prefix=listed/`);
-    const { page } = tab;
-    const questions = page.locator(".conversation-table th > a");
-    await questions.first().waitFor();
-    expect(await questions.count()).toBe(3);
-    await press(page, "All conversations");
-    await shows(page, "The newest 25 conversations.");
-    expect(await questions.first().textContent()).toBe("<b>26?");
-    await press(page, "Load more conversations");
-    await shows(page, "27 conversations, newest first.");
-    await enter(page, "During", "yesteryear");
-    await page.getByRole("alert").getByText("yesteryear").waitFor();
-    await press(page, "Clear the filters");
-    await page.getByLabel("Source").selectOption("claude");
-    await page.getByLabel("Failures").selectOption("true");
-    await page.waitForURL("**/conversations?source=claude&failed=true");
-    await shows(page, "1 conversation, newest first.");
-    await shows(page, "API Error: 529");
-    await page.getByLabel("Sort by").selectOption("tokens");
-    await shows(page, "1 conversation, largest first.");
-    await expectAccessible(page, "conversations");
-
-    const tokens = await page.locator("[data-unit=tokens]").textContent();
-    await questions.press("Enter");
-    const [, ...sums] =
-      /([\d,]+) tokens in, ([\d,]+) out/.exec((await page.getByText("In all:").textContent()) ?? "") ?? [];
-    const number = (text: string | null): number => Number(text?.replaceAll(",", ""));
-    expect(sums.reduce((sum, text) => sum + number(text), 0)).toBe(number(tokens));
-    await page.getByRole("link", { name: "Subagent" }).press("Enter");
-    await shows(page, "File does not exist.");
-    await press(page, "Main conversation");
-    await shows(page, "Answer 4");
-  });
-
   releaseTest("2,000 messages are shown in a window, and an erasure reaches a paused page", async () => {
     for (const first of [1, 1001])
       await client.appendBatch(

@@ -20,7 +20,7 @@ describe.skipIf(lacksChromium)("the console of a lone server (needs Chromium)", 
     await page.getByRole("row", { name: /^mailer up to date/ }).waitFor();
     await page.getByRole("row", { name: /^Words and fields (up to date|\d+ behind)/ }).waitFor();
     await expectAccessible(page, "lags");
-    await page.getByRole("link", { name: "Cluster" }).press("Enter");
+    await page.goto(`${server.url}/console/cluster`);
     await page.getByText("not a node of a cluster").waitFor();
     expect(await page.locator("main").innerText()).not.toContain("short of replicas");
   });

@@ -14,7 +14,7 @@ test("a preview loses Markdown's marks, and keeps other stars and underscores", 
   expect(plainLine(plain)).toBe(plain);
 });
 
-describe.skipIf(lacksChromium)("the first screen (needs Chromium)", () => {
+describe.skipIf(lacksChromium)("the page of contexts (needs Chromium)", () => {
   test("says what is going on, narrows to a folder, and leads to searches, contexts and entries", async () => {
     await using server = await startServerProcess();
     const client = createLedgerClient({ url: server.url });
@@ -75,7 +75,7 @@ describe.skipIf(lacksChromium)("the first screen (needs Chromium)", () => {
     const trace = `otel/traces/${"a".repeat(32)}`;
     await client.append(trace, "span", "{}");
     await client.append("otel/shop", "trace", "{}");
-    await page.goto(`${server.url}/console/`);
+    await page.goto(`${server.url}/console/contexts`);
     await newest.getByRole("link", { name: trace }).waitFor();
     await page.getByRole("link", { name: "otel/", exact: true }).click();
     await newest.getByRole("link", { name: "otel/shop" }).waitFor();

@@ -10,18 +10,9 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
   test("shows contexts as a live tree, as text, with a filter and pages", async () => {
     await using server = await startServerProcess();
     const client = createLedgerClient({ url: server.url });
-    await using tab = await open(server.url);
+    await using tab = await open(`${server.url}/console/contexts`);
     const { page } = tab;
     await page.getByText("There are no contexts yet").waitFor();
-    await page.getByText("converge-ledger demo").waitFor();
-    await page.getByText(`LedgerSaver("${server.url}")`).waitFor();
-    await page.getByText(`export OTEL_EXPORTER_OTLP_ENDPOINT=${server.url}`).waitFor();
-    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-    await page.getByRole("button", { name: "Copy the command" }).press("Enter");
-    await page.getByText("Copied").waitFor();
-    expect(await page.evaluate<string>("navigator.clipboard.readText()")).toBe(
-      `curl -d '{"role":"user","content":"Hello"}' '${server.url}/v1/contexts/demo/entries?key=messages'`,
-    );
     const runs = Array.from({ length: 450 }, (_, index) => `runs/${1000 + index}`);
     const ids = [
       "agents/planner",
@@ -72,7 +63,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
 
   test("reads a preview again after a gap, although its context does not change", async () => {
     await using server = await startServerProcess();
-    await using tab = await open(server.url);
+    await using tab = await open(`${server.url}/console/contexts`);
     const { page } = tab;
     const json = { text: "", gaps: ["no leader"] };
     await page.route(/overview\/preview/, (route) => route.fulfill({ json }));
@@ -90,7 +81,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     });
     for (const id of ["team/a", "other/b"]) await admin.append(id, "facts", "hello");
     const { token, info } = await admin.access.issue("reader", ["read:team/*"]);
-    await using tab = await open(server.url);
+    await using tab = await open(`${server.url}/console/contexts`);
     const { page } = tab;
     const signIn = async (text: string): Promise<void> => {
       await page.getByLabel("Token").fill(text);
@@ -111,7 +102,20 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByText("1 context · 1 entry").waitFor();
     await page.getByText("1 entry in the last").waitFor();
     expect(await page.locator(".overview a").allTextContents()).toEqual(["team/", "Sort by id", "team/a"]);
-    expect(await page.getByRole("link", { name: /Cluster|Health/ }).count()).toBe(0);
+    await page.getByRole("link", { name: "More" }).press("Enter");
+    await page
+      .getByRole("region", { name: "Senders" })
+      .getByRole("link", { name: "team/", exact: true })
+      .waitFor();
+    expect(await page.getByRole("link", { name: /Cluster|Health|other/ }).count()).toBe(0);
+    await page.getByRole("link", { name: "Conversations" }).press("Enter");
+    await page.getByText("There is no conversation that this token may read").waitFor();
+    for (const id of ["other/chat", "team/chat"])
+      await admin.append(id, "messages", { role: "user", content: `Hello ${id}` });
+    await page.getByRole("link", { name: "All 1" }).waitFor();
+    expect(await page.locator(".row-title").allTextContents()).toEqual(["Hello team/chat"]);
+    await expectAccessible(page, "tenant");
+    await page.goto(`${server.url}/console/?prefix=team/`);
 
     await Promise.all([
       page.waitForEvent("load"),
@@ -134,6 +138,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await using tab = await open(`${first.url}/console/e/1/orders`);
     const { page } = tab;
     await page.getByText("2 of 2").waitFor();
+    await page.getByRole("link", { name: "More" }).press("Enter");
     await page.getByRole("link", { name: "Health" }).press("Enter");
     await page.getByRole("row", { name: "storage ready" }).waitFor();
     await until("both charts have a bar", async () => {
@@ -142,6 +147,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     });
     await expectAccessible(page, "health");
 
+    await page.getByRole("link", { name: "More" }).press("Enter");
     await page.getByRole("link", { name: "Cluster" }).press("Enter");
     await page.getByRole("row", { name: /^orders equal.*south/ }).waitFor();
     await second.kill();
@@ -149,7 +155,8 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await page.getByRole("row", { name: /^orders incomplete/ }).waitFor();
     await expectAccessible(page, "cluster");
 
-    await page.goBack();
+    await page.getByRole("link", { name: "More" }).press("Enter");
+    await page.getByRole("link", { name: "Health" }).press("Enter");
     await page.getByRole("table", { name: "Checks" }).waitFor();
     await first.kill();
     await page.getByRole("status").getByText("unknown").waitFor();

@@ -250,6 +250,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     await run("converge-ledger prove");
     expect(await Bun.file(file).text()).toBe(evidence);
 
+    await page.getByRole("link", { name: "More", exact: true }).press("Enter");
     await page.getByRole("link", { name: "Verify", exact: true }).press("Enter");
     await page.getByLabel("Evidence", { exact: true }).fill(evidence.trim());
     await says(page, /Now add the key/);

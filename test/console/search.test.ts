@@ -102,9 +102,9 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     const { page } = tab;
     await page.getByRole("link", { name: "Count all entries" }).waitFor();
     expect(await page.getByRole("region", { name: "Totals" }).count()).toBe(0);
-    const today = await page.getByRole("link", { name: "failed today" }).getAttribute("href");
-    expect(today).toBe("/console/search?step.kind=tool&step.status=error&since=00%3A00");
-    await click(page, "Which tools fail most?");
+    await page.goto(
+      `${server.url}/console/search?step.kind=tool&step.status=error&since=30d&group_by=step.tool`,
+    );
     await says(page, /^1 in total/);
     await page.locator(".hit-place", { hasText: "pay" }).waitFor();
     expect(await rows(page)).toEqual(["pay\t\n1"]);
@@ -114,10 +114,14 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await click(page, "Remove Status: error");
     await says(page, /^2 hits/);
 
-    await click(page, "How many tokens by day and model?");
+    await page.goto(
+      `${server.url}/console/search?step.kind=model&since=30d&sum=step.total_tokens&group_by=day,step.model`,
+    );
     await says(page, "1,234 in total");
     expect((await rows(page)).map((row) => row.slice(10))).toEqual(["\tlarge\t1,200", "\tsmall\t34"]);
-    await click(page, "How many tokens a day?");
+    await page.goto(
+      `${server.url}/console/search?step.kind=model&since=30d&sum=step.total_tokens&group_by=day`,
+    );
     await says(page, "1,234 in total");
     await page.getByRole("button", { name: "Add a filter" }).click();
     await page.getByRole("combobox", { name: "Field" }).selectOption({ label: "Model" });

@@ -225,6 +225,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "feedback",
       "otel/late-records.ts",
       "otel/receive.ts",
+      "system/installation.ts",
       "system/libc.ts",
       "tasks/release-on-abort.ts",
       "tasks/within.ts",

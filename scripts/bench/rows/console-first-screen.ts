@@ -14,11 +14,11 @@ const folders = ["billing", "research", "support", "threads", "traces"];
 const loads = 5;
 
 /** The chart, the folders and every preview are there. */
-const firstScreenIsShown = `document.querySelector(".activity .chart") && document.querySelector(".folders li")
+const contextsAreShown = `document.querySelector(".activity .chart") && document.querySelector(".folders li")
   && document.querySelector(".recent-preview") && !document.querySelector(".recent-preview bdi:empty")`;
 const hitIsShown = `document.querySelector("main mark")`;
 
-/** The time from navigation until the first screen of a large ledger is complete, and until a search shows hits. */
+/** The time from navigation until the page of contexts of a large ledger is complete, and until a search shows hits. */
 export async function firstScreenLines(bench: Bench): Promise<Line[]> {
   await using data = await scratchDirectory(bench, "first-screen");
   const corpus = new Corpus();
@@ -27,7 +27,7 @@ export async function firstScreenLines(bench: Bench): Promise<Line[]> {
   bench.log(`indexed ${entries} entries in ${(await waitForIndex(ledger, entries)).toFixed(1)} s`);
   await using page = await openTab(bench, `${ledger.url}/healthz`);
   const pages = [
-    { name: "first screen", isShown: firstScreenIsShown, path: () => "" },
+    { name: "contexts", isShown: contextsAreShown, path: () => "?order=recent" },
     { name: "search", isShown: hitIsShown, path: () => `search?q=${corpus.question().join("+")}` },
   ];
   const lines: Line[] = [];

@@ -1,4 +1,5 @@
 import type { Sender, SenderLack } from "../../client/conversations.ts";
+import { lackHeadings } from "../../conversations/senders/lack-headings.ts";
 import { safeJson } from "../../core/utf8.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
@@ -33,17 +34,6 @@ const nothingText = `nothing has arrived that you may read
 
 const emptyMemoryText =
   "nothing has arrived in the local memory; docs/coding-agents.md shows how to set up a coding agent's hook";
-
-const headings: Readonly<Record<string, string>> = {
-  text: "no text",
-  user: "no user",
-  "conversation-id": "no conversation id",
-  tokens: "no tokens",
-  format: "no known format",
-  messages: "no messages",
-  access: "no access",
-  missing: "incomplete",
-};
 
 /** `senders [PREFIX]`: lists the sources of data, with what their conversations lack. */
 export const sendersCommand = serverCommand(grammar, async (session, given, { since }) => {
@@ -90,7 +80,7 @@ function senderText(sender: Sender): string {
 
 function lackLines({ kind, count, cause, remedy, example, lastSeen }: SenderLack, total: number): string[] {
   return [
-    `  ${headings[kind] ?? kind} (${count} of ${total}): ${cause}`,
+    `  ${lackHeadings[kind] ?? kind} (${count} of ${total}): ${cause}`,
     ...(remedy === "" ? [] : [`    remedy: ${remedy}`]),
     `    newest: ${example}  ${secondText(lastSeen)}`,
   ];

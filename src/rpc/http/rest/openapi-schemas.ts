@@ -174,6 +174,7 @@ export const schemas = {
     entries: whole,
     more: { type: "boolean", description: "True if the counts are lower bounds." },
   }),
+  Installation: object({ command: list(text), pythonClient: text }),
   Preview: object({ text, gaps: list(text) }),
   CountGroup: object({
     group: { type: "object", additionalProperties: { type: ["string", "null"] } },

@@ -1,5 +1,5 @@
 /**
- * Summaries whose cost is bounded however large the ledger is. The console's first screen shows them.
+ * Summaries whose cost is bounded however large the ledger is. The console shows them.
  *
  * @module
  */
@@ -9,6 +9,7 @@ import { checkContextId } from "../../../core/validate.ts";
 import { HitReader } from "../../../search/hit-reader.ts";
 import { listFolders } from "../../../search/overview/folders.ts";
 import { previewOf } from "../../../search/overview/preview.ts";
+import { findInstallation } from "../../../system/installation.ts";
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
 import type { Asked, Route } from "./routes.ts";
@@ -58,6 +59,16 @@ export const overviewRoutes: readonly Route[] = [
     parameters: [{ name: "context", description: "the id of the context" }],
     answers: answersJson("Preview", "Decoded text, or a key."),
     answer: answerPreview,
+  },
+  {
+    method: "GET",
+    template: "/v1/overview/installation",
+    operation: "Get",
+    name: "describeInstallation",
+    summary: "Get the paths of this program and of its Python client; needs operate",
+    parameters: [],
+    answers: answersJson("Installation", "Paths on the server's machine."),
+    answer: async ({ ownCommand = ["converge-ledger"] }) => jsonAnswer(await findInstallation(ownCommand)),
   },
 ];
 

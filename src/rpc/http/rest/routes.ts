@@ -65,13 +65,18 @@ export interface RestParts extends QueryParts {
   readonly log: Log;
   /** Of the program. */
   readonly version?: string;
+  /** The words that start this program. */
+  readonly ownCommand?: readonly string[] | undefined;
 }
 
 /** One request, with what its path and query say. */
 export interface Asked
   extends
     QueryParts,
-    Pick<RestParts, "budget" | "corsOrigins" | "consumers" | "conversationErasures" | "shutdown"> {
+    Pick<
+      RestParts,
+      "budget" | "corsOrigins" | "consumers" | "conversationErasures" | "shutdown" | "ownCommand"
+    > {
   readonly ledger: LedgerApi;
   readonly pass: Pass;
   readonly holder: Holder;
@@ -263,6 +268,7 @@ export function createRest(parts: RestParts): Rest {
         sequence: Number(sequence),
         consumerName: isOfConsumer ? unescaped("name", id) : "",
         query,
+        ownCommand: parts.ownCommand,
         scanCall: (signal = request.signal) => ({
           pool: scans,
           ledger,

@@ -1,0 +1,56 @@
+import { signal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import type { ConversationPage, ConversationsOptions } from "../../src/client/conversations.ts";
+import { ledger } from "../shell/server.ts";
+import { useLive } from "./use-live.ts";
+
+export interface Listing extends ConversationPage {
+  readonly sort: string;
+  /** True if the period has no conversation, and these are of all time. */
+  readonly isOfAllTime: boolean;
+}
+
+export interface ListState {
+  readonly listing: Listing | undefined;
+  readonly problem: string | undefined;
+  readonly isLoading: boolean;
+  readonly loadMore: () => void;
+}
+
+const rowsPerStep = 25;
+/** Of the server's pages: a rare filter would otherwise read the whole ledger. */
+const pagesPerStep = 10;
+
+/** It outlasts the page, so that the way back from a conversation leads to a list of the same length. */
+const extended = signal({ list: "", steps: 1 });
+
+/** The live rows of the list. They stay while another order or more rows load. */
+export function useListing(filters: ConversationsOptions, sort: string): ListState {
+  const selection = JSON.stringify(filters);
+  const list = `${sort} ${selection}`;
+  const steps = extended.value.list === list ? extended.value.steps : 1;
+  const size = { limit: steps * rowsPerStep, pagesMax: steps * pagesPerStep };
+  const { value, problem } = useLive(
+    (stop) => readListing({ ...filters, ...size, signal: stop }, sort),
+    [list, steps],
+  );
+  const shown = useMemo<{ listing?: Listing }>(() => ({}), [selection]);
+  if (value !== undefined) shown.listing = value;
+  const isLoading = value === undefined && problem === undefined;
+  // Each loading begins at the top. Doubling keeps the sum of that work in proportion to the rows.
+  const loadMore = (): void => {
+    if (!isLoading) extended.value = { list, steps: 2 * steps };
+  };
+  return { listing: shown.listing, problem, isLoading, loadMore };
+}
+
+async function readListing(options: ConversationsOptions, sort: string): Promise<Listing> {
+  const page = await ledger.conversations({ ...options, sort });
+  const isEmpty = page.conversations.length === 0 && page.nextPageToken === "" && page.gaps.length === 0;
+  if (!isEmpty || options.during === undefined) return { ...page, sort, isOfAllTime: false };
+  return {
+    ...(await ledger.conversations({ ...options, sort, during: undefined })),
+    sort,
+    isOfAllTime: true,
+  };
+}

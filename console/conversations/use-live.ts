@@ -1,0 +1,43 @@
+import { type Loaded, useLoaded } from "../shell/loading.ts";
+import { ledger } from "../shell/server.ts";
+
+interface Reading<Value> {
+  readonly value: Value;
+  /** The ledger's newest change before the reading began. */
+  readonly change: string;
+  readonly endedMs: number;
+  readonly tookMs: number;
+}
+
+const pollMs = 2000;
+/** A period moves on, and prices may change, without a change that the caller can see. */
+const ageMsMax = 60_000;
+/** An open window keeps a busy server working for at most about one part in this many. */
+const restFactor = 10;
+
+/** Loads something, and again when the ledger has changed or the answer had gaps. */
+export function useLive<Value extends { readonly gaps: readonly string[] }>(
+  load: (signal: AbortSignal) => Promise<Value>,
+  inputs: readonly unknown[],
+): Loaded<Value> {
+  const { value: reading, problem } = useLoaded<Reading<Value>>(
+    async (signal, before) => {
+      const ageMs = performance.now() - (before?.endedMs ?? 0);
+      if (before !== undefined && ageMs < restFactor * before.tookMs) return before;
+      const change = await newestChange(signal);
+      if (before?.change === change && before.value.gaps.length === 0 && ageMs < ageMsMax) return before;
+      const startedMs = performance.now();
+      const value = await load(signal);
+      const endedMs = performance.now();
+      return { value, change, endedMs, tookMs: Math.min(endedMs - startedMs, ageMsMax / restFactor) };
+    },
+    inputs,
+    pollMs,
+  );
+  return { value: reading?.value, problem };
+}
+
+async function newestChange(signal: AbortSignal): Promise<string> {
+  const [newest] = (await ledger.listRecent({ limit: 1, signal })).contexts;
+  return newest === undefined ? "" : `${newest.contextId}@${newest.latestSequence}`;
+}

@@ -1,0 +1,93 @@
+import type { JSX } from "preact";
+import type { Sender, SenderLack } from "../../src/client/conversations.ts";
+import { lackHeadings } from "../../src/conversations/senders/lack-headings.ts";
+import { sourceName } from "../conversations/source-names.ts";
+import { useLive } from "../conversations/use-live.ts";
+import { Gaps } from "../home/gaps.tsx";
+import { count, counted } from "../shell/format.ts";
+import { Badge, Problem, Text, Time } from "../shell/parts.tsx";
+import { allTime, contextLink, conversationsLink, pageLink, tracesLink } from "../shell/router.ts";
+import { ledger } from "../shell/server.ts";
+
+/** Who has sent what, and what their conversations lack, as the command `senders` tells it. */
+export function Senders({ hideIfNone = false }: { readonly hideIfNone?: boolean }): JSX.Element | null {
+  const { value, problem } = useLive((signal) => ledger.senders({ signal }), []);
+  const senders = value?.senders ?? [];
+  if (hideIfNone && senders.length === 0 && problem === undefined) return null;
+  return (
+    <section class="page senders" aria-labelledby="senders-title">
+      <div class="heading">
+        <h2 id="senders-title">Senders</h2>
+        <p class="muted">
+          What has arrived, and what it lacks.
+          {value?.sampled === true && " The counts are of a sample of the newest."}
+        </p>
+      </div>
+      <Problem text={problem} />
+      <ul class="card flush">
+        {senders.map((sender) => (
+          <SenderItem key={`${sender.source} ${sender.prefix} ${sender.service}`} of={sender} />
+        ))}
+        {senders.length === 0 && problem === undefined && (
+          <li class="muted">{value === undefined ? "Loading…" : "Nothing has arrived that you may read."}</li>
+        )}
+      </ul>
+      <Gaps of={value?.gaps} />
+    </section>
+  );
+}
+
+function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
+  const { source, prefix, service, conversations, others, instrumentations } = sender;
+  const writers = instrumentations.map(({ name, version }) => `${name} ${version}`.trim());
+  return (
+    <li>
+      <div class="heading">
+        <a href={linkOf(sender)}>
+          <Text of={service || prefix || "Outside any folder"} />
+        </a>
+        <span class="muted grow">
+          <Text of={[sourceName(source) || "Other data", ...writers].join(" · ")} />
+        </span>
+        <span class="muted">
+          {counted(conversations, "conversation")}
+          {others > 0 && `, ${count(others)} other`} · <Time of={sender.lastSeen} relative />
+        </span>
+      </div>
+      {sender.lacks.map((lack) => (
+        <Lack of={lack} total={conversations || others} />
+      ))}
+    </li>
+  );
+}
+
+function linkOf({ source, prefix, service, conversations }: Sender): string {
+  if (conversations > 0)
+    return conversationsLink({
+      during: allTime,
+      ...(service === "" ? { prefix, source } : { agent: service }),
+    });
+  return service === "" ? pageLink("contexts", { prefix }) : tracesLink({ service });
+}
+
+function Lack({ of: lack, total }: { readonly of: SenderLack; readonly total: number }): JSX.Element {
+  return (
+    <details>
+      <summary>
+        <Badge tone="warn">{lackHeadings[lack.kind] ?? lack.kind}</Badge> {count(lack.count)} of{" "}
+        {count(total)}: <Text of={lack.cause} />
+      </summary>
+      {lack.remedy !== "" && (
+        <p>
+          Remedy: <Text of={lack.remedy} />
+        </p>
+      )}
+      <p>
+        Newest:{" "}
+        <a href={contextLink(lack.example)}>
+          <Text of={lack.example} />
+        </a>
+      </p>
+    </details>
+  );
+}

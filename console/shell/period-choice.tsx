@@ -1,0 +1,56 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { submitted } from "./parts.tsx";
+import { periodName, periodNames } from "./period-name.ts";
+import { changedLink, go, lastPeriod, periodChoice, route } from "./router.ts";
+
+const otherDays = "other days";
+const dayMs = 86_400_000;
+
+/** The period of the top bar. On a page that has no period, the choice is kept for the next one that has. */
+export function PeriodChoice(): JSX.Element {
+  const [asksForDays, setAsksForDays] = useState(false);
+  const choose = (during: string): void => {
+    setAsksForDays(during === otherDays);
+    if (during === otherDays) return;
+    if (["conversations", "usage", "person"].includes(route.value.page)) go(changedLink({ during, day: "" }));
+    else lastPeriod.value = during;
+  };
+  const chooseDays = submitted((field, form) => {
+    form.parentElement?.querySelector("select")?.focus();
+    const [first = "", last = ""] = [field("first"), field("last")].toSorted();
+    const dayAfter = new Date(Date.parse(last) + dayMs).toISOString().slice(0, 10);
+    choose(first === last ? first : `${first}..${dayAfter}`);
+  });
+  return (
+    <div class="menu period" onKeyDown={({ key }) => key === "Escape" && setAsksForDays(false)}>
+      <select
+        aria-label="Period"
+        value={asksForDays ? otherDays : periodChoice.value}
+        onChange={({ currentTarget }) => choose(currentTarget.value)}
+      >
+        {[...new Set([...periodNames.keys(), periodChoice.value])].map((value) => (
+          <option key={value} value={value}>
+            {periodName(value)}
+          </option>
+        ))}
+        <option value={otherDays}>Other days…</option>
+      </select>
+      {asksForDays && (
+        <form class="menu-items" onSubmit={chooseDays}>
+          <label>
+            First day
+            <input type="date" name="first" min="1970-01-02" max="2200-01-01" required />
+          </label>
+          <label>
+            Last day
+            <input type="date" name="last" min="1970-01-02" max="2200-01-01" required />
+          </label>
+          <p>
+            <button class="primary">Choose</button>
+          </p>
+        </form>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,11 @@
+/** By the kind of a lack. Any other kind is its own heading. */
+export const lackHeadings: Readonly<Record<string, string>> = {
+  text: "no text",
+  user: "no user",
+  "conversation-id": "no conversation id",
+  tokens: "no tokens",
+  format: "no known format",
+  messages: "no messages",
+  access: "no access",
+  missing: "incomplete",
+};
