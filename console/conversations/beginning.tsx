@@ -55,7 +55,7 @@ function Ways(): JSX.Element {
       )}
       <Way
         title="OpenTelemetry"
-        text="Set these variables, and start your program. The service's name becomes the agent's."
+        text="Set these variables, and start your program. Give each application its own service name."
       >
         <Snippet name="the variables" text={otelVariables(needsToken)} />
       </Way>

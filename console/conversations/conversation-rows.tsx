@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
+import { withoutControls } from "../../src/core/utf8.ts";
 import { count, counted } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { moveFocus } from "../shell/move-focus.ts";
@@ -93,7 +94,7 @@ function Row({
         {user === "" ? (
           <Unknown />
         ) : (
-          <a href={personLink(user, parameter("prefix"))}>
+          <a href={personLink(user, parameter("prefix"))} title={withoutControls(user)}>
             <Text of={user} />
           </a>
         )}

@@ -14,7 +14,7 @@ interface SentenceProps {
 export function MatchingSentence({ role, excerpt, words }: SentenceProps): JSX.Element {
   const pieces = markedPieces(plainLine(excerpt), new Set(parseQueryText(words).words));
   return (
-    <p class="outcome outcome-match marked">
+    <p class="row-outcome outcome-match marked">
       {role !== "" && (
         <b>
           <Text of={role} />:{" "}

@@ -16,13 +16,20 @@ interface OutcomeProps {
 export function Outcome({ of: summary, words }: OutcomeProps): JSX.Element {
   const { match, waitsFor, lastError, lastAnswer } = summary;
   const line = (kind: string, text: string): JSX.Element => (
-    <p class={`outcome ${kind}`}>
+    <p class={`row-outcome ${kind}`}>
       <Text of={text} />
     </p>
   );
   if (match !== undefined)
     return <MatchingSentence role={match.role} excerpt={match.excerpt} words={words} />;
   if (waitsFor !== "" && parameter("failed") === "") return line("outcome-waiting", `Waits for ${waitsFor}`);
-  if (summary.failed) return line("outcome-failed", lastError === "" ? "Failed" : `Failed: ${lastError}`);
+  if (summary.failed) return line("outcome-failed", failureText(lastError));
   return line("", plainLine(lastAnswer));
+}
+
+/** A tool's error begins with the tool's name. Any other may begin with the name of an exception's class. */
+function failureText(error: string): string {
+  const [, name, reason] = /^([a-z][\w.-]*)(?<![Ee]rror|Exception): (?:Error: )?(.*)$/s.exec(error) ?? [];
+  if (name !== undefined) return `${name} failed: ${reason}`;
+  return error === "" ? "Failed" : `Failed: ${error}`;
 }

@@ -50,8 +50,7 @@ function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
           <Text of={[sourceName(source) || "Other data", ...writers].join(" · ")} />
         </span>
         <span class="muted">
-          {counted(conversations, "conversation")}
-          {others > 0 && `, ${count(others)} other`} · <Time of={sender.lastSeen} relative />
+          {amountOf(sender)} · <Time of={sender.lastSeen} relative />
         </span>
       </div>
       {sender.lacks.map((lack) => (
@@ -61,13 +60,17 @@ function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
   );
 }
 
-function linkOf({ source, prefix, service, conversations }: Sender): string {
-  if (conversations > 0)
-    return conversationsLink({
-      during: allTime,
-      ...(service === "" ? { prefix, source } : { agent: service }),
-    });
-  return service === "" ? pageLink("contexts", { prefix }) : tracesLink({ service });
+function amountOf({ conversations, others, sampled }: Sender): string {
+  const otherText = others > 0 ? `, ${count(others)} other` : "";
+  return `${counted(conversations, "conversation")}${otherText}${sampled ? " in the sample" : ""}`;
+}
+
+function linkOf({ source, prefix, service, conversations, lacks }: Sender): string {
+  if (conversations === 0)
+    return service === "" ? pageLink("contexts", { prefix }) : tracesLink({ service, prefix });
+  // The filter `agent` does not know the service of a trace that names no conversation.
+  const agent = lacks.some(({ kind }) => kind === "conversation-id") ? "" : service;
+  return conversationsLink({ during: allTime, prefix, source, agent });
 }
 
 function Lack({ of: lack, total }: { readonly of: SenderLack; readonly total: number }): JSX.Element {

@@ -10,11 +10,11 @@ import { TopBar } from "./top-bar.tsx";
 /** What is around every page. It shows a page once the server has said who is looking. */
 export function Frame({ children }: Parent): JSX.Element {
   const main = useRef<HTMLElement>(null);
-  const shownPath = useRef(pageKey.value);
+  const shownPage = useRef(pageKey.value);
   const { problem } = useLoaded(async (signal) => isSavedCopy || (await identify(signal)), [], 5000);
   useLayoutEffect(() => {
-    if (shownPath.current !== pageKey.value) main.current?.focus({ preventScroll: true });
-    shownPath.current = pageKey.value;
+    if (shownPage.current !== pageKey.value) main.current?.focus({ preventScroll: true });
+    shownPage.current = pageKey.value;
   });
   const needsServer = route.value.page !== "verify";
   const waiting =

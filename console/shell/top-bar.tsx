@@ -61,7 +61,7 @@ function SearchField(): JSX.Element {
         name="text"
         aria-label="Search"
         aria-keyshortcuts="/"
-        placeholder="Search words or a user"
+        placeholder="Words or a user"
         maxLength={1024}
         autocomplete="off"
         autocapitalize="off"

@@ -10,7 +10,8 @@ test("a preview loses Markdown's marks, and keeps other stars and underscores", 
   expect(plainLine("## Sum **249 EUR** for `A-1`, *see* [this](https://a.example/b)")).toBe(
     "Sum 249 EUR for A-1, see this",
   );
-  const plain = "2 ** 8, a*b*c, __init__, *.ts and *.js, order # 7";
+  expect(plainLine("| Item | Days | | --- | ---: | | Fan | 25 |")).toBe("Item · Days · Fan · 25");
+  const plain = "ls | wc, 2 ** 8, a*b*c, __init__, *.ts and *.js, order # 7";
   expect(plainLine(plain)).toBe(plain);
 });
 

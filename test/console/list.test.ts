@@ -111,7 +111,7 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     await using tab = await open(`${server.url}/console/verify`);
     const { page } = tab;
     await search(page, "kettles");
-    await page.locator(".outcome", { hasText: "user: My kettle leaks." }).locator("mark").waitFor();
+    await page.locator(".row-outcome", { hasText: "user: My kettle leaks." }).locator("mark").waitFor();
     await page.getByText("Found in 1 conversation").waitFor();
     await page.getByRole("link", { name: "1 in other entries" }).waitFor();
     await expectAccessible(page, "found");
