@@ -65,6 +65,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | a request in JSON | ${count(limits.jsonValuesMax)} values (MESSAGE_TOO_MANY_PARTS), and ${count(limits.jsonDepthMax)} levels (MESSAGE_MALFORMED) |
 | WalkCauses | see [Asking why](causes.md#asking-why) |
 | ListConversations, ReadConversation, SealExtract | see [Limits of conversations](conversations-reference.md#limits) |
+| CountConversations | see [Counts](conversations-filters.md#counts) |
 | ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search-reference.md#limits) |
 | [consumers](consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |

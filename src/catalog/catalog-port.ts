@@ -5,7 +5,7 @@
  */
 
 import type { ReadingCall } from "../conversations/ledger-port.ts";
-import type { RowPosition, RowQuery } from "./catalog-store.ts";
+import type { RowGroup, RowPosition, RowQuery, TallyQuery } from "./catalog-store.ts";
 import type { ListedRow, Row } from "./row.ts";
 
 export interface ViewRequest {
@@ -60,6 +60,10 @@ export interface CatalogView {
   /** For relatives, which may lie outside the prefix. */
   rowsOf(ids: readonly string[]): Promise<Row[]>;
   listedRowsOf(ids: readonly string[]): Promise<ListedRow[]>;
+  /** Returns the rows that have one of the contexts as a member, whatever the prefix is. */
+  listedRowsWith(contextIds: readonly string[]): Promise<ListedRow[]>;
+  /** Finds nothing unless the view has all rows of the ledger. */
+  tally(query: TallyQuery): Promise<RowGroup[]>;
 }
 
 /** Undefined means that the call must read the conversations itself, as on a full disk or beside a server of 0.4.0. */

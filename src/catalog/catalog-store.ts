@@ -28,7 +28,18 @@ export interface WrittenMark extends StaleMark {
 }
 
 /** The bits of `RowColumns.flags`. A row without `conversation` only has keys. Unlike `failed`, `errors` includes routine ones. */
-export const rowFlags = { conversation: 1, failed: 2, waiting: 4, errors: 8 } as const;
+export const rowFlags = {
+  conversation: 1,
+  failed: 2,
+  waiting: 4,
+  errors: 8,
+  feedback: 16,
+  flagged: 32,
+  /** The whole list has its chat under another half, or not at all. */
+  unlisted: 64,
+  /** A count must read it: it has unread parts, flags that the joined chat lacks, or no time. */
+  unsure: 128,
+} as const;
 
 /** The values that select and order rows. All are integers from 0 on. */
 export interface RowColumns {
@@ -98,6 +109,21 @@ export interface RowPage {
   readonly next: RowPosition | undefined;
 }
 
+/** Looks at up to `limit` conversations: any that have the flags, or without flags the newest of the period. */
+export interface TallyQuery {
+  readonly during: NonNullable<RowQuery["during"]>;
+  readonly limit: number;
+  readonly flags: number;
+}
+
+/** Rows of equal flags. Those outside the period have only `unlisted`. */
+export interface RowGroup {
+  readonly flags: number;
+  readonly count: number;
+  /** Of a row that is `unsure`, or reaches beyond the period. It is a group of its own. */
+  readonly unsureId: string | undefined;
+}
+
 /** One transaction. Its parts apply in this order, and no list has an id twice. */
 export interface CatalogWrite {
   /** The version that the write is based on. */
@@ -133,6 +159,7 @@ export interface CatalogStore {
    */
   clear(version: number): Promise<boolean>;
   rows(query: RowQuery): Promise<RowPage>;
+  tally(query: TallyQuery): Promise<RowGroup[]>;
   /** Returns those of the keys that a row has. */
   usedKeys(keys: readonly number[]): Promise<number[]>;
   /** Counts the rows of a range once for each of the keys that they have. It reads no bodies. */

@@ -8,6 +8,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { joinedSummary, latestOf, ownTimesOf } from "../conversations/summary.ts";
 import { joinedSteps, orderedHalves } from "../conversations/twins/step-pairs.ts";
+import { isFlagged } from "../feedback/summary.ts";
 import {
   type ConversationSummary,
   ConversationSummarySchema,
@@ -17,6 +18,8 @@ import { hasUnreadParts, isUndecided } from "./keys.ts";
 import type { Line, ListedRow } from "./row.ts";
 
 export { lineOf } from "../conversations/summary.ts";
+
+const flagsOfUnread = rowFlags.failed | rowFlags.waiting | rowFlags.errors | rowFlags.unsure;
 
 export function emptyLine(id: string): Line {
   return { summary: create(ConversationSummarySchema, { id }), hasTalk: false, unread: "", otherTimesMs: [] };
@@ -29,33 +32,49 @@ export function summaryOfRows(halves: readonly ListedRow[]): ConversationSummary
 }
 
 /**
- * Takes a row with its twins, in any order. The columns cover the whole chat and each half alone, because a caller may be allowed
- * to read only one. A chat with unread parts has all flags, so that a filter can report it.
+ * Takes a row and then its twins. The columns cover the whole chat and each half alone, because a caller may be allowed to read
+ * only one. A chat with unread parts has the flags of failures and requests, so that a filter can report it.
  */
 export function columnsOf(halves: readonly ListedRow[]): RowColumns {
-  const summaries = [summaryOfRows(halves), ...halves.map(({ line }) => line.summary)];
+  const joined = summaryOfRows(halves);
+  const summaries = [joined, ...halves.map(({ line }) => line.summary)];
   const timesMs = halves.flatMap(({ line, steps }) => ownTimesOf([line], steps));
   const hasGap = halves.some(isUndecided);
-  const isUncertain = halves.some(hasUnreadParts);
-  const mayHaveFailed = isUncertain || summaries.some(({ failed }) => failed);
-  const mayHaveErrors =
-    isUncertain ||
-    halves.some(({ steps, notices }) => notices.length > 0 || steps.some(({ status }) => status === "error"));
-  const mayWait = isUncertain || summaries.some(({ waitsFor }) => waitsFor !== "");
-  const endsMs = summaries.map(({ endedAtNs }) => Number(endedAtNs / 1_000_000n));
-  const lastMs = hasGap ? Number.MAX_SAFE_INTEGER : Math.max(...endsMs);
+  const lastMs = hasGap ? Number.MAX_SAFE_INTEGER : Math.max(...summaries.map(endMsOf));
+  const firstMs = hasGap ? 0 : timesMs.reduce((a, b) => Math.min(a, b), lastMs);
+  const summaryFlags = summaries.reduce((flags, summary) => flags | flagsOfSummary(summary), 0);
+  const mayHaveErrors = halves.some(
+    ({ steps, notices }) => notices.length > 0 || steps.some(({ status }) => status === "error"),
+  );
+  const isListed = joined.id === halves[0]?.id && isWorthListing(halves);
+  const isUnsure = summaryFlags !== flagsOfSummary(joined) || joined.endedAtNs === 0n;
   return {
     flags:
       rowFlags.conversation |
-      (mayHaveFailed ? rowFlags.failed : 0) |
-      (mayWait ? rowFlags.waiting : 0) |
-      (mayHaveErrors ? rowFlags.errors : 0),
+      summaryFlags |
+      (mayHaveErrors ? rowFlags.errors : 0) |
+      (isListed ? 0 : rowFlags.unlisted) |
+      (isListed && isUnsure ? rowFlags.unsure : 0) |
+      (halves.some(hasUnreadParts) ? flagsOfUnread : 0),
     updatedAtNs: latestOf(summaries.map(({ updatedAtNs }) => updatedAtNs)),
-    firstMs: hasGap ? 0 : timesMs.reduce((a, b) => Math.min(a, b), lastMs),
+    firstMs,
     lastMs,
     durationMs: Math.max(...summaries.map(({ durationMs = 0 }) => durationMs)),
     tokens: Math.max(...summaries.map(totalTokensOf)),
   };
+}
+
+export function flagsOfSummary({ failed, waitsFor, feedback }: ConversationSummary): number {
+  return (
+    (failed ? rowFlags.failed : 0) |
+    (waitsFor === "" ? 0 : rowFlags.waiting) |
+    (feedback === undefined ? 0 : rowFlags.feedback) |
+    (isFlagged(feedback) ? rowFlags.flagged : 0)
+  );
+}
+
+export function isWorthListing(halves: readonly ListedRow[]): boolean {
+  return halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
 }
 
 export function totalTokensOf({ inputTokens, outputTokens }: ConversationSummary): number {
@@ -88,4 +107,8 @@ export function decodeLine(id: string, bytes: Uint8Array): Line {
 
 function startMsOf({ startedAtNs }: ConversationSummary): number {
   return Number(startedAtNs / 1_000_000n);
+}
+
+function endMsOf({ endedAtNs }: ConversationSummary): number {
+  return Number(endedAtNs / 1_000_000n);
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { tracedAgentsOf } from "../conversations/agents.ts";
 import { outlineOf } from "../conversations/conversation-users.ts";
 import type { Conversation } from "../conversations/conversation.ts";
 import { copyOfData } from "../conversations/formats/otel/plain-data.ts";
@@ -106,6 +107,7 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
     users,
     members: members.map(({ contextId }) => contextId),
     steps: rows,
+    agents: tracedAgentsOf(conversation),
     notices,
     line: copyOfData(lineOf(await withFeedback(port, conversation), steps)),
   };

@@ -30,10 +30,11 @@ const hasGap = 1 << 3;
 const hasRelatives = 1 << 4;
 const hasNotices = 1 << 5;
 const hasStandIn = 1 << 6;
+const hasAgents = 1 << 7;
 const none: readonly string[] = [];
 
 export function encodeBody(row: Row, standIn?: Row): Uint8Array {
-  const { id, source, gap, twins, doubtful, notices, members, steps } = row;
+  const { id, source, gap, twins, doubtful, notices, agents, members, steps } = row;
   const isRelated = twins.length + doubtful.length > 0;
   const packer = new Packer();
   packer.varint(
@@ -42,12 +43,14 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
       (gap === undefined ? 0 : hasGap) |
       (isRelated ? hasRelatives : 0) |
       (notices.length === 0 ? 0 : hasNotices) |
-      (standIn === undefined ? 0 : hasStandIn),
+      (standIn === undefined ? 0 : hasStandIn) |
+      (agents === undefined ? 0 : hasAgents),
   );
   if (source !== undefined) packer.text(source);
   if (gap !== undefined) for (const text of [gap.cause, gap.text]) packer.text(text);
   if (isRelated) for (const ids of [twins, doubtful]) packer.ids(ids, id);
   if (notices.length > 0) packer.texts(notices);
+  if (agents !== undefined) packer.texts(agents);
   if (standIn !== undefined) packer.sized(encodeBody(standIn));
   const others = [...new Set(steps.map(({ contextId }) => contextId)).difference(new Set(members))];
   packer.section((section) => section.texts(row.users));
@@ -99,6 +102,7 @@ class PackedRow implements Row, StepDetails {
   readonly twins: readonly string[];
   readonly doubtful: readonly string[];
   readonly notices: readonly string[];
+  readonly agents: Row["agents"];
   readonly #bytes: Uint8Array;
   readonly #standIn: Row | undefined;
   readonly #usersAt: number;
@@ -121,6 +125,7 @@ class PackedRow implements Row, StepDetails {
     this.twins = bits & hasRelatives ? unpacker.ids(id) : none;
     this.doubtful = bits & hasRelatives ? unpacker.ids(id) : none;
     this.notices = bits & hasNotices ? unpacker.texts() : none;
+    this.agents = bits & hasAgents ? unpacker.texts() : undefined;
     this.#bytes = bytes;
     this.#standIn =
       bits & hasStandIn ? new PackedRow(this.twins[0] ?? id, bytes, unpacker.skipSection()) : undefined;

@@ -46,6 +46,8 @@ export interface Row extends Relatives {
   /** The prefixes whose contexts the reader has listed. */
   readonly listed: readonly string[];
   readonly steps: readonly StepRow[];
+  /** The agents and applications that its spans name, and its id does not. */
+  readonly agents?: readonly string[] | undefined;
   /** Why steps or their tokens may be lacking. */
   readonly notices: readonly string[];
   readonly gap?: RowGap | undefined;

@@ -10,7 +10,14 @@ import { refused } from "../core/reasons.ts";
 import { isBadPage } from "../ledger/store-port.ts";
 import { rethrowForClient } from "../ledger/store-failure.ts";
 import type { CatalogView, ViewPage, ViewQuery } from "./catalog-port.ts";
-import { type CatalogStore, type IdRange, rowFlags, type StoredRow } from "./catalog-store.ts";
+import {
+  type CatalogStore,
+  type IdRange,
+  rowFlags,
+  type RowGroup,
+  type StoredRow,
+  type TallyQuery,
+} from "./catalog-store.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { readRow } from "./read-row.ts";
 import type { Rights } from "./rights.ts";
@@ -34,6 +41,7 @@ interface Decoding<Found extends Row> {
 
 const bodies: Decoding<Row> = { withLines: false, decode: rowOf };
 const lines: Decoding<ListedRow> = { withLines: true, decode: listedRowOf };
+const contextsPerLookUp = 64;
 const askAgain = { remedy: "ask again", retryAfterMs: 100 };
 
 export class View implements CatalogView {
@@ -60,6 +68,31 @@ export class View implements CatalogView {
 
   listedRowsOf(ids: readonly string[]): Promise<ListedRow[]> {
     return this.#rowsOf(ids, lines);
+  }
+
+  async listedRowsWith(contextIds: readonly string[]): Promise<ListedRow[]> {
+    const { store, snapshot, call } = this.#parts;
+    const wanted = new Set(contextIds);
+    const found = new Map<string, ListedRow>();
+    for (let at = 0; at < contextIds.length; at += contextsPerLookUp) {
+      await call.pause();
+      const some = contextIds.slice(at, at + contextsPerLookUp);
+      const keys = some.map((id) => snapshot.keys.context(id));
+      const owners = await findStored(store, { keys, withLines: false }).catch(rethrowFailedRead);
+      const ids = [...some, ...owners.map(({ id }) => id)].filter((id) => !found.has(id));
+      for (const row of await this.listedRowsOf(ids))
+        if (row.members.some((member) => wanted.has(member))) found.set(row.id, row);
+    }
+    return [...found.values()];
+  }
+
+  async tally(query: TallyQuery): Promise<RowGroup[]> {
+    const { store, rights, ranges } = this.#parts;
+    if (!rights.readsAll || ranges !== undefined) return [];
+    const groups = await store.tally(query).catch(rethrowFailedRead);
+    await this.checkBuild();
+    rights.check();
+    return groups;
   }
 
   async #page<Found extends Row>(

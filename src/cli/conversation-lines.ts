@@ -4,11 +4,22 @@
  * @module
  */
 
-import type { ConversationSummary } from "../client/conversations.ts";
+import type { ConversationCounts, ConversationSummary } from "../client/conversations.ts";
+import { moneyText, spendNote } from "../core/money.ts";
 import { roughDuration } from "../core/time-text.ts";
 import { escapeText, row, secondText, table, textOrDash } from "./text.ts";
 
-const heading = ["CONVERSATION", "STARTED", "DURATION", "SOURCE", "USER", "TURNS", "TOKENS", "FAILURES"];
+const heading = [
+  "CONVERSATION",
+  "STARTED",
+  "DURATION",
+  "SOURCE",
+  "USER",
+  "TURNS",
+  "TOKENS",
+  "FAILURES",
+  "COST",
+];
 
 /** Scripts rely on these columns. */
 export function pipedLineOf(summary: ConversationSummary): string {
@@ -27,16 +38,57 @@ export function terminalTableOf(summaries: readonly ConversationSummary[]): stri
       each.started ? secondText(each.started) : "",
       roughDuration(each.durationMs),
       ...factsOf(each),
+      each.spend?.total === undefined ? "" : moneyText(each.spend),
     ].map(textOrDash),
   );
   const [head, ...rows] = table([heading, ...cells]).split("\n");
   const blocks = summaries.map((each, at) => {
     const subject = markOf(each.problem) + (each.title || each.firstQuestion);
-    const texts = [subject, outcomeOf(each), ...each.twins.map((id) => `also: ${id}`)].filter(Boolean);
+    const texts = [
+      subject,
+      matchOf(each),
+      outcomeOf(each),
+      feedbackOf(each),
+      ...each.twins.map((id) => `also: ${id}`),
+    ].filter(Boolean);
     return [rows[at], ...texts.map((text) => `  ${escapeText(text)}`)].join("\n");
   });
   const notes = problems.map((problem) => `${markOf(problem)}incomplete: ${escapeText(problem)}\n`);
+  const costNote = costNoteOf(summaries);
+  if (costNote !== "") notes.push(`cost: ${costNote}\n`);
   return `${[head, ...blocks].join("\n")}\n${notes.length === 0 ? "" : `\n${notes.join("")}`}`;
+}
+
+/** A lower bound ends with a plus. */
+export function countsTextOf(counts: Omit<ConversationCounts, "gaps">): string {
+  const { all, failed, waiting, flagged, otherEntries, agents } = counts;
+  const numbers = Object.entries({ all, failed, waiting, flagged, "other entries": otherEntries }).map(
+    ([name, tally]) => (tally === undefined ? "" : row([name, `${tally.count}${tally.atLeast ? "+" : ""}`])),
+  );
+  return [...numbers, ...agents.map((agent) => row(["agent", escapeText(agent)]))].join("");
+}
+
+function costNoteOf(summaries: readonly ConversationSummary[]): string {
+  const spends = summaries.flatMap(({ spend }) => spend ?? []);
+  const sum = (name: "calls" | "estimatedCalls" | "unpricedCalls"): number =>
+    spends.reduce((total, spend) => total + spend[name], 0);
+  return spendNote({
+    calls: sum("calls"),
+    estimatedCalls: sum("estimatedCalls"),
+    unpricedCalls: sum("unpricedCalls"),
+    listDate: spends.map(({ listDate }) => listDate).find(Boolean) ?? "",
+  });
+}
+
+function matchOf({ match }: ConversationSummary): string {
+  return match === undefined ? "" : `match (${match.role}): ${match.excerpt}`;
+}
+
+function feedbackOf({ feedback }: ConversationSummary): string {
+  if (feedback === undefined) return "";
+  const { thumbsUp: up, thumbsDown: down, notes, scores } = feedback;
+  const given = Object.entries({ up, down, notes, scores }).filter(([, count]) => count > 0);
+  return `feedback: ${given.map(([name, count]) => `${name} ${count}`).join(", ")}`;
 }
 
 function factsOf({

@@ -19,6 +19,8 @@ export {
   type NewEntry,
 } from "./ledger-client.ts";
 export type {
+  ConversationCountOptions,
+  ConversationCounts,
   ConversationPage,
   ConversationsOptions,
   ConversationSummary,

@@ -13,11 +13,12 @@ import {
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { catalogSource } from "./list/catalog-source.ts";
 import { isSmallPrefix, liveSource } from "./list/live-source.ts";
-import { formatListToken, type ListToken } from "./list/page-token.ts";
+import { checkPrices, formatListToken, type ListToken } from "./list/page-token.ts";
 import { Page } from "./list/page.ts";
-import { type ListRequest, type Question, questionOf } from "./list/question.ts";
+import { type ListRequest, needsRows, type Question, questionOf } from "./list/question.ts";
 import { KeptRankings, Ranking } from "./list/ranking.ts";
-import type { ChatSource, ListCall } from "./list/source.ts";
+import { type ChatSource, type ListCall, listCallOf } from "./list/source.ts";
+import { TextFilter } from "./list/text-filter.ts";
 import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
 
 interface Answer extends Pick<ListConversationsResponse, "conversations" | "examined"> {
@@ -40,14 +41,7 @@ export async function listConversations(
 ): Promise<ListConversationsResponse> {
   const question = questionOf(request);
   using reader = new ScanReader(call);
-  const listCall: ListCall = {
-    ...reader.slot.reading,
-    ledger: call.ledger,
-    catalog: call.catalog,
-    slot: reader.slot,
-    gaps: new Set(),
-    onUnanswered: (nodes) => nodes.forEach((node) => reader.unanswered.add(node)),
-  };
+  const listCall = listCallOf(call, reader, await call.prices.load());
   const source = await sourceOf(listCall, question);
   const { conversations, examined, next }: Answer =
     "waitToken" in source
@@ -75,26 +69,33 @@ async function sourceOf(call: ListCall, question: Question): Promise<ChatSource 
     view = await call.catalog?.view(call, { ...request, waitMs: longWaitMs, waitToken });
     if (view?.kind === "backlog") return { ...view, examined: examined + view.examined };
   }
-  return view?.kind === "view" ? catalogSource(view, question) : await liveSource(call, question);
+  return view?.kind === "view" ? catalogSource(call, view, question) : await liveSource(call, question);
 }
 
-function asksForFirstFew({ order, limit, user, source, failed, waiting, during }: Question): boolean {
-  const isFiltered = user !== "" || source !== "" || failed || waiting || during !== undefined;
+function asksForFirstFew(question: Question): boolean {
+  const { order, limit, failed, waiting, during } = question;
+  const isFiltered = needsRows(question) || failed || waiting || during !== undefined;
   return !isFiltered && limit <= quickLimitMax && (order === "updatedAtNs" || order === "id");
 }
 
-async function readPage(call: ListCall, question: Question, source: ChatSource): Promise<Answer> {
+async function readPage(call: ListCall, question: Question, chats: ChatSource): Promise<Answer> {
+  const prices = question.order === "cost" ? call.pricer.version : undefined;
+  checkPrices(question.token, prices);
+  const text = question.words && (await TextFilter.open(call, question.words));
+  const source = text?.narrowed(chats) ?? chats;
   const { after, nowMs, rankingKey = crypto.randomUUID() } = question.token;
   const keyAt = (position: RowPosition | undefined): string =>
-    [call.holder?.id, source.cursors, formatListToken({ after: position, rankingKey }, question.sort)].join(
-      " ",
-    );
+    [
+      call.holder?.id,
+      source.cursors,
+      formatListToken({ after: position, rankingKey, prices }, question.sort),
+    ].join(" ");
   const ranking = keptRankings.take(keyAt(after)) ?? new Ranking(question.order, source, after);
-  const page = new Page(call, question, source);
+  const page = new Page(call, question, source, text);
   await page.fill(ranking);
   const isKept = source.cursors !== "exact" && ranking.state === "open";
   if (isKept) keptRankings.keep(keyAt(page.after), ranking);
-  const next = { after: page.after, nowMs, rankingKey: isKept ? rankingKey : undefined };
+  const next = { after: page.after, nowMs, prices, rankingKey: isKept ? rankingKey : undefined };
   return {
     conversations: page.conversations,
     examined: page.examined,

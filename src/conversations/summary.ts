@@ -151,7 +151,7 @@ function totalsOf(steps: readonly CountedStep[]): Totals {
   };
 }
 
-function failsConversation({ status, isRoutine }: CountedStep): boolean {
+export function failsConversation({ status, isRoutine }: CountedStep): boolean {
   return status === "error" && isRoutine !== true;
 }
 

@@ -149,6 +149,10 @@ export const limits = {
   conversationsExaminedMax: 2000,
   /** Conversations that a sorted list puts in order with one pass. */
   conversationsRankedMax: 5000,
+  /** A count of conversations ends after so many rows of the catalog; with filters, chats; and with words, matches. */
+  conversationsTalliedMax: 1500,
+  conversationsCountedMax: 250,
+  conversationsMatchedMax: 100,
   /** Calls that wait for their turn to read a large conversation. */
   largeReadsWaitingMax: 24,
   /** Senders in their list, and the contexts whose ids it looks at. */

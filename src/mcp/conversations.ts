@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { TranscriptMessage } from "../client/conversations.ts";
+import type { ConversationSummary, TranscriptMessage } from "../client/conversations.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { contentBytesMax, Page, sentBytes } from "./answer-size.ts";
 import { excerptOf } from "./excerpt.ts";
@@ -21,7 +21,7 @@ const textBytes = contentBytesMax / 3;
 export const conversationsTool = tool(
   {
     name: "conversations",
-    description: `List the chats that agent frameworks, traces and imports have stored, newest first, each with its first question, last answer, user, turns, tokens and failures. Read one with the tool conversation. If the answer has next, there may be more: call again with those arguments. ${notice}`,
+    description: `List the chats that agent frameworks, traces and imports have stored, newest first, each with its first question, last answer, user, turns, tokens, spend in USD and failures. Read one with the tool conversation. If the answer has next, there may be more: call again with those arguments. ${notice}`,
     annotations: reads,
     properties: {
       prefix: { type: "string", description: "Only ids that begin with this. Empty for all." },
@@ -43,7 +43,16 @@ export const conversationsTool = tool(
       until: { type: "string", description: "Only those last changed before a time, written like since." },
       failed: { type: "boolean", description: "True for only those with a failure." },
       waiting: { type: "boolean", description: "True for only those that wait for a person." },
-      sort: { type: "string", description: "time, duration or tokens, highest first. Empty: last change." },
+      agent: { type: "string", description: "An application, service or named agent." },
+      tool: { type: "string", description: "Only those that called this tool." },
+      model: { type: "string", description: "Only those that called this model." },
+      error: { type: "string", description: "An error as the tool usage words it." },
+      feedback: { type: "string", description: "flagged, any, up, down, note, or like relevance<0.5." },
+      text: { type: "string", maxLength: 1000, description: "One message has all these words." },
+      sort: {
+        type: "string",
+        description: "time, duration, tokens or cost, highest first. Empty: last change.",
+      },
       limit: { type: "integer", maximum: 50, default: 20, description: "At most this many results." },
       page: { type: "string", maxLength: 4000, description: "The value from next." },
     },
@@ -55,7 +64,7 @@ export const conversationsTool = tool(
     for (let limit = Math.max(1, filters.limit); ; limit = Math.ceil(limit / 2)) {
       const found = await client.conversations({ ...filters, limit, pageToken, pagesMax: 4, signal });
       const answer = {
-        conversations: found.conversations.map(shown),
+        conversations: found.conversations.map(shownSummary),
         ...(found.nextPageToken !== "" && { next: { ...filters, page: found.nextPageToken } }),
         ...(found.gaps.length > 0 && {
           note: "Conversations may be lacking.",
@@ -94,7 +103,7 @@ export const conversationTool = tool(
     const items = messages.flatMap(itemsOf);
     if (skip > items.length)
       throw wrongArgument("skip", `is ${skip}`, `the conversation has ${items.length} items`);
-    const head = { ...shown(summary), total_items: items.length };
+    const head = { ...shownSummary(summary), total_items: items.length };
     const page = new Page<object>(Math.max(1, limit), { head, id });
     for (const [at, { text, ...item }] of items.slice(skip).entries()) {
       const bytes = encodeUtf8(text);
@@ -128,6 +137,17 @@ function itemsOf(message: TranscriptMessage): { text: string }[] {
     const ref = refField(result.context, result.sequence);
     return [item, { ...ref, role: "tool", kind: "result", ...facts, text: result.text }];
   });
+}
+
+function shownSummary({ spend, feedback, match, ...summary }: ConversationSummary): object {
+  return {
+    ...shown(summary),
+    ...(spend && { spend: shown(spend) }),
+    ...(feedback && { feedback: shown(feedback) }),
+    ...(match && {
+      match: { ...refField(match.context, match.sequence), role: match.role, excerpt: match.excerpt },
+    }),
+  };
 }
 
 /** Names fields as the other tools do, leaves out empty ones, and shortens texts other than the id. */

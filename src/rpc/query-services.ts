@@ -170,6 +170,11 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       return await listConversations(callOf(parts, context), request);
     },
 
+    async countConversations({ list }, context) {
+      const { countConversations } = await import("../conversations/count/count-conversations.ts");
+      return await countConversations(callOf(parts, context), list);
+    },
+
     async *readConversation({ contextId }, context) {
       const { streamConversation } = await import("../conversations/scan-reader.ts");
       yield* streamConversation(callOf(parts, context), contextId);

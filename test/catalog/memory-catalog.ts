@@ -4,16 +4,19 @@
  * @module
  */
 
-import type {
-  CatalogState,
-  CatalogStore,
-  CatalogWrite,
-  IdRange,
-  RowPage,
-  RowPosition,
-  RowQuery,
-  StaleMark,
-  WrittenRow,
+import {
+  rowFlags,
+  type CatalogState,
+  type CatalogStore,
+  type CatalogWrite,
+  type IdRange,
+  type RowGroup,
+  type RowPage,
+  type RowPosition,
+  type RowQuery,
+  type StaleMark,
+  type TallyQuery,
+  type WrittenRow,
 } from "../../src/catalog/catalog-store.ts";
 import { compareCodePoints } from "../../src/core/entry.ts";
 import { NoRoomError } from "../../src/ledger/store-port.ts";
@@ -81,6 +84,22 @@ export class MemoryCatalog implements CatalogStore {
       .sort(compare);
     const last = rows.length > limit ? rows[limit - 1] : undefined;
     return { rows: rows.slice(0, limit), next: last && { id: last.id, rank: last.rank } };
+  }
+
+  async tally({ flags, during, limit }: TallyQuery): Promise<RowGroup[]> {
+    const query = {
+      flags: flags | rowFlags.conversation,
+      during,
+      order: "id",
+      limit,
+      withLines: false,
+    } as const;
+    const isInside = (ms: number): boolean => ms >= during.firstMs && ms <= during.lastMs;
+    const rows = [...this.tables.rows.values()].filter((row) => matches(row, query));
+    return rows.slice(0, limit).map((row) => {
+      const isSure = !(row.flags & rowFlags.unsure) && [row.firstMs, row.lastMs].every(isInside);
+      return { flags: row.flags, count: 1, unsureId: isSure ? undefined : row.id };
+    });
   }
 
   async usedKeys(keys: readonly number[]): Promise<number[]> {

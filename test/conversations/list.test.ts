@@ -5,6 +5,7 @@ import { create } from "@bufbuild/protobuf";
 import type { ViewRequest } from "../../src/catalog/catalog-port.ts";
 import { columnsOf } from "../../src/catalog/line.ts";
 import { readRow } from "../../src/catalog/read-row.ts";
+import { countConversations } from "../../src/conversations/count/count-conversations.ts";
 import { listConversations } from "../../src/conversations/list.ts";
 import type { ListRequest } from "../../src/conversations/list/question.ts";
 import type { ConversationCall } from "../../src/conversations/scan-reader.ts";
@@ -15,6 +16,7 @@ import {
   ListConversationsRequestSchema,
   type ListConversationsResponse,
 } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { Pricer } from "../../src/prices/pricer.ts";
 import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
 import { appendEntries } from "../catalog/fresh-reading.ts";
 import { loadRecording } from "../recordings/recordings.ts";
@@ -36,6 +38,7 @@ async function say(id: string, day: number, tokens = 0): Promise<void> {
     role: "assistant",
     content: `On day ${day}`,
     timestamp: new Date(Date.UTC(2023, 2, day)),
+    model: id === "t/b" ? "home-made" : "gpt-4o",
     usage,
   };
   await append(world.ledger, id, { key: "message", payload: JSON.stringify(message) });
@@ -68,11 +71,24 @@ function pageOf(asked: Asked, call: ConversationCall = world.call()): Promise<Li
   return listConversations(call, { ...create(ListConversationsRequestSchema), joinTwins: true, ...asked });
 }
 
-/** Also reads it in pages of one, with and without the catalog, and with each in turn. */
+function countsOf(
+  asked: Asked,
+  call: ConversationCall = world.call(),
+): ReturnType<typeof countConversations> {
+  return countConversations(call, { ...create(ListConversationsRequestSchema), joinTwins: true, ...asked });
+}
+
+/** Also counts it, and reads it in pages of one, with and without the catalog, and with each in turn. */
 async function listOf(asked: Asked, ...scopes: string[]): Promise<ConversationSummary[]> {
   const call = world.call(...scopes);
   const live = { ...call, catalog: undefined };
   const { conversations } = await pageOf(asked, call);
+  const subset = asked.failed ? "failed" : asked.waiting ? "waiting" : "all";
+  for (const each of asked.pageToken === undefined ? [call, live] : [])
+    expect((await countsOf(asked, each))[subset]).toMatchObject({
+      count: conversations.length,
+      atLeast: false,
+    });
   using _ = withValues(limits, { conversationsExaminedMax: 2, conversationsRankedMax: 3 });
   for (const calls of [[call], [live], [live, call]]) {
     const paged: ConversationSummary[] = [];
@@ -108,9 +124,63 @@ test.each([
   ["time", "b a d c e"],
   ["duration", "a d e c b"],
   ["tokens", "b e d a c"],
+  ["cost", "e d a c b"],
 ])("sorts the whole selection by %s", async (sort, ids) => {
   await fillMonth();
   expect([await idsOf({ sort }), await idsOf({ sort, prefix: "t/" }, "t/*")]).toEqual([ids, ids]);
+});
+
+test("refuses a later page by cost after a price has changed", async () => {
+  await fillMonth();
+  const { nextPageToken: pageToken } = await pageOf({ sort: "cost", limit: 1 });
+  const call = { ...world.call(), prices: { load: async () => new Pricer(() => [], 7) } };
+  expect(await factsOf(pageOf({ sort: "cost", pageToken }, call))).toMatchObject({
+    reason: "PAGE_TOKEN_INVALID",
+  });
+});
+
+test("words narrow a list in any order, also without an index", async () => {
+  await fillMonth();
+  expect(await listOf({ text: "days 12" })).toMatchObject([
+    { id: "t/a", match: { contextId: "t/a", sequence: 2n, role: "assistant", excerpt: "On day 12" } },
+  ]);
+  expect(await idsOf({ text: "day", sort: "cost", during: "2023-03-05.." }, "t/*")).toBe("d a c b");
+});
+
+async function fillFailures(): Promise<void> {
+  const attributes = { "gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "track" };
+  await trace([modelCall("a", 1), { id: 2, parent: 1, attributes, error: "parcel 57417 is lost" }]);
+  await trace([{ ...modelCall("b", 3, { "gen_ai.agent.name": "Billing" }), trace: 2, service: "till" }]);
+  await trace([{ ...modelCall("", 4), trace: 3, service: "till" }]);
+  await trace([{ ...modelCall("a", 7_200_000), trace: 4 }]);
+}
+
+test("selects by an agent, and by one step within the period", async () => {
+  await fillFailures();
+  const error = "parcel … is lost";
+  const [{ endedAtNs } = expect.unreachable()] = await listOf({ tool: "track", error, sort: "cost" });
+  const during = `${new Date(Number(endedAtNs / 1_000_000n) - 60_000).toISOString()}..`;
+  expect([await idsOf({ during, model: "small-1" }), await idsOf({ agent: "Billing" })]).toEqual(["a", "b"]);
+  for (const asked of [
+    { during, error },
+    { during, failed: true },
+    { model: "small-1", error },
+  ])
+    expect(await idsOf(asked)).toBe("");
+  expect(await listOf({ agent: "till" })).toHaveLength(2);
+  expect((await countsOf({ agent: "shop" })).agents).toEqual(["till", "Billing", "shop"]);
+});
+
+test("a large count is a lower bound, and its small subsets stay exact", async () => {
+  await fillMonth();
+  await fillFailures();
+  using _ = withValues(limits, { conversationsTalliedMax: 2, conversationsCountedMax: 2 });
+  for (const call of [world.call(), world.call("otel/*")])
+    expect(await countsOf({}, call)).toMatchObject({
+      all: { count: 2, atLeast: true },
+      failed: { count: 1, atLeast: false },
+      waiting: { count: 0, atLeast: false },
+    });
 });
 
 test("a period needs a message within it, and does not move between pages", async () => {
@@ -174,6 +244,8 @@ test("a stored and traced chat is one row, unless the request is of version 0.4.
     { id, twins: [traced.id], turns, inputTokens, user },
   ]);
   expect(await listOf({ prefix: traced.id })).toMatchObject([{ id: traced.id, twins: [id], inputTokens }]);
+  for (const prefix of ["", traced.id])
+    expect(await listOf({ prefix, sort: "cost" })).toEqual(await listOf({ prefix }));
   expect(await listOf({}, id)).toEqual(halves.filter((half) => half !== traced));
 });
 

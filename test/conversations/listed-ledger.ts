@@ -58,6 +58,28 @@ export async function expectConversations(client: LedgerClient): Promise<void> {
   for (const summary of conversations) expect(await client.conversation(summary.id)).toMatchObject(summary);
 }
 
+/** Flags, searches and counts what `fillLedger` has stored. */
+export async function expectFilters(client: LedgerClient): Promise<void> {
+  await client.addFeedback("otel/books/chat", { thumb: "down" });
+  await client.addFeedback("threads/garden", { name: "relevance", score: 0.2 });
+  const idsOf = async (feedback: string): Promise<string[]> =>
+    (await client.conversations({ feedback })).conversations.map(({ id }) => id);
+  expect(await Promise.all(["flagged", "relevance<0.5", "up"].map(idsOf))).toEqual([
+    ["otel/books/chat"],
+    ["threads/garden"],
+    [],
+  ]);
+  expect(await client.countConversations()).toMatchObject({
+    all: { count: 3, atLeast: false },
+    flagged: { count: 1, atLeast: false },
+    agents: expect.arrayContaining(["books", "sessions", "threads"]),
+  });
+  for (const { id, firstQuestion: text } of (await client.conversations({ sort: "cost" })).conversations) {
+    const { conversations } = await client.conversations({ text, prefix: id });
+    expect(conversations).toMatchObject([{ id, match: { role: "user" } }]);
+  }
+}
+
 /** Lists the senders of what `fillLedger` has stored, before and after erasing some of it. */
 export async function expectSenders(client: LedgerClient): Promise<void> {
   const thread = { source: "langgraph", prefix: "threads/", conversations: 1 };

@@ -1,5 +1,11 @@
 import { expect, test } from "bun:test";
-import type { CatalogStore, RowQuery, StaleMark, WrittenRow } from "../../src/catalog/catalog-store.ts";
+import {
+  type CatalogStore,
+  rowFlags,
+  type RowQuery,
+  type StaleMark,
+  type WrittenRow,
+} from "../../src/catalog/catalog-store.ts";
 import { allIds } from "../../src/store/catalog/row-pages.ts";
 import { allRows, byBytes, catalogRow, Draws, emptied, manifest, writeNext } from "./sample-catalog.ts";
 
@@ -40,6 +46,29 @@ export function testCatalogStoreContract(open: () => CatalogStore): void {
     const range = { from: Buffer.from("b"), to: Buffer.from("c") };
     const counts = [[], [0], [7], [1, 7, 9]].map((keys) => store.countRows(keys, range));
     expect(await Promise.all(counts)).toEqual([0, 15, 30, 45]);
+  });
+
+  test("tallies rows by their flags, and names those that the columns leave open", async () => {
+    const store = await emptied(open());
+    const columns = {
+      a: [1, 10, 20],
+      b: [35, 12, 14],
+      c: [35, 5, 15],
+      d: [129, 11, 11],
+      e: [35, 1, 9],
+    } as const;
+    const rows = Object.entries(columns).map(([id, [flags, firstMs, lastMs]]) =>
+      catalogRow(id, { flags, firstMs, lastMs }),
+    );
+    await writeNext(store, { rows });
+    const tallyOf = async (flags: number, limit: number): Promise<string[]> => {
+      const groups = await store.tally({ flags, during: { firstMs: 10, lastMs: 20 }, limit });
+      const listed = groups.filter((group) => group.flags !== rowFlags.unlisted);
+      return listed.map((group) => group.unsureId ?? `${group.count} of ${group.flags}`).toSorted();
+    };
+    expect(await tallyOf(0, 9)).toEqual(["1 of 1", "1 of 35", "c", "d"]);
+    expect(await tallyOf(0, 1)).toEqual(["1 of 1"]);
+    expect(await tallyOf(rowFlags.flagged, 9)).toEqual(["1 of 35", "c"]);
   });
 
   test("finds marks by their key, also after their rows were marked", async () => {

@@ -13,7 +13,9 @@ from ._client.cause import Cause
 from ._client.cause_graph import CauseGraph, LinkedEntry
 from ._client.consumers import Consumer, ConsumerLag
 from ._client.contexts import ContextInfo
+from ._client.conversation_counts import ConversationCounts, Tally
 from ._client.conversations import (
+    ConversationMatch,
     ConversationMember,
     ConversationSummary,
     EarlierWording,
@@ -56,6 +58,8 @@ __all__ = [
     "Consumer",
     "ConsumerLag",
     "ContextInfo",
+    "ConversationCounts",
+    "ConversationMatch",
     "ConversationMember",
     "ConversationSummary",
     "CountGroup",
@@ -91,6 +95,7 @@ __all__ = [
     "SenderList",
     "StayingContext",
     "Token",
+    "Tally",
     "ToolResult",
     "Transcript",
     "TranscriptMessage",

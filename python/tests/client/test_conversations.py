@@ -60,6 +60,17 @@ def test_list(filled: Ledger, prefix: str) -> None:
         sources(user="")
 
 
+def test_words_cost_and_counts(ledger: Ledger, prefix: str) -> None:
+    for name, tokens in ("dear", 9000), ("cheap", 10):
+        answer = {"role": "assistant", "content": f"A {name} gazebo", "model": "gpt-4o"}
+        ledger.append(prefix + name, "message", {**answer, "usage": {"input_tokens": tokens, "output_tokens": 1}})
+    dear, cheap = ledger.conversations(prefix, text="gazebo", model="gpt-4o", sort="cost")
+    assert (dear.match.role, dear.match.excerpt) == ("assistant", "A dear gazebo")
+    assert dear.spend.total > cheap.spend.total
+    counts = ledger.count_conversations(prefix, text="cheap gazebo")
+    assert (counts.all.count, counts.all.at_least, counts.failed.count) == (1, False, 0)
+
+
 def test_senders(ledger: Ledger, prefix: str) -> None:
     ledger.append(prefix + "chats/1", "message", '{"role":"user","content":"Is it raining?"}')
     found = ledger.senders(prefix, since="1h")

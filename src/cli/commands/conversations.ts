@@ -1,9 +1,10 @@
+import type { ConversationCountOptions } from "../../client/conversations.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { parsePeriod, periodForms } from "../../core/period.ts";
 import { type Grammar, serverCommand } from "../command.ts";
-import { pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
+import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
 import { UsageError } from "../errors.ts";
 import { notify, notRecordedText } from "../notices.ts";
 import { countUpTo } from "../options.ts";
@@ -31,9 +32,18 @@ const grammar = {
     "--until <TIME>": { help: "only those last changed before this time", parse: pointInTime },
     "--failed": "only those in which a tool call, a model call or a run has failed",
     "--waiting": "only those with an open approval or interrupt",
+    "--flagged": "only those with a thumb down or a note",
+    "--feedback <TEST>":
+      "only those with such feedback: any, up, down, note, or a score as in 'relevance<0.5'",
+    "--agent <NAME>": "only those of this application, service or named agent",
+    "--tool <NAME>": "only those with a call of this tool",
+    "--model <NAME>": "only those with a call of this model",
+    "--error <TEXT>": 'only those with this error, as "converge-ledger usage" words it',
+    "--text <WORDS>": "only those with a message that has all these words",
+    "--count": "print the numbers of all, failed, waiting and flagged ones, and the agents",
     "--sort <ORDER>": {
-      help: "the highest first: by last change (the default), time of the last message, duration or tokens",
-      choices: ["changed", "time", "duration", "tokens"],
+      help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost",
+      choices: ["changed", "time", "duration", "tokens", "cost"],
     },
     "-n, --limit <N>": {
       help: "at most this many",
@@ -47,12 +57,12 @@ const grammar = {
 Examples:
   converge-ledger conversations
   converge-ledger conversations --failed --during today
-  converge-ledger conversations --during 2026-03 --sort tokens -n 10
+  converge-ledger conversations --during 2026-03 --sort cost -n 10
   converge-ledger conversations --waiting
   converge-ledger conversations otel/ --user user-7 --all --json
 
 Piped text has these columns, separated by tabs: conversation, last change, source, user, turns, tokens, failures,
-first question. A terminal and --json also have the title, start, duration, last answer or error, and open requests.
+first question. A terminal and --json also have the title, start, duration, cost, last answer or error, and open requests.
 "converge-ledger show CTX" prints a conversation. "converge-ledger senders" tells why one is missing or incomplete.`,
 } as const satisfies Grammar;
 
@@ -60,13 +70,42 @@ first question. A terminal and --json also have the title, start, duration, last
 export const conversationsCommand = serverCommand(grammar, async (session, given, flags) => {
   const { client, io, json, signal } = session;
   const { user, source, since, until, during, timeZone, failed, waiting, sort } = flags;
+  const {
+    agent,
+    tool,
+    model,
+    error,
+    text,
+    feedback = flags.flagged === true ? "flagged" : undefined,
+  } = flags;
+  const contents = { agent, tool, model, error, text, feedback };
+  for (const [name, value] of Object.entries(contents))
+    if (value === "") throw new UsageError(`--${name} is empty; give a value, or leave it out`);
+  if (flags.flagged === true && feedback !== "flagged")
+    throw new UsageError("--flagged is short for --feedback flagged; give only one of them");
+  if (flags.count === true && [failed, waiting, feedback].some(Boolean))
+    throw new UsageError("--count has a line each for failed, waiting and flagged; leave out those filters");
   if (during !== undefined) checkPeriod(during, timeZone);
   if (user === "") throw new UsageError("--user is empty; give a user's id, or leave it out");
   if (since !== undefined && until !== undefined && since > until)
     throw new UsageError("--since is later than --until; give the earlier time as --since");
   const { listedPrefix } = await import("../../client/context-pattern.ts");
   const prefix = await listedPrefix(session, given);
-  const filters = { prefix, user, source, since, until, during, timeZone, failed, waiting, sort, signal };
+  const filters = {
+    prefix,
+    user,
+    source,
+    since,
+    until,
+    during,
+    timeZone,
+    failed,
+    waiting,
+    sort,
+    ...contents,
+    signal,
+  };
+  if (flags.count === true) return await printCounts(session, filters);
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;
@@ -86,14 +125,29 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     lacksText ||= conversations.some(({ firstQuestion }) => firstQuestion === "(not recorded)");
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
-  const isFiltered = [given, user, source, since, until, during, failed, waiting, flags.pageToken].some(
-    Boolean,
-  );
+  const isFiltered = [
+    given,
+    user,
+    source,
+    since,
+    until,
+    during,
+    failed,
+    waiting,
+    ...Object.values(contents),
+    flags.pageToken,
+  ].some(Boolean);
   if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
   if (lacksText) await notify(session, "not-recorded", notRecordedText);
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
 });
+
+async function printCounts(session: Session, filters: ConversationCountOptions): Promise<void> {
+  const { gaps, ...counts } = await session.client.countConversations(filters);
+  await session.io.stdout.write(session.json ? `${JSON.stringify(counts)}\n` : countsTextOf(counts));
+  for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+}
 
 function checkPeriod(during: string, timeZone: string | undefined): void {
   try {

@@ -7,15 +7,14 @@
 import { readRow } from "../../catalog/read-row.ts";
 import { RelatedRows } from "../../catalog/related-rows.ts";
 import type { ListedRow } from "../../catalog/row.ts";
-import { LedgerError } from "../../core/errors.ts";
 import { isOwnContext } from "../../core/own-contexts.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { LedgerPort } from "../ledger-port.ts";
 import { conversationIdOf } from "../members.ts";
 import { readTrace } from "../read-context.ts";
+import { gapTextOf, throwIfFatal, undecidedText } from "./gaps.ts";
 import type { Question } from "./question.ts";
 import { type Chat, chatsOfRows, type ListCall, listedUnder } from "./source.ts";
-import { undecidedText } from "./verdict.ts";
 
 export class LiveChats {
   readonly #call: ListCall;
@@ -64,7 +63,7 @@ export class LiveChats {
         for (const named of (await readTrace(outlines, contextId)).conversations)
           if (!owners.includes(named)) owners.push(await conversationIdOf(outlines, named));
     } catch (error) {
-      this.#throwIfFatal(error);
+      throwIfFatal(this.#call, error);
       // The reading of its row meets the same failure, and tells what it means.
       owners.push(contextId);
     }
@@ -90,7 +89,9 @@ export class LiveChats {
     try {
       return await this.#related.of(ids.filter((id) => tracePrefixOf(id) === undefined));
     } catch (error) {
-      this.#call.gaps.add(`chats that are stored and traced may lack a half: ${this.#textOf(error)}`);
+      this.#call.gaps.add(
+        `chats that are stored and traced may lack a half: ${gapTextOf(this.#call, error)}`,
+      );
       return new Map();
     }
   }
@@ -102,21 +103,8 @@ export class LiveChats {
       if (ownsMembers) for (const member of row.members.slice(1)) this.#owned.add(member);
       return row.kind === "conversation" ? row : undefined;
     } catch (error) {
-      this.#call.gaps.add(undecidedText(id, this.#textOf(error)));
+      this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));
       return undefined;
     }
-  }
-
-  /** Throws unless the list can go on after the failure, as after that of one node. */
-  #textOf(error: unknown): string {
-    this.#throwIfFatal(error);
-    if (error instanceof LedgerError) return error.message;
-    throw error;
-  }
-
-  #throwIfFatal(error: unknown): void {
-    this.#call.signal?.throwIfAborted();
-    if (!(error instanceof LedgerError)) return;
-    if (error.code === "UNAUTHENTICATED" || error.facts.reason === "OVERLOADED") throw error;
   }
 }

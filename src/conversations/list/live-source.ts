@@ -25,13 +25,15 @@ export async function liveSource(call: ListCall, question: Question): Promise<Ch
     cursors: followsChanges || question.order === "id" ? "exact" : "unordered",
     examinedMax: limits.conversationsExaminedMax,
     read: followsChanges ? readerByChange(call, question, chats) : readerById(call, question, chats),
-    async chatsOf(ids) {
-      const found: Chat[] = [];
-      for (let at = 0; at < ids.length; at += lanes)
-        found.push(...(await chats.listedAs(ids.slice(at, at + lanes))));
-      return found;
-    },
+    chatsOf: (ids) => inLanes(ids, (some) => chats.listedAs(some)),
+    chatsAround: (contextIds) => inLanes(contextIds, (some) => chats.newAround(some)),
   };
+}
+
+async function inLanes(ids: readonly string[], read: (some: string[]) => Promise<Chat[]>): Promise<Chat[]> {
+  const found: Chat[] = [];
+  for (let at = 0; at < ids.length; at += lanes) found.push(...(await read(ids.slice(at, at + lanes))));
+  return found;
 }
 
 /** True if all its conversations can be read for one page. */

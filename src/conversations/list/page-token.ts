@@ -18,14 +18,20 @@ export interface ListToken {
   readonly waitToken?: string | undefined;
   /** Of the ranking that a server may have kept. */
   readonly rankingKey?: string | undefined;
+  /** In the order by cost: the version of the prices that `after` is of. */
+  readonly prices?: number | undefined;
 }
 
-const extendedToken = /^([^.]*)\.([a-z]+)\.(\d{1,13})?\.([\da-z]{1,200})?\.([\da-f-]{36})?$/;
+const extendedToken =
+  /^([^.]*)\.([a-z]+)\.(\d{1,13})?\.([\da-z]{1,200})?\.([\da-f-]{36})?(?:\.(\d{1,16})?)?$/;
 const defaultSort = "changed";
 
-export function formatListToken({ after, nowMs, waitToken, rankingKey }: ListToken, sort: string): string {
+export function formatListToken(
+  { after, nowMs, waitToken, rankingKey, prices }: ListToken,
+  sort: string,
+): string {
   const position = formatPageToken(after && { appendedAtNs: after.rank, contextId: after.id });
-  const extras = [nowMs, waitToken, rankingKey];
+  const extras = [nowMs, waitToken, rankingKey, prices];
   const isPlain = (sort || defaultSort) === defaultSort && extras.every((extra) => extra === undefined);
   return isPlain ? position : [position, sort || defaultSort, ...extras].join(".");
 }
@@ -33,7 +39,7 @@ export function formatListToken({ after, nowMs, waitToken, rankingKey }: ListTok
 /** Throws INVALID_ARGUMENT, which names `field`. */
 export function parseListToken(token: string, sort: string, field: string): ListToken {
   if (token === "") return {};
-  const [, positionText = token, ownSort = defaultSort, now, waitToken, rankingKey] =
+  const [, positionText = token, ownSort = defaultSort, now, waitToken, rankingKey, prices] =
     extendedToken.exec(token) ?? [];
   const position = parsePageToken(positionText, field);
   if (ownSort !== (sort || defaultSort)) {
@@ -46,5 +52,18 @@ export function parseListToken(token: string, sort: string, field: string): List
     });
   }
   const after = position && { id: position.contextId, rank: position.appendedAtNs };
-  return { after, nowMs: now === undefined ? undefined : Number(now), waitToken, rankingKey };
+  return { after, nowMs: numberOf(now), waitToken, rankingKey, prices: numberOf(prices) };
+}
+
+/** With other prices, a later page would repeat some conversations and miss others. Throws INVALID_ARGUMENT. */
+export function checkPrices({ after, prices }: ListToken, present: number | undefined): void {
+  if (after === undefined || prices === present) return;
+  throw refused("PAGE_TOKEN_INVALID", "a price has changed since the first page of this list by cost", {
+    field: "page_token",
+    remedy: "begin again with the first page",
+  });
+}
+
+function numberOf(digits: string | undefined): number | undefined {
+  return digits === undefined ? undefined : Number(digits);
 }

@@ -8,13 +8,17 @@ import type { RowPosition } from "../../catalog/catalog-store.ts";
 import { limits } from "../../core/limits.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { silenceMs } from "../../search/scan/scan-pool.ts";
+import { spendOfChat } from "./chat-steps.ts";
 import { comesAfter } from "./order.ts";
 import type { Question } from "./question.ts";
 import type { Candidate, Ranking } from "./ranking.ts";
 import type { Chat, ChatSource, ListCall } from "./source.ts";
+import type { TextFilter } from "./text-filter.ts";
 import { verdictOf } from "./verdict.ts";
 
 const candidatesPerRead = 50;
+/** With words, each is read from its entries. */
+const searchedPerRead = 5;
 const fillMsMax = 4000;
 
 /** Each page repeats the set-up of a source's first read, so a slow one makes the page longer. */
@@ -30,21 +34,24 @@ export class Page {
   readonly #question: Question;
   readonly #source: ChatSource;
   readonly #call: ListCall;
+  readonly #text: TextFilter | undefined;
 
-  constructor(call: ListCall, question: Question, source: ChatSource) {
+  constructor(call: ListCall, question: Question, source: ChatSource, text: TextFilter | undefined) {
     this.after = question.token.after;
     this.#question = question;
     this.#source = source;
     this.#call = call;
+    this.#text = text;
   }
 
   async fill(ranking: Ranking): Promise<void> {
     const { slot } = this.#call;
     const startMs = slot.ageMs;
+    const perRead = this.#text === undefined ? candidatesPerRead : searchedPerRead;
     let endMs: number | undefined;
     do {
       if (ranking.settledCount === 0) await this.#readBatch(ranking);
-      await this.#add(ranking.takeSettled(Math.min(this.#room, candidatesPerRead)));
+      await this.#add(ranking.takeSettled(Math.min(this.#room, perRead)));
       const hasReachedCursor = ranking.settledCount === 0 && ranking.state === "open";
       if (this.#source.cursors === "exact" && hasReachedCursor) this.#advance(ranking.cursor);
       endMs ??= slot.ageMs + fillMsAfter(slot.ageMs - startMs);
@@ -65,9 +72,9 @@ export class Page {
   async #readBatch(ranking: Ranking): Promise<void> {
     await this.#call.pause();
     const passedOver = Math.max(0, this.examined - this.conversations.length);
-    const { chats, examined, cursor } = await this.#source.read(ranking.cursor, this.#room + passedOver);
-    this.examined += examined;
-    ranking.add(await this.#matching(chats), cursor);
+    const batch = await this.#source.read(ranking.cursor, this.#room + passedOver);
+    this.examined += batch.examined;
+    ranking.add(await this.#matching(batch.chats), batch);
   }
 
   /** The candidates of earlier pages are read again: they may have been erased since. */
@@ -75,17 +82,26 @@ export class Page {
     const ids = candidates.filter(({ summary }) => summary === undefined).map(({ id }) => id);
     const fresh = ids.length === 0 ? [] : await this.#matching(await this.#source.chatsOf(ids));
     for (const { id, rank, summary = fresh.find((each) => each.id === id) } of candidates) {
-      if (summary !== undefined) this.conversations.push(summary);
+      const listed = summary && (await this.#withMatch(summary));
+      if (listed !== undefined) this.conversations.push(listed);
       this.#advance({ id, rank });
     }
   }
 
+  /** Returns undefined if the chat lacks the words. */
+  async #withMatch(summary: ConversationSummary): Promise<ConversationSummary | undefined> {
+    if (this.#text === undefined) return summary;
+    const match = await this.#text.matchIn(summary);
+    return match && { ...summary, match };
+  }
+
   async #matching(chats: readonly Chat[]): Promise<ConversationSummary[]> {
+    const { pricer } = this.#call;
     const summaries: ConversationSummary[] = [];
     for (const chat of chats) {
       await this.#call.pause();
       const { summary, gap } = await verdictOf(this.#call, chat, this.#question);
-      if (summary !== undefined) summaries.push(summary);
+      if (summary !== undefined) summaries.push({ ...summary, spend: spendOfChat(chat, pricer) });
       if (gap !== undefined) this.#call.gaps.add(gap);
     }
     return summaries;

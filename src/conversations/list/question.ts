@@ -4,22 +4,26 @@
  * @module
  */
 
-import type { RowOrder, RowQuery } from "../../catalog/catalog-store.ts";
+import type { RowQuery } from "../../catalog/catalog-store.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { parsePeriod, type Period } from "../../core/period.ts";
 import { refused } from "../../core/reasons.ts";
+import { type FeedbackTest, parseFeedbackFilter } from "../../feedback/summary.ts";
 import type { ListConversationsRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { checkListLimit } from "../../ledger/request-checks.ts";
+import { AllWords } from "../../search/text/all-words.ts";
 import { frameworks } from "../formats/formats.ts";
-import { endOfRank, ordersBySort } from "./order.ts";
+import { endOfRank, type ListOrder, ordersBySort } from "./order.ts";
 import { type ListToken, parseListToken } from "./page-token.ts";
 
 export type ListRequest = Omit<ListConversationsRequest, "$typeName">;
 
 export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byId" | "pageToken"> {
-  readonly order: RowOrder;
+  readonly order: ListOrder;
   readonly during: RowQuery["during"];
+  readonly words: AllWords | undefined;
+  readonly feedbackTest: FeedbackTest | undefined;
   readonly token: ListToken;
 }
 
@@ -39,12 +43,19 @@ export function questionOf(request: ListRequest): Question {
     limit: request.limit || limits.conversationsDefault,
     sinceNs: request.sinceNs < limits.timeNsMax ? request.sinceNs : limits.timeNsMax,
     order,
+    words: /^[\s*]*$/.test(request.text) ? undefined : new AllWords(request.text),
+    feedbackTest: request.feedback === "" ? undefined : parseFeedbackFilter(request.feedback),
     during: nowMs === undefined ? undefined : millisecondsOf(parsePeriod(during, nowMs, request.timeZone)),
     token: { ...token, nowMs, after: token.after ?? (beginsAtUntil ? endOfRank(untilNs) : undefined) },
   };
 }
 
-function orderOf({ sort, byId }: ListRequest): RowOrder {
+/** True if it has a filter that neither the ids nor the columns of the catalog decide. */
+export function needsRows({ user, source, agent, tool, model, error, feedback, words }: Question): boolean {
+  return [user, source, agent, tool, model, error, feedback, words].some(Boolean);
+}
+
+function orderOf({ sort, byId }: ListRequest): ListOrder {
   if (sort === "") return byId ? "id" : "updatedAtNs";
   const order = ordersBySort.get(sort);
   if (order === undefined) throw unknownChoice("sort", sort, [...ordersBySort.keys()]);

@@ -4,22 +4,22 @@
  * @module
  */
 
-import type { RowOrder, RowPosition } from "../../catalog/catalog-store.ts";
+import type { RowPosition } from "../../catalog/catalog-store.ts";
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { limits } from "../../core/limits.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { comesAfter, positionIn } from "./order.ts";
-import type { ChatSource } from "./source.ts";
+import { comesAfter, type ListOrder, positionIn } from "./order.ts";
+import type { Batch, ChatSource } from "./source.ts";
 
 export interface Candidate extends RowPosition {
-  /** Missing if an earlier page has found it. */
+  /** Missing if an earlier page has found it, or the source has not read it. */
   readonly summary?: ConversationSummary;
 }
 
 export class Ranking {
   /** The place at which the source goes on. */
   cursor: RowPosition | undefined;
-  readonly #order: RowOrder;
+  readonly #order: ListOrder;
   readonly #isSourceOrdered: boolean;
   readonly #start: RowPosition | undefined;
   /** In order. */
@@ -29,7 +29,7 @@ export class Ranking {
   #isSourceRead = false;
 
   /** Ranks the conversations after `start`. */
-  constructor(order: RowOrder, { cursors }: ChatSource, start: RowPosition | undefined) {
+  constructor(order: ListOrder, { cursors }: ChatSource, start: RowPosition | undefined) {
     this.#order = order;
     this.#isSourceOrdered = cursors !== "unordered";
     this.#start = start;
@@ -48,8 +48,9 @@ export class Ranking {
     return this.#candidates.reduce((sum, { id }) => sum + 100 + id.length, 2000);
   }
 
-  /** Takes the matches and the cursor of the source's next batch. */
-  add(summaries: readonly ConversationSummary[], cursor: RowPosition | undefined): void {
+  /** Takes the source's next batch, and the summaries of its matching chats. */
+  add(summaries: readonly ConversationSummary[], { unchecked = [], cursor }: Batch): void {
+    for (const position of unchecked) this.#insert(position);
     for (const summary of summaries) this.#insert({ ...positionIn(this.#order, summary), summary });
     this.cursor = cursor;
     this.#isSourceRead = cursor === undefined;

@@ -4,12 +4,13 @@
  * @module
  */
 
-import { summaryOfRows } from "../../catalog/line.ts";
+import { isWorthListing, summaryOfRows } from "../../catalog/line.ts";
 import { quote } from "../../core/errors.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ReadingCall } from "../ledger-port.ts";
 import { ownTimesOf } from "../summary.ts";
-import { joinedSteps } from "../twins/step-pairs.ts";
+import { hasFailed, hasWantedSteps, isDuring, stepsOfChat } from "./chat-steps.ts";
+import { undecidedText } from "./gaps.ts";
 import { mayHideUser } from "./hidden-user.ts";
 import type { Question } from "./question.ts";
 import type { Chat } from "./source.ts";
@@ -37,16 +38,23 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
   if (listed.source === undefined || (!isInPeriod && gaps.length === 0)) return undecided(gaps[0]?.text);
   if (user !== "" && !halves.some(({ users }) => users.includes(user)))
     return undecided(fault ?? (unread && (await mayHideUser(call, halves, user)) ? unread : undefined));
-  if (!isInPeriod || (failed && !summary.failed) || (waiting && summary.waitsFor === ""))
+  if (
+    !isInPeriod ||
+    (failed && !isFailed(chat, summary, question)) ||
+    (waiting && summary.waitsFor === "") ||
+    !hasWantedSteps(chat, question)
+  )
     return undecided(gaps[0]?.text ?? unread);
+  if (question.feedbackTest?.(summary.feedback) === false) return undecided(gaps[0]?.text);
 
   if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };
   // An erasure by user must also find the traces and threads that have no messages.
-  return halves.some(({ line }) => line.hasTalk) || summary.problem !== "" || user !== "" ? { summary } : {};
+  return isWorthListing(halves) || user !== "" ? { summary } : {};
 }
 
-export function undecidedText(id: string, problem: string): string {
-  return `${quote(id)} may be a conversation that belongs in the list: ${problem}`;
+/** With a period, the failure must be within it. */
+export function isFailed(chat: Chat, { failed }: ConversationSummary, { during }: Question): boolean {
+  return failed && (during === undefined || hasFailed(chat, during));
 }
 
 function summaryOfChat({ listed, halves }: Chat): ConversationSummary {
@@ -56,8 +64,7 @@ function summaryOfChat({ listed, halves }: Chat): ConversationSummary {
   return { ...summary, id: listed.id, source: listed.line.summary.source, twins };
 }
 
-function hasTimeIn({ listed, halves }: Chat, { firstMs, lastMs }: NonNullable<Question["during"]>): boolean {
-  const lines = halves.map(({ line }) => line);
-  const steps = halves.length > 1 ? joinedSteps(halves) : listed.steps;
-  return ownTimesOf(lines, steps).some((timeMs) => timeMs >= firstMs && timeMs <= lastMs);
+function hasTimeIn(chat: Chat, during: Question["during"]): boolean {
+  const lines = chat.halves.map(({ line }) => line);
+  return ownTimesOf(lines, stepsOfChat(chat)).some((timeMs) => isDuring(timeMs, during));
 }

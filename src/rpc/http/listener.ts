@@ -122,7 +122,8 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     // It may wait for an entry, and its answer may be long.
     if (path.endsWith("/Get") || path.endsWith("/entries") || path === "/v1/count") keepOpen(request);
     else if (path === "/v1/latest" || path.endsWith("/GetLatest")) keepOpen(request);
-    else if (path.startsWith("/v1/conversations") || path.endsWith("/ListConversations")) keepOpen(request);
+    else if (path.startsWith("/v1/conversation") || /\/(?:List|Count)Conversations$/.test(path))
+      keepOpen(request);
     else if (path.endsWith("/ListHalves")) keepOpen(request);
     else if (path === "/v1/senders" || path.endsWith("/ListSenders")) keepOpen(request);
     return answer(request, path, pass);

@@ -31,7 +31,7 @@ const quoted = /(?<![A-Za-z\d])["“”„‟＂]([^"“”„‟＂]*)["“”�
 
 /** UUIDs of the same minutes may begin alike, so a whole one is not looked for by its beginning. */
 const wholeUuid = /^\w{8}(?:-\w{4}){3}-\w{12}$/;
-const hexDigits = /(?<![\da-z])[\da-f]{7,}(?:-[\da-f]+)*(?![\da-z])/gi;
+export const hexDigits: RegExp = /(?<![\da-z])[\da-f]{7,}(?:-[\da-f]+)*(?![\da-z])/gi;
 /** A shorter part of a beginning, such as the "c" of `8187117c`, occurs by chance. */
 const idPartLengthMin = 7;
 

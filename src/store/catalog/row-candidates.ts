@@ -6,6 +6,7 @@
 
 import { rowFlags } from "../../catalog/catalog-store.ts";
 import { allIds, allTimes, type PartQuery } from "./row-pages.ts";
+import { flagValuesWith } from "./row-tally.ts";
 import { idSql, listSql, type RunSql, type Sql, sql } from "./sql-text.ts";
 
 /** So many entries of an index are passed in the time that one row takes. */
@@ -46,21 +47,28 @@ export async function fewCandidates(
     if (found !== undefined) return { numbers: found };
   }
   const hasPeriod = during.firstMs > allTimes.firstMs || during.lastMs < allTimes.lastMs;
+  if (hasPeriod && query.order === "lastMs" && (await endFewAfter(run, during.lastMs, few))) return undefined;
   return hasPeriod && (flags & rowFlags.conversation) !== 0 ? await ofPeriod(run, during, few) : undefined;
 }
 
 /** Leaves out the conditions that bound a walk of the query's order. */
 function* columnSelections({ flags, range, order, updatedSinceNs }: PartQuery): Generator<Sql, void> {
   if (flags > rowFlags.conversation) {
-    const values = [...Array(2 ** Object.keys(rowFlags).length).keys()].filter(
-      (value) => (value & flags) === flags,
-    );
+    const values = flagValuesWith(flags);
     yield sql`SELECT number FROM catalog_row INDEXED BY catalog_row_by_flags WHERE flags > 1 AND flags IN ${listSql(values)}`;
   }
   if (order !== "id" && range !== allIds)
     yield sql`SELECT number FROM catalog_body WHERE id >= ${idSql(range.from)} AND id < ${idSql(range.to)}`;
   if (order !== "updatedAtNs" && updatedSinceNs > 0n && (flags & rowFlags.conversation) !== 0)
     yield sql`SELECT number FROM catalog_row INDEXED BY catalog_row_by_update WHERE flags & 1 AND updated_at_ns >= ${updatedSinceNs}`;
+}
+
+/** If so, a walk by time soon reaches the period. */
+async function endFewAfter(run: RunSql, timeMs: number, few: number): Promise<boolean> {
+  const beyond = await run(
+    sql`SELECT 1 FROM catalog_row INDEXED BY catalog_row_by_time WHERE flags & 1 AND last_ms > ${timeMs} LIMIT 1 OFFSET ${few}`,
+  );
+  return beyond.length === 0;
 }
 
 /** Any row that ends later may have begun in time, so the rest of the index is read, in steps. */

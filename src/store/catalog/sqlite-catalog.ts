@@ -10,9 +10,11 @@ import type {
   CatalogStore,
   CatalogWrite,
   IdRange,
+  RowGroup,
   RowPage,
   RowQuery,
   StaleMark,
+  TallyQuery,
 } from "../../catalog/catalog-store.ts";
 import { isBadPage, StoreError } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
@@ -22,6 +24,7 @@ import type { CatalogFile } from "../sqlite-store.ts";
 import type { CatalogChange, CatalogOutcome } from "./catalog-writer.ts";
 import { listsOf, readPage } from "./row-pages.ts";
 import { CatalogRowReader } from "./row-reader.ts";
+import { groupOf, tallySql } from "./row-tally.ts";
 import { idSql, listLengthMax, listSql, type Sql, sql } from "./sql-text.ts";
 import { zeroReachableTexts } from "./zero-texts.ts";
 
@@ -77,6 +80,11 @@ export class SqliteCatalog implements CatalogStore {
 
   rows(query: RowQuery): Promise<RowPage> {
     return readPage(query, this.#rows);
+  }
+
+  async tally(query: TallyQuery): Promise<RowGroup[]> {
+    const table = `catalog_row INDEXED BY ${query.flags === 0 ? "catalog_row_by_time" : "catalog_row_by_flags"}`;
+    return (await this.#read(tallySql(query, { table, isConversation: "flags & 1" }))).map(groupOf);
   }
 
   async usedKeys(keys: readonly number[]): Promise<number[]> {

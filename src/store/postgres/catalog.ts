@@ -21,6 +21,7 @@ import {
   readPage,
   remainingRange,
 } from "../catalog/row-pages.ts";
+import { groupOf, tallySql } from "../catalog/row-tally.ts";
 import { array, type Parameter, type Query, records } from "./connection.ts";
 import { theRow } from "./presence.ts";
 
@@ -56,6 +57,17 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
     write: (write) => ask(writeSql, ...writeArguments(write)),
     clear: (version) => ask("SELECT ledger.clear_catalog($1)", BigInt(version)),
     rows: (asked) => readPage(asked, { listLengthMax, read: (part) => readPart(query, part, statementRows) }),
+    async tally(asked) {
+      const { text, values } = tallySql(asked, {
+        table: "ledger.catalog_row",
+        isConversation: "flags & 1 = 1",
+      });
+      let parameters = 0;
+      const numbered = text.replaceAll("?", () => `$${++parameters}::bigint`);
+      return (await query<unknown[]>(numbered, ...values.map((value) => BigInt(value as number)))).map(
+        groupOf,
+      );
+    },
     async usedKeys(keys) {
       const rows = await query<[bigint]>("SELECT ledger.used_catalog_keys($1)", array(keys));
       return rows.map(([key]) => Number(key));

@@ -6,7 +6,7 @@ import { outcome } from "../../access/guarded-server.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
-import { expectConversations, expectSenders, fillLedger } from "../listed-ledger.ts";
+import { expectConversations, expectFilters, expectSenders, fillLedger } from "../listed-ledger.ts";
 
 test("every node of a cluster has all conversations, within the rights of a token", async () => {
   const flags = ["--gossip", "127.0.0.1:0", "--replicas", "1"];
@@ -36,6 +36,8 @@ test("every node of a cluster has all conversations, within the rights of a toke
     { service: "books", instrumentations: [], lacks: [{ kind: "access" }] },
     { prefix: "threads/" },
   ]);
+  expect(await reader.countConversations()).toMatchObject({ all: { count: 2 }, agents: ["threads"] });
+  await expectFilters(other);
   await expectSenders(other);
 });
 
@@ -45,5 +47,6 @@ test.skipIf(lacksPostgres)("a server on PostgreSQL has all conversations (needs 
   const client = createLedgerClient({ url: server.url });
   await fillLedger(client, server.url);
   await expectConversations(client);
+  await expectFilters(client);
   await expectSenders(client);
 });

@@ -22,7 +22,8 @@ from .arguments import checked_number, checked_seconds, checked_text, optional_t
 from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
-from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation
+from .conversation_counts import ConversationCounts, count_conversations
+from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation, texts_of
 from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
 from .erase_conversations import conversation_subject, erase_conversations, user_subject
@@ -363,6 +364,12 @@ class AsyncLedger:
         time_zone: str | None = None,
         failed: bool = False,
         waiting: bool = False,
+        feedback: str | None = None,
+        agent: str | None = None,
+        tool: str | None = None,
+        model: str | None = None,
+        error: str | None = None,
+        text: str | None = None,
         sort: str | None = None,
         by_id: bool = False,
         limit: int | None = 20,
@@ -377,7 +384,11 @@ class AsyncLedger:
             time_zone: Of `during`, such as `Europe/Berlin`. Default: UTC.
             failed: Only conversations with a failure.
             waiting: Only conversations with an open approval or interrupt.
-            sort: The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`.
+            feedback: `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`.
+            agent: An application, a service or a named agent.
+            tool: With `model` and the `error` of a usage report, what one step within `during` must have.
+            text: One message has all these words and "quoted phrases".
+            sort: The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens`, `cost`.
             by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.
             limit: None lists all.
             on_gap: Takes each reason why conversations may be lacking. Default: a warning.
@@ -385,6 +396,7 @@ class AsyncLedger:
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
+            **texts_of(feedback=feedback, agent=agent, tool=tool, model=model, error=error, text=text),
             "failed": bool(failed),
             "waiting": bool(waiting),
             "sort": optional_text("sort", sort),
@@ -392,6 +404,31 @@ class AsyncLedger:
             "joinTwins": True,
         }
         return list_conversations(self._transport, filters, limit, on_gap)
+
+    async def count_conversations(
+        self,
+        prefix: str = "",
+        *,
+        user: str | None = None,
+        source: str | None = None,
+        since: PointInTime | None = None,
+        until: PointInTime | None = None,
+        during: str | None = None,
+        time_zone: str | None = None,
+        agent: str | None = None,
+        tool: str | None = None,
+        model: str | None = None,
+        error: str | None = None,
+        text: str | None = None,
+    ) -> ConversationCounts:
+        """Counts what `conversations` lists. A large number is a lower bound. Raises UNIMPLEMENTED up to 0.4.0."""
+        filters = {
+            **filters_of(prefix, user, source, since, until),
+            **period_of(during, time_zone),
+            **texts_of(agent=agent, tool=tool, model=model, error=error, text=text),
+            "joinTwins": True,
+        }
+        return await count_conversations(self._transport, filters)
 
     async def conversation(self, context: str) -> Transcript:
         """Returns the conversation that a context belongs to, each message once. Raises NOT_FOUND if there is none."""

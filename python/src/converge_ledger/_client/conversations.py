@@ -23,6 +23,16 @@ _PAGE_MAX = 1000
 
 
 @dataclass(frozen=True, slots=True)
+class ConversationMatch:
+    """The message that has the words of `text`."""
+
+    context: str
+    sequence: int
+    role: str
+    excerpt: str
+
+
+@dataclass(frozen=True, slots=True)
 class ConversationSummary:
     id: str
     """The id of its main context."""
@@ -57,6 +67,7 @@ class ConversationSummary:
     last_error: str = ""
     waits_for: str = ""
     """Its open approvals and interrupts."""
+    match: ConversationMatch | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,6 +163,10 @@ def period_of(during: str | None, time_zone: str | None) -> Message:
     return {"during": optional_text("during", during), "timeZone": optional_text("time_zone", time_zone)}
 
 
+def texts_of(**filters: str | None) -> Message:
+    return {name: optional_text(name, value) for name, value in filters.items()}
+
+
 async def list_conversations(
     transport: Transport, filters: Message, limit: int | None, on_gap: Callable[[str], object] | None
 ) -> AsyncGenerator[ConversationSummary, None]:
@@ -189,7 +204,8 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
 
 
 def _refuse_ignored(filters: Message) -> None:
-    uses = {"during": filters["during"], "waiting": filters["waiting"], "sort": filters["sort"] not in ("", "changed")}
+    uses = {name: filters[name] for name in ("during", "waiting", "agent", "tool", "model", "error", "feedback", "text")}
+    uses["sort"] = filters["sort"] not in ("", "changed")
     for name, is_used in uses.items():
         if is_used:
             raise client_error("UNIMPLEMENTED", f"{name} needs a server newer than 0.4.0", "update it")
@@ -226,7 +242,13 @@ def _read_summary(message: Message) -> ConversationSummary:
         last_answer=message.get("lastAnswer", ""),
         last_error=message.get("lastError", ""),
         waits_for=message.get("waitsFor", ""),
+        match=_read_match(message["match"]) if "match" in message else None,
     )
+
+
+def _read_match(message: Message) -> ConversationMatch:
+    sequence = int(message.get("sequence", 0))
+    return ConversationMatch(message["contextId"], sequence, message.get("role", ""), message.get("excerpt", ""))
 
 
 def _read_member(message: Message) -> ConversationMember:

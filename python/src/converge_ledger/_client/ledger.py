@@ -106,6 +106,7 @@ class Ledger:
     count = _call(AsyncLedger.count)
     latest = _call(AsyncLedger.latest)
     conversations = _iterator(AsyncLedger.conversations)
+    count_conversations = _call(AsyncLedger.count_conversations)
     conversation = _call(AsyncLedger.conversation)
     senders = _call(AsyncLedger.senders)
     why = _call(AsyncLedger.why)

@@ -1,4 +1,5 @@
 import { readable, readableTranscript } from "../../../client/conversations.ts";
+import { countConversations } from "../../../conversations/count/count-conversations.ts";
 import { listConversations } from "../../../conversations/list.ts";
 import { parseListToken } from "../../../conversations/list/page-token.ts";
 import type { ListRequest } from "../../../conversations/list/question.ts";
@@ -41,6 +42,10 @@ export async function answerList(asked: Asked): Promise<Response> {
   });
 }
 
+export async function answerCounts(asked: Asked): Promise<Response> {
+  return jsonAnswer(readable(await countConversations(asked.scanCall(), await listRequestOf(asked))));
+}
+
 async function listRequestOf({ query, ledger }: Asked): Promise<ListRequest> {
   const [user, pageToken] = [query.text("user"), query.text("after") ?? ""];
   if (user === "") throw wrongParameter("user", user, "is empty", "give a user's id, or leave it out");
@@ -63,6 +68,12 @@ async function listRequestOf({ query, ledger }: Asked): Promise<ListRequest> {
     timeZone: query.text("time_zone") ?? "",
     waiting: query.text("waiting") === "true",
     sort: query.text("sort") ?? "",
+    agent: query.text("agent") ?? "",
+    tool: query.text("tool") ?? "",
+    model: query.text("model") ?? "",
+    error: query.text("error") ?? "",
+    feedback: query.text("feedback") ?? "",
+    text: query.text("text") ?? "",
     joinTwins: true,
     byId: query.text("order") === "id",
     limit: query.number("limit") || limits.conversationsDefault,

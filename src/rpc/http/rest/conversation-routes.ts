@@ -1,5 +1,5 @@
 /**
- * `GET /v1/conversations`, one conversation, and `GET /v1/senders`.
+ * `GET /v1/conversations`, its counts, one conversation, and `GET /v1/senders`.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { answersJson } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 
-const parameters: readonly QueryParameter[] = [
+const filters: readonly QueryParameter[] = [
   { name: "prefix", description: "only conversations whose ids begin with this" },
   { name: "user", guesses: ["user_id", "userId"], description: "only those of this user" },
   { name: "source", description: "only those of this source, such as langgraph or otel" },
@@ -26,11 +26,33 @@ const parameters: readonly QueryParameter[] = [
   },
   { name: "since", description: "only those last changed since 2d ago, or a time like 2026-12-24T18:30" },
   { name: "until", description: "only those last changed before this time" },
+  {
+    name: "agent",
+    guesses: ["service"],
+    description: "only those of this application, service or named agent",
+  },
+  { name: "tool", description: "only those with a call of this tool, within during" },
+  { name: "model", description: "only those with a call of this model, within during" },
+  { name: "error", description: "only those with this error, as /v1/usage words it" },
+  {
+    name: "text",
+    guesses: ["q", "query", "search"],
+    description: "only those with a message that has all these words",
+  },
+];
+
+const parameters: readonly QueryParameter[] = [
+  ...filters,
+  {
+    name: "feedback",
+    guesses: ["flagged"],
+    description: "flagged, any, up, down, note, or a test of a score such as `relevance<0.5`",
+  },
   { name: "failed", schema: flag, description: "true: only those with a failure" },
   { name: "waiting", schema: flag, description: "true: only those with an open approval or interrupt" },
   {
     name: "sort",
-    schema: { type: "string", enum: ["changed", "time", "duration", "tokens"] },
+    schema: { type: "string", enum: ["changed", "time", "duration", "tokens", "cost"] },
     description: "the highest first; time is that of the last message",
   },
   {
@@ -57,6 +79,17 @@ export const conversationRoutes: readonly Route[] = [
     parameters,
     answers: answersJson("Conversations", "A page of conversations."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerList(asked),
+  },
+  {
+    method: "GET",
+    template: "/v1/conversation-counts",
+    operation: "CountConversations",
+    name: "countConversations",
+    summary: "Count all, failed, waiting and flagged conversations",
+    description: "A large number is a lower bound, and has atLeast.",
+    parameters: filters,
+    answers: answersJson("ConversationCounts", "The counts, and values for agent."),
+    answer: async (asked) => await (await import("./conversation-answers.ts")).answerCounts(asked),
   },
   {
     method: "GET",

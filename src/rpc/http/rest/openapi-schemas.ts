@@ -156,6 +156,7 @@ export const schemas = {
   }),
   Latest: object({ entries: list(extension("Entry", { contextId: text })), gaps: list(text), "next?": next }),
   Conversations: object({ conversations, gaps, "next?": next }),
+  ConversationCounts: { type: "object", properties: readableFields(wire.CountConversationsResponseSchema) },
   Senders: object(readableFields(wire.ListSendersResponseSchema)),
   Transcript: {
     type: "object",

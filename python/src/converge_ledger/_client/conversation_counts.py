@@ -1,0 +1,45 @@
+"""Counts the conversations of a list."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .._wire.protobuf import Message
+from .._wire.transport import Transport
+
+
+@dataclass(frozen=True, slots=True)
+class Tally:
+    count: int
+    at_least: bool
+    """There may be more."""
+
+
+@dataclass(frozen=True, slots=True)
+class ConversationCounts:
+    all: Tally
+    failed: Tally
+    waiting: Tally
+    flagged: Tally
+    other_entries: Tally | None
+    """With `text`: the matching entries that belong to no conversation."""
+    agents: list[str]
+    """Values for the filter `agent`, the most frequent first."""
+    gaps: list[str]
+
+
+async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:
+    answer = await transport.call("/converge.ledger.v1.ConversationService/CountConversations", {"list": filters})
+    return ConversationCounts(
+        all=_read_tally(answer["all"]),
+        failed=_read_tally(answer["failed"]),
+        waiting=_read_tally(answer["waiting"]),
+        flagged=_read_tally(answer["flagged"]),
+        other_entries=_read_tally(answer["otherEntries"]) if "otherEntries" in answer else None,
+        agents=answer.get("agents", []),
+        gaps=answer.get("gaps", []),
+    )
+
+
+def _read_tally(message: Message) -> Tally:
+    return Tally(message.get("count", 0), message.get("atLeast", False))
