@@ -109,6 +109,9 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListConsumers: anyCaller,
     DeleteConsumer: anyCaller,
   },
+  "converge.ledger.v1.UsageService": {
+    GetUsageReport: onEach("read"),
+  },
   "converge.ledger.v1.ConversationService": {
     ListConversations: onEach("read"),
     CountConversations: onEach("read"),
@@ -148,7 +151,7 @@ export const otlpRight: Right = onEach("append");
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [
-    /^\/v1\/(?:watch|search|entries|latest|count|senders|overview\/(?:activity|folders|preview))$/,
+    /^\/v1\/(?:watch|search|entries|latest|count|senders|usage|overview\/(?:activity|folders|preview))$/,
     onEach("read"),
   ],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],

@@ -110,6 +110,14 @@ export const limits = {
   countWholeLengthMax: 2 * MiB,
   /** Groups of all answers that a client adds up. */
   countAllGroupsMax: 1_000_000,
+  /** The rows of a usage report: of tools and of models, of days by model, of failures, and of conversations and of users. */
+  usageNamesMax: 500,
+  usageDayRowsMax: 2000,
+  usageFailuresMax: 100,
+  usageSpendersMax: 10,
+  /** The memory in which a usage report adds up users and errors. Beyond it, the lesser half is forgotten. */
+  usageUsersBytesMax: 6 * MiB,
+  usageFailuresBytesMax: 2 * MiB,
   /** A page of the newest entries ends at this many, or after this many bytes. */
   latestEntriesMax: 1000,
   latestBytesMax: 4 * MiB,

@@ -49,6 +49,28 @@ export function parsePeriod(text: string, nowMs: number, timeZone = ""): Period 
   return period;
 }
 
+/**
+ * Returns the period to compare with: the day or month before, or else as much time before. Of a period that still runs, only the
+ * elapsed length counts. Undefined if the period has no beginning in the past. Throws INVALID_ARGUMENT.
+ */
+export function periodBefore(text: string, nowMs: number, timeZone = ""): Period | undefined {
+  const nowNs = nsOf(nowMs);
+  const { sinceNs, untilNs = nowNs } = parsePeriod(text, nowMs, timeZone);
+  if (sinceNs === undefined || sinceNs <= 0n || sinceNs >= nowNs) return undefined;
+  const isRunning = untilNs > nowNs;
+  const lengthNs = (isRunning ? nowNs : untilNs) - sinceNs;
+  const isMonth = monthPattern.test(text.trim());
+  if (!isMonth && !dayPattern.test(text.trim())) return { sinceNs: sinceNs - lengthNs, untilNs: sinceNs };
+
+  const lastMs = Number(sinceNs / nsPerMs) - 1;
+  const name = new Date(lastMs + zoneOffsetOf(timeZone)(lastMs)).toISOString().slice(0, isMonth ? 7 : 10);
+  const { sinceNs: startNs = 0n } = parsePeriod(name, nowMs, timeZone);
+  return {
+    sinceNs: startNs,
+    untilNs: isRunning && startNs + lengthNs < sinceNs ? startNs + lengthNs : sinceNs,
+  };
+}
+
 /** Returns the bounds for a selection whose times are own times, and refuses any other. Throws INVALID_ARGUMENT. */
 export function periodOfSelection(text: string, nowMs: number, use: PeriodUse): Period {
   const period = parsePeriod(text, nowMs, use.timeZone);

@@ -27,6 +27,7 @@ import {
 } from "../gen/converge/ledger/v1/search_pb.ts";
 import type { LateRecordParts } from "../otel/late-records.ts";
 import type { Prices } from "../prices/prices.ts";
+import type { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
 import type { ScanPool } from "../search/scan/scan-pool.ts";
 import type { ScannedEntry } from "../search/scan/scan.ts";
 import type { FoundEntry } from "../search/search-port.ts";
@@ -158,6 +159,16 @@ export function queryMethods(
         among: request.among.map(filterOf),
       });
       return { ...page, entries: page.entries.map(scannedMessage) };
+    },
+  };
+}
+
+/** converge.ledger.v1.UsageService over the ledger of each caller. */
+export function createUsageService(parts: QueryParts): ServiceImpl<typeof UsageService> {
+  return {
+    async getUsageReport(request, context) {
+      const { getUsageReport } = await import("../usage/report.ts");
+      return await getUsageReport(callOf(parts, context), request);
     },
   };
 }

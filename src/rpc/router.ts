@@ -14,6 +14,7 @@ import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.
 import { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
+import { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
 import { file_google_rpc_error_details } from "../gen/google/rpc/error_details_pb.ts";
 import { Health } from "../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
@@ -26,7 +27,12 @@ import {
   compressions,
 } from "./compression.ts";
 import { createContextService } from "./context-service.ts";
-import { createConversationService, createFeedbackService, type QueryParts } from "./query-services.ts";
+import {
+  createConversationService,
+  createFeedbackService,
+  createUsageService,
+  type QueryParts,
+} from "./query-services.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
@@ -109,6 +115,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     served(ContextService, createContextService()),
     served(LedgerService, createLedgerService(parts, draining)),
     served(IntegrityService, createIntegrityService(ledger.integrity)),
+    served(UsageService, createUsageService(parts)),
     served(ConversationService, createConversationService(parts)),
     served(FeedbackService, createFeedbackService(parts)),
     ...parts.services,

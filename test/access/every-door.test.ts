@@ -33,7 +33,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|SealExtract)$/,
   "read:*":
-    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ListSenders|(Add|List)Feedback|Search|GetLatest|(Scan|Count)Entries)$/,
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ListSenders|GetUsageReport|(Add|List)Feedback|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -85,6 +85,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "DELETE /v1/conversations": { "DELETE /v1/conversations?user=nobody": "read:*" },
   "DELETE /v1/conversations/{context}": { "DELETE /v1/conversations/c-none": "read:*" },
   "GET /v1/conversation-counts": { "GET /v1/conversation-counts": "read:*" },
+  "GET /v1/usage": { "GET /v1/usage": "read:*" },
   "GET /v1/senders": { "GET /v1/senders": "read:*" },
   "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
   "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },

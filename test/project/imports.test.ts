@@ -130,6 +130,10 @@ const rules: Readonly<Record<string, Rule>> = {
     mayUse: ["core", "conversations", "gen", "ledger", "own-contexts", "search/steps", "tasks"],
     packages: ["@bufbuild/protobuf", "@pydantic/genai-prices"],
   },
+  usage: {
+    mayUse: ["core", "catalog", "conversations", "gen", "prices", "search"],
+    packages: ["@bufbuild/protobuf"],
+  },
   latest: { mayUse: ["core", "ledger", "search", "tasks/fair-queue.ts"], packages: none },
   causes: {
     mayUse: [
@@ -239,6 +243,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "latest",
       "prices",
       "search",
+      "usage",
       "http2",
       "console",
       "core",

@@ -8,7 +8,7 @@
 import type { Backlog, CatalogView } from "../../catalog/catalog-port.ts";
 import type { RowPosition } from "../../catalog/catalog-store.ts";
 import { chatIdOf } from "../../catalog/relatives.ts";
-import type { Row, RowGap } from "../../catalog/row.ts";
+import type { ListedRow, Row, RowGap } from "../../catalog/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { isInPart } from "../selection.ts";
@@ -62,7 +62,7 @@ export class StepCount {
     const view = await this.#view();
     if (view?.kind === "backlog") return { ...this.#from, waitToken: view.waitToken };
     const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
-    if (view !== undefined) await this.#observer?.settle((ids) => view.listedRowsOf(ids));
+    if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
     if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
     if (cut === undefined) return undefined;
     const key = this.#origins.suspend();
@@ -108,6 +108,11 @@ export class StepCount {
       after = page.next;
     } while (after !== undefined);
     return undefined;
+  }
+
+  async #linesOf(ids: readonly string[], view: CatalogView): Promise<ListedRow[]> {
+    await this.#part.options.slot.reading.pause();
+    return await view.listedRowsOf(ids);
   }
 
   /** Returns a promise only if it must wait. */

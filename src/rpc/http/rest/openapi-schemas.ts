@@ -8,6 +8,7 @@ import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { readableName } from "../../../client/conversations.ts";
 import { limits } from "../../../core/limits.ts";
 import * as wire from "../../../gen/converge/ledger/v1/conversations_pb.ts";
+import { UsageReportSchema } from "../../../gen/converge/ledger/v1/usage_pb.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -158,6 +159,7 @@ export const schemas = {
   Conversations: object({ conversations, gaps, "next?": next }),
   ConversationCounts: { type: "object", properties: readableFields(wire.CountConversationsResponseSchema) },
   Senders: object(readableFields(wire.ListSendersResponseSchema)),
+  UsageReport: { type: "object", required: ["totals"], properties: readableFields(UsageReportSchema) },
   Transcript: {
     type: "object",
     required: ["id", "source", "members", "messages"],

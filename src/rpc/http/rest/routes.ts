@@ -32,6 +32,7 @@ import {
 } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
 import { conversationRoutes } from "./conversation-routes.ts";
+import { usageRoutes } from "./usage-routes.ts";
 import { erasureRoutes } from "./erasure-routes.ts";
 import { overviewRoutes } from "./overview-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
@@ -185,6 +186,7 @@ export const routes: readonly Route[] = [
   ...searchRoutes,
   ...scanRoutes,
   ...conversationRoutes,
+  ...usageRoutes,
   ...erasureRoutes,
   ...overviewRoutes,
   ...consumerRoutes,

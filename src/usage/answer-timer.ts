@@ -1,0 +1,68 @@
+/**
+ * Measures the time from a person's message to the end of the last model call of its turn.
+ *
+ * @module
+ */
+
+import type { Row } from "../catalog/row.ts";
+import type { StepRow } from "../search/steps/step-rows.ts";
+import type { DurationSet } from "./durations.ts";
+
+type TurnStep = Pick<StepRow, "kind" | "status" | "timeMs" | "durationMs">;
+
+/**
+ * These date each answer at its end. In other sources only a call with a duration is known to have that time: the rest may have the
+ * time of an import, or of the call's beginning.
+ */
+const datingSources: ReadonlySet<Row["source"]> = new Set(["claude", "codex", "gemini", "pydantic-ai"]);
+
+export class AnswerTimer {
+  readonly #durations: DurationSet;
+  #datesAnswers = false;
+  /** Set for a chat whose steps come from several halves, one after the other. */
+  #unordered: TurnStep[] | undefined;
+  #askedMs: number | undefined;
+  #answeredMs: number | undefined;
+
+  constructor(durations: DurationSet) {
+    this.#durations = durations;
+  }
+
+  beginChat({ source, twins, standIn }: Row): void {
+    this.#datesAnswers = datingSources.has(source);
+    this.#unordered = twins.length > 0 && standIn === undefined ? [] : undefined;
+  }
+
+  add(step: TurnStep): void {
+    if (this.#unordered === undefined) return this.#follow(step);
+    const { kind, status, timeMs, durationMs } = step;
+    this.#unordered.push({ kind, status, timeMs, durationMs });
+  }
+
+  endChat(): void {
+    this.#unordered?.sort((a, b) => a.timeMs - b.timeMs).forEach((step) => this.#follow(step));
+    this.#unordered = undefined;
+    this.#endTurn();
+  }
+
+  #follow({ kind, status, timeMs, durationMs }: TurnStep): void {
+    if (kind === "user") {
+      this.#endTurn();
+      this.#askedMs = timeMs;
+    } else if (kind === "model") {
+      const isDated = this.#datesAnswers || durationMs !== undefined;
+      this.#answeredMs = status === "ok" && isDated ? timeMs : undefined;
+    } else if (status === "pending" || status === "error") {
+      // The turn waits or has broken off, unless a model speaks again.
+      this.#answeredMs = undefined;
+    }
+  }
+
+  #endTurn(): void {
+    const [askedMs, answeredMs] = [this.#askedMs, this.#answeredMs];
+    if (askedMs !== undefined && answeredMs !== undefined && answeredMs > askedMs)
+      this.#durations.add(answeredMs - askedMs);
+    this.#askedMs = undefined;
+    this.#answeredMs = undefined;
+  }
+}

@@ -1,0 +1,67 @@
+import type { UsageReport } from "../gen/converge/ledger/v1/usage_pb.ts";
+import { isCall, type Pricer } from "../prices/pricer.ts";
+import type { DistributionMemory } from "../search/scan/distribution.ts";
+import type { ScanSlot } from "../search/scan/scan-pool.ts";
+import type { StepRow } from "../search/steps/step-rows.ts";
+import { CallGroups } from "./call-groups.ts";
+import { FailureGroups } from "./failure-groups.ts";
+import { ModelDays } from "./model-days.ts";
+import { Spenders } from "./spenders.ts";
+
+export type UsageLists = Pick<
+  UsageReport,
+  "days" | "failures" | "tools" | "models" | "conversations" | "users"
+>;
+
+/** The lists of a report. The period before has none. */
+export class Breakdown {
+  readonly spenders: Spenders;
+  readonly #failures = new FailureGroups();
+  readonly #tools: CallGroups;
+  readonly #models: CallGroups;
+  readonly #days: ModelDays;
+
+  constructor(pricer: Pricer, timeZone: string, memory: DistributionMemory) {
+    this.spenders = new Spenders(pricer);
+    this.#tools = new CallGroups("tools", memory);
+    this.#models = new CallGroups("models", memory);
+    this.#days = new ModelDays(pricer, timeZone);
+  }
+
+  /** An estimate of its memory, without that of durations. */
+  get bytes(): number {
+    return this.spenders.bytes + this.#failures.bytes + this.#days.bytes;
+  }
+
+  get hasExactDurations(): boolean {
+    return this.#tools.isExact && this.#models.isExact;
+  }
+
+  get notices(): string[] {
+    return [this.#days, this.#failures, this.#tools, this.#models, this.spenders].flatMap(
+      ({ notices }) => notices,
+    );
+  }
+
+  addStep(step: StepRow): void {
+    if (step.status === "error") this.#failures.add(step);
+    if (step.kind === "tool") this.#tools.add(step.tool ?? "", step);
+    else if (isCall(step)) {
+      const { model = "" } = step;
+      if (this.#models.add(model, step)) this.#days.add(model, step);
+    }
+  }
+
+  async toLists(slot: ScanSlot): Promise<UsageLists> {
+    const models = await this.#models.toMessages(slot);
+    const totals = this.#days.totalsByModel();
+    return {
+      models: models.map((model) => ({ ...model, ...totals.get(model.name)?.fields() })),
+      days: await this.#days.toMessages(slot),
+      failures: this.#failures.toMessages(),
+      tools: await this.#tools.toMessages(slot),
+      conversations: this.spenders.conversations(),
+      users: this.spenders.users(),
+    };
+  }
+}

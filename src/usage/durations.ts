@@ -1,0 +1,32 @@
+import { create } from "@bufbuild/protobuf";
+import { type Durations, DurationsSchema } from "../gen/converge/ledger/v1/usage_pb.ts";
+import { Distribution, type DistributionMemory } from "../search/scan/distribution.ts";
+
+/** The measured durations of one kind of call. */
+export class DurationSet {
+  readonly #distribution: Distribution;
+  #measured = 0;
+
+  constructor(memory: DistributionMemory) {
+    this.#distribution = new Distribution(memory);
+  }
+
+  get isExact(): boolean {
+    return this.#distribution.isExact;
+  }
+
+  add(durationMs: number | undefined): void {
+    if (durationMs === undefined || !Number.isFinite(durationMs)) return;
+    this.#measured += 1;
+    this.#distribution.add(durationMs);
+  }
+
+  toDurations(): Durations | undefined {
+    if (this.#measured === 0) return undefined;
+    return create(DurationsSchema, {
+      measured: this.#measured,
+      medianMs: this.#distribution.percentile(50),
+      p95Ms: this.#distribution.percentile(95),
+    });
+  }
+}
