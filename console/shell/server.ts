@@ -27,9 +27,6 @@ type Client = Omit<
   | "erase"
   | "compact"
   | "eraseValue"
-  | "eraseConversation"
-  | "eraseUser"
-  | "erasureEvents"
   | "watchAll"
   | "membership"
 > & {

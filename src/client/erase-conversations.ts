@@ -82,6 +82,7 @@ const requestTypes: OptionTypes = {
   conversationId: ["string"],
   user: ["string"],
   keepDeniedHalves: ["boolean"],
+  also: ["object"],
 };
 const callTypes: OptionTypes = { signal: ["object", "undefined"] };
 

@@ -12,7 +12,7 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|erase-conversations|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|watch-all|member-watch|tell-waits)\.ts$/,
 ];
 
 /** Messages of the calls that only those files make, or that the client never makes. */
@@ -23,7 +23,7 @@ export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
   setup(build) {
     for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
-    build.onLoad({ filter: /(?:discovery|erasure)_pb\.ts$/ }, ({ path }) =>
+    build.onLoad({ filter: /discovery_pb\.ts$/ }, ({ path }) =>
       exporting(path, "{ methods: [] }"),
     );
     // Descriptors compress to half the size when they are not in base64.

@@ -13,6 +13,7 @@ import {
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
+import { ChosenStays, partsOf } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
 import type { ErasurePort, ListedChat } from "./port.ts";
@@ -41,19 +42,23 @@ export async function* eraseConversations(
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
   const plans = chats.flatMap((chat) => chat.plans);
   const related = await findRelated(erasure, chats);
+  const chosen = await ChosenStays.plan(erasure, chats, related);
+  yield* chosen.chats.flatMap(plannedConversations);
+  const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
   const plan = create(ErasurePlanSchema, {
-    otherParts: related.parts.map(plannedPart),
-    stays: [...related.stays],
+    otherParts: otherParts.map(plannedPart),
+    stays: chosen.stays,
+    otherUsers: chosen.otherUsers,
     gaps: [...port.gaps],
     applications: request.user === undefined ? [] : applicationsOf(chats),
     conversationsWithoutUser: related.conversationsWithoutUser,
   });
   yield { case: "plan", value: plan };
-  requireScopes(port, [...related.parts, ...plans.flatMap(({ parts }) => parts)]);
+  requireScopes(port, [...otherParts, ...partsOf([...chosen.chats, ...chats])]);
 
   let isFinished = request.dryRun !== true;
   if (request.dryRun !== true) {
-    for await (const value of eraseAll(erasure, related.parts, chats)) {
+    for await (const value of eraseWithChosen(erasure, related.parts, chats, chosen)) {
       isFinished &&= value.result?.pending.length === 0;
       yield { case: "erasure", value };
     }
@@ -102,6 +107,18 @@ async function* listChats(
     examined += page.examined;
     yield { case: "examined", value: examined };
   }
+}
+
+async function* eraseWithChosen(
+  erasure: Erasure,
+  otherParts: readonly Part[],
+  chats: readonly Chat[],
+  chosen: ChosenStays,
+): AsyncGenerator<ContextErasure, void> {
+  yield* carryOutParts(erasure, chosen.firstParts);
+  if (chosen.chats.length > 0) yield* eraseAll(chosen.erasure, [], chosen.chats);
+  yield* eraseAll(erasure, otherParts, chats);
+  yield* carryOutParts(erasure, chosen.lastParts);
 }
 
 /** The conversations come last, because they may be the only way to the other parts. */

@@ -14,12 +14,20 @@ import type { ContextState, Range } from "./port.ts";
 export interface Stay {
   readonly contextId: string;
   readonly why: string;
+  /** Set if the reason is about some of its entries only. */
+  readonly usersEntries?: UsersEntries;
+}
+
+/** The keys of store items, and the sequences of log records. */
+export interface UsersEntries {
+  readonly keys: Set<string>;
+  readonly sequences: Set<bigint>;
 }
 
 /** One step of a plan. The state of a member is that before it was read. */
 export interface Part extends Partial<ContextState & Pick<Member, "isWithheld" | "sharedWith">> {
   readonly contextId: string;
-  readonly role: Member["role"] | Copies["role"] | "items";
+  readonly role: Member["role"] | Copies["role"] | "items" | "chosen";
   /** In the order of their erasure. Missing if the whole context is erased. */
   readonly ranges?: readonly Range[];
   /** For the report of a whole context without `size`, which is erased even if it has grown. */

@@ -22,6 +22,7 @@ export interface ErasureRequest {
   readonly wholeTraces?: boolean | undefined;
   readonly related?: boolean | undefined;
   readonly keepDeniedHalves?: boolean | undefined;
+  readonly also?: string[] | undefined;
 }
 
 export type ErasureEvent = EraseConversationsResponse["event"];
@@ -34,8 +35,11 @@ export interface Erasure {
   readonly notices: Set<string>;
 }
 
+const alsoMax = 2000;
+
 /** Throws INVALID_ARGUMENT. A variable that is empty by mistake must not erase more. */
-export function checkRequest({ conversationId, user, prefix, related, reason = "" }: ErasureRequest): void {
+export function checkRequest(request: ErasureRequest): void {
+  const { conversationId, user, prefix, related, reason = "", also = [] } = request;
   if ((conversationId === undefined) === (user === undefined)) {
     const fault = user === undefined ? "is missing" : "is given beside a conversation";
     throw wrongSubject("user", user, fault, "name either one conversation or one user");
@@ -50,6 +54,9 @@ export function checkRequest({ conversationId, user, prefix, related, reason = "
     if (prefix !== undefined) throw wrongSubject("prefix", prefix, "needs a user", "leave it out");
     if (related === true) throw wrongSubject("related", "true", "needs a user", "leave it out");
   }
+  if (also.length > alsoMax)
+    throw wrongSubject("also", String(also.length), "has too many contexts", `give at most ${alsoMax}`);
+  for (const contextId of also) checkContextId(contextId);
   checkReason(reason);
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { unlessDenied } from "../members.ts";
-import type { Stay } from "./parts.ts";
+import type { Stay, UsersEntries } from "./parts.ts";
 import type { Erasure } from "./request.ts";
 
 /** Each kind has its own limit, so that guesses do not displace the person's data. */
@@ -21,6 +21,7 @@ export class Stays {
   readonly #erasure: Erasure;
   readonly #settled: Set<string>;
   readonly #named: Record<StayKind, Stay[]> = { certain: [], doubtful: [], copy: [] };
+  readonly #partial = new Map<string, UsersEntries & { readonly reasons: Set<string> }>();
   readonly #cut = new Set<StayKind>();
 
   /** `settled` has the contexts that are erased whole, or named already. */
@@ -30,9 +31,14 @@ export class Stays {
   }
 
   get all(): Stay[] {
-    return Object.values(this.#named).flatMap((stays) =>
+    const sorted = Object.values(this.#named).flatMap((stays) =>
       stays.toSorted((a, b) => (a.contextId < b.contextId ? -1 : 1)),
     );
+    return sorted.map((stay) => {
+      const partial = this.#partial.get(stay.contextId);
+      if (partial === undefined) return stay;
+      return { ...stay, why: [...partial.reasons].join("; "), usersEntries: partial };
+    });
   }
 
   isCut(kind: StayKind): boolean {
@@ -52,6 +58,24 @@ export class Stays {
       this.#cut.add(kind);
       notices.add(`only the first ${limit} contexts ${text} are named; more stay`);
     }
+  }
+
+  /** Like `add`, for one item or one record in a context that also has those of others. */
+  async addEntry(
+    kind: StayKind,
+    contextId: string,
+    why: string,
+    entry: { readonly key: string } | { readonly sequence: bigint },
+  ): Promise<void> {
+    if (!this.#settled.has(contextId)) {
+      await this.add(kind, contextId, why);
+      if (this.#settled.has(contextId))
+        this.#partial.set(contextId, { reasons: new Set(), keys: new Set(), sequences: new Set() });
+    }
+    const partial = this.#partial.get(contextId);
+    partial?.reasons.add(why);
+    if ("key" in entry) partial?.keys.add(entry.key);
+    else partial?.sequences.add(entry.sequence);
   }
 
   /** Such contexts are not named, so that nobody erases them by mistake. */

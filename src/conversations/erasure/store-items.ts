@@ -12,6 +12,8 @@ import type { Belonging } from "./application.ts";
 import { selectedParts } from "./copies.ts";
 import { keysOf, type Mention, mentionInKey, mentionInNamespace } from "./item-owner.ts";
 import type { Part } from "./parts.ts";
+import type { ErasurePort } from "./port.ts";
+import type { StayKind } from "./stays.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
 /** A whole context, or the item of one key in it. */
@@ -86,7 +88,7 @@ export class StoreItems {
   }
 
   async #partsOf(items: Items): Promise<Part[]> {
-    const { port, request, stays } = this.#search;
+    const { port, request } = this.#search;
     const { contextId, key } = items;
     if (!(await this.#isConfirmed(items))) await this.#nameAsDoubtful(items);
     else if (request.related !== true) {
@@ -94,10 +96,9 @@ export class StoreItems {
         key === undefined
           ? "has the user's items; --related erases them"
           : `has the user's item with the key ${key}; --related erases it, and spares the other items`;
-      await stays.add("certain", contextId, why);
+      await this.#name("certain", items, why);
     } else if (key === undefined) return [{ contextId, role: "items" }];
-    // The versions are in their order, so an interrupted erasure makes no earlier one current.
-    else return await selectedParts(port, "items", { context: contextId, key, where: ofStore });
+    else return await partsOfItem(port, contextId, key);
     return [];
   }
 
@@ -116,12 +117,24 @@ export class StoreItems {
     return false;
   }
 
-  async #nameAsDoubtful({ contextId, key, belonging }: Items): Promise<void> {
+  async #nameAsDoubtful(items: Items): Promise<void> {
+    const { key, belonging } = items;
     const doubt = belonging === "own" ? "" : ", or of another application's user with this id";
     const why =
       key === undefined
         ? mayHoldUserData + doubt
         : `its item with the key ${key} ${mayHoldUserData}${doubt}; the store's delete erases that item alone`;
-    await this.#search.stays.add("doubtful", contextId, why);
+    await this.#name("doubtful", items, why);
   }
+
+  async #name(kind: StayKind, { contextId, key }: Items, why: string): Promise<void> {
+    const { stays } = this.#search;
+    if (key === undefined) await stays.add(kind, contextId, why);
+    else await stays.addEntry(kind, contextId, why, { key });
+  }
+}
+
+/** The versions are in their order, so an interrupted erasure makes no earlier one current. */
+export async function partsOfItem(port: ErasurePort, contextId: string, key: string): Promise<Part[]> {
+  return await selectedParts(port, "items", { context: contextId, key, where: ofStore });
 }

@@ -50,7 +50,7 @@ async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
     if (belonging === "other") stays.addOtherApplication();
     else if (belonging === "doubtful") {
       const why = `has records with the user's id that may be another application's; the prefix ${folder} erases them`;
-      await stays.add("doubtful", contextId, why);
+      await stays.addEntry("doubtful", contextId, why, { sequence: entry.sequence });
     } else if (found.has(contextId) || hasRoom(search, found.size)) {
       found.getOrInsert(contextId, []).push(entry.sequence);
       const named = segmentStartOf(conversationOf(record.attributes, record.resourceAttributes));

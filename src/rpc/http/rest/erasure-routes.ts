@@ -21,6 +21,7 @@ const commonParameters: readonly QueryParameter[] = [
     schema: flag,
     description: "true: also erase the records of other conversations in shared traces",
   },
+  { name: "also", isList: true, description: "a context from the plan's stays, to erase too" },
 ];
 
 const common = {
@@ -70,6 +71,7 @@ async function answerErasure(asked: Asked): Promise<Response> {
     dryRun: query.text("dry_run") === "true",
     wholeTraces: query.text("whole_traces") === "true",
     related: query.text("related") === "true",
+    also: query.pairs.filter(([name]) => name === "also").map(([, value]) => value),
   });
   if (report.complete || report.dryRun) return jsonAnswer(report);
   const remedy = "see gaps and pending in the report";

@@ -1,0 +1,111 @@
+/**
+ * An erasure from its plan to its result, of a person or of one conversation.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useRef, useState } from "preact/hooks";
+import { encodeUtf8, withoutControls } from "../../src/core/utf8.ts";
+import { useAction, useLoaded } from "../shell/loading.ts";
+import { Problem, submitted, Text } from "../shell/parts.tsx";
+import { extentText, type Stay } from "./erasure-parts.tsx";
+import { ErasurePlan } from "./erasure-plan.tsx";
+import { ErasureResult } from "./erasure-result.tsx";
+import { erase, type Outcome, type Plan, planErasure, reachesFurther, type Subject } from "./erasure.ts";
+
+interface Props {
+  readonly subject: Subject;
+  /** The text that must be typed. */
+  readonly confirmation: string;
+  /** Called after each attempt, complete or not. */
+  readonly onEnded?: () => void;
+}
+
+const reasonBytesMax = 256;
+
+export function ErasureForm(props: Props): JSX.Element {
+  // No tick and no typed text passes from one subject to the next.
+  return <Attempts key={JSON.stringify(props.subject)} {...props} />;
+}
+
+function Attempts({ subject, confirmation, onEnded }: Props): JSX.Element {
+  const [ticked, setTicked] = useState<readonly Stay[]>([]);
+  const [attempt, setAttempt] = useState(0);
+  const [outcome, setOutcome] = useState<Outcome>();
+  const action = useAction();
+  const also = ticked.map(({ context }) => context);
+  const { value: plan, problem } = useLoaded<Plan>((signal) => planErasure(subject, also, signal), [ticked, attempt]);
+  // The last plan stays while the next one loads, so a tick box keeps the focus.
+  const shown = useRef(plan);
+  shown.current = plan ?? shown.current;
+
+  const planAgain = (): void => {
+    setOutcome(undefined);
+    setAttempt(attempt + 1);
+  };
+  const onConfirmed = (reason: string): void =>
+    action.run(async (signal) => {
+      if (plan === undefined || reachesFurther(await planErasure(subject, also, signal), plan)) {
+        planAgain();
+        throw new Error("Nothing is erased yet, because the plan has grown. Read it again, and confirm.");
+      }
+      setOutcome(await erase(subject, also, reason));
+      onEnded?.();
+    });
+
+  if (outcome !== undefined) return <ErasureResult outcome={outcome} onRepeat={planAgain} />;
+  if (shown.current === undefined)
+    return problem === undefined ? <p role="status">Planning…</p> : <Problem text={problem} />;
+  const isReady = plan !== undefined && plan.refusal === undefined && extentText(plan) !== "";
+  return (
+    <fieldset class="erasure page" disabled={action.isBusy}>
+      <ErasurePlan plan={shown.current} isCurrent={plan !== undefined} ticked={ticked} onTicked={setTicked} />
+      <Problem text={problem ?? plan?.refusal ?? action.problem} />
+      <Confirmation wanted={confirmation} isReady={isReady} isBusy={action.isBusy} onConfirmed={onConfirmed} />
+    </fieldset>
+  );
+}
+
+function Confirmation(props: {
+  readonly wanted: string;
+  readonly isReady: boolean;
+  readonly isBusy: boolean;
+  readonly onConfirmed: (reason: string) => void;
+}): JSX.Element {
+  const { wanted, isReady, isBusy, onConfirmed } = props;
+  const [reason, setReason] = useState("");
+  const [typed, setTyped] = useState("");
+  const isTooLong = encodeUtf8(reason).length > reasonBytesMax;
+  const mayErase = isReady && reason.trim() !== "" && !isTooLong && typable(typed) === typable(wanted);
+  return (
+    <form class="confirmation" onSubmit={submitted(() => mayErase && onConfirmed(reason.trim()))}>
+      <div class="row">
+        <label class="grow">
+          Reason
+          <input required placeholder="Request 4711" autocomplete="off" value={reason}
+            onInput={({ currentTarget }) => setReason(currentTarget.value)} />
+        </label>
+        <label class="grow">
+          <span>
+            Type <strong><Text of={typable(wanted)} /></strong> to confirm
+          </span>
+          <input required autocomplete="off" autocapitalize="off" value={typed}
+            onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
+        </label>
+        <button class="danger" disabled={!mayErase}>
+          Erase for ever
+        </button>
+      </div>
+      {isTooLong && <Problem text={`Shorten the reason to ${reasonBytesMax} bytes.`} />}
+      <small aria-live="polite">
+        {isBusy ? "Erasing…" : "It cannot be undone. Every reader sees the reason, and it stays: put nothing personal in it."}
+      </small>
+    </form>
+  );
+}
+
+/** An id may have characters that no keyboard has. */
+function typable(text: string): string {
+  return withoutControls(text).replaceAll(/\s+/g, " ").trim();
+}

@@ -1,0 +1,122 @@
+/**
+ * Plans the contexts that would stay, and that the request chooses with `also`.
+ *
+ * @module
+ */
+
+import { quote } from "../../core/errors.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { conversationSegmentOf } from "../formats/otel/pointers.ts";
+import { usersOfSpans } from "../formats/otel/trace.ts";
+import { identify, unlessDenied } from "../members.ts";
+import { readTrace } from "../read-context.ts";
+import { type Chat, chatOfId } from "./chats.ts";
+import { type Part, rangesOf, type Stay, type UsersEntries } from "./parts.ts";
+import { usersIn } from "./plan.ts";
+import { findRelated, type Related } from "./related.ts";
+import type { Erasure } from "./request.ts";
+import { partsOfItem } from "./store-items.ts";
+
+export class ChosenStays {
+  /** Without the request's user and prefix: a chosen chat is erased as if its id were given. */
+  readonly erasure: Erasure;
+  /** Both are erased before the request's own chats, which may be the only way to them. */
+  readonly chats: Chat[] = [];
+  readonly firstParts: Part[] = [];
+  /** The rest of contexts that also have parts of a chat. They lead to that chat, so they are erased after it. */
+  readonly lastParts: Part[] = [];
+  readonly #user: string | undefined;
+  readonly #ownChats: readonly Chat[];
+  readonly #users = new Set<string>();
+  readonly #stays = new Map<string, Stay>();
+  /** The contexts that are erased whole, or chosen. */
+  readonly #settled = new Set<string>();
+
+  private constructor(erasure: Erasure, ownChats: readonly Chat[]) {
+    const { user, reason, wholeTraces } = erasure.request;
+    this.erasure = { ...erasure, request: { reason, wholeTraces } };
+    this.#user = user;
+    this.#ownChats = ownChats;
+  }
+
+  static async plan(erasure: Erasure, chats: readonly Chat[], related: Related): Promise<ChosenStays> {
+    const chosen = new ChosenStays(erasure, chats);
+    const also = new Set(erasure.request.also);
+    chosen.#settle([...related.parts, ...partsOf(chats)]);
+    chosen.#name(related.stays);
+    // A chosen chat adds its own stays to the map, and those may be chosen too.
+    for (const [contextId, stay] of chosen.#stays)
+      if (also.has(contextId) && !chosen.#settled.has(contextId)) await chosen.#choose(stay);
+    for (const contextId of also.difference(chosen.#settled))
+      erasure.notices.add(`also: the plan does not name ${quote(contextId)}, so it is left as it is`);
+    return chosen;
+  }
+
+  /** The contexts that still stay. */
+  get stays(): Stay[] {
+    return [...this.#stays.values()].filter(({ contextId }) => !this.#settled.has(contextId));
+  }
+
+  get otherUsers(): string[] {
+    return [...this.#users].filter((user) => user !== this.#user);
+  }
+
+  async #choose({ contextId, usersEntries }: Stay): Promise<void> {
+    const { port } = this.erasure;
+    this.#settled.add(contextId);
+    if (tracePrefixOf(contextId) !== undefined) return await this.#chooseTrace(contextId);
+    if (usersEntries !== undefined) return await this.#chooseEntries(contextId, usersEntries);
+    const apart = conversationSegmentOf(contextId);
+    const owner = await unlessDenied(port.read((outlines) => identify(outlines, contextId), { apart }));
+    if (owner?.id === contextId) return await this.#chooseChat(contextId);
+    if (owner !== undefined) this.#addUsers(await usersIn(port, { ...owner, parts: [] }));
+    await this.#chooseWhole(contextId, owner === undefined ? [] : [owner.id]);
+  }
+
+  async #chooseEntries(contextId: string, { keys, sequences }: UsersEntries): Promise<void> {
+    for (const key of keys) this.firstParts.push(...(await partsOfItem(this.erasure.port, contextId, key)));
+    if (sequences.size > 0) this.firstParts.push({ contextId, role: "logs", ranges: rangesOf(sequences) });
+  }
+
+  async #chooseTrace(contextId: string): Promise<void> {
+    const trace = await this.erasure.port.read((outlines) => readTrace(outlines, contextId));
+    this.#addUsers([...usersOfSpans(trace.spans), ...trace.logs.flatMap(({ user }) => user ?? [])]);
+    await this.#chooseWhole(contextId, trace.conversations);
+  }
+
+  async #chooseWhole(contextId: string, conversations: readonly string[]): Promise<void> {
+    const planned = new Set(partsOf([...this.#ownChats, ...this.chats]).map((part) => part.contextId));
+    const entries = (await this.erasure.port.stateOf(contextId))?.size;
+    const sharedWith = conversations.filter((id) => !planned.has(id));
+    const parts = planned.has(contextId) ? this.lastParts : this.firstParts;
+    parts.push({ contextId, role: "chosen", entries, sharedWith });
+  }
+
+  async #chooseChat(id: string): Promise<void> {
+    const chat = await chatOfId(this.erasure, id);
+    const plans = await Array.fromAsync(chat.plans, async (plan) => {
+      const users = await usersIn(this.erasure.port, plan);
+      this.#addUsers(users);
+      return { ...plan, otherUsers: users.filter((user) => user !== this.#user) };
+    });
+    this.chats.push({ ...chat, plans });
+    this.#settle(partsOf([chat]));
+    this.#name((await findRelated(this.erasure, [chat])).stays);
+  }
+
+  #name(stays: readonly Stay[]): void {
+    for (const stay of stays) this.#stays.getOrInsert(stay.contextId, stay);
+  }
+
+  #settle(parts: readonly Part[]): void {
+    for (const { contextId, ranges } of parts) if (ranges === undefined) this.#settled.add(contextId);
+  }
+
+  #addUsers(users: readonly string[]): void {
+    for (const user of users) this.#users.add(user);
+  }
+}
+
+export function partsOf(chats: readonly Chat[]): Part[] {
+  return chats.flatMap(({ plans }) => plans.flatMap(({ parts }) => parts));
+}
