@@ -108,7 +108,7 @@ function tickName({ fromMs, toMs }: Period): string {
   return fromMs % dayMs === 0 ? day.format(fromMs) : new Date(fromMs).toISOString().slice(11, 16);
 }
 
-function moveFocus(event: KeyboardEvent): void {
+export function moveFocus(event: KeyboardEvent): void {
   const bar = event.target as HTMLElement;
   const targets: Readonly<Record<string, Element | null | undefined>> = {
     ArrowLeft: bar.previousElementSibling,

@@ -18,6 +18,7 @@ interface Props {
   readonly subject: Subject;
   /** The text that must be typed. */
   readonly confirmation: string;
+  readonly onBegun?: () => void;
   /** Called after each attempt, complete or not. */
   readonly onEnded?: () => void;
 }
@@ -29,13 +30,16 @@ export function ErasureForm(props: Props): JSX.Element {
   return <Attempts key={JSON.stringify(props.subject)} {...props} />;
 }
 
-function Attempts({ subject, confirmation, onEnded }: Props): JSX.Element {
+function Attempts({ subject, confirmation, onBegun, onEnded }: Props): JSX.Element {
   const [ticked, setTicked] = useState<readonly Stay[]>([]);
   const [attempt, setAttempt] = useState(0);
   const [outcome, setOutcome] = useState<Outcome>();
   const action = useAction();
   const also = ticked.map(({ context }) => context);
-  const { value: plan, problem } = useLoaded<Plan>((signal) => planErasure(subject, also, signal), [ticked, attempt]);
+  const { value: plan, problem } = useLoaded<Plan>(
+    (signal) => planErasure(subject, also, signal),
+    [ticked, attempt],
+  );
   // The last plan stays while the next one loads, so a tick box keeps the focus.
   const shown = useRef(plan);
   shown.current = plan ?? shown.current;
@@ -50,6 +54,7 @@ function Attempts({ subject, confirmation, onEnded }: Props): JSX.Element {
         planAgain();
         throw new Error("Nothing is erased yet, because the plan has grown. Read it again, and confirm.");
       }
+      onBegun?.();
       setOutcome(await erase(subject, also, reason));
       onEnded?.();
     });
@@ -62,7 +67,12 @@ function Attempts({ subject, confirmation, onEnded }: Props): JSX.Element {
     <fieldset class="erasure page" disabled={action.isBusy}>
       <ErasurePlan plan={shown.current} isCurrent={plan !== undefined} ticked={ticked} onTicked={setTicked} />
       <Problem text={problem ?? plan?.refusal ?? action.problem} />
-      <Confirmation wanted={confirmation} isReady={isReady} isBusy={action.isBusy} onConfirmed={onConfirmed} />
+      <Confirmation
+        wanted={confirmation}
+        isReady={isReady}
+        isBusy={action.isBusy}
+        onConfirmed={onConfirmed}
+      />
     </fieldset>
   );
 }
@@ -83,15 +93,29 @@ function Confirmation(props: {
       <div class="row">
         <label class="grow">
           Reason
-          <input required placeholder="Request 4711" autocomplete="off" value={reason}
-            onInput={({ currentTarget }) => setReason(currentTarget.value)} />
+          <input
+            required
+            placeholder="Request 4711"
+            autocomplete="off"
+            value={reason}
+            onInput={({ currentTarget }) => setReason(currentTarget.value)}
+          />
         </label>
         <label class="grow">
           <span>
-            Type <strong><Text of={typable(wanted)} /></strong> to confirm
+            Type{" "}
+            <strong>
+              <Text of={typable(wanted)} />
+            </strong>{" "}
+            to confirm
           </span>
-          <input required autocomplete="off" autocapitalize="off" value={typed}
-            onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
+          <input
+            required
+            autocomplete="off"
+            autocapitalize="off"
+            value={typed}
+            onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+          />
         </label>
         <button class="danger" disabled={!mayErase}>
           Erase for ever
@@ -99,7 +123,9 @@ function Confirmation(props: {
       </div>
       {isTooLong && <Problem text={`Shorten the reason to ${reasonBytesMax} bytes.`} />}
       <small aria-live="polite">
-        {isBusy ? "Erasing…" : "It cannot be undone. Every reader sees the reason, and it stays: put nothing personal in it."}
+        {isBusy
+          ? "Erasing…"
+          : "It cannot be undone. Every reader sees the reason, and it stays: put nothing personal in it."}
       </small>
     </form>
   );

@@ -1,43 +1,16 @@
 /**
- * The lists that the plan and the result of an erasure have in common.
+ * The parts and texts that the plan and the result of an erasure have in common.
  *
  * @module
  */
 
-import type { ComponentChildren, JSX } from "preact";
-import { useState } from "preact/hooks";
+import type { JSX } from "preact";
 import type { ErasureReport, PlannedPart } from "../../src/client/erasure-report.ts";
-import { count, counted } from "../shell/format.ts";
+import { counted } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
 
 export type Stay = ErasureReport["stays"][number];
-
-const shownAtFirst = 8;
-
-export function ShortList<Item>(props: {
-  readonly name: string;
-  readonly items: readonly Item[];
-  readonly children: (item: Item) => ComponentChildren;
-}): JSX.Element | null {
-  const { name, items, children } = props;
-  const [showsAll, setShowsAll] = useState(false);
-  if (items.length === 0) return null;
-  return (
-    <ul class="things" aria-label={name}>
-      {(showsAll ? items : items.slice(0, shownAtFirst)).map((item) => (
-        <li>{children(item)}</li>
-      ))}
-      {items.length > shownAtFirst && (
-        <li>
-          <button type="button" onClick={() => setShowsAll(!showsAll)}>
-            {showsAll ? "Show fewer" : `Show all ${count(items.length)}`}
-          </button>
-        </li>
-      )}
-    </ul>
-  );
-}
 
 export function Place({ context, note }: Readonly<Record<"context" | "note", string>>): JSX.Element {
   return (
@@ -49,24 +22,6 @@ export function Place({ context, note }: Readonly<Record<"context" | "note", str
         <Text of={note} />
       </small>
     </>
-  );
-}
-
-/** Shows the server's remarks, such as gaps and notices. */
-export function Remarks(props: {
-  readonly name: string;
-  readonly tone: "problem" | "muted";
-  readonly texts: readonly string[];
-}): JSX.Element | null {
-  if (props.texts.length === 0) return null;
-  return (
-    <ul class={`remarks ${props.tone}`} aria-label={props.name}>
-      {props.texts.map((text) => (
-        <li>
-          <Text of={text} />
-        </li>
-      ))}
-    </ul>
   );
 }
 
@@ -88,5 +43,7 @@ export function extentText({ conversations, otherParts }: ErasureReport): string
   const chats = new Set(conversations.map(({ chat }) => chat)).size;
   const places = new Set(otherParts.map(({ context }) => context)).size;
   if (chats === 0) return places === 0 ? "" : `data in ${counted(places, "place")}`;
-  return counted(chats, "conversation") + (places === 0 ? "" : `, and data in ${counted(places, "other place")}`);
+  return (
+    counted(chats, "conversation") + (places === 0 ? "" : `, and data in ${counted(places, "other place")}`)
+  );
 }

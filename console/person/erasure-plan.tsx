@@ -7,9 +7,10 @@
 import type { JSX } from "preact";
 import type { PlannedConversation, PlannedPart } from "../../src/client/erasure-report.ts";
 import { counted } from "../shell/format.ts";
+import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
-import { extentText, Place, reasonOf, recordsText, Remarks, ShortList, type Stay } from "./erasure-parts.tsx";
+import { extentText, Place, reasonOf, recordsText, type Stay } from "./erasure-parts.tsx";
 import type { Plan } from "./erasure.ts";
 
 interface Props {
@@ -29,7 +30,10 @@ export function ErasurePlan(props: Props): JSX.Element {
       <div class="sides">
         <section>
           <h3>Will be erased: {extentText(plan) || "nothing"}</h3>
-          <ShortList name="Conversations to erase" items={[...Map.groupBy(plan.conversations, ({ chat }) => chat)]}>
+          <ShortList
+            name="Conversations to erase"
+            items={[...Map.groupBy(plan.conversations, ({ chat }) => chat)]}
+          >
             {([chat, halves]) => <Place context={chat} note={chatText(halves)} />}
           </ShortList>
           <ShortList name="Other data to erase" items={plan.otherParts}>
@@ -65,7 +69,11 @@ function TickBox({ plan, isCurrent, ticked, onTicked, stay }: Props & { readonly
   return (
     <div class="tick">
       <label>
-        <input type="checkbox" checked={isTicked} onChange={() => onTicked(isTicked ? others : [...others, stay])} />
+        <input
+          type="checkbox"
+          checked={isTicked}
+          onChange={() => onTicked(isTicked ? others : [...others, stay])}
+        />
         <span>
           <Text of={stay.context} />
           <small>
@@ -97,7 +105,9 @@ function Caution({ text, names }: { readonly text: string; readonly names: reado
 function effectText({ conversations, otherParts }: Plan, { context }: Stay): string {
   const own = otherParts.filter((part) => part.context === context);
   if (own.length > 0) return `Erases ${partsText(own)}.`;
-  const owner = conversations.find(({ parts }) => parts.some((part) => part.context === context && part.whole));
+  const owner = conversations.find(({ parts }) =>
+    parts.some((part) => part.context === context && part.whole),
+  );
   if (owner === undefined) return "It is no longer in the plan, and is left as it is.";
   return `Erases that whole conversation: ${chatText(conversations.filter(({ chat }) => chat === owner.chat))}.`;
 }

@@ -2,12 +2,16 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { ErasureReport } from "../../src/client/erasure-report.ts";
 import { counted } from "../shell/format.ts";
+import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Problem } from "../shell/parts.tsx";
-import { extentText, Place, reasonOf, Remarks, ShortList } from "./erasure-parts.tsx";
+import { extentText, Place, reasonOf } from "./erasure-parts.tsx";
 import type { Outcome } from "./erasure.ts";
 
 /** What an erasure has erased, and what remains. */
-export function ErasureResult(props: { readonly outcome: Outcome; readonly onRepeat: () => void }): JSX.Element {
+export function ErasureResult(props: {
+  readonly outcome: Outcome;
+  readonly onRepeat: () => void;
+}): JSX.Element {
   const { report, problem } = props.outcome;
   const verdict = useRef<HTMLParagraphElement>(null);
   useEffect(() => verdict.current?.focus(), []);
@@ -45,7 +49,8 @@ function completeText(report: ErasureReport): string {
 
 function Erased({ report }: { readonly report: ErasureReport }): JSX.Element {
   const records = new Map<string, number>();
-  for (const { context, from, to } of report.erased) records.set(context, (records.get(context) ?? 0) + to - from + 1);
+  for (const { context, from, to } of report.erased)
+    records.set(context, (records.get(context) ?? 0) + to - from + 1);
   return (
     <section>
       <h3>What was erased</h3>
@@ -65,7 +70,10 @@ function Remains({ report }: { readonly report: ErasureReport }): JSX.Element {
     "copies outside this ledger stay, such as exports, saved evidence and copied backups",
   ];
   const stays = report.stays.map((stay) => ({ context: stay.context, note: reasonOf(stay) }));
-  const unerased = unerasedOf(report).map((context) => ({ context, note: "planned, but not reported as erased" }));
+  const unerased = unerasedOf(report).map((context) => ({
+    context,
+    note: "planned, but not reported as erased",
+  }));
   return (
     <section>
       <h3>What remains</h3>

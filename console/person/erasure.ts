@@ -8,8 +8,18 @@ import { type ErasureReport, ErasureReportBuilder } from "../../src/client/erasu
 import { readFailure } from "../../src/client/failure.ts";
 import { explain, ledger, serverUrl } from "../shell/server.ts";
 
-/** A user without a prefix is erased in all applications. */
-export type Subject = { readonly conversationId: string } | { readonly user: string; readonly prefix?: string };
+/** Without a prefix, the user's id in all applications. */
+export interface Person {
+  readonly user: string;
+  readonly prefix?: string;
+}
+
+export type Subject = Person | { readonly conversationId: string };
+
+export interface Application {
+  readonly prefix: string;
+  readonly conversations: number;
+}
 
 export interface Plan extends ErasureReport {
   /** The other people who lose messages. */
@@ -25,7 +35,11 @@ export interface Outcome {
 }
 
 /** Unlike the plain route, the stream gives the plan also to a token that may not carry it out. */
-export async function planErasure(subject: Subject, also: readonly string[], signal: AbortSignal): Promise<Plan> {
+export async function planErasure(
+  subject: Subject,
+  also: readonly string[],
+  signal: AbortSignal,
+): Promise<Plan> {
   const builder = new ErasureReportBuilder(true);
   const request = { ...subject, also: [...also], dryRun: true };
   let usersOfChosen: readonly string[] | undefined;
@@ -43,6 +57,13 @@ export async function planErasure(subject: Subject, also: readonly string[], sig
   const report = builder.build();
   const users = [...report.conversations.flatMap(({ otherUsers }) => otherUsers), ...(usersOfChosen ?? [])];
   return { ...report, otherUsers: [...new Set(users)], refusal };
+}
+
+/** Returns the folders of the chats. The plan's own list leaves out that of a chat which is traced, but unlike the others not stored. */
+export function applicationsOf({ conversations }: Plan): Application[] {
+  const chats = [...new Set(conversations.map(({ chat }) => chat))].sort();
+  const folders = Map.groupBy(chats, (id) => id.slice(0, id.lastIndexOf("/") + 1));
+  return Array.from(folders, ([prefix, ids]) => ({ prefix, conversations: ids.length }));
 }
 
 /** True if a plan takes a conversation, a context or a person that the shown one does not. New turns do not count. */

@@ -12,6 +12,10 @@ const ConversationsPage = lazy(
 
 const MorePage = lazy(async () => (await import("../more/more-page.tsx")).MorePage);
 
+const UsagePage = lazy(async () => (await import("../usage/usage-page.tsx")).UsagePage);
+
+const PersonPage = lazy(async () => (await import("../person/person-page.tsx")).PersonPage);
+
 const MemberPage = lazy(async () => (await import("../context/member-page.tsx")).MemberPage);
 
 const SearchPage = lazy(async () => (await import("../search/search-page.tsx")).SearchPage);
@@ -39,6 +43,10 @@ export function Page(): JSX.Element {
       return <SearchPage />;
     case "conversations":
       return <ConversationsPage />;
+    case "usage":
+      return <UsagePage />;
+    case "person":
+      return <PersonPage />;
     case "member":
       return <MemberPage contextId={now.contextId} />;
     case "context":

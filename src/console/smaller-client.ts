@@ -23,9 +23,7 @@ export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
   setup(build) {
     for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
-    build.onLoad({ filter: /discovery_pb\.ts$/ }, ({ path }) =>
-      exporting(path, "{ methods: [] }"),
-    );
+    build.onLoad({ filter: /discovery_pb\.ts$/ }, ({ path }) => exporting(path, "{ methods: [] }"));
     // Descriptors compress to half the size when they are not in base64.
     build.onLoad({ filter: /_pb\.ts$/ }, async ({ path }) => ({
       loader: "ts",

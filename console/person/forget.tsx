@@ -1,0 +1,76 @@
+/**
+ * The choice of the application in which a person is erased. The same id may be another person elsewhere.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { counted } from "../shell/format.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Problem, Text } from "../shell/parts.tsx";
+import { ErasureForm } from "./erasure-form.tsx";
+import { type Application, applicationsOf, type Person, type Plan, planErasure } from "./erasure.ts";
+
+export function Forget({ person }: { readonly person: Person }): JSX.Element {
+  const { value: plan, problem } = useLoaded<Plan>((signal) => planErasure(person, [], signal), []);
+  return (
+    <section class="card page">
+      <div>
+        <h2>Forget this person</h2>
+        <p class="muted">This covers all time, whatever the period above.</p>
+      </div>
+      <Problem text={problem} />
+      {plan === undefined && problem === undefined && <p role="status">Planning…</p>}
+      {plan !== undefined && <Choice person={person} applications={applicationsOf(plan)} />}
+    </section>
+  );
+}
+
+function Choice(props: {
+  readonly person: Person;
+  readonly applications: readonly Application[];
+}): JSX.Element {
+  const { user, prefix: widest = "" } = props.person;
+  const { applications } = props;
+  // No prefix selects the conversations directly in the widest folder without those below it.
+  const narrower = applications.filter(({ prefix }) => prefix.length > widest.length);
+  const [chosen, choose] = useState(applications.length === 1 ? (narrower[0]?.prefix ?? widest) : undefined);
+  const [isFixed, setFixed] = useState(false);
+  const all = conversationsIn(applications, "");
+  const elsewhere =
+    chosen === undefined || chosen === widest ? 0 : all - conversationsIn(applications, chosen);
+  const option = (prefix: string, name: string, conversations: number): JSX.Element => (
+    <label>
+      <input type="radio" name="application" checked={prefix === chosen} onChange={() => choose(prefix)} />
+      <Text of={name} />
+      <small class="muted">{counted(conversations, "conversation")}</small>
+    </label>
+  );
+  return (
+    <>
+      <fieldset class="applications" disabled={isFixed}>
+        <legend>In which application? The same id may be another person elsewhere.</legend>
+        {narrower.map(({ prefix }) => option(prefix, prefix, conversationsIn(applications, prefix)))}
+        {option(widest, widest === "" ? "All applications" : `All in ${widest}`, all)}
+      </fieldset>
+      {elsewhere > 0 && (
+        <p class="caution warn">
+          Not erased: {counted(elsewhere, "conversation")} with this id in other applications.
+        </p>
+      )}
+      {chosen !== undefined && (
+        <ErasureForm
+          subject={chosen === "" ? { user } : { user, prefix: chosen }}
+          confirmation={user}
+          onBegun={() => setFixed(true)}
+        />
+      )}
+    </>
+  );
+}
+
+function conversationsIn(applications: readonly Application[], folder: string): number {
+  const within = applications.filter(({ prefix }) => prefix.startsWith(folder));
+  return within.reduce((sum, { conversations }) => sum + conversations, 0);
+}

@@ -1,0 +1,108 @@
+/**
+ * One user's conversations, cost and related data.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { ConversationPage } from "../../src/client/conversations.ts";
+import type { UsageReport } from "../../src/client/usage.ts";
+import { ConversationRows } from "../conversations/conversation-rows.tsx";
+import { Remarks } from "../shell/lists.tsx";
+import { useLoaded } from "../shell/loading.ts";
+import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
+import {
+  allTime,
+  changedLink,
+  conversationsLink,
+  parameter,
+  period,
+  timeZone,
+  usageLink,
+} from "../shell/router.ts";
+import { caller, ledger } from "../shell/server.ts";
+import { Totals } from "../usage/totals.tsx";
+import type { Person } from "./erasure.ts";
+import { Forget } from "./forget.tsx";
+import { Related } from "./related.tsx";
+
+const rowsMax = 20;
+
+export function PersonPage(): JSX.Element {
+  const [user, prefix] = [parameter("user"), parameter("prefix")];
+  if (user.trim() === "") return <Heading title="The address names no person" />;
+  const person = prefix === "" ? { user } : { user, prefix };
+  return <PersonView key={JSON.stringify(person)} person={person} />;
+}
+
+function PersonView({ person }: { readonly person: Person }): JSX.Element {
+  const [isForgetting, setForgetting] = useState(false);
+  const mayErase = caller.value?.scopes.some((scope) => scope === "*" || scope.startsWith("erase:")) === true;
+  return (
+    <>
+      <Heading title={person.user}>
+        <Badge tone="plain">person</Badge>
+        {mayErase ? (
+          <button type="button" class="at-end" onClick={() => setForgetting(!isForgetting)}>
+            {isForgetting ? "Back to the conversations" : "Forget this person"}
+          </button>
+        ) : (
+          <small class="at-end muted">
+            Forgetting a person needs the scope <code>erase</code>.
+          </small>
+        )}
+      </Heading>
+      {person.prefix !== undefined && (
+        <p class="muted">
+          Only in <Text of={person.prefix} />. <a href={changedLink({ prefix: "" })}>Show all applications</a>
+        </p>
+      )}
+      {isForgetting ? (
+        <Forget person={person} />
+      ) : (
+        <>
+          <Activity person={person} />
+          <Related person={person} />
+        </>
+      )}
+    </>
+  );
+}
+
+function Activity({ person }: { readonly person: Person }): JSX.Element {
+  const [during, sort] = [period.value, parameter("sort") || "time"];
+  const filters = { ...person, during, timeZone };
+  const usage = useLoaded<UsageReport>((signal) => ledger.usage({ ...filters, signal }), [during]);
+  const { value: list, problem } = useLoaded<ConversationPage>(
+    (signal) => ledger.conversations({ ...filters, sort, limit: rowsMax, signal }),
+    [during, sort],
+  );
+  if (problem !== undefined) return <Problem text={problem} />;
+  if (list === undefined)
+    return (
+      <p role="status" class="muted">
+        Loading…
+      </p>
+    );
+  const gaps = new Set([...list.gaps, ...(usage.value?.gaps ?? [])]);
+  return (
+    <>
+      <Problem text={usage.problem} />
+      <Remarks name="Gaps" tone="problem" texts={[...gaps]} />
+      {list.conversations.length === 0 ? (
+        <p class="card">No conversation names this person{during !== undefined && " in this period"}.</p>
+      ) : (
+        <>
+          {usage.value !== undefined && <Totals report={usage.value} />}
+          <ConversationRows of={list.conversations} sort={sort} />
+        </>
+      )}
+      <p class="row">
+        {list.nextPageToken !== "" && <a href={conversationsLink({ ...person, sort })}>More conversations</a>}
+        {during !== undefined && <a href={changedLink({ during: allTime })}>Show all time</a>}
+        {list.conversations.length > 0 && <a href={usageLink({ ...person })}>Their tools and models</a>}
+      </p>
+    </>
+  );
+}
