@@ -13,6 +13,7 @@ import { type ContextVerb, onAll, onContext } from "./scopes.ts";
 interface Subject {
   readonly contextId?: string;
   readonly nodeLog?: boolean;
+  readonly model?: string;
 }
 
 export interface Right {
@@ -122,6 +123,11 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   },
   // AddFeedback also asks for `append` on the context of the feedback.
   "converge.ledger.v1.FeedbackService": { AddFeedback: onEach("read"), ListFeedback: onEach("read") },
+  "converge.ledger.v1.PriceService": {
+    ListPrices: { first: "caller", of: ({ model }) => (model ? "caller" : onAll("operate")) },
+    SetPrice: operate,
+    RemovePrices: operate,
+  },
   "converge.ledger.v1.ErasureService": {
     Erase: on("erase"),
     EraseConversations: onEach("read"),
@@ -157,6 +163,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
+  // `prices/prices.ts` asks for the scopes of PriceService.
+  [/^\/v1\/prices$/, anyCaller],
   // As the methods of ConsumerService.
   [/^\/v1\/consumers(?:$|\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],

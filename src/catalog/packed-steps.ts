@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Tokens } from "../conversations/message.ts";
+import type { ExtraCounts, Tokens } from "../conversations/message.ts";
 import { type StepCursor, stepKinds, type StepRow } from "../search/steps/step-rows.ts";
 import { type Packer, Unpacker } from "./packing.ts";
 
@@ -37,6 +37,10 @@ const hasCost = 1 << 15;
 const hasError = 1 << 16;
 const isRoutine = 1 << 17;
 const statusShift = 18;
+const statusMask = 3;
+const hasProvider = 1 << 20;
+const hasExtras = 1 << 21;
+const isCostInTotal = 1 << 22;
 
 /** `contexts` has the context of every step. */
 export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
@@ -65,6 +69,8 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     for (const value of [...counts, step.cost, step.durationMs])
       if (value !== undefined) packer.number(value);
     if (step.origin !== undefined) packer.double(step.origin);
+    if (tokens?.provider !== undefined) packName(tokens.provider);
+    if (tokens?.extras !== undefined) packExtras(packer, tokens.extras);
     previous = step;
   }
 }
@@ -85,7 +91,10 @@ function bitsOf(step: StepRow): number {
     bitFor(step.tokens?.cached, hasCached) |
     bitFor(step.tokens?.cacheWritten, hasCacheWritten) |
     bitFor(step.tokens?.reasoning, hasReasoning) |
+    bitFor(step.tokens?.provider, hasProvider) |
+    bitFor(step.tokens?.extras, hasExtras) |
     bitFor(step.cost, hasCost) |
+    bitFor(step.isCostInTotal, isCostInTotal) |
     bitFor(step.durationMs, hasDuration) |
     bitFor(step.origin, hasOrigin)
   );
@@ -164,8 +173,9 @@ class PackedStep implements StepRow {
   declare model: string | undefined;
   declare agent: string | undefined;
   declare error: string | undefined;
-  declare tokens: Tokens | undefined;
+  declare tokens: WritableTokens | undefined;
   declare cost: number | undefined;
+  declare isCostInTotal: true | undefined;
   declare durationMs: number | undefined;
   declare origin: number | undefined;
   declare private position: number;
@@ -188,6 +198,7 @@ class PackedStep implements StepRow {
     this.error = undefined;
     this.tokens = undefined;
     this.cost = undefined;
+    this.isCostInTotal = undefined;
     this.durationMs = undefined;
     this.origin = undefined;
     this.position = -1;
@@ -205,7 +216,7 @@ class PackedStep implements StepRow {
     this.timeMs = previous.timeMs + unpacker.number();
     this.restNs = bits & hasRestNs ? unpacker.varint() : 0;
     this.kind = stepKinds[bits & kindMask] ?? "run";
-    this.status = statuses[bits >> statusShift] ?? "ok";
+    this.status = statuses[(bits >> statusShift) & statusMask] ?? "ok";
     this.isRoutine = (bits & isRoutine) !== 0;
     this.tool = bits & hasTool ? names.read(unpacker) : undefined;
     this.model = bits & hasModel ? names.read(unpacker) : undefined;
@@ -214,8 +225,12 @@ class PackedStep implements StepRow {
     this.tokens =
       bits & hasTokens ? unpackTokens(unpacker, bits, (this.ownTokens ??= emptyTokens())) : undefined;
     this.cost = bits & hasCost ? unpacker.number() : undefined;
+    this.isCostInTotal = bits & isCostInTotal ? true : undefined;
     this.durationMs = bits & hasDuration ? unpacker.number() : undefined;
     this.origin = bits & hasOrigin ? unpacker.double() : undefined;
+    if (this.tokens === undefined) return;
+    this.tokens.provider = bits & hasProvider ? names.read(unpacker) : undefined;
+    this.tokens.extras = bits & hasExtras ? unpackExtras(unpacker) : undefined;
   }
 
   get contextId(): string {
@@ -232,7 +247,15 @@ const noDetails: StepDetails = { contextAt: () => "", marksAt: () => [] };
 const beforeFirstStep = new PackedStep(noDetails);
 
 function emptyTokens(): WritableTokens {
-  return { input: 0, output: 0, cached: undefined, cacheWritten: undefined, reasoning: undefined };
+  return {
+    input: 0,
+    output: 0,
+    cached: undefined,
+    cacheWritten: undefined,
+    reasoning: undefined,
+    provider: undefined,
+    extras: undefined,
+  };
 }
 
 function unpackTokens(unpacker: Unpacker, bits: number, target: WritableTokens): Tokens {
@@ -242,6 +265,22 @@ function unpackTokens(unpacker: Unpacker, bits: number, target: WritableTokens):
   target.cacheWritten = bits & hasCacheWritten ? unpacker.number() : undefined;
   target.reasoning = bits & hasReasoning ? unpacker.number() : undefined;
   return target;
+}
+
+function packExtras(packer: Packer, extras: ExtraCounts): void {
+  const { writtenForAnHour, audioInput, audioCached, audioOutput, webSearches } = extras;
+  for (const count of [writtenForAnHour, audioInput, audioCached, audioOutput, webSearches])
+    packer.number(count);
+}
+
+function unpackExtras(unpacker: Unpacker): ExtraCounts {
+  return {
+    writtenForAnHour: unpacker.number(),
+    audioInput: unpacker.number(),
+    audioCached: unpacker.number(),
+    audioOutput: unpacker.number(),
+    webSearches: unpacker.number(),
+  };
 }
 
 /** Each step has a bit for each mark that is set, and above them one that ends the list. */
@@ -276,6 +315,7 @@ export function copyOfStep(step: StepRow): StepRow {
     error: step.error,
     tokens: step.tokens,
     cost: step.cost,
+    isCostInTotal: step.isCostInTotal,
     durationMs: step.durationMs,
     marks: step.marks,
     origin: step.origin,

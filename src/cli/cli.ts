@@ -119,6 +119,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     memory: async () => (await import("./commands/memory.ts")).memoryCommand,
     import: async () => (await import("./commands/import.ts")).importCommand,
     append: async () => (await import("./commands/append.ts")).appendCommand,
+    prices: async () => (await import("./commands/prices.ts")).pricesCommand,
     senders: async () => (await import("./commands/senders.ts")).sendersCommand,
   },
   "Entries and contexts:": {

@@ -40,6 +40,7 @@ import {
   type SnapshotStreamResponse,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.ts";
+import { PriceService } from "../gen/converge/ledger/v1/prices_pb.ts";
 import { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
 import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { AddressRotation, readAddresses } from "./addresses.ts";
@@ -63,6 +64,7 @@ import { latest, type LatestOptions, type LatestPage } from "./latest.ts";
 import { listRecent, type ListRecentOptions, type RecentContexts } from "./list-recent.ts";
 import { membershipCalls, type MembershipCalls } from "./membership-calls.ts";
 import { entryMessage, type NewEntry } from "./new-entry.ts";
+import { priceCalls, type PriceCalls } from "./price-calls.ts";
 import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
 import { type RetryPolicy, withRetries } from "./retry.ts";
@@ -226,6 +228,8 @@ export interface LedgerClient
   readonly cluster: ClusterCalls;
   /** The positions that `consume` keeps, and their lags. */
   readonly consumers: ConsumerCalls;
+  /** The operator's own prices of models. */
+  readonly prices: PriceCalls;
   /** Tokens and tickets. */
   readonly access: AccessCalls;
   /** Processes that belong to a context. */
@@ -381,6 +385,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
     access: accessCalls(createClient(AccessService, transport), call),
+    prices: priceCalls(createClient(PriceService, transport), call),
     consumers: consumerCalls(createClient(ConsumerService, transport), call),
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),

@@ -34,6 +34,8 @@ export interface Message {
   readonly originId?: string | undefined;
   /** Only as the source reports it. */
   readonly cost?: number | undefined;
+  /** Set if the source reports only totals: all calls from this time up to this message are paid for by `cost`. */
+  readonly costSinceNs?: bigint | undefined;
   readonly model?: string | undefined;
   /** The subgraph, subagent or side call that the message belongs to. Missing in the main conversation. */
   readonly agent?: string | undefined;
@@ -78,6 +80,8 @@ export interface Tokens {
   /** The service that bills them, such as `aws` or `ollama`. Missing if the source tells no more than the model's name does. */
   readonly provider?: string | undefined;
 }
+
+export type TokenKind = Exclude<keyof Tokens, "extras" | "provider">;
 
 /** The rarer counts that have prices of their own. */
 export interface ExtraCounts {

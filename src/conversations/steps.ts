@@ -31,6 +31,8 @@ export interface Step {
   readonly model?: string | undefined;
   readonly tokens?: Tokens | undefined;
   readonly cost?: number | undefined;
+  /** Set for a call without a `cost` if a later step reports a total that includes it. */
+  readonly isCostInTotal?: true | undefined;
   readonly durationMs?: number | undefined;
   /** As in `ToolResult`. */
   readonly isRoutine?: boolean | undefined;
@@ -73,7 +75,28 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
       }
     }
   }
-  return steps;
+  return messages.some(({ costSinceNs }) => costSinceNs !== undefined) ? withCostsInTotals(steps) : steps;
+}
+
+/** Times decide which calls a total includes, because those of subagents are in other contexts. */
+function withCostsInTotals(steps: readonly Step[]): Step[] {
+  const totalOf = ({ message, continuation = [] }: Step): PlacedMessage | undefined =>
+    [message, ...continuation].find(
+      ({ cost, costSinceNs }) => cost !== undefined && costSinceNs !== undefined,
+    );
+  const calls = steps
+    .filter(({ kind }) => kind === "model")
+    .map((step) => {
+      const { timeNs = 0n, costSinceNs } = totalOf(step) ?? step.message;
+      return { step, timeNs, costSinceNs };
+    })
+    .sort((one, other) => Number(one.timeNs - other.timeNs));
+  const included = new Set<Step>();
+  let sinceNs: bigint | undefined;
+  for (const { step, timeNs, costSinceNs } of calls.toReversed())
+    if (step.cost !== undefined) sinceNs = costSinceNs ?? sinceNs;
+    else if (sinceNs !== undefined && timeNs >= sinceNs) included.add(step);
+  return steps.map((step) => (included.has(step) ? { ...step, isCostInTotal: true } : step));
 }
 
 function ownStepOf(message: PlacedMessage): Step | undefined {

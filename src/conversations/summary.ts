@@ -14,7 +14,7 @@ import {
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "./conversation.ts";
 import { embeddingText } from "./formats/otel/turns/wording.ts";
-import type { Message, Tokens } from "./message.ts";
+import type { Message, TokenKind } from "./message.ts";
 import { type Step, stepsOf } from "./steps.ts";
 import { openRequestsOf } from "./waiting.ts";
 
@@ -135,7 +135,7 @@ function unreadPartsOf({ members }: Pick<Conversation, "members">): string {
 
 function totalsOf(steps: readonly CountedStep[]): Totals {
   const costs = steps.flatMap(({ cost }) => cost ?? []);
-  const sum = (part: keyof Tokens): bigint =>
+  const sum = (part: TokenKind): bigint =>
     unsigned(steps.reduce((total, { tokens }) => total + (tokens?.[part] ?? 0), 0));
   return {
     turns: steps.filter(({ kind }) => kind === "user").length,

@@ -184,6 +184,9 @@ export const limits = {
   /** Lists of consumers, and likewise reads of one: both count lags. */
   consumerReadsRunningMax: 4,
   consumerReadsWaitingMax: 1024,
+  ownPricesMax: 1000,
+  /** A model with a longer name has no price. */
+  pricedModelLengthMax: 200,
   /** Consumers that have series of their own in `/metrics`: those that lag most. */
   consumerSeriesMax: 100,
   heartbeatMsMin: 100,

@@ -34,6 +34,11 @@ export function spendNote(spend: SpendFigures | undefined): string {
   return [estimateNote(spend), unpricedNote(spend)].filter((note) => note !== "").join("; ");
 }
 
+/** Returns undefined unless the text is a plain decimal number, such as `2.5`. */
+export function amountIn(text: string): number | undefined {
+  return /^(?:\d+(?:\.\d+)?|\.\d+)$/.test(text) ? Number(text) : undefined;
+}
+
 function estimateNote({ calls, estimatedCalls, unpricedCalls, listDate }: SpendFigures): string {
   if (estimatedCalls === 0) return "";
   const extent = estimatedCalls + unpricedCalls < calls ? "partly estimated" : "estimated";

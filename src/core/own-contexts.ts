@@ -12,6 +12,9 @@ export const progressContextId = `${reservedPrefix}progress`;
 /** The links from the erased halves of chats to those that stay. */
 export const halvesContextId = `${reservedPrefix}halves`;
 
+/** The operator's own prices of models. */
+export const pricesContextId = `${reservedPrefix}prices`;
+
 /** Tells if only the server writes a context, whatever scopes a caller has. */
 export function isOwnContext(contextId: string): boolean {
   return contextId === halvesContextId || isNeverErased(contextId);
@@ -22,6 +25,7 @@ export function isNeverErased(contextId: string): boolean {
     contextId === accessContextId ||
     contextId === `${reservedPrefix}backups` ||
     contextId === progressContextId ||
+    contextId === pricesContextId ||
     contextId.startsWith(usagePrefix) ||
     contextId.startsWith(timestampsPrefix)
   );

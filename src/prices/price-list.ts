@@ -38,8 +38,17 @@ export function listedTariffs(model: string, provider: string | undefined): Tari
   return prices.map((each, at) => tariffOf(at === 0 ? { prices: each.prices } : each)).reverse();
 }
 
+/** Returns the provider that a model's name implies. */
+export function makerOf(model: string): string | undefined {
+  return unlistedMakerOf(model) ?? findProvider({ modelId: model })?.id;
+}
+
+function unlistedMakerOf(model: string): string | undefined {
+  return makers.find(([pattern]) => pattern.test(model))?.[1];
+}
+
 function findByName(model: string): ModelInfo | undefined {
-  const maker = makers.find(([pattern]) => pattern.test(model))?.[1];
+  const maker = unlistedMakerOf(model);
   if (maker !== undefined) return findAt(maker, model);
   const [, prefix, rest] = prefixed.exec(model) ?? [];
   if (rest === undefined) return selfHosted.test(model) ? undefined : calcPrice({}, model)?.model;

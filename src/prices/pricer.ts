@@ -4,6 +4,7 @@
  * @module
  */
 
+import { limits } from "../core/limits.ts";
 import type { StepRow } from "../search/steps/step-rows.ts";
 import { appliesAt, costAt, type Tariff } from "./tariff.ts";
 
@@ -20,16 +21,18 @@ export interface PriceSource {
   load(): Promise<Pricer>;
 }
 
-export const modelLengthMax = 200;
 const keptModelsMax = 4096;
 
 export class Pricer {
+  /** Changes with each change of an own price, and is equal on all servers of a ledger. */
+  readonly version: number;
   readonly #find: TariffFinder;
   /** By provider, then by model. */
   readonly #kept = new Map<string | undefined, Map<string, readonly Tariff[]>>();
   #keptCount = 0;
 
-  constructor(find: TariffFinder) {
+  constructor(find: TariffFinder, version = 0) {
+    this.version = version;
     this.#find = find;
   }
 
@@ -42,7 +45,7 @@ export class Pricer {
   }
 
   tariffOf({ model, tokens, timeMs }: Pick<PricedStep, "model" | "tokens" | "timeMs">): Tariff | undefined {
-    if (model === undefined || model.length > modelLengthMax) return undefined;
+    if (model === undefined || model.length > limits.pricedModelLengthMax) return undefined;
     const provider = tokens?.provider;
     const tariffs = this.#kept.get(provider)?.get(model) ?? this.#lookUp(model, provider);
     for (const tariff of tariffs) if (appliesAt(tariff, timeMs)) return tariff;

@@ -15,6 +15,7 @@ import { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.ts";
 import { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
+import { PriceService } from "../gen/converge/ledger/v1/prices_pb.ts";
 import { file_google_rpc_error_details } from "../gen/google/rpc/error_details_pb.ts";
 import { Health } from "../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../gen/grpc/reflection/v1/reflection_pb.ts";
@@ -33,6 +34,7 @@ import {
   createUsageService,
   type QueryParts,
 } from "./query-services.ts";
+import { createPriceService } from "./price-service.ts";
 import { type Readiness, createHealthService } from "./health-service.ts";
 import { withWebText } from "./grpc-web-text.ts";
 import { createIntegrityService } from "./integrity-service.ts";
@@ -118,6 +120,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     served(UsageService, createUsageService(parts)),
     served(ConversationService, createConversationService(parts)),
     served(FeedbackService, createFeedbackService(parts)),
+    served(PriceService, createPriceService(parts.prices)),
     ...parts.services,
   ];
   const measuredServices = measured.map(({ service }) => service);

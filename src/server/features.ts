@@ -56,7 +56,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const embeddings = embeddingsFeature(server, searchIndex);
   const conversations = catalogFeature(server);
   const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
-  const prices = new Prices();
+  const prices = new Prices(server.ledger, server.clock);
   const searcher = new Searcher({
     index,
     questions: embeddings.questions,

@@ -64,13 +64,21 @@ export function catalogWorld(
   );
   ledger.erasures.addDerived(catalog);
   const pool = new ScanPool(clock);
-  const prices = new Prices();
+  const prices = new Prices(ledger, clock);
   const call = (...patterns: string[]): CatalogCall => {
     const caller =
       patterns.length === 0 ? anonymous : { ...anonymous, id: "tenant", scopes: patterns.map(readScope) };
     const pass = new Pass(caller, { ledger, reserved: new ReservedContexts(ledger) });
     const reading = { pause: () => undefined, hold() {} };
-    return { ...reading, pool, prices, ledger: pass.ledger, catalog: catalog.of(pass), holder: caller, signal };
+    return {
+      ...reading,
+      pool,
+      prices,
+      ledger: pass.ledger,
+      catalog: catalog.of(pass),
+      holder: caller,
+      signal,
+    };
   };
   return { ...world, catalog, catalogStore, reads, logged, call };
 }

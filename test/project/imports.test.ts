@@ -127,7 +127,7 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["node:"],
   },
   prices: {
-    mayUse: ["core", "conversations", "gen", "ledger", "own-contexts", "search/steps", "tasks"],
+    mayUse: ["core", "access", "conversations", "gen", "ledger", "own-contexts", "search/steps", "tasks"],
     packages: ["@bufbuild/protobuf", "@pydantic/genai-prices"],
   },
   usage: {

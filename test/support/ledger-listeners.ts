@@ -123,8 +123,8 @@ export async function startListeners(
   };
   const [searcher, walker] = [new Searcher(indexed), new Walker(indexed)];
   const scans = new ScanPool(world.clock);
-  const prices = new Prices();
   const unguarded = { ledger, erasures: world.ledger.erasures };
+  const prices = new Prices(world.ledger, world.clock);
   const parts = {
     ledger,
     unguarded,

@@ -8,6 +8,7 @@ import { digitsOf } from "../../core/exact-json.ts";
 import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
 import type { Message, Part } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
+import { withProvider } from "./providers.ts";
 import { tokensOf } from "./usage.ts";
 import { timeNsOf } from "./values.ts";
 
@@ -54,7 +55,13 @@ export function answerFactsOf(fields: JsonObject): Pick<Message, "tokens" | "cos
   // Anthropic's responses and OpenAI's items both begin with `msg_`.
   const own = providerId.test(id) || (id.startsWith("msg_") && model !== undefined) ? id : undefined;
   const responseId = firstText(response["response_id"], response["id"], own);
-  return { tokens, cost: costOf(rawUsage, response, fields), model, responseId };
+  const provider = { name: response["model_provider"], model };
+  return {
+    tokens: withProvider(tokens, provider),
+    cost: costOf(rawUsage, response, fields),
+    model,
+    responseId,
+  };
 }
 
 /** Returns the first cost that one of the objects reports. */

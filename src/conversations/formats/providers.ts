@@ -7,10 +7,10 @@
 import type { Tokens } from "../message.ts";
 
 export interface ProviderHints {
-  readonly name: unknown;
+  readonly name?: unknown;
   /** The URL or the `host:port` that was called. */
   readonly address?: unknown;
-  readonly model: string | undefined;
+  readonly model?: string | undefined;
 }
 
 /** Frameworks and proxies report their own names. The clients of OpenAI and Anthropic do so for every compatible service. */
@@ -40,7 +40,7 @@ const nameLengthMax = 64;
 export function providerOf({ name, address, model = "" }: ProviderHints): string | undefined {
   const reported = (typeof address === "string" ? serviceAt(address) : undefined) ?? name;
   if (typeof reported !== "string") return undefined;
-  const text = reported.slice(0, nameLengthMax).toLowerCase();
+  const text = reported.slice(0, nameLengthMax).toLowerCase().replaceAll('"', "");
   const respelled = spellings.find(([pattern]) => pattern.test(text))?.[1];
   if (respelled !== undefined) return respelled;
   // ADK reports Google for every model. Of other makers' models, the list has only Claude at Google.

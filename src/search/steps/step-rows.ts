@@ -96,6 +96,7 @@ function rowOf(step: Step, occurrences: Map<string, number>): StepRow {
     tokens: step.tokens,
     // The difference of two reported totals has the noise of binary fractions.
     cost: step.cost && Number(step.cost.toPrecision(12)),
+    isCostInTotal: step.isCostInTotal,
     durationMs: step.durationMs,
     marks,
     origin: originOf(step, marks, occurrences),

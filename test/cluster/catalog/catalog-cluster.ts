@@ -17,6 +17,7 @@ import type { CopyRules } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
 import type { Store } from "../../../src/ledger/store-port.ts";
+import { noPrices } from "../../../src/prices/pricer.ts";
 import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
 import { systemRandom } from "../../../src/system/system-clock.ts";
 import type { CatalogCall } from "../../catalog/catalog-world.ts";
@@ -79,7 +80,16 @@ export class CatalogNode {
     const { ledger } = this;
     const catalog = this.catalog.of(new Pass(anonymous, { ledger, reserved: new ReservedContexts(ledger) }));
     const pool = new ScanPool(this.parts.clock);
-    return { pause: () => undefined, hold() {}, pool, ledger, catalog, holder: anonymous, signal };
+    return {
+      pause: () => undefined,
+      hold() {},
+      pool,
+      prices: noPrices,
+      ledger,
+      catalog,
+      holder: anonymous,
+      signal,
+    };
   }
 
   async say(contextId: string, user: string): Promise<void> {

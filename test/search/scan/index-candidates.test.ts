@@ -20,7 +20,13 @@ const rareEntry = { key: "item", payload: '{"v":"rare"}' };
 const placeOf = ({ contextId, entry }: ScannedEntry): string => `${contextId}@${entry.sequence}`;
 
 function plainCall({ ledger, derived }: IndexServer): ScanCall {
-  return { pool: new ScanPool(derived.parts.clock), ledger, prices: noPrices, holder: undefined, signal: never };
+  return {
+    pool: new ScanPool(derived.parts.clock),
+    ledger,
+    prices: noPrices,
+    holder: undefined,
+    signal: never,
+  };
 }
 
 function indexedCall(server: IndexServer, costEntries = 0): ScanCall {

@@ -22,7 +22,14 @@ export function selection(parts: Partial<Selection> = {}): Selection {
 
 export function callOf(world: LedgerWorld, parts: Partial<ScanCall> = {}): ScanCall {
   const { signal } = new AbortController();
-  return { pool: new ScanPool(world.clock), ledger: world.ledger, prices: noPrices, holder: undefined, signal, ...parts };
+  return {
+    pool: new ScanPool(world.clock),
+    ledger: world.ledger,
+    prices: noPrices,
+    holder: undefined,
+    signal,
+    ...parts,
+  };
 }
 
 /** Appends an entry at a time, or directly after the context's newest if that is later. */

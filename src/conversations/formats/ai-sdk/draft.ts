@@ -11,7 +11,7 @@ import { marked } from "../history-order.ts";
 import { bytesOf } from "../history/timeline.ts";
 import type { Reply } from "./questions.ts";
 
-type Facts = Pick<Message, "tokens" | "cost" | "model" | "responseId">;
+type Facts = Pick<Message, "tokens" | "cost" | "costSinceNs" | "model" | "responseId">;
 
 export class Draft {
   readonly #role: string;

@@ -25,6 +25,7 @@ interface Stream {
   readonly reply: Reply | undefined;
   /** The step that its producer writes. */
   step?: Draft | undefined;
+  firstStepNs?: bigint;
   /** True if an earlier step has tokens, so that the total of the stream would count them again. */
   hasEarlierTokens?: boolean;
 }
@@ -185,10 +186,12 @@ class AiSdkReader implements FormatReader {
     const tokens =
       ofStep.tokens ?? tokensOf((countsSteps ? undefined : totalUsage) ?? usage ?? messageMetadata);
     this.#users.add(userIn(messageMetadata));
+    const cost = ofStep.cost ?? costOf(messageMetadata);
     step.addFacts(
       {
         tokens,
-        cost: ofStep.cost ?? costOf(messageMetadata),
+        cost,
+        costSinceNs: type === "finish" && cost !== undefined ? stream.firstStepNs : undefined,
         responseId: firstText(responseId),
         model: firstText(model, modelId),
       },
@@ -227,6 +230,7 @@ export const aiSdk: FrameworkFormat = {
 };
 
 function stepOf(stream: Stream, value: StoredValue): Draft {
+  stream.firstStepNs ??= value.timeNs;
   stream.step ??= new Draft("assistant", stream.reply, value);
   return stream.step;
 }

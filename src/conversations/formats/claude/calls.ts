@@ -32,6 +32,8 @@ export class Calls {
   #lastAnswer: LineMessages | undefined;
   /** The latest total that a line has reported. */
   #cost = 0;
+  /** The time after the last answer that this total includes. */
+  #afterCostNs: bigint | undefined;
   /** The time of the last answer that a fork has copied, until a total is reported. */
   #copiedAtNs: bigint | undefined;
 
@@ -68,13 +70,22 @@ export class Calls {
     const answer = this.#lastAnswer;
     if (total <= this.#cost || answer === undefined) return;
     const includesOriginal = this.#copiedAtNs !== undefined && (timeNsOf(startTime) ?? 0n) < this.#copiedAtNs;
+    const {
+      cost = 0,
+      timeNs = 0n,
+      costSinceNs = this.#afterCostNs ?? timeNsOf(startTime) ?? 0n,
+    } = answer.messages[0] ?? {};
     if (includesOriginal) this.caveats.add(inheritedCost);
-    else amend(answer, { cost: (answer.messages[0]?.cost ?? 0) + total - this.#cost });
+    else amend(answer, { cost: cost + total - this.#cost, costSinceNs });
+    this.#afterCostNs = timeNs + 1n;
     this.#cost = total;
     this.#copiedAtNs = undefined;
   }
 }
 
-function amend(line: LineMessages, facts: Pick<Message, "tokens" | "cost" | "durationMs">): void {
+function amend(
+  line: LineMessages,
+  facts: Pick<Message, "tokens" | "cost" | "costSinceNs" | "durationMs">,
+): void {
   line.messages = line.messages.map((message) => ({ ...message, ...facts }));
 }

@@ -13,6 +13,7 @@ import { bookkeepingBytes, caveatsOf, compaction, textMessage } from "../coding-
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { bytesOf } from "../history/timeline.ts";
+import { withProvider } from "../providers.ts";
 import { tokensOf } from "../usage.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { isEncrypted, messagesOf } from "./messages.ts";
@@ -37,6 +38,7 @@ class CodexReader implements FormatReader {
   /** The positions of the model's messages since the last count of tokens. */
   #uncounted: number[] = [];
   #totalTokens: unknown;
+  #provider: unknown;
   /** Newer versions log the usage of each response, which the events then repeat. */
   #hasUsageRecords = false;
   /** Codex copies the reviewer's report into the model's role. */
@@ -82,6 +84,7 @@ class CodexReader implements FormatReader {
         this.#hasUsageRecords = true;
         return this.#count(payload["usage"], firstText(payload["response_id"]));
       case "session_meta":
+        this.#provider ??= payload["model_provider"];
         return isJsonObject(payload["history_base"]) && this.#thread.agent === undefined
           ? [
               noticeOf(
@@ -186,7 +189,7 @@ class CodexReader implements FormatReader {
 
   /** Returns a message for the tokens if the answer has none. */
   #count(usage: unknown, responseId: string | undefined): Message[] {
-    const tokens = tokensOf(usage);
+    const tokens = withProvider(tokensOf(usage), { name: this.#provider });
     if (tokens === undefined) return [];
     const last = this.#uncounted.pop();
     if (last === undefined) return [{ role: "assistant", parts: [], tokens, responseId }];

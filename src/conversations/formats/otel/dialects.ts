@@ -13,6 +13,9 @@ interface Dialect {
   readonly operation?: Names;
   readonly model?: Names;
   readonly requestedModel?: Names;
+  readonly provider?: Names;
+  /** The host or the URL that was called. */
+  readonly address?: Names;
   readonly responseId?: Names;
   readonly agent?: Names;
   readonly tool?: Names;
@@ -28,6 +31,11 @@ interface Dialect {
   readonly cachedTokens?: Names;
   readonly cacheWrittenTokens?: Names;
   readonly reasoningTokens?: Names;
+  readonly hourCacheTokens?: Names;
+  readonly audioInputTokens?: Names;
+  readonly audioCachedTokens?: Names;
+  readonly audioOutputTokens?: Names;
+  readonly webSearches?: Names;
   /** An object with all counts of tokens. */
   readonly usage?: Names;
   readonly cost?: Names;
@@ -68,6 +76,8 @@ const dialects: Readonly<Record<string, Dialect>> = {
     operation: ["gen_ai.operation.name"],
     model: ["gen_ai.response.model"],
     requestedModel: ["gen_ai.request.model"],
+    provider: ["gen_ai.provider.name", "gen_ai.system"],
+    address: ["server.address"],
     responseId: ["gen_ai.response.id"],
     agent: ["gen_ai.agent.name"],
     tool: ["gen_ai.tool.name"],
@@ -104,6 +114,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     kind: ["ai.operationId"],
     model: ["ai.response.model"],
     requestedModel: ["ai.model.id"],
+    provider: ["ai.model.provider"],
     responseId: ["ai.response.id"],
     tool: ["ai.toolCall.name"],
     toolCallId: ["ai.toolCall.id"],
@@ -130,6 +141,11 @@ const dialects: Readonly<Record<string, Dialect>> = {
       "gen_ai.aggregated_usage.cache_creation.input_tokens",
     ],
     reasoningTokens: ["gen_ai.usage.details.reasoning_tokens", "gen_ai.usage.details.thoughts_tokens"],
+    hourCacheTokens: ["gen_ai.usage.details.ephemeral_1h_input_tokens"],
+    audioInputTokens: ["gen_ai.usage.details.input_audio_tokens"],
+    audioCachedTokens: ["gen_ai.usage.details.cache_audio_read_tokens"],
+    audioOutputTokens: ["gen_ai.usage.details.output_audio_tokens"],
+    webSearches: ["gen_ai.usage.details.web_search_requests"],
     cost: ["operation.cost"],
     history: ["pydantic_ai.all_messages", "all_messages_events"],
     input: ["tool_arguments", "request_data"],
@@ -139,6 +155,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     kind: ["openinference.span.kind"],
     model: ["llm.model_name", "llm.response.model_name", "embedding.model_name"],
     requestedModel: ["llm.request.model_name"],
+    provider: ["llm.provider"],
     agent: ["agent.name", "graph.node.name", "graph.node.id"],
     tool: ["tool.name"],
     toolCallId: ["tool.id"],
@@ -149,6 +166,8 @@ const dialects: Readonly<Record<string, Dialect>> = {
     cachedTokens: ["llm.token_count.prompt_details.cache_read"],
     cacheWrittenTokens: ["llm.token_count.prompt_details.cache_write"],
     reasoningTokens: ["llm.token_count.completion_details.reasoning"],
+    audioInputTokens: ["llm.token_count.prompt_details.audio"],
+    audioOutputTokens: ["llm.token_count.completion_details.audio"],
     cost: ["llm.cost.total"],
     inputCost: ["llm.cost.prompt"],
     outputCost: ["llm.cost.completion"],
@@ -161,6 +180,8 @@ const dialects: Readonly<Record<string, Dialect>> = {
   OpenLLMetry: {
     kind: ["traceloop.span.kind"],
     operation: ["llm.request.type"],
+    provider: ["traceloop.association.properties.ls_provider"],
+    address: ["gen_ai.openai.api_base"],
     tool: ["traceloop.entity.name"],
     toolCallId: ["traceloop.association.properties.lc_tool_call_id"],
     totalTokens: ["llm.usage.total_tokens"],
@@ -179,6 +200,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     kind: ["langsmith.span.kind"],
     operation: ["langfuse.observation.type"],
     requestedModel: ["langfuse.observation.model.name"],
+    provider: ["langsmith.metadata.ls_provider", "langfuse.observation.metadata.ls_provider"],
     toolCallId: ["langfuse.observation.metadata.tool_call_id"],
     user: [
       "langfuse.user.id",

@@ -5,17 +5,18 @@
  */
 
 import { asObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
-import type { Tokens } from "../../message.ts";
-import { tokensOf } from "../usage.ts";
+import type { ExtraCounts, TokenKind, Tokens } from "../../message.ts";
+import { providerOf } from "../providers.ts";
+import { extrasOf, tokensOf } from "../usage.ts";
 import { factText, factValue } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
 import { parsedRepr } from "./python-repr.ts";
-import { spanKindOf } from "./span-kind.ts";
+import { modelOf, spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 /** As in {@link Tokens}, but a span may lack any of them. */
-export type Usage = Readonly<Record<keyof Tokens | "total", number | undefined>>;
+export type Usage = Readonly<Record<TokenKind | "total", number | undefined>>;
 
 /** The usage on such a span is the sum of its children's. */
 export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
@@ -29,7 +30,11 @@ const responseDepthMax = 5;
 
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export function usageOf(span: TelemetryRecord): Usage {
-  const usage = reportedUsageOf(span);
+  return wholeUsageOf(span, toldTokensOf(span));
+}
+
+function wholeUsageOf(span: TelemetryRecord, told: Tokens | undefined): Usage {
+  const usage = reportedUsageOf(span, told);
   const { input, output, total, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
   if (input === undefined && output === undefined) return usage;
   const sum = (input ?? 0) + (output ?? 0);
@@ -47,9 +52,12 @@ export function usageOf(span: TelemetryRecord): Usage {
 }
 
 export function tokensOfSpan(span: TelemetryRecord): Tokens | undefined {
-  const { input, output, cached, cacheWritten, reasoning } = usageOf(span);
+  const told = toldTokensOf(span);
+  const { input, output, cached, cacheWritten, reasoning } = wholeUsageOf(span, told);
   if (input === undefined && output === undefined) return undefined;
-  return { input: input ?? 0, output: output ?? 0, cached, cacheWritten, reasoning };
+  const extras = extrasOfSpan(span) ?? told?.extras;
+  const provider = providerOfSpan(span);
+  return { input: input ?? 0, output: output ?? 0, cached, cacheWritten, reasoning, extras, provider };
 }
 
 export function costOfSpan({ attributes }: TelemetryRecord): number | undefined {
@@ -59,9 +67,32 @@ export function costOfSpan({ attributes }: TelemetryRecord): number | undefined 
   return total ?? (input === undefined ? output : input + (output ?? 0));
 }
 
-function reportedUsageOf(span: TelemetryRecord): Usage {
-  const { attributes } = span;
-  const told = tokensOf(factValue(attributes, "usage")) ?? responseTokensOf(span);
+function extrasOfSpan({ attributes }: TelemetryRecord): ExtraCounts | undefined {
+  return extrasOf({
+    writtenForAnHour: countOf(attributes, "hourCacheTokens"),
+    audioInput: countOf(attributes, "audioInputTokens"),
+    audioCached: countOf(attributes, "audioCachedTokens"),
+    audioOutput: countOf(attributes, "audioOutputTokens"),
+    webSearches: countOf(attributes, "webSearches"),
+  });
+}
+
+/** One attribute may name the framework, and another the provider. */
+function providerOfSpan({ attributes }: TelemetryRecord): string | undefined {
+  const host = factText(attributes, "address");
+  let provider = providerOf({ address: host && `${host}:${scalarText(attributes["server.port"]) ?? ""}` });
+  for (const attribute of namesOf("provider"))
+    if (attribute in attributes)
+      provider ??= providerOf({ name: attributes[attribute], model: modelOf(attributes) });
+  return provider;
+}
+
+/** Returns the counts of a usage object or a response that the span has. */
+function toldTokensOf(span: TelemetryRecord): Tokens | undefined {
+  return tokensOf(factValue(span.attributes, "usage")) ?? responseTokensOf(span);
+}
+
+function reportedUsageOf({ attributes }: TelemetryRecord, told: Tokens | undefined): Usage {
   const count = (part: keyof Usage, fact: Fact): number | undefined =>
     countOf(attributes, fact) ?? langfuseSum(attributes, "usage", part);
   return {

@@ -9,6 +9,7 @@ import { dataPart, type Message, noticeOf, type Part } from "../../message.ts";
 import { withSummaryRole } from "../history/summaries.ts";
 import { costOf } from "../message-of.ts";
 import { asRejected, callOf, fileOf, prose, resultParts } from "../parts.ts";
+import { withProvider } from "../providers.ts";
 import { unknownItem } from "../unknown-items.ts";
 import { tokensOf } from "../usage.ts";
 import { timeNsOf } from "../values.ts";
@@ -68,10 +69,12 @@ function attemptMessage(attempt: JsonObject): Message {
 
 function callFactsOf(call: JsonObject): Omit<Message, "role" | "parts"> {
   const { timestamp, usage, model_name, provider_details, provider_response_id, duration } = call;
+  const model = firstText(model_name);
+  const name = firstText(call["pricing_provider"], call["provider_name"]);
   return {
     timeNs: timeNsOf(timestamp),
-    tokens: tokensOf(usage),
-    model: firstText(model_name),
+    tokens: withProvider(tokensOf(usage), { name, address: call["provider_url"], model }),
+    model,
     cost: costOf(usage, provider_details),
     responseId: firstText(provider_response_id),
     durationMs: millisecondsOf(duration),

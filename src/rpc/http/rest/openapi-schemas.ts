@@ -72,6 +72,7 @@ const percentiles = {
   },
 } as const;
 const sums = { type: "object", additionalProperties: { type: "number" } };
+const rate = { type: "number", minimum: 0 };
 const anyObject = { type: "object", additionalProperties: true };
 
 type ObjectSchema = Json & { readonly properties: Json };
@@ -297,6 +298,16 @@ export const schemas = {
     seconds: { type: "number", description: "The age of the first of them." },
   }),
   Consumers: object({ consumers: list(ref("Consumer")), "next?": next }),
+  Price: described("Rates are US dollars for a million tokens. An empty from means all time.", {
+    model: text,
+    from: text,
+    input: rate,
+    output: rate,
+    "cached?": rate,
+    "cacheWrite?": rate,
+  }),
+  Prices: object({ prices: list(ref("Price")), "listed?": ref("Price"), listDate: text }),
+  RemovedPrices: object({ removed: list(ref("Price")) }),
   Contexts: object({
     contexts: list(ref("Context")),
     "next?": next,

@@ -35,6 +35,7 @@ import { conversationRoutes } from "./conversation-routes.ts";
 import { usageRoutes } from "./usage-routes.ts";
 import { erasureRoutes } from "./erasure-routes.ts";
 import { overviewRoutes } from "./overview-routes.ts";
+import { priceRoutes } from "./price-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
 import { walkRoutes } from "./walk-routes.ts";
@@ -190,6 +191,7 @@ export const routes: readonly Route[] = [
   ...erasureRoutes,
   ...overviewRoutes,
   ...consumerRoutes,
+  ...priceRoutes,
 ];
 
 async function append(asked: Asked): Promise<Response> {

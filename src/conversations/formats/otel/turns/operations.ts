@@ -98,7 +98,7 @@ export function firstOf<Item, Fact>(
 
 /** Each detail comes from the first layer that has it. */
 export function tokensOf({ span: { tokens }, layers }: Operation): Tokens | undefined {
-  const detail = (name: keyof Tokens): number | undefined =>
+  const detail = <Name extends keyof Tokens>(name: Name): Tokens[Name] | undefined =>
     firstOf(layers, (layer) => layer.tokens?.[name] || undefined) ?? tokens?.[name];
   return (
     tokens && {
@@ -106,6 +106,8 @@ export function tokensOf({ span: { tokens }, layers }: Operation): Tokens | unde
       cached: detail("cached"),
       cacheWritten: detail("cacheWritten"),
       reasoning: detail("reasoning"),
+      extras: detail("extras"),
+      provider: detail("provider"),
     }
   );
 }

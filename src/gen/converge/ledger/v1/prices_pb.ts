@@ -4,15 +4,194 @@
 // @generated from file converge/ledger/v1/prices.proto (package converge.ledger.v1, syntax proto3)
 /* eslint-disable */
 
-import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
-import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file converge/ledger/v1/prices.proto.
  */
 export const file_converge_ledger_v1_prices: GenFile = /*@__PURE__*/
-  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvcHJpY2VzLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEiiwEKBVNwZW5kEhIKBXRvdGFsGAEgASgBSACIAQESEQoJZXN0aW1hdGVkGAIgASgBEg0KBWNhbGxzGAMgASgNEhcKD2VzdGltYXRlZF9jYWxscxgEIAEoDRIWCg51bnByaWNlZF9jYWxscxgFIAEoDRIRCglsaXN0X2RhdGUYBiABKAlCCAoGX3RvdGFsYgZwcm90bzM");
+  fileDesc("Ch9jb252ZXJnZS9sZWRnZXIvdjEvcHJpY2VzLnByb3RvEhJjb252ZXJnZS5sZWRnZXIudjEirAEKBVByaWNlEg0KBW1vZGVsGAEgASgJEgwKBGZyb20YAiABKAkSEgoFaW5wdXQYAyABKAFIAIgBARITCgZvdXRwdXQYBCABKAFIAYgBARITCgZjYWNoZWQYBSABKAFIAogBARIYCgtjYWNoZV93cml0ZRgGIAEoAUgDiAEBQggKBl9pbnB1dEIJCgdfb3V0cHV0QgkKB19jYWNoZWRCDgoMX2NhY2hlX3dyaXRlIiIKEUxpc3RQcmljZXNSZXF1ZXN0Eg0KBW1vZGVsGAEgASgJIn0KEkxpc3RQcmljZXNSZXNwb25zZRIpCgZwcmljZXMYASADKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuUHJpY2USKQoGbGlzdGVkGAIgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlByaWNlEhEKCWxpc3RfZGF0ZRgDIAEoCSI7Cg9TZXRQcmljZVJlcXVlc3QSKAoFcHJpY2UYASABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuUHJpY2UiPAoQU2V0UHJpY2VSZXNwb25zZRIoCgVwcmljZRgBIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5QcmljZSIyChNSZW1vdmVQcmljZXNSZXF1ZXN0Eg0KBW1vZGVsGAEgASgJEgwKBGZyb20YAiABKAkiQgoUUmVtb3ZlUHJpY2VzUmVzcG9uc2USKgoHcmVtb3ZlZBgBIAMoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5QcmljZSKLAQoFU3BlbmQSEgoFdG90YWwYASABKAFIAIgBARIRCgllc3RpbWF0ZWQYAiABKAESDQoFY2FsbHMYAyABKA0SFwoPZXN0aW1hdGVkX2NhbGxzGAQgASgNEhYKDnVucHJpY2VkX2NhbGxzGAUgASgNEhEKCWxpc3RfZGF0ZRgGIAEoCUIICgZfdG90YWwyqgIKDFByaWNlU2VydmljZRJgCgpMaXN0UHJpY2VzEiUuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RQcmljZXNSZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RQcmljZXNSZXNwb25zZSIDkAIBElUKCFNldFByaWNlEiMuY29udmVyZ2UubGVkZ2VyLnYxLlNldFByaWNlUmVxdWVzdBokLmNvbnZlcmdlLmxlZGdlci52MS5TZXRQcmljZVJlc3BvbnNlEmEKDFJlbW92ZVByaWNlcxInLmNvbnZlcmdlLmxlZGdlci52MS5SZW1vdmVQcmljZXNSZXF1ZXN0GiguY29udmVyZ2UubGVkZ2VyLnYxLlJlbW92ZVByaWNlc1Jlc3BvbnNlYgZwcm90bzM");
+
+/**
+ * Rates are US dollars for a million tokens.
+ *
+ * @generated from message converge.ledger.v1.Price
+ */
+export type Price = Message<"converge.ledger.v1.Price"> & {
+  /**
+   * A model's name, or PROVIDER/MODEL. It is kept in lower case.
+   *
+   * @generated from field: string model = 1;
+   */
+  model: string;
+
+  /**
+   * The first day, in UTC, such as 2026-03-01; empty means all time.
+   *
+   * @generated from field: string from = 2;
+   */
+  from: string;
+
+  /**
+   * Both are required.
+   *
+   * @generated from field: optional double input = 3;
+   */
+  input?: number | undefined;
+
+  /**
+   * @generated from field: optional double output = 4;
+   */
+  output?: number | undefined;
+
+  /**
+   * Of input that is read from the cache, and written to it; missing means the rate of input.
+   *
+   * @generated from field: optional double cached = 5;
+   */
+  cached?: number | undefined;
+
+  /**
+   * @generated from field: optional double cache_write = 6;
+   */
+  cacheWrite?: number | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Price.
+ * Use `create(PriceSchema)` to create a new message.
+ */
+export const PriceSchema: GenMessage<Price> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 0);
+
+/**
+ * @generated from message converge.ledger.v1.ListPricesRequest
+ */
+export type ListPricesRequest = Message<"converge.ledger.v1.ListPricesRequest"> & {
+  /**
+   * Only the prices that apply to this model; empty means all own prices.
+   *
+   * @generated from field: string model = 1;
+   */
+  model: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListPricesRequest.
+ * Use `create(ListPricesRequestSchema)` to create a new message.
+ */
+export const ListPricesRequestSchema: GenMessage<ListPricesRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 1);
+
+/**
+ * @generated from message converge.ledger.v1.ListPricesResponse
+ */
+export type ListPricesResponse = Message<"converge.ledger.v1.ListPricesResponse"> & {
+  /**
+   * The operator's own.
+   *
+   * @generated from field: repeated converge.ledger.v1.Price prices = 1;
+   */
+  prices: Price[];
+
+  /**
+   * With model: the current rates of the built-in list for a small call, if it has the model.
+   *
+   * @generated from field: converge.ledger.v1.Price listed = 2;
+   */
+  listed?: Price | undefined;
+
+  /**
+   * The date of the built-in list.
+   *
+   * @generated from field: string list_date = 3;
+   */
+  listDate: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ListPricesResponse.
+ * Use `create(ListPricesResponseSchema)` to create a new message.
+ */
+export const ListPricesResponseSchema: GenMessage<ListPricesResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 2);
+
+/**
+ * @generated from message converge.ledger.v1.SetPriceRequest
+ */
+export type SetPriceRequest = Message<"converge.ledger.v1.SetPriceRequest"> & {
+  /**
+   * @generated from field: converge.ledger.v1.Price price = 1;
+   */
+  price?: Price | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.SetPriceRequest.
+ * Use `create(SetPriceRequestSchema)` to create a new message.
+ */
+export const SetPriceRequestSchema: GenMessage<SetPriceRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 3);
+
+/**
+ * @generated from message converge.ledger.v1.SetPriceResponse
+ */
+export type SetPriceResponse = Message<"converge.ledger.v1.SetPriceResponse"> & {
+  /**
+   * @generated from field: converge.ledger.v1.Price price = 1;
+   */
+  price?: Price | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.SetPriceResponse.
+ * Use `create(SetPriceResponseSchema)` to create a new message.
+ */
+export const SetPriceResponseSchema: GenMessage<SetPriceResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 4);
+
+/**
+ * @generated from message converge.ledger.v1.RemovePricesRequest
+ */
+export type RemovePricesRequest = Message<"converge.ledger.v1.RemovePricesRequest"> & {
+  /**
+   * @generated from field: string model = 1;
+   */
+  model: string;
+
+  /**
+   * Only the price that begins on this day; empty means all of the model.
+   *
+   * @generated from field: string from = 2;
+   */
+  from: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.RemovePricesRequest.
+ * Use `create(RemovePricesRequestSchema)` to create a new message.
+ */
+export const RemovePricesRequestSchema: GenMessage<RemovePricesRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 5);
+
+/**
+ * @generated from message converge.ledger.v1.RemovePricesResponse
+ */
+export type RemovePricesResponse = Message<"converge.ledger.v1.RemovePricesResponse"> & {
+  /**
+   * @generated from field: repeated converge.ledger.v1.Price removed = 1;
+   */
+  removed: Price[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.RemovePricesResponse.
+ * Use `create(RemovePricesResponseSchema)` to create a new message.
+ */
+export const RemovePricesResponseSchema: GenMessage<RemovePricesResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_prices, 6);
 
 /**
  * The cost of some calls, in US dollars. A call has its reported cost, else an estimate from its tokens, else no price.
@@ -64,5 +243,44 @@ export type Spend = Message<"converge.ledger.v1.Spend"> & {
  * Use `create(SpendSchema)` to create a new message.
  */
 export const SpendSchema: GenMessage<Spend> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_prices, 0);
+  messageDesc(file_converge_ledger_v1_prices, 7);
+
+/**
+ * Own prices win over the built-in list, and apply to past calls too. Servers up to version 0.4.0 return UNIMPLEMENTED.
+ *
+ * @generated from service converge.ledger.v1.PriceService
+ */
+export const PriceService: GenService<{
+  /**
+   * Needs the scope operate, unless it names a model.
+   *
+   * @generated from rpc converge.ledger.v1.PriceService.ListPrices
+   */
+  listPrices: {
+    methodKind: "unary";
+    input: typeof ListPricesRequestSchema;
+    output: typeof ListPricesResponseSchema;
+  },
+  /**
+   * Replaces the model's price that begins on the same day. Needs the scope operate.
+   *
+   * @generated from rpc converge.ledger.v1.PriceService.SetPrice
+   */
+  setPrice: {
+    methodKind: "unary";
+    input: typeof SetPriceRequestSchema;
+    output: typeof SetPriceResponseSchema;
+  },
+  /**
+   * Needs the scope operate.
+   *
+   * @generated from rpc converge.ledger.v1.PriceService.RemovePrices
+   */
+  removePrices: {
+    methodKind: "unary";
+    input: typeof RemovePricesRequestSchema;
+    output: typeof RemovePricesResponseSchema;
+  },
+}> = /*@__PURE__*/
+  serviceDesc(file_converge_ledger_v1_prices, 0);
 
