@@ -66,6 +66,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | WalkCauses | see [Asking why](causes.md#asking-why) |
 | ListConversations, ReadConversation, SealExtract | see [Limits of conversations](conversations-reference.md#limits) |
 | CountConversations | see [Counts](conversations-filters.md#counts) |
+| GetUsageReport | see [Limits of usage](usage.md#limits) |
 | ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search-reference.md#limits) |
 | [consumers](consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |

@@ -4,9 +4,9 @@
  * @module
  */
 
-const keyLengthMax = 120;
+const keyLengthMax = 200;
 /** Leaves room for the ids that the key drops. */
-const readLengthMax = 400;
+const readLengthMax = 500;
 /** A shorter first line, such as "Error" or "{", does not tell what went wrong. */
 const headlineLengthMin = 10;
 const omission = "…";

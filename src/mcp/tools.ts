@@ -24,6 +24,7 @@ import { checkRef, refField } from "./refs.ts";
 import { scan } from "./scan.ts";
 import { readEntry } from "./shown-entry.ts";
 import { type Call, dataNotice, reads, type Tool, tool, wrongArgument } from "./tool.ts";
+import { usageTool } from "./usage.ts";
 import { whyTool } from "./why.ts";
 
 const context = {
@@ -327,4 +328,5 @@ export const tools: readonly Tool[] = [
   whyTool,
   conversationsTool,
   conversationTool,
+  usageTool,
 ];

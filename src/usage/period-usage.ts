@@ -5,11 +5,13 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { isWorthListing } from "../catalog/line.ts";
 import type { ListedRow, Row } from "../catalog/row.ts";
 import { hasAgent } from "../conversations/agents.ts";
+import { isDuring } from "../conversations/list/chat-steps.ts";
+import { millisecondsOf } from "../conversations/list/question.ts";
 import { ownTimesOf, unsigned } from "../conversations/summary.ts";
 import { joinedSteps } from "../conversations/twins/step-pairs.ts";
-import { limits } from "../core/limits.ts";
 import type { Period } from "../core/period.ts";
 import {
   type GetUsageReportRequest,
@@ -21,7 +23,7 @@ import type { ChatObserver, LineReader } from "../search/scan/chat-observer.ts";
 import type { DistributionMemory } from "../search/scan/distribution.ts";
 import { halvesOf } from "../search/steps/chat-pairing.ts";
 import type { StepRow } from "../search/steps/step-rows.ts";
-import { stepTimeOf, userOf } from "../search/steps/step-values.ts";
+import { userOf } from "../search/steps/step-values.ts";
 import { AnswerTimer } from "./answer-timer.ts";
 import type { Breakdown } from "./breakdown.ts";
 import { Consumption } from "./consumption.ts";
@@ -55,7 +57,10 @@ export class PeriodUsage implements ChatObserver {
     this.period = parts.period;
     this.narrowing = {
       users: parts.user === "" ? undefined : [parts.user],
-      during: millisecondsOf(parts.period),
+      during:
+        (parts.period.sinceNs ?? parts.period.untilNs) === undefined
+          ? undefined
+          : millisecondsOf(parts.period),
     };
     this.answerTimes = new DurationSet(parts.memory);
     this.#parts = parts;
@@ -144,12 +149,9 @@ export class PeriodUsage implements ChatObserver {
 
   #isListed(halves: readonly ListedRow[]): boolean {
     const { during } = this.narrowing;
+    if (halves[0]?.source === undefined || !(isWorthListing(halves) || this.#parts.user !== "")) return false;
     const lines = halves.map(({ line }) => line);
-    if (!lines.some(({ hasTalk, summary }) => hasTalk || summary.problem !== "" || this.#parts.user !== ""))
-      return false;
-    if (halves[0]?.source === undefined) return false;
-    if (during === undefined) return true;
-    return ownTimesOf(lines, joinedSteps(halves)).some((ms) => ms >= during.firstMs && ms <= during.lastMs);
+    return during === undefined || ownTimesOf(lines, joinedSteps(halves)).some((ms) => isDuring(ms, during));
   }
 
   #addChat(chat: ChatUsage, isListed: boolean): void {
@@ -159,10 +161,4 @@ export class PeriodUsage implements ChatObserver {
     this.#conversations += 1;
     if (chat.hasFailed) this.#failedConversations += 1;
   }
-}
-
-function millisecondsOf({ sinceNs, untilNs }: Period): ChatObserver["narrowing"]["during"] {
-  if (sinceNs === undefined && untilNs === undefined) return undefined;
-  const msOf = (ns: bigint): number => Math.max(0, stepTimeOf(ns).timeMs);
-  return { firstMs: msOf(sinceNs ?? 0n), lastMs: msOf((untilNs ?? limits.timeNsMax) - 1n) };
 }

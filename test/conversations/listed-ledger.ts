@@ -53,6 +53,9 @@ export async function expectConversations(client: LedgerClient): Promise<void> {
     "sessions/garden openai-agents",
     "threads/garden langgraph",
   ]);
+  const { totals } = await client.usage();
+  const inputTokens = conversations.reduce((sum, each) => sum + each.inputTokens, 0);
+  expect(totals).toMatchObject({ conversations: 3, inputTokens });
   const ofUser = await client.conversations({ user: "user-7", byId: true, limit: Infinity });
   expect(ofUser.conversations).toEqual(conversations.slice(0, 1));
   for (const summary of conversations) expect(await client.conversation(summary.id)).toMatchObject(summary);

@@ -44,13 +44,16 @@ from ._client.prove_chain import ChainEvidence
 from ._client.search import FoundEntry, SearchHit, SearchResult
 from ._client.selection import Selection
 from ._client.senders import Instrumentation, Sender, SenderLack, SenderList
+from ._client.spend import Spend
 from ._client.split_value import PartList, part_list_of
+from ._client.usage import CallUsage, DayUsage, Durations, FailureGroup, Spender, UsageReport, UsageTotals
 from ._client.vector import vector_metadata
 from ._errors import LedgerError
 from ._wire.credentials import Token
 
 __all__ = [
     "AsyncLedger",
+    "CallUsage",
     "Cause",
     "CauseGraph",
     "Causes",
@@ -64,6 +67,8 @@ __all__ = [
     "ConversationSummary",
     "CountGroup",
     "Counts",
+    "DayUsage",
+    "Durations",
     "EarlierWording",
     "Entry",
     "EntryLike",
@@ -71,6 +76,7 @@ __all__ = [
     "ErasedRange",
     "Erasure",
     "ErasureReport",
+    "FailureGroup",
     "FollowedEntry",
     "FoundEntry",
     "IncompleteErasureError",
@@ -93,13 +99,17 @@ __all__ = [
     "Sender",
     "SenderLack",
     "SenderList",
+    "Spend",
+    "Spender",
     "StayingContext",
-    "Token",
     "Tally",
+    "Token",
     "ToolResult",
     "Transcript",
     "TranscriptMessage",
     "TranscriptPart",
+    "UsageReport",
+    "UsageTotals",
     "part_list_of",
     "vector_metadata",
 ]

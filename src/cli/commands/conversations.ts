@@ -1,8 +1,8 @@
 import type { ConversationCountOptions } from "../../client/conversations.ts";
-import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
-import { parsePeriod, periodForms } from "../../core/period.ts";
+import { periodForms } from "../../core/period.ts";
+import { checkPeriod } from "../check-period.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
 import { UsageError } from "../errors.ts";
@@ -147,14 +147,6 @@ async function printCounts(session: Session, filters: ConversationCountOptions):
   const { gaps, ...counts } = await session.client.countConversations(filters);
   await session.io.stdout.write(session.json ? `${JSON.stringify(counts)}\n` : countsTextOf(counts));
   for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
-}
-
-function checkPeriod(during: string, timeZone: string | undefined): void {
-  try {
-    parsePeriod(during, Date.now(), timeZone);
-  } catch (error) {
-    throw error instanceof LedgerError ? new UsageError(error.message) : error;
-  }
 }
 
 async function emptyText(session: Session, isFiltered: boolean): Promise<string> {

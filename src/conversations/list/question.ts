@@ -70,7 +70,7 @@ function unknownChoice(field: string, given: string, choices: readonly string[])
   return refused("PARAMETER_INVALID", `there is no ${field} ${quote(value)}`, facts);
 }
 
-function millisecondsOf({ sinceNs = 0n, untilNs = limits.timeNsMax }: Period): RowQuery["during"] {
+export function millisecondsOf({ sinceNs = 0n, untilNs = limits.timeNsMax }: Period): RowQuery["during"] {
   const msOf = (ns: bigint): number => Math.max(0, Number(ns / 1_000_000n));
   return { firstMs: msOf(sinceNs), lastMs: msOf(untilNs - 1n) };
 }

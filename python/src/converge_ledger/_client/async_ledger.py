@@ -23,7 +23,15 @@ from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
 from .conversation_counts import ConversationCounts, count_conversations
-from .conversations import ConversationSummary, Transcript, filters_of, list_conversations, period_of, read_conversation, texts_of
+from .conversations import (
+    ConversationSummary,
+    Transcript,
+    filters_of,
+    list_conversations,
+    period_of,
+    read_conversation,
+    texts_of,
+)
 from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
 from .erase_conversations import conversation_subject, erase_conversations, user_subject
@@ -41,6 +49,7 @@ from .search import SearchResult, checked_id, read_result
 from .selection import PointInTime, Selection, selection_message
 from .senders import SenderList, list_senders
 from .split_value import part_list_of
+from .usage import UsageReport, get_usage
 from .vector import Embedding, vector_bytes
 from .watch import ContextPosition, watch
 from .watch_all import PrefixPosition, watch_all
@@ -433,6 +442,18 @@ class AsyncLedger:
     async def conversation(self, context: str) -> Transcript:
         """Returns the conversation that a context belongs to, each message once. Raises NOT_FOUND if there is none."""
         return await read_conversation(self._transport, context)
+
+    async def usage(
+        self,
+        prefix: str = "",
+        *,
+        user: str | None = None,
+        agent: str | None = None,
+        during: str | None = None,
+        time_zone: str | None = None,
+    ) -> UsageReport:
+        """Reports the failures, cost and durations of `during`, or of all time. Raises UNIMPLEMENTED up to 0.4.0."""
+        return await get_usage(self._transport, prefix, user=user, agent=agent, during=during, time_zone=time_zone)
 
     async def senders(self, prefix: str = "", *, since: PointInTime | None = None) -> SenderList:
         """Returns the sources of data, with what their conversations lack. Raises UNIMPLEMENTED up to 0.4.0."""

@@ -108,6 +108,7 @@ class Ledger:
     conversations = _iterator(AsyncLedger.conversations)
     count_conversations = _call(AsyncLedger.count_conversations)
     conversation = _call(AsyncLedger.conversation)
+    usage = _call(AsyncLedger.usage)
     senders = _call(AsyncLedger.senders)
     why = _call(AsyncLedger.why)
     watch = _iterator(AsyncLedger.watch)

@@ -56,7 +56,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   untilNs: bigint;
 
   /**
-   * Only those that have failed, as in ConversationSummary.
+   * Only those that have failed, as in ConversationSummary. With during, the failure must be within it.
    *
    * @generated from field: bool failed = 6;
    */
@@ -120,7 +120,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   joinTwins: boolean;
 
   /**
-   * Only those of this agent, as CountConversationsResponse names it.
+   * Only those of this application, service or named agent, as CountConversationsResponse names it.
    *
    * @generated from field: string agent = 15;
    */
@@ -151,7 +151,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   feedback: string;
 
   /**
-   * Only those that have these words, written as for a search. Each has a match.
+   * Only those with a message that has all these words and quoted phrases. Each has a match.
    *
    * @generated from field: string text = 20;
    */
@@ -332,7 +332,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
   examined: number;
 
   /**
-   * 1. Servers up to version 0.4.0 send 0, and ignore during, waiting, sort and join_twins.
+   * 1. Servers up to version 0.4.0 send 0, and ignore the fields from during on.
    *
    * @generated from field: uint32 revision = 5;
    */

@@ -1,0 +1,73 @@
+/**
+ * The usage report as the command and the MCP tool give it: with a default period, and with the reasons for what is missing.
+ *
+ * @module
+ */
+
+import type { LedgerClient } from "./ledger-client.ts";
+import type { UsageOptions, UsageReport } from "./usage.ts";
+
+export interface UsageOverview {
+  readonly report: UsageReport;
+  /** The period as `during` names it. */
+  readonly during: string;
+  /** Set if the given or the default period has nothing. */
+  readonly emptyNote?: string;
+}
+
+export const allTime = "all";
+const defaultPeriod = "7d";
+const hintsMax = 5;
+/** Stored text gets into a command only if no shell reads anything into it. */
+const plainWord = /^\w[\w./:@-]{0,199}$/;
+
+/** Without `during`, it reports the last 7 days, or all time if those have nothing. */
+export async function usageOverview(
+  client: Pick<LedgerClient, "usage" | "conversations">,
+  options: UsageOptions,
+): Promise<UsageOverview> {
+  const { during = defaultPeriod } = options;
+  const ofAllTime = { ...options, during: undefined };
+  const report = await client.usage(during === allTime ? ofAllTime : { ...options, during });
+  if (!isEmptyReport(report)) return { report, during };
+
+  const {
+    conversations: [latest],
+  } = await client.conversations({ ...ofAllTime, sort: "time", limit: 1 });
+  if (latest?.ended === undefined) {
+    const isFiltered = [options.prefix, options.user, options.agent].some(Boolean);
+    const cause = isFiltered ? "no conversation of any time matches" : "there is no conversation yet";
+    return { report, during, emptyNote: `${cause}; "converge-ledger senders" tells what has arrived` };
+  }
+  if (options.during === undefined) {
+    const emptyNote = "nothing was said in the last 7 days, so this is the report of all time";
+    return { report: await client.usage(ofAllTime), during: allTime, emptyNote };
+  }
+  const emptyNote = `nothing was said in this period; the latest message is of ${latest.ended.toISOString().slice(0, 10)} (UTC), and the period "${allTime}" has everything`;
+  return { report, during, emptyNote };
+}
+
+export function isEmptyReport({ totals, tools, models }: UsageReport): boolean {
+  return totals.conversations + tools.length + models.length === 0;
+}
+
+/** Names the models whose calls have no price, each with its remedy. */
+export function priceHints({ models }: UsageReport): string[] {
+  // A failed call has no tokens, whatever the price of its model.
+  const lacking = models
+    .filter(({ spend, failures }) => spend !== undefined && spend.unpricedCalls > failures)
+    .toSorted((a, b) => (b.tokens ?? 0) - (a.tokens ?? 0));
+  const unpriced = lacking.filter(
+    ({ name, tokens, spend }) => name !== "" && tokens !== undefined && spend?.estimatedCalls === 0,
+  );
+  const hints = unpriced.slice(0, hintsMax).map(({ name }) => {
+    const command = `converge-ledger prices set ${plainWord.test(name) ? name : "MODEL"} --input N --output N`;
+    return `${name.slice(0, 200).toWellFormed()} has no price; set one, in dollars per million tokens: ${command}`;
+  });
+  if (unpriced.length > hintsMax) hints.push(`further models without a price: ${unpriced.length - hintsMax}`);
+  if (lacking.length > unpriced.length)
+    hints.push(
+      'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them',
+    );
+  return hints;
+}

@@ -1,0 +1,59 @@
+/**
+ * A catalog of made-up rows, for reports on more conversations than a test can store.
+ *
+ * @module
+ */
+
+import type { CatalogView } from "../../src/catalog/catalog-port.ts";
+import { emptyRow } from "../../src/catalog/read-row.ts";
+import type { ListedRow } from "../../src/catalog/row.ts";
+import type { ScanCall } from "../../src/search/scan/scan.ts";
+import type { StepRow } from "../../src/search/steps/step-rows.ts";
+import { catalogWorld } from "../catalog/catalog-world.ts";
+
+export const noonMs = Date.parse("2026-03-14T12:00:00Z");
+
+export function step(kind: StepRow["kind"], afterMs: number, values: Partial<StepRow> = {}): StepRow {
+  return {
+    kind,
+    status: "ok",
+    timeMs: noonMs + afterMs,
+    restNs: 0,
+    isRoutine: false,
+    marks: [],
+    ...values,
+  } as StepRow;
+}
+
+/** The id of each row is its number. */
+export function callWithRows(count: number, valuesAt: (at: number) => Partial<ListedRow>): ScanCall {
+  const rowAt = (at: number): ListedRow => ({
+    ...emptyRow("conversation", String(at)),
+    source: "plain",
+    ...valuesAt(at),
+  });
+  const rows: CatalogView["listedRows"] = ({ after, limit }) => {
+    const from = Number(after?.id ?? -1) + 1;
+    const end = Math.min(from + limit, count);
+    const page = Array.from({ length: end - from }, (_, at) => ({ row: rowAt(from + at), rank: 0n }));
+    return Promise.resolve({
+      rows: page,
+      next: end === count ? undefined : { id: String(end - 1), rank: 0n },
+    });
+  };
+  const rowsOf: CatalogView["listedRowsOf"] = (ids) => Promise.resolve(ids.map(Number).map(rowAt));
+  const view = {
+    kind: "view",
+    readsAll: true,
+    rows,
+    listedRows: rows,
+    rowsOf,
+    listedRowsOf: rowsOf,
+  } as CatalogView;
+  const call = catalogWorld().call();
+  return { ...call, catalog: { ...call.catalog, view: () => Promise.resolve(view) } };
+}
+
+export function callWith(...rows: Partial<ListedRow>[]): ScanCall {
+  return callWithRows(rows.length, (at) => rows[at] ?? {});
+}
