@@ -4,17 +4,18 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, type LedgerClient, type Sender } from "../../src/client/index.ts";
 import { clientTools } from "../cli/client-tools.ts";
-import { type Listening, startListeners } from "../support/ledger-listeners.ts";
+import { workerUrl } from "../store/sample-rows.ts";
+import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";
 import { AllWords } from "../../src/search/text/all-words.ts";
 import { expectFilters, fillLedger } from "./listed-ledger.ts";
 
-let server: Awaited<ReturnType<typeof startListeners>>;
+let server: InProcessServer;
 let url: string;
 let client: LedgerClient;
 beforeAll(async () => {
-  server = await startListeners();
-  url = `http://127.0.0.1:${server.httpPort}`;
+  server = await startInProcessServer(workerUrl);
+  ({ url } = server);
   client = createLedgerClient({ url, attemptsMax: 1 });
   await fillLedger(client, url);
 });
@@ -45,6 +46,7 @@ test("HTTP and the command give the match, and count the other entries", async (
 test.each([
   ['"red kettle"', "A kettle, red.", undefined],
   ["where is my order 12345678", "Hi. Order 12345678 is late. Why?", "Order 12345678 is late."],
+  ["kettle broken", "Hi. My kettle! It is broken. Bye.", "My kettle! It is broken."],
   ["order 12345678", "Order 99999999 is late.", undefined],
   ["8187117c", "See 8187117c0a9b4d1e8f3a5c6d7e8f9a0b", "See 8187117c0a9b4d1e8f3a5c6d7e8f9a0b"],
   ["C-1652", "Customer C-1652 called", "Customer C-1652 called"],

@@ -40,18 +40,21 @@ export class AllWords {
       this.required.every((terms) => terms.some((term) => match.words.has(term))) &&
       this.#query.phrases.every((_, at) => match.hasPhrase(at));
     if (!isMatch) return undefined;
-    return sentenceAt(text, match.phraseStart >= 0 ? match.phraseStart : match.stretchStart);
+    return sentenceAt(text, match.phraseStart >= 0 ? match.phraseStart : match.stretchStart, match.lastWordStart);
   }
 }
 
-function sentenceAt(text: string, at: number): string {
+/** It goes on to the sentence of the last word, if that is near. */
+function sentenceAt(text: string, at: number, lastWordAt: number): string {
   const lead =
     text
       .slice(Math.max(0, at - leadLengthMax), at)
       .split(sentenceEnd)
       .at(-1) ?? "";
   const room = sentenceLengthMax - lead.length;
-  const [rest = ""] = text.slice(at, at + room + 1).split(sentenceEnd, 1);
+  const through = lastWordAt > at && lastWordAt < at + room ? lastWordAt : at;
+  const [tail = ""] = text.slice(through, at + room + 1).split(sentenceEnd, 1);
+  const rest = text.slice(at, through) + tail;
   const beginning = lead.length === leadLengthMax ? `…${lead.replace(/^\S*\s/, "")}` : lead;
   const end = rest.length > room ? `${rest.slice(0, room)}…` : rest;
   return (beginning + end)

@@ -7,9 +7,16 @@
 import { rowFlags, type RowGroup, type TallyQuery } from "../../catalog/catalog-store.ts";
 import { Sql, sql } from "./sql-text.ts";
 
+const flagValues = [...Array(2 ** Object.keys(rowFlags).length).keys()];
+
 /** Returns the values of the column that have all the bits. */
 export function flagValuesWith(flags: number): number[] {
-  return [...Array(2 ** Object.keys(rowFlags).length).keys()].filter((value) => (value & flags) === flags);
+  return flagValues.filter((value) => (value & flags) === flags);
+}
+
+/** A condition that the index of flags answers. */
+export function hasFlagsSql(flags: number): Sql {
+  return new Sql(`flags > 1 AND flags IN (${flagValuesWith(flags | rowFlags.conversation).join()})`);
 }
 
 /** The parts in which the engines differ. */
@@ -26,7 +33,7 @@ export function tallySql({ flags, during, limit }: TallyQuery, { table, isConver
   const rows =
     flags === 0
       ? sql`${new Sql(isConversation)} AND ${overlaps} ORDER BY last_ms DESC`
-      : new Sql(`flags > 1 AND flags IN (${flagValuesWith(flags | rowFlags.conversation).join()})`);
+      : hasFlagsSql(flags);
   const isSure = sql`flags & ${rowFlags.unsure} = 0 AND first_ms >= ${firstMs} AND last_ms <= ${lastMs}`;
   return sql`SELECT kind, unsure_id, count(*) FROM (
       SELECT CASE WHEN ${overlaps} THEN flags ELSE ${rowFlags.unlisted} END AS kind,
