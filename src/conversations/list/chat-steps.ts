@@ -16,6 +16,9 @@ import { joinedSteps } from "../twins/step-pairs.ts";
 import type { Question } from "./question.ts";
 import type { Chat } from "./source.ts";
 
+/** As a value of `tool`, `model` or `error`, it selects the steps that have none. */
+const unnamed = "-";
+
 /** Each step once. */
 export function stepsOfChat({ listed, halves }: Chat<Row>): readonly StepRow[] {
   return halves.length === 1 ? listed.steps : (halves[0]?.standIn?.steps ?? joinedSteps(halves));
@@ -29,12 +32,13 @@ export function spendOfChat(chat: Chat<Row>, pricer: Pricer): Spend {
 export function hasWantedSteps(chat: Chat<Row>, { agent, tool, model, error, during }: Question): boolean {
   if (agent !== "" && !hasAgent(chat.halves, agent)) return false;
   if (tool === "" && model === "" && error === "") return true;
+  const kind = tool === "" ? "model" : "tool";
   return stepsOfChat(chat).some(
     (step) =>
-      (tool === "" || step.tool === tool) &&
-      (model === "" || step.model === model) &&
+      (tool === "" || (step.tool || unnamed) === tool) &&
+      (model === "" || (step.model || unnamed) === model) &&
       isDuring(step.timeMs, during) &&
-      (error === "" || (step.status === "error" && failureKeyOf(step.error) === error)),
+      (error === "" ? step.kind === kind : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error),
   );
 }
 
