@@ -35,6 +35,7 @@ from ._client.erasure_report import (
     PlannedPart,
     StayingContext,
 )
+from ._client.feedback_summary import FeedbackSummary, ScoreRange
 from ._client.latest import LatestPage
 from ._client.ledger import Ledger
 from ._client.named_causes import Causes, EntryLike
@@ -77,6 +78,7 @@ __all__ = [
     "Erasure",
     "ErasureReport",
     "FailureGroup",
+    "FeedbackSummary",
     "FollowedEntry",
     "FoundEntry",
     "IncompleteErasureError",
@@ -93,6 +95,7 @@ __all__ = [
     "PlannedPart",
     "Receipt",
     "Remnant",
+    "ScoreRange",
     "SearchHit",
     "SearchResult",
     "Selection",

@@ -14,8 +14,10 @@ from .._wire.retry import logger
 from .._wire.transport import Transport, encode_request
 from .arguments import checked_number, checked_text, optional_text
 from .entry import time_of
+from .feedback_summary import FeedbackSummary, read_feedback_summary
 from .scan import GapTeller
 from .selection import PointInTime, bound_of
+from .spend import Spend, read_spend
 
 _SERVICE = "/converge.ledger.v1.ConversationService/"
 _READ = _SERVICE + "ReadConversation"
@@ -67,6 +69,9 @@ class ConversationSummary:
     last_error: str = ""
     waits_for: str = ""
     """Its open approvals and interrupts."""
+    spend: Spend | None = None
+    """Unlike `cost`, it includes estimates."""
+    feedback: FeedbackSummary | None = None
     match: ConversationMatch | None = None
 
 
@@ -204,7 +209,9 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
 
 
 def _refuse_ignored(filters: Message) -> None:
-    uses = {name: filters[name] for name in ("during", "waiting", "agent", "tool", "model", "error", "feedback", "text")}
+    uses = {
+        name: filters[name] for name in ("during", "waiting", "agent", "tool", "model", "error", "feedback", "text")
+    }
     uses["sort"] = filters["sort"] not in ("", "changed")
     for name, is_used in uses.items():
         if is_used:
@@ -242,6 +249,8 @@ def _read_summary(message: Message) -> ConversationSummary:
         last_answer=message.get("lastAnswer", ""),
         last_error=message.get("lastError", ""),
         waits_for=message.get("waitsFor", ""),
+        spend=read_spend(message["spend"]) if "spend" in message else None,
+        feedback=read_feedback_summary(message["feedback"]) if "feedback" in message else None,
         match=_read_match(message["match"]) if "match" in message else None,
     )
 

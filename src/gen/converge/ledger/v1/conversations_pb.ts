@@ -127,7 +127,8 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   agent: string;
 
   /**
-   * Only those with a step, within during, that has this tool, this model and this error of a FailureGroup; empty means any.
+   * Only those with a step, within during, that has this tool, this model and this error of a FailureGroup; empty means any,
+   * and a dash none.
    *
    * @generated from field: string tool = 16;
    */
