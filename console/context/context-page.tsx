@@ -1,20 +1,16 @@
 import type { JSX } from "preact";
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { ConversationEvidence } from "../proof/conversation-evidence.tsx";
+import { ChatPage } from "../chat/chat-page.tsx";
 import { TrustedKey } from "../proof/proofs.tsx";
-import { count } from "../shell/format.ts";
+import { count, counted } from "../shell/format.ts";
 import { Badge, Heading, Problem } from "../shell/parts.tsx";
-import { address, contextLink, go, parameter } from "../shell/router.ts";
+import { address, go, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
-import { tracePrefixOf } from "../traces/links.ts";
 import { TraceListLink } from "../traces/trace-list-link.tsx";
-import { Omissions, Totals, TracesLink } from "./conversation-facts.tsx";
-import { ConversationView } from "./conversation-view.tsx";
 import { EntryList, type Folds, toggled } from "./entry-list.tsx";
 import type { FeedState } from "./feed.ts";
 import { parseSequence } from "./jump.ts";
-import { MemberLinks, useMembers } from "./member-links.tsx";
-import { Actions, Finder, linkTo, MessageFinder } from "./tools.tsx";
+import { Actions, Finder, linkTo } from "./tools.tsx";
 import { useFeed, type Wanted } from "./use-feed.ts";
 import { useShape } from "./use-shape.ts";
 import { useTranscript } from "./use-transcript.ts";
@@ -43,6 +39,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const [isReading, setReading] = useState(false);
   const [attempt, setAttempt] = useState(0);
   const showsChat = useRef(false);
+  const showsTable = useRef(false);
   const feed = useFeed(wanted, attempt, () => {
     const isNow = isBusy() || isScrolled.current();
     setReading(isNow);
@@ -50,31 +47,20 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
     return isNow || showsChat.current;
   });
   const { known, shape: fitting, format } = useShape(wanted, feed, isReading);
-  const transcript = useTranscript(
-    contextId,
-    fitting === "conversation" ? format : undefined,
-    feed,
-    isReading,
-  );
-  // A graph may keep a state without messages.
-  const isSilent =
-    wanted.view === "" &&
-    format !== "otel" &&
-    transcript.state?.conversation.messages.every(({ role }) => role === "notice") === true;
+  const transcript = useTranscript(contextId, fitting === "conversation" ? format : undefined, feed);
+  // A graph may keep a state without messages. A conversation that is erased while it is open keeps its page.
+  const hasSpoken = useRef(false);
+  hasSpoken.current ||=
+    transcript.state?.conversation.messages.some(({ role }) => role !== "notice") === true;
+  const isSilent = wanted.view === "" && format !== "otel" && transcript.state && !hasSpoken.current;
   const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
   useLayoutEffect(() => (known === "trace" ? onSpans() : undefined), [known, feed]);
   const isChat = (showsChat.current = shape === "conversation");
   const isTraced = isChat && format === "otel";
-  const members = useMembers(contextId, transcript.state);
-  const state: FeedState = isChat
-    ? {
-        ...feed.state.value,
-        ...(chat && { after: chat.after, through: chat.through, damaged: chat.damaged }),
-        isOpen: chat !== undefined,
-        isAttached: true,
-        fresh: transcript.fresh,
-      }
-    : feed.state.value;
+  const state: FeedState = {
+    ...feed.state.value,
+    ...(chat && { after: chat.after, through: chat.through, damaged: chat.damaged }),
+  };
   const { isOpen, latest, fresh } = state;
   const problem = state.problem || transcript.problem;
   const isPaused = isReading || !state.isAttached;
@@ -104,6 +90,29 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
     const view = shape ?? (known ? "table" : wanted.view);
     if (opened && !isTraced) history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view }));
   };
+  if (isChat)
+    return (
+      <div class="chat" onClick={keepPlace}>
+        <ChatPage
+          tools={{ wanted, state, open }}
+          transcript={chat}
+          isTraced={isTraced}
+          reading={reading}
+          isReading={isReading}
+          problem={problem}
+        >
+          <Notices state={state} at={isTraced || wanted.trace !== "" ? undefined : at} />
+        </ChatPage>
+      </div>
+    );
+  // Until the first entries have come, it may still be a conversation.
+  showsTable.current ||= isOpen || Boolean(problem || outage.value || wanted.key || wanted.search);
+  if (!showsTable.current)
+    return (
+      <p class="muted" role="status">
+        Loading…
+      </p>
+    );
   const status = problem || outage.value ? "not live" : !isOpen ? "loading" : isPaused ? "paused" : "live";
   return (
     <>
@@ -121,53 +130,29 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
               class="button"
               href={linkTo({
                 ...wanted,
-                view: shape ? "table" : known,
+                view: known,
                 ...(known === "trace" && { search: "" }),
               })}
             >
-              Show as {shape ? "table" : known}
-            </a>
-          )}
-          {isTraced && tracePrefixOf(contextId) !== undefined && (
-            <a class="button" href={contextLink(contextId)}>
-              Show as trace
+              Show as {known}
             </a>
           )}
           <TraceListLink contextId={contextId} entries={state.entries} />
-          {!shape && (
-            <button type="button" onClick={() => setFolds({ isAll: !folds.isAll, exceptions: [] })}>
-              {folds.isAll ? "Fold all" : "Unfold all"}
-            </button>
-          )}
+          <button type="button" onClick={() => setFolds({ isAll: !folds.isAll, exceptions: [] })}>
+            {folds.isAll ? "Fold all" : "Unfold all"}
+          </button>
         </Heading>
-        {isTraced ? (
-          <MessageFinder wanted={wanted} open={open} />
-        ) : (
-          <Finder wanted={wanted} state={state} open={open} isChat={isChat} />
-        )}
+        <Finder wanted={wanted} state={state} open={open} isChat={false} />
         <div class="feed-actions">
-          {chat && <Totals of={chat} wanted={wanted} />}
-          {isOpen && !isTraced && (
-            <span class="muted">
-              {count(latest)} {latest === 1n ? "entry" : "entries"}
-            </span>
-          )}
-          <MemberLinks contextId={contextId} of={members} />
-          {known === "conversation" && format !== "otel" && <TracesLink contextId={contextId} />}
-          {!isTraced && <Actions wanted={wanted} state={state} open={open} />}
+          {isOpen && <span class="muted">{counted(latest, "entry", "entries")}</span>}
+          <Actions wanted={wanted} state={state} open={open} />
           <TrustedKey contextId={contextId} />
-          {known === "conversation" && <ConversationEvidence id={members.value?.mainId ?? contextId} />}
         </div>
         <Problem text={problem} />
-        <Notices state={state} at={isTraced ? undefined : at} />
-        {chat && <Omissions of={chat} />}
+        <Notices state={state} at={at} />
       </div>
       <div class="page" onClick={keepPlace}>
-        {isChat ? (
-          chat && <ConversationView key={feed} wanted={wanted} state={chat} reading={reading} />
-        ) : (
-          <EntryList key={feed} wanted={wanted} feed={feed} reading={reading} folds={folds} toggle={toggle} />
-        )}
+        <EntryList key={feed} wanted={wanted} feed={feed} reading={reading} folds={folds} toggle={toggle} />
       </div>
     </>
   );

@@ -8,7 +8,7 @@
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { visitWords } from "../../src/search/text/words.ts";
 import type { Part } from "../../src/conversations/message.ts";
-import { messagesOf, type Row, textsOf } from "./rows.ts";
+import { partsOf, type Row, textsOf } from "./rows.ts";
 import { textMatcher } from "./stretch.ts";
 
 export interface Place {
@@ -50,10 +50,6 @@ export function placeOf(
     ({ row, distance }) => distance === 0 || partsOf(row).slice(0, 3).some(isInEntry),
   );
   return nearest && { row: (held ?? nearest).row, isExact: held !== undefined };
-}
-
-function partsOf({ turn }: Row): Part[] {
-  return turn ? messagesOf(turn).flatMap(({ parts }) => parts) : [];
 }
 
 /** Returns a short text by which a part is recognised in a payload of any format. */

@@ -6,7 +6,7 @@
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { Message, Part } from "../../src/conversations/message.ts";
-import { type Turn, turnsOf } from "../../src/conversations/turns.ts";
+import { messagesOfTurn, type Turn, turnsOf } from "../../src/conversations/turns.ts";
 import { type Filter, matcher, textMatcher } from "./stretch.ts";
 import type { TranscriptState } from "./transcript.ts";
 
@@ -15,6 +15,8 @@ export interface Row {
   /** The entries that the row shows. Without a turn: one of another kind, or all that one erasure has emptied. */
   readonly entries: readonly Entry[];
   readonly turn?: Turn;
+  /** The turn's position among those of its entry. */
+  readonly index?: number;
 }
 
 export function rowsOf(state: TranscriptState): Row[] {
@@ -28,10 +30,15 @@ export function rowsOf(state: TranscriptState): Row[] {
     .filter((row) => row.entries.length > 0)
     .sort((one, other) => Number(startOf(other) - startOf(one)));
   const rows: Row[] = [];
+  const counts = new Map<string, number>();
   for (const turn of turnsOf(conversation.messages)) {
+    const entry = `${traceOf(turn.message)}@${turn.message.sequence}`;
+    const index = counts.get(entry) ?? 0;
+    counts.set(entry, index + 1);
     const row = {
-      key: turn.key,
-      entries: messagesOf(turn).flatMap((message) => entriesOf(message, state)),
+      key: `${entry} ${index}`,
+      index,
+      entries: messagesOfTurn(turn).flatMap((message) => entriesOf(message, state)),
       turn,
     };
     const start = traceOf(turn.message) === "" ? startOf(row) : 0n;
@@ -69,7 +76,7 @@ export function rowFilter({ key, search }: Filter): (row: Row) => boolean {
   return ({ turn, entries }) =>
     turn
       ? (key === "" || entries.some((entry) => entry.key === key)) &&
-        (search === "" || messagesOf(turn).some(({ parts }) => parts.flatMap(textsOf).some(hasText)))
+        (search === "" || messagesOfTurn(turn).some(({ parts }) => parts.flatMap(textsOf).some(hasText)))
       : entries.some(matches);
 }
 
@@ -81,7 +88,7 @@ export function textsOf(part: Part): string[] {
   return [part.text];
 }
 
-/** Returns the message of a turn, and those that its results came in. */
-export function messagesOf({ message, answers }: Turn): Message[] {
-  return [message, ...[...answers.values()].map((answer) => answer.message)];
+/** Returns the parts that a row shows, with the results of its calls. */
+export function partsOf({ turn }: Row): Part[] {
+  return turn ? [...turn.parts, ...Array.from(turn.answers.values(), ({ result }) => result)] : [];
 }

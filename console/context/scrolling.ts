@@ -26,23 +26,23 @@ export interface Layout extends Reading {
   /** A conversation has its newest entry at the bottom. */
   readonly isChat: boolean;
   readonly isSearch: boolean;
-  /** True if a conversation opens at an earlier message. */
-  readonly beginsAbove?: boolean;
+  /** True while a reader at the end of a conversation is to be kept there. */
+  readonly follows?: boolean;
 }
 
-/** Moves the window as the reader scrolls, and keeps their place. */
-export function useScrolling(window: Scrolled, layout: Layout): void {
-  const { list, isChat, isSearch, isBusy, isScrolled, beginsAbove = false } = layout;
+/** Moves the window as the reader scrolls, and keeps their place. Returns a function that goes to the end of a conversation. */
+export function useScrolling(window: Scrolled, layout: Layout): () => void {
+  const { list, isChat, isSearch, isBusy, isScrolled, follows = false } = layout;
   const signal = useLifetime([]);
-  const now = useRef(window);
-  now.current = window;
-  const last = useMemo(() => ({ y: scrollY, isAbove: beginsAbove, wasAttached: true }), []);
+  const now = useRef({ ...window, follows });
+  now.current = { ...window, follows };
+  const last = useMemo(() => ({ y: scrollY, isAbove: isChat, wasAttached: true, hadOlder: false }), []);
   const shift = (down: number): void => {
     scrollBy(0, down);
     last.y = scrollY;
   };
   const belowPx = (): number => document.documentElement.scrollHeight - innerHeight - scrollY;
-  const isPinned = (): boolean => isChat && !last.isAbove && now.current.isAttached && !isBusy();
+  const isPinned = (): boolean => now.current.follows && !last.isAbove && now.current.isAttached && !isBusy();
   const towards = (down: number, mayMove = true): void => {
     const { hasOlder, isAttached, move } = now.current;
     last.y = scrollY;
@@ -57,7 +57,10 @@ export function useScrolling(window: Scrolled, layout: Layout): void {
     // A window of a few large entries is too short for scroll events.
     document.addEventListener("wheel", ({ deltaY }) => towards(deltaY), { signal, passive: true });
     shift(-scrollY);
-    const sizes = new ResizeObserver(() => isPinned() && shift(belowPx()));
+    const sizes = new ResizeObserver(() => {
+      if (isPinned()) shift(belowPx());
+      else last.isAbove = belowPx() > 4 || !now.current.isAttached;
+    });
     if (list.current !== null) sizes.observe(list.current);
     isScrolled.current = () => (isChat ? last.isAbove || !now.current.isAttached : scrollY > 0);
     return () => {
@@ -68,9 +71,12 @@ export function useScrolling(window: Scrolled, layout: Layout): void {
 
   // Measured before the rows change.
   const places = useMemo(() => {
-    const keepsPlace = scrollY > 0 || isChat || !last.wasAttached;
+    const keepsPlace = scrollY > 0 || (isChat ? last.hadOlder : !last.wasAttached);
     last.wasAttached = window.isAttached;
-    const links = keepsPlace ? [...(list.current?.querySelectorAll(".sequence") ?? [])] : [];
+    last.hadOlder = window.hasOlder;
+    const links = keepsPlace
+      ? [...(list.current?.querySelectorAll(isChat ? ".turn" : ".sequence") ?? [])]
+      : [];
     const all = links.map((link) => ({ link, top: link.getBoundingClientRect().top }));
     return all.sort(
       (one, other) => Math.abs(one.top - innerHeight / 2) - Math.abs(other.top - innerHeight / 2),
@@ -81,4 +87,8 @@ export function useScrolling(window: Scrolled, layout: Layout): void {
     if (isPinned()) shift(belowPx());
     else if (kept !== undefined) shift(kept.link.getBoundingClientRect().top - kept.top);
   }, [places]);
+  return () => {
+    last.isAbove = false;
+    shift(belowPx());
+  };
 }

@@ -11,13 +11,13 @@ import { save } from "../proof/save.ts";
 import { Command } from "../shell/copy.tsx";
 import { useAction } from "../shell/loading.ts";
 import { Problem, submitted } from "../shell/parts.tsx";
-import { contextLink, go, searchLink } from "../shell/router.ts";
+import { contextLink } from "../shell/router.ts";
 import { ledger, may, serverUrl } from "../shell/server.ts";
 import type { FeedState } from "./feed.ts";
 import { findSequence } from "./jump.ts";
 import { useLifetime, type Wanted } from "./use-feed.ts";
 
-interface Props {
+export interface ToolProps {
   readonly wanted: Wanted;
   readonly state: FeedState;
   readonly open: (change: Partial<Wanted>) => void;
@@ -30,19 +30,23 @@ export function linkTo({ contextId, at, key, search, trace, view }: Wanted): str
 }
 
 /** Keys and sequences mean nothing across the traces of a conversation, so it has only this form. */
-export function MessageFinder({ wanted, open }: Omit<Props, "state">): JSX.Element {
+export function MessageFinder({ wanted, open }: Omit<ToolProps, "state">): JSX.Element {
   const onSubmit = submitted((field) =>
     open({ search: field("search"), at: undefined, trace: "", view: "conversation" }),
   );
   return (
-    <form class="row" role="search" onSubmit={onSubmit}>
-      <Field label="Search" name="search" hint="Text in messages" given={wanted.search} />
-      <button>Show</button>
+    <form class="row" role="search" aria-label="On this page" onSubmit={onSubmit}>
+      <Field label="Find" name="search" hint="Text in messages" given={wanted.search} />
     </form>
   );
 }
 
-export function Finder({ wanted, state, open, isChat }: Props & { readonly isChat: boolean }): JSX.Element {
+export function Finder({
+  wanted,
+  state,
+  open,
+  isChat,
+}: ToolProps & { readonly isChat: boolean }): JSX.Element {
   const signal = useLifetime([]);
   const { run, problem } = useAction();
   const onSubmit = submitted((field) =>
@@ -64,27 +68,17 @@ export function Finder({ wanted, state, open, isChat }: Props & { readonly isCha
       open({ key, search, at, view: isChat && search !== "" ? "conversation" : view });
     }),
   );
-  const form = useRef<HTMLFormElement>(null);
-  const searchOnServer = (): void => {
-    const fields = new FormData(form.current ?? undefined);
-    const [q, key] = [fields.get("search") as string, fields.get("key") as string];
-    go(searchLink({ q, context: wanted.contextId, key }));
-  };
   return (
     <>
-      <form ref={form} class="row" role="search" onSubmit={onSubmit}>
+      <form class="row" role="search" aria-label="On this page" onSubmit={onSubmit}>
         <Field
-          label="Search"
+          label="Find"
           name="search"
           hint={isChat ? "Text in messages" : "Text in entries"}
           given={wanted.search}
         />
         <Field label="Key" name="key" hint="All keys" given={wanted.key} />
         <Field label="Jump to" name="at" hint="17, 30m or 2026-12-24 18:30Z" given={`${wanted.at ?? ""}`} />
-        <button>Show</button>
-        <button type="button" title="Whole words, in all entries of this context" onClick={searchOnServer}>
-          Search on the server
-        </button>
       </form>
       <Problem text={problem} />
     </>
@@ -107,15 +101,24 @@ function Field({
         placeholder={hint}
         maxLength={1024}
         autocomplete="off"
+        enterkeyhint="search"
         autocapitalize="off"
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
+        onKeyDown={submitOnEnter}
       />
     </label>
   );
 }
 
-export function Actions({ wanted, state, open }: Props): JSX.Element {
+/** Browsers do not submit a form that has several fields and no button. */
+function submitOnEnter(event: KeyboardEvent): void {
+  if (event.key !== "Enter" || event.isComposing) return;
+  event.preventDefault();
+  (event.currentTarget as HTMLInputElement).form?.requestSubmit();
+}
+
+export function Export({ wanted, state }: Omit<ToolProps, "open">): JSX.Element {
   const { contextId, key, search } = wanted;
   const range = ["--after", `${state.after}`, "--before", `${state.through + 1n}`, "--newest-first"];
   const words = [
@@ -130,13 +133,22 @@ export function Actions({ wanted, state, open }: Props): JSX.Element {
   ];
   return (
     <>
+      <Download contextId={contextId} only={key} />
+      <p>The entries on this page, from the command line:</p>
+      <Command name="the command" words={words} />
+      {search !== "" && <p>The search applies neither to the download nor to the command.</p>}
+    </>
+  );
+}
+
+export function Actions({ wanted, state, open }: ToolProps): JSX.Element {
+  const { contextId } = wanted;
+  return (
+    <>
       <details>
         <summary>Export</summary>
         <div class="card page">
-          <Download contextId={contextId} only={key} />
-          <p>The entries on this page, from the command line:</p>
-          <Command name="the command" words={words} />
-          {search !== "" && <p>The search applies neither to the download nor to the command.</p>}
+          <Export wanted={wanted} state={state} />
         </div>
       </details>
       {may(`append:${contextId}`) && (
@@ -183,7 +195,7 @@ function Download({ contextId, only }: { readonly contextId: string; readonly on
   );
 }
 
-function Note({ contextId, open }: Pick<Props, "open"> & Pick<Wanted, "contextId">): JSX.Element {
+function Note({ contextId, open }: Pick<ToolProps, "open"> & Pick<Wanted, "contextId">): JSX.Element {
   const signal = useLifetime([]);
   const { run, isBusy, problem } = useAction();
   const [said, say] = useState("");

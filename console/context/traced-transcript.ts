@@ -73,6 +73,7 @@ export class TracedTranscript {
     const {
       members = [],
       users = [],
+      spans,
       messages = [],
       caveats = [],
       lacksBeginning = false,
@@ -102,6 +103,7 @@ export class TracedTranscript {
       traced: {
         id,
         members,
+        ...(spans && { spans }),
         entries: new Map(members.map(({ contextId }) => [contextId, held.entriesOf(contextId)])),
       },
       damaged: [],

@@ -23,7 +23,7 @@ export interface TranscriptSource {
   readonly bound: Bound;
 }
 
-export interface Traced extends Pick<WholeConversation, "id" | "members"> {
+export interface Traced extends Pick<WholeConversation, "id" | "members" | "spans"> {
   /** Those of each member. */
   readonly entries: ReadonlyMap<string, TranscriptState["entries"]>;
 }

@@ -1,4 +1,4 @@
-import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
 import { clientPort } from "../../src/conversations/client-port.ts";
 import type { ConversationSource } from "../../src/conversations/conversation.ts";
@@ -14,8 +14,6 @@ import { useHalves } from "./use-halves.ts";
 
 export interface LoadedTranscript {
   readonly state: TranscriptState | undefined;
-  /** How many messages have come since `state`. */
-  readonly fresh: number;
   readonly problem: string;
 }
 
@@ -27,7 +25,6 @@ export function useTranscript(
   contextId: string,
   format: ConversationSource | undefined,
   feed: Feed,
-  isPaused: boolean,
 ): LoadedTranscript {
   const [outcome, setOutcome] = useState<{ readonly of: AbortSignal; readonly problem: string }>();
   const halves = useHalves(contextId, format);
@@ -56,12 +53,8 @@ export function useTranscript(
       if (!stop.aborted) setOutcome({ of: stop, problem: explain(error) });
     });
   }, [stop]);
-  const isLoaded = outcome?.of === stop;
-  const newest = isLoaded ? transcript?.state.value : undefined;
-  const shown = useRef(newest);
-  if (!isPaused || newest?.edition !== shown.current?.edition) shown.current = newest;
-  const [now = 0, before = 0] = [newest, shown.current].map((state) => state?.conversation.messages.length);
-  return { state: shown.current, fresh: now - before, problem: isLoaded ? outcome.problem : "" };
+  if (outcome?.of !== stop) return { state: undefined, problem: "" };
+  return { state: transcript?.state.value, problem: outcome.problem };
 }
 
 function transcriptOf(

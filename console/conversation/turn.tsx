@@ -1,10 +1,10 @@
 /**
- * One message, with the results of its tool calls.
+ * One message of a span or a payload, with the results of its tool calls.
  *
  * @module
  */
 
-import type { ComponentChildren, JSX } from "preact";
+import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { hasMarkdown, Markdown } from "../markdown/markdown.tsx";
 import { Fold, Paged, PlainText } from "../payload/bounded.tsx";
@@ -13,82 +13,64 @@ import { Branch } from "../payload/tree.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Attached } from "./attachment.tsx";
-import type { Message, Part, ToolCall, ToolResult } from "../../src/conversations/message.ts";
-import { messagesOfTurn, type Turn, turnOf } from "../../src/conversations/turns.ts";
-import { Value } from "./value.tsx";
-
-/** Returns the links and the proof state of the entry that a message came from. */
-export type Aside = (message: Message) => ComponentChildren;
-
-interface TurnProps {
-  readonly of: Turn;
-  readonly aside?: Aside | undefined;
-  readonly isMarked?: boolean;
-}
+import type { Part, ToolCall, ToolResult } from "../../src/conversations/message.ts";
+import type { Turn } from "../../src/conversations/turns.ts";
+import { ToolSides } from "./value.tsx";
 
 const partsStep = 30;
 /** Longer instructions begin folded. */
 const openSystemLengthMax = 600;
-const droppedLabels = { removed: "removed from the history", branch: "on an abandoned branch" } as const;
 
-export function TurnView({ of: turn, aside, isMarked = false }: TurnProps): JSX.Element {
-  const { message, parts, answers } = turn;
-  const { role, model, tokens, timeNs, durationMs, dropped, isSideCall } = message;
-  const wordings = messagesOfTurn(turn).flatMap(({ earlier = [] }) => earlier);
+export function TurnView({ of: { message, parts, answers } }: { readonly of: Turn }): JSX.Element {
+  const { role, model, tokens, timeNs, durationMs } = message;
   const [isSource, setSource] = useState(false);
   const shown = (part: Part): JSX.Element => {
     if (part.kind === "result") return <Tool result={part} />;
-    if (part.kind !== "call") return <Content of={part} role={role} isSource={isSource} />;
-    const answer = answers.get(part);
-    const source = answer && answer.message.sequence !== message.sequence && aside?.(answer.message);
-    return <Tool call={part} result={answer?.result} source={source} />;
+    if (part.kind !== "call") return <Content of={part} isSystem={role === "system"} isSource={isSource} />;
+    return <Tool call={part} result={answers.get(part)?.result} />;
   };
   return (
-    <div
-      class={`message${role === "user" ? " asks" : ""}${dropped ? " dropped" : ""}`}
-      aria-current={isMarked}
-      tabIndex={isMarked ? -1 : undefined}
-    >
+    <div class={role === "user" ? "message asks" : "message"}>
       <div class="message-head">
         <b>
           <Text of={shortened(role)} />
         </b>
-        {dropped && <Badge tone="warn">{droppedLabels[dropped]}</Badge>}
-        {wordings.length > 0 && <Badge tone="warn">rewritten</Badge>}
-        {isSideCall && <span>side call</span>}
         {timeNs !== undefined && <Time ns={timeNs} />}
         {model && <Text of={shortened(model)} />}
         {tokens && <span>{tokensText(tokens.input, tokens.output)}</span>}
         {durationMs !== undefined && <span>{count(Math.round(durationMs))} ms</span>}
         <span class="source">
-          {parts.some(
-            (part) => (part.kind === "text" || part.kind === "reasoning") && hasMarkdown(part.text),
-          ) && (
+          {parts.some(isFormatted) && (
             <button type="button" aria-pressed={isSource} onClick={() => setSource(!isSource)}>
               Source
             </button>
           )}
-          {aside?.(message)}
         </span>
       </div>
-      {parts.length === 0 && <p class="remark">The message is empty.</p>}
-      <Paged
-        of={shown}
-        step={partsStep}
-        show={(from, to) => [
-          <div class="message-parts">{parts.slice(from, to).map(shown)}</div>,
-          parts.length,
-        ]}
-      />
-      {wordings.map((wording) => (
-        <div class="other" key={wording.sequence}>
-          <Fold head={<b>Earlier wording</b>}>
-            <TurnView of={turnOf(wording)} aside={aside} />
-          </Fold>
-        </div>
-      ))}
+      <Parts of={parts} shown={shown} />
     </div>
   );
+}
+
+export function Parts({
+  of: parts,
+  shown,
+}: {
+  readonly of: readonly Part[];
+  readonly shown: (part: Part) => JSX.Element;
+}): JSX.Element {
+  if (parts.length === 0) return <p class="remark">The message is empty.</p>;
+  return (
+    <Paged
+      of={shown}
+      step={partsStep}
+      show={(from, to) => [<div class="message-parts">{parts.slice(from, to).map(shown)}</div>, parts.length]}
+    />
+  );
+}
+
+export function isFormatted(part: Part): boolean {
+  return (part.kind === "text" || part.kind === "reasoning") && hasMarkdown(part.text);
 }
 
 export function tokensText(input: number, output: number): string {
@@ -97,11 +79,12 @@ export function tokensText(input: number, output: number): string {
 
 interface ContentProps {
   readonly of: Exclude<Part, ToolCall | ToolResult>;
-  readonly role: string;
+  /** Folds a long text. */
+  readonly isSystem?: boolean;
   readonly isSource: boolean;
 }
 
-function Content({ of: part, role, isSource }: ContentProps): JSX.Element {
+export function Content({ of: part, isSystem = false, isSource }: ContentProps): JSX.Element {
   if (part.kind === "file") return <Attached of={part} />;
   if (part.kind === "data") return <Branch name={shortened(part.label)} of={part.value} />;
   if (part.kind === "notice")
@@ -112,7 +95,7 @@ function Content({ of: part, role, isSource }: ContentProps): JSX.Element {
     );
   const { kind, text } = part;
   const prose = <div class="prose">{isSource ? <PlainText of={text} /> : <Markdown of={text} />}</div>;
-  if (kind === "text" && (role !== "system" || text.length <= openSystemLengthMax)) return prose;
+  if (kind === "text" && (!isSystem || text.length <= openSystemLengthMax)) return prose;
   const head = (
     <>
       <b>{kind === "text" ? "Instructions" : "Reasoning"}</b> <Text of={shortened(text)} />
@@ -128,10 +111,9 @@ function Content({ of: part, role, isSource }: ContentProps): JSX.Element {
 interface ToolProps {
   readonly call?: ToolCall;
   readonly result: ToolResult | undefined;
-  readonly source?: ComponentChildren;
 }
 
-function Tool({ call, result, source }: ToolProps): JSX.Element {
+function Tool({ call, result }: ToolProps): JSX.Element {
   return (
     <div class={result?.isError ? "tool-use has-failed" : "tool-use"}>
       <div class="message-head">
@@ -144,22 +126,8 @@ function Tool({ call, result, source }: ToolProps): JSX.Element {
         {result?.isError && <Badge tone="bad">failed</Badge>}
         {result?.isRejected && <Badge tone="warn">rejected</Badge>}
         {!result && <span>no result here</span>}
-        {source && <span class="source">result: {source}</span>}
       </div>
-      <div class="tool-sides">
-        {call && (
-          <div>
-            <p class="remark">Arguments</p>
-            <Value of={call.arguments} />
-          </div>
-        )}
-        {result && (
-          <div>
-            {call && <p class="remark">Result</p>}
-            <Value of={result.value} />
-          </div>
-        )}
-      </div>
+      <ToolSides call={call} result={result} />
     </div>
   );
 }

@@ -5,7 +5,7 @@
  */
 
 import type { ComponentChildren, JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { count } from "../shell/format.ts";
 import { type Parent, Text } from "../shell/parts.tsx";
 import { partOf } from "../../src/core/json-view.ts";
@@ -52,11 +52,20 @@ export function Paged({ of, step, show }: PagedProps): JSX.Element {
   );
 }
 
+interface FoldProps extends Parent {
+  readonly head: ComponentChildren;
+  /** Unfolds it whenever this becomes true. */
+  readonly opens?: boolean;
+}
+
 /** Its children exist only while it is open. */
-export function Fold({ head, children }: Parent & { readonly head: ComponentChildren }): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
+export function Fold({ head, opens = false, children }: FoldProps): JSX.Element {
+  const [isOpen, setOpen] = useState(opens);
+  useLayoutEffect(() => {
+    if (opens) setOpen(true);
+  }, [opens]);
   return (
-    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{head}</summary>
       {isOpen && <div class="inside">{children}</div>}
     </details>

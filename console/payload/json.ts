@@ -5,7 +5,8 @@
  * @module
  */
 
-import { type Json, lineLengthMax, shortened, textOf } from "../../src/core/json-view.ts";
+import { isString, type Json, lineLengthMax, shortened, textOf } from "../../src/core/json-view.ts";
+import { isJson } from "./is-json.ts";
 
 export type Member = readonly [name: Json | undefined, value: Json];
 
@@ -95,4 +96,10 @@ export function lineOf(json: Json | undefined): string {
       closed ? JSON.stringify(JSON.parse(token)) : mark ? `${mark} ` : token.trim(),
     );
   return shortened(head.length < json.length ? `${line}…` : line);
+}
+
+/** Frameworks often store a list or an object as a string. */
+export function unquoted(json: Json): Json {
+  const text = isString(json) ? textOf(json) : "";
+  return /^\s*[[{]/.test(text) && isJson(text) ? trimmed(new TextEncoder().encode(text)) : json;
 }

@@ -17,8 +17,6 @@ export interface Made {
   readonly text: string;
   /** What the user is told once it is saved. */
   readonly outcome: string;
-  /** A list below the outcome. */
-  readonly details?: readonly string[];
 }
 
 interface Props extends Parent {
@@ -31,7 +29,7 @@ interface Props extends Parent {
 /** A button that saves evidence, and a second one while witnesses hold it up. Children describe the file. */
 export function SaveEvidence({ label, name, make, children }: Props): JSX.Element {
   const { run, problem, isBusy } = useAction();
-  const [saved, setSaved] = useState<Omit<Made, "text">>();
+  const [saved, setSaved] = useState<string>();
   const [isHeldUp, setHeldUp] = useState(false);
   const waiting = useRef<AbortController>(undefined);
   const button = useRef<HTMLButtonElement>(null);
@@ -43,7 +41,7 @@ export function SaveEvidence({ label, name, make, children }: Props): JSX.Elemen
       return await make({ unwitnessed: false, onWait, signal: AbortSignal.any([signal, skip]) });
     } catch (error) {
       if (skip.aborted) return undefined;
-      setHeldUp(["NOT_COSIGNED_YET", "QUORUM_NOT_MET"].includes(readFailure(error).reason));
+      setHeldUp(isHeldUpByWitnesses(error));
       throw error;
     }
   };
@@ -54,10 +52,10 @@ export function SaveEvidence({ label, name, make, children }: Props): JSX.Elemen
       setSaved(undefined);
       setHeldUp(false);
       const made = withWitnesses ? await witnessed(signal) : undefined;
-      const { text, ...told } = made ?? (await make({ unwitnessed: true, onWait, signal }));
+      const { text, outcome } = made ?? (await make({ unwitnessed: true, onWait, signal }));
       save(name, new Blob([text]));
       setHeldUp(false);
-      setSaved(told);
+      setSaved(outcome);
     });
   };
   return (
@@ -70,19 +68,8 @@ export function SaveEvidence({ label, name, make, children }: Props): JSX.Elemen
           <p class="grow muted">{children}</p>
         </div>
         <p role="status" class="outcome">
-          {isBusy && isHeldUp
-            ? "Waiting for the next round of the witnesses."
-            : saved && <Text of={saved.outcome} />}
+          {isBusy && isHeldUp ? "Waiting for the next round of the witnesses." : saved && <Text of={saved} />}
         </p>
-        {saved?.details?.length ? (
-          <ul class="sentences">
-            {saved.details.map((detail) => (
-              <li key={detail}>
-                <Text of={detail} />
-              </li>
-            ))}
-          </ul>
-        ) : null}
       </div>
       <Problem text={problem} />
       {isHeldUp && (
@@ -94,6 +81,10 @@ export function SaveEvidence({ label, name, make, children }: Props): JSX.Elemen
       )}
     </>
   );
+}
+
+export function isHeldUpByWitnesses(error: unknown): boolean {
+  return ["NOT_COSIGNED_YET", "QUORUM_NOT_MET"].includes(readFailure(error).reason);
 }
 
 export const unwitnessedWords = "Saved without witnesses: the operator alone has signed it.";

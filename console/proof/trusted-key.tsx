@@ -30,7 +30,13 @@ async function offerOf(contextId: string, signal: AbortSignal): Promise<Offer> {
 }
 
 /** Says which key is trusted, and lets the user change that. */
-export function TrustedKey({ contextId }: { readonly contextId: string }): JSX.Element {
+export function TrustedKey({
+  contextId,
+  isOpen = false,
+}: {
+  readonly contextId: string;
+  readonly isOpen?: boolean;
+}): JSX.Element {
   const details = useRef<HTMLDetailsElement>(null);
   const { value: offer, problem } = useLoaded<Offer>(
     async (signal, before) => {
@@ -61,7 +67,7 @@ export function TrustedKey({ contextId }: { readonly contextId: string }): JSX.E
   const none = keys.length === 0 ? "Trust a key to check signatures" : other;
   return (
     <div class="page trust">
-      <details ref={details}>
+      <details ref={details} open={isOpen}>
         <summary>
           <Text of={current ? `Trusted key: ${current.split("+", 2).join("+")}` : none} />
         </summary>

@@ -21,14 +21,6 @@ export interface Turn {
   readonly answers: ReadonlyMap<ToolCall, Answer>;
 }
 
-export interface Totals {
-  readonly calls: number;
-  /** Of calls and of runs. */
-  readonly failures: number;
-  readonly input: number;
-  readonly output: number;
-}
-
 export function turnsOf(messages: readonly Message[]): Turn[] {
   const pairs = pairsOf(messages);
   /** The calls that a result may still move to. */
@@ -70,16 +62,4 @@ export function messagesOfTurn({ message, answers }: Turn): Message[] {
 
 export function isFailure(part: Part): boolean {
   return (part.kind === "result" || part.kind === "notice") && part.isError === true;
-}
-
-/** Dropped messages count too: their tokens were spent. */
-export function totalsOf(messages: readonly Message[]): Totals {
-  const totals = { calls: 0, failures: 0, input: 0, output: 0 };
-  for (const { parts, tokens } of messages) {
-    totals.calls += parts.filter(({ kind }) => kind === "call").length;
-    totals.failures += parts.filter(isFailure).length;
-    totals.input += tokens?.input ?? 0;
-    totals.output += tokens?.output ?? 0;
-  }
-  return totals;
 }

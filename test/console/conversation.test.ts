@@ -8,6 +8,7 @@ import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { isReleaseTier, releaseTest } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { choose, trustOfferedKey } from "./chat-menus.ts";
 import { recordings, send } from "./recorded-traces.ts";
 import { readRecording } from "./recording.ts";
 
@@ -34,8 +35,8 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
   test("a chat that is stored and traced has one page by either id", async () => {
     const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
     await storeSample(server.url, sample);
-    const { messages, twins } = await client.conversation(id);
-    const totals = `User user-42 · ${messages.length} messages · 6 tool calls · 28,627 tokens in`;
+    const { messages, twins, inputTokens, outputTokens } = await client.conversation(id);
+    const totals = (inputTokens + outputTokens).toLocaleString("en");
     const answer = messages.find(({ parts }) => parts[0]?.text.startsWith("Order 7 was lost"));
     await using tab = await open(`${contextPage(id)}#${answer?.sequence}`);
     const { page } = tab;
@@ -43,6 +44,8 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await page.locator(".message:focus", { hasText: "Order 7 was lost" }).waitFor();
     await page.goto(contextPage(twins[0] ?? ""));
     await shows(page, totals);
+    await page.getByRole("link", { name: "user-42" }).waitFor();
+    await choose(page, "Show entry numbers");
     const last = page.locator(".message", { hasText: "Support knows." });
     expect(await last.locator(".sequence").getAttribute("href")).toContain(encodeURIComponent(id));
   });
@@ -54,9 +57,11 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await client.append("otel/shop/t%2F1", "trace", { traceId: "ab", context: "otel/traces/ab" });
     await using tab = await open(contextPage(id));
     const { page } = tab;
-    await shows(page, "4 messages · 2 tool calls · 1,200 tokens in, 75 out 1 failed");
+    await shows(page, "1,275");
+    await page.locator(".tool-line summary").first().press("Enter");
+    await shows(page, "state:");
     expect(await speakers(page)).toBe("user assistant assistant assistant");
-    expect(await page.locator(".tool-use .tool-sides").allTextContents()).toEqual([
+    expect(await page.locator(".tool-line .tool-sides").allTextContents()).toEqual([
       expect.stringMatching(/order: 7731.*Result.*state: "damaged"/),
       expect.stringMatching(/depot: "Hamburg".*The carrier is unavailable/),
     ]);
@@ -69,7 +74,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
       "lamp",
       "49.00",
     ]);
-    expect(await page.locator("main").getByRole("link", { name: "Traces" }).getAttribute("href")).toBe(
+    expect(await page.getByText("Show traces").getAttribute("href")).toBe(
       "/console/traces?service=shop&conversation=t%2F1",
     );
     await press(page, "Source");
@@ -77,27 +82,20 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await press(page, "Source");
     await page.locator(":focus").blur();
 
-    await page.getByRole("button", { name: "Pause" }).press("Enter");
     await say("A replacement, please.");
-    await shows(page, "paused 2 new");
-    expect(await page.locator(".message").count()).toBe(4);
-    await press(page, "Go live");
     await shows(page, "It is on its way.");
-    await page.locator(".trust summary").press("Enter");
-    await press(page, "Accept this key");
-    await page.locator(".trust summary:focus").press("Enter");
+    await trustOfferedKey(page);
     await until("all are signed", async () => (await page.locator(".proof.good").count()) === 8);
     await page.locator(":focus").blur();
     await expectAccessible(page, "thread");
 
-    await enter(page, "Search", "INVOICE");
+    await choose(page, "Find or jump");
+    await enter(page, "Find", "INVOICE");
     await until("one message is left", async () => (await speakers(page)) === "assistant");
     await page.reload();
     await shows(page, "The invoice is paid.");
+    await choose(page, "Show entry numbers");
     const entry = await page.locator(".sequence").textContent();
-    expect(await page.getByRole("link", { name: "Why" }).getAttribute("href")).toContain(`/why/${entry}/`);
-    await press(page, "Search on the server");
-    await page.waitForURL(`**/search?q=INVOICE&context=${encodeURIComponent(id)}`);
     await page.goto(`${contextPage(id)}#${entry}`);
     await page.locator(".message:focus", { hasText: "The invoice is paid." }).waitFor();
     await page.getByRole("link", { name: "1 failed" }).press("Enter");
@@ -108,6 +106,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     );
     await page.goto(`${contextPage(id)}?words=invoice#${copy?.sequence}`);
     await page.locator(".message:focus", { hasText: "The invoice is paid." }).waitFor();
+    await choose(page, "Find or jump");
     await enter(page, "Jump to", `${entries.findLast(({ key }) => key.startsWith("id:"))?.sequence}`);
     await shows(page, "holds no message");
     await press(page, "Show the entry in the table");
@@ -124,7 +123,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await send(server.url, spans.slice(0, 6));
     await using tab = await open(contextPage("otel/ai7/chat-7"));
     const { page } = tab;
-    await shows(page, "1 tool call ·");
+    await page.locator(".tool-line").waitFor();
     await send(server.url, spans.slice(6, 9));
     await shows(page, "Then send a reminder to Zoë");
     // These spans add no pointer to the conversation's context.
@@ -134,7 +133,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     if (isReleaseTier) await expectAccessible(page, "traced");
 
     await page.getByRole("link", { name: "1 failed" }).press("Enter");
-    await page.locator(".message:focus .has-failed").getByRole("link", { name: "span" }).press("Enter");
+    await page.locator(".message:focus .has-failed").getByRole("link", { name: "Trace" }).press("Enter");
     await page.locator(".span-failure", { hasText: "mailbox full" }).waitFor();
     await press(page, "In the conversation");
     await page.locator(".message:focus .has-failed").waitFor();
@@ -149,7 +148,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await page.locator("tr[aria-current=true]").waitFor();
   });
 
-  releaseTest("2,000 messages are shown in a window, and an erasure reaches a paused page", async () => {
+  releaseTest("2,000 messages are shown in a window, and an erasure reaches it", async () => {
     for (const first of [1, 1001])
       await client.appendBatch(
         "long",
@@ -158,7 +157,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await using tab = await open(`${contextPage("long")}#700`);
     const { page } = tab;
     await page.locator(".message:focus", { hasText: "line 700." }).waitFor();
-    await shows(page, "2,000 messages");
+    await choose(page, "Show entry numbers");
     for (const [down, wanted] of [
       [4000, 860],
       [-4000, 700],
@@ -170,12 +169,13 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
           throw new Error(`The window is ${shown.join()}`);
         return shown.includes(wanted);
       });
+    await choose(page, "Find or jump");
     await enter(page, "Jump to", "700");
     await page.locator(".message:focus", { hasText: "line 700." }).waitFor();
     await client.erase("long", 701, { reason: "on request" });
     await page.locator(".no-message", { hasText: /Entry 701 was erased.*on request/ }).waitFor();
     expect(await page.getByText("line 701.").count()).toBe(0);
-    await press(page, "Go live");
+    await page.getByRole("button", { name: "the end" }).press("Enter");
     await client.append("long", said("the last word"));
     await until(
       "the newest is on the screen",

@@ -8,6 +8,7 @@ import { builtExecutable } from "../support/built-executable.ts";
 import { freePort } from "../support/free-port.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { choose } from "./chat-menus.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
@@ -54,9 +55,10 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
       },
     ];
     await client.appendBatch(id, [...turn, ...turn]);
+    await choose(page, "Show entry numbers");
     await shows(page, [1, 2, 3, 4, 5, 6]);
     await expectAccessible(page, "context-conversation");
-    await press(page, "Show as table");
+    await choose(page, "Show as table");
     await page.getByLabel("Unfold entry 5").press("Enter");
     await client.appendBatch(id, Array.from({ length: 4 }, () => turn).flat());
     await status(page, "paused 12 new");
@@ -71,14 +73,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
 
     await press(page, "Show as conversation");
     await client.appendBatch(id, Array.from({ length: 4 }, () => turn).flat());
-    await until(
-      "the newest is on the screen",
-      async () => ((await link(page, 30).boundingBox())?.y ?? 760) < 760,
-    );
-    await page.evaluate("scrollBy(0, -200)");
-    await status(page, "paused");
-    await press(page, "Go live");
-    await status(page, "live");
+    await link(page, 30).waitFor();
 
     const span = { traceId: "a".repeat(32), spanId: "b".repeat(16), name: "look up the order" };
     await client.append(id, "traces", {
@@ -86,6 +81,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
       startTimeUnixNano: "1798000000000000000",
       endTimeUnixNano: "1798000001000000000",
     });
+    await choose(page, "Find or jump");
     await enter(page, "Key", "traces");
     await page.locator(".span-row", { hasText: span.name }).waitFor();
   });
@@ -127,14 +123,14 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await marked(6002);
     await enter(page, "Jump to", "7000");
     await alert(page, "no entry 7000");
-    await enter(page, "Search", "NEEDLE");
+    await enter(page, "Find", "NEEDLE");
     await page.getByText("Searched 5,000 of 6,002").waitFor();
     await shows(page, [6002]);
     await press(page, "Continue");
     await shows(page, [6002, 1]);
     await client.erase("long", 1);
     await shows(page, [6002]);
-    await page.getByLabel("Search").fill("");
+    await page.getByLabel("Find").fill("");
     await enter(page, "Key", "converge-ledger/erasure");
     await shows(page, [6003]);
   });

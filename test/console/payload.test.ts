@@ -5,6 +5,7 @@ import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { conversation, span, trace } from "./agent-run.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { trustOfferedKey } from "./chat-menus.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
@@ -39,16 +40,12 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     await store("support/7731/traces", trace, "spans");
     await using tab = await open(contextPage("support/7731"));
     const { page } = tab;
-    await shows(page, "Calls track_parcel");
+    await page.locator("summary", { hasText: "track_parcel(" }).press("Enter");
     const speakers = await page.locator(".message > .message-head > b, .no-message b").allTextContents();
     expect(speakers.join(" ")).toBe("user assistant decisions assistant user assistant");
     // The result has no id, and stands beside its call by the tool's name.
-    expect(await page.locator(".message", { hasText: "Calls track_parcel" }).textContent()).toContain(
-      "Hamburg",
-    );
-    await page.locator(".trust summary").press("Enter");
-    await press(page, "Accept this key");
-    await page.locator(".trust summary:focus").press("Enter");
+    await page.locator(".tool-line", { hasText: /track_parcel.*Hamburg/ }).waitFor();
+    await trustOfferedKey(page);
     await page.locator(".proof.good").first().waitFor();
     await page.locator(":focus").blur();
     await expectAccessible(page, "conversation");
@@ -196,7 +193,7 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
       for (const [place, hasText] of Object.entries(places))
         await page.locator(place, { hasText }).first().waitFor();
       const made =
-        "img, svg, script, style, iframe, bdi *, [src], [onerror], [class*=planted], [style*=planted], [href]:not([href^='/console/'])";
+        "img, svg:not(.thumb > svg), script, style, iframe, bdi *, [src], [onerror], [class*=planted], [style*=planted], [href]:not([href^='/console/'])";
       expect(await page.locator("main").locator(made).count()).toBe(0);
       expect(`${await page.title()}${await page.locator("body").textContent()}`).not.toMatch(
         /(?!\n)[\p{Cc}\p{Cf}]/u,
@@ -204,7 +201,11 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
       expect(effects).toEqual([]);
     };
     await page.goto(contextPage(name));
-    await expectOnlyText({ h1: nameShown, ".message-head > b": shown, ".no-message b": nameShown });
+    await expectOnlyText({
+      ".chat-links": nameShown,
+      ".message-head > b": shown,
+      ".no-message b": nameShown,
+    });
     await expectAccessible(page, "markup");
     await page.goto(`${contextPage(name)}?view=table`);
     await page.locator(".gist").first().waitFor();

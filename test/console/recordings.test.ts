@@ -41,7 +41,9 @@ test.skipIf(lacksChromium)(
       await page.evaluate(
         `history.pushState(null, "", "/console/c/${name}"); dispatchEvent(new PopStateEvent("popstate"))`,
       );
-      await page.getByRole("heading", { level: 1, name }).waitFor();
+      await page.locator(".chat-links").getByText(name, { exact: true }).waitFor();
+      await page.locator(".messages").waitFor();
+      for (const fold of await page.locator(".aside > details > summary").all()) await fold.click();
       const current = page.locator(".message:not(.dropped)");
       const texts = reported.flatMap((line) => /^(?:user|assistant|system): (.*)/s.exec(line)?.[1] ?? []);
       const countOf = (start: string): number => reported.filter((line) => line.startsWith(start)).length;
@@ -54,7 +56,7 @@ test.skipIf(lacksChromium)(
       expect({
         name,
         texts: compared(await current.locator(".prose").allInnerTexts()),
-        calls: await current.locator(".tool-use").count(),
+        calls: await current.locator(".tool-line").count(),
         failures: await current.locator(".has-failed").count(),
         unanswered: await page.getByText("no result here").count(),
         bookkeeping: await page.locator(".no-message .other").count(),

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
 import { expectAccessible, lacksChromium, useChromium } from "../../console/browser.ts";
+import { choose } from "../../console/chat-menus.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
@@ -117,20 +118,20 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
 
       await using tab = await open(`${url}/console/c/session`);
       const { page } = tab;
-      const saving = page.waitForEvent("download");
-      await page.getByRole("button", { name: "Save as evidence" }).click();
-      const path = `${folder}/chat.html`;
-      await (await saving).saveAs(path);
-      expect(await cli(["verify", path, ...strictly])).toMatchObject({ code: 0, err: "" });
-
+      await choose(page, "Save as evidence", "Share");
       await page
         .getByRole("listitem")
         .filter({ hasText: /holds fields: .*\bcwd\b/ })
         .waitFor();
+      const saving = page.waitForEvent("download");
+      await page.getByRole("button", { name: "Save the file" }).click();
+      const path = `${folder}/chat.html`;
+      await (await saving).saveAs(path);
+      expect(await cli(["verify", path, ...strictly])).toMatchObject({ code: 0, err: "" });
 
       await page.getByLabel("Extract").check();
       const savingExtract = page.waitForEvent("download");
-      await page.getByRole("button", { name: "Save as evidence" }).click();
+      await page.getByRole("button", { name: "Save the file" }).click();
       await (await savingExtract).saveAs(`${folder}/extract.html`);
       const checked = await cli(["verify", `${folder}/extract.html`, ...strictly]);
       expect(checked).toMatchObject({ code: 0, out: expect.stringMatching(/^Verified extract\. /) });

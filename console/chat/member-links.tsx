@@ -9,22 +9,16 @@ import { useRef } from "preact/hooks";
 import { clientPort } from "../../src/conversations/client-port.ts";
 import type { ConversationPort, Member } from "../../src/conversations/conversation.ts";
 import { conversationIdOf, membersOf } from "../../src/conversations/members.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import { type Totals, totalsOf } from "../../src/conversations/turns.ts";
-import { tokensText } from "../conversation/turn.tsx";
-import { count, counted } from "../shell/format.ts";
 import { type Loaded, useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { nameOf } from "../traces/links.ts";
-import type { TranscriptState } from "./transcript.ts";
+import type { TranscriptState } from "../context/transcript.ts";
 
 interface Members {
   readonly mainId: string;
   readonly members: readonly Member[];
-  /** Of all members together, as in the list of conversations. Set if there are several. */
-  readonly totals?: Totals | undefined;
   /** How far the page's context was read. */
   readonly through: bigint;
 }
@@ -53,11 +47,7 @@ export function useMembers(
         },
       };
       const mainId = (await conversationIdOf(port, contextId)) ?? contextId;
-      const options = { marksWithheld: true };
-      const members = await membersOf(port, contextId, options);
-      const whole =
-        members.length > 1 && after === 0n ? await readConversation(port, contextId, options) : undefined;
-      return { mainId, members, totals: whole && totalsOf(whole.messages), through };
+      return { mainId, members: await membersOf(port, contextId, { marksWithheld: true }), through };
     },
     [contextId, newest.current === undefined],
     everyMs,
@@ -71,7 +61,7 @@ export function MemberLinks({
   readonly contextId: string;
   readonly of: Loaded<Members | undefined>;
 }): JSX.Element {
-  const { mainId = contextId, members = [], totals } = value ?? {};
+  const { mainId = contextId, members = [] } = value ?? {};
   const links = members
     .filter(({ role }) => role in roleNames)
     .map(({ contextId: id, role, isWithheld }) => {
@@ -93,17 +83,7 @@ export function MemberLinks({
           <p class="card row">{links}</p>
         </details>
       )}
-      {totals && <span>In all: {totalsText(totals)}</span>}
       <Problem text={problem} />
     </>
   );
-}
-
-function totalsText({ calls, failures, input, output }: Totals): string {
-  const facts = [
-    counted(calls, "tool call"),
-    input + output > 0 && tokensText(input, output),
-    failures > 0 && `${count(failures)} failed`,
-  ];
-  return facts.filter(Boolean).join(" · ");
 }

@@ -1,0 +1,124 @@
+/**
+ * One message on the page of its conversation, with its tool calls and its feedback.
+ *
+ * @module
+ */
+
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { TranscriptMessage } from "../../src/client/conversations.ts";
+import { type Message, type Part, type ToolCall, toolDurationOf } from "../../src/conversations/message.ts";
+import { messagesOfTurn, type Turn, turnOf } from "../../src/conversations/turns.ts";
+import { shortened } from "../../src/core/json-view.ts";
+import { Content, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
+import { Fold } from "../payload/bounded.tsx";
+import { counted } from "../shell/format.ts";
+import { Money } from "../shell/money.tsx";
+import { Badge, Duration, type Parent, Text, Time } from "../shell/parts.tsx";
+import { type MessageFeedback, useFeedbackParts } from "./feedback.tsx";
+import type { CallState } from "./tools/call-states.ts";
+import { ToolLine } from "./tools/tool-line.tsx";
+
+interface Props extends Parent {
+  readonly of: Turn;
+  /** Returns the links and the proof state of the entry that a message came from. */
+  readonly source: (message: Message) => ComponentChildren;
+  readonly isMarked?: boolean;
+  readonly isCause?: boolean;
+  readonly opensCalls: boolean;
+  readonly callStates?: ReadonlyMap<ToolCall, CallState>;
+  readonly spend?: TranscriptMessage["spend"];
+  readonly why?: { readonly isAsked: boolean; readonly toggle: () => void };
+  readonly feedback?: MessageFeedback;
+}
+
+const droppedLabels = { removed: "removed from the history", branch: "on an abandoned branch" } as const;
+
+export function ChatMessage(props: Props): JSX.Element {
+  const { of: turn, source, isMarked = false, isCause, opensCalls, callStates, spend, why, children } = props;
+  const { message, parts, answers } = turn;
+  const { role, dropped } = message;
+  const wordings = messagesOfTurn(turn).flatMap(({ earlier = [] }) => earlier);
+  const [isSource, setSource] = useState(false);
+  const feedback = useFeedbackParts(props.feedback);
+  const shown = (part: Part): JSX.Element => {
+    if (part.kind === "result") return <ToolLine result={part} durationMs={undefined} opens={opensCalls} />;
+    if (part.kind !== "call") return <Content of={part} isSource={isSource} />;
+    const answer = answers.get(part);
+    return (
+      <ToolLine
+        call={part}
+        result={answer?.result}
+        state={callStates?.get(part)}
+        durationMs={answer && toolDurationOf(answer.message)}
+        opens={opensCalls}
+        source={answer && answer.message.sequence !== message.sequence && source(answer.message)}
+      />
+    );
+  };
+  const classes = [
+    "message",
+    role === "user" && "asks",
+    role === "assistant" && parts.at(-1)?.kind === "text" && "answers",
+    dropped && "dropped",
+    isCause && "is-cause",
+  ];
+  return (
+    <div
+      class={classes.filter(Boolean).join(" ")}
+      aria-current={isMarked}
+      tabIndex={isMarked ? -1 : undefined}
+    >
+      <div class="message-head">
+        <b>
+          <Text of={shortened(role)} />
+        </b>
+        {isCause && <Badge tone="warn">cause</Badge>}
+        {dropped && <Badge tone="warn">{droppedLabels[dropped]}</Badge>}
+        {wordings.length > 0 && <Badge tone="warn">rewritten</Badge>}
+        <CallFacts of={message} spend={spend} />
+        <span class="source">
+          {parts.some(isFormatted) && (
+            <button type="button" class="quiet" aria-pressed={isSource} onClick={() => setSource(!isSource)}>
+              Source
+            </button>
+          )}
+          {source(message)}
+          {why && (
+            <button type="button" class="quiet" aria-pressed={why.isAsked} onClick={why.toggle}>
+              Why
+            </button>
+          )}
+          {feedback.buttons}
+        </span>
+      </div>
+      <Parts of={parts} shown={shown} />
+      {wordings.map((wording) => (
+        <div class="other" key={wording.sequence}>
+          <Fold head={<b>Earlier wording</b>}>
+            <ChatMessage of={turnOf(wording)} source={source} opensCalls />
+          </Fold>
+        </div>
+      ))}
+      {children}
+      {feedback.below}
+    </div>
+  );
+}
+
+function CallFacts({ of, spend }: { readonly of: Message } & Pick<Props, "spend">): JSX.Element {
+  const { model, tokens, timeNs, durationMs } = of;
+  return (
+    <span class="call-facts">
+      {timeNs !== undefined && <Time ns={timeNs} />}
+      {model && <Text of={shortened(model)} />}
+      {durationMs !== undefined && <Duration ms={durationMs} />}
+      {tokens && (
+        <span title={tokensText(tokens.input, tokens.output)}>
+          {counted(tokens.input + tokens.output, "token")}
+        </span>
+      )}
+      {spend?.total !== undefined && <Money of={spend} />}
+    </span>
+  );
+}

@@ -1,0 +1,150 @@
+/**
+ * The page of a conversation: its head, and its messages.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { shortened } from "../../src/core/json-view.ts";
+import type { Reading } from "../context/scrolling.ts";
+import { Finder, MessageFinder, type ToolProps } from "../context/tools.tsx";
+import type { TranscriptState } from "../context/transcript.ts";
+import { alarm } from "../proof/trusted-key.tsx";
+import { Badge, Heading, type Parent, Problem, Text } from "../shell/parts.tsx";
+import { ConversationView } from "./conversation-view.tsx";
+import { Facts, NextFailure } from "./facts.tsx";
+import { MemberLinks, useMembers } from "./member-links.tsx";
+import { Menus } from "./menus.tsx";
+import { Neighbours } from "./neighbours.tsx";
+import { Omissions } from "./omissions.tsx";
+import { useActivity } from "./use-activity.ts";
+import { useCopy } from "./use-copy.tsx";
+import { useFeedback } from "./use-feedback.ts";
+import { useFigures } from "./use-figures.ts";
+
+/** Children are notices about the context. */
+interface Props extends Parent {
+  readonly tools: ToolProps;
+  /** Undefined while it is read, as after each jump. */
+  readonly transcript: TranscriptState | undefined;
+  readonly isTraced: boolean;
+  readonly reading: Reading;
+  readonly isReading: boolean;
+  readonly problem: string;
+}
+
+export function ChatPage({
+  tools,
+  transcript,
+  isTraced,
+  reading,
+  isReading,
+  problem,
+  children,
+}: Props): JSX.Element {
+  const { wanted, open } = tools;
+  const { contextId } = wanted;
+  const members = useMembers(contextId, transcript);
+  const id = members.value?.mainId ?? contextId;
+  const figures = useFigures(id, transcript);
+  const summary = figures.value?.summary;
+  const feedbacks = useFeedback(id, transcript);
+  const { isRunning, hasGrown } = useActivity(transcript?.conversation.messages);
+  const waitsFor = summary?.waitsFor ?? "";
+  const [copy, copied] = useCopy();
+  const [isFinding, setFinding] = useState(false);
+  const isFiltered = wanted.key + wanted.search !== "";
+  const endFinding = (): void => {
+    setFinding(false);
+    if (isFiltered) open({ key: "", search: "" });
+  };
+  return (
+    <>
+      <div class="chat-bar">
+        <Heading
+          title={summary?.title || summary?.firstQuestion || firstQuestionOf(transcript) || "Conversation"}
+        >
+          <span class="chat-state">
+            <span role="status">{isRunning && waitsFor === "" && <Badge tone="good">running</Badge>}</span>
+            {transcript && <NextFailure of={transcript} wanted={wanted} />}
+          </span>
+          <Neighbours id={id} />
+          <Menus id={id} tools={tools} isTraced={isTraced} copy={copy} onFind={() => setFinding(true)} />
+        </Heading>
+        {(isFinding || isFiltered) && (
+          <FindBar tools={tools} isTraced={isTraced} takesFocus={isFinding} onClose={endFinding} />
+        )}
+        {copied}
+        <Problem text={alarm.value} />
+      </div>
+      <Facts summary={summary} users={transcript?.conversation.users ?? []} />
+      <div class="chat-links remark">
+        <span>
+          <Text of={id} />{" "}
+          <button
+            type="button"
+            class="quiet"
+            aria-label="Copy the id"
+            onClick={() => copy("the id", () => id)}
+          >
+            Copy
+          </button>
+        </span>
+        {!transcript?.traced && <MemberLinks contextId={contextId} of={members} />}
+      </div>
+      <Problem text={problem || figures.problem} />
+      {problem && (
+        <p>
+          <button type="button" onClick={() => open({})}>
+            Try again
+          </button>
+        </p>
+      )}
+      {children}
+      {waitsFor && (
+        <p class="notice warn">
+          <Text of={`Waits for ${waitsFor}`} />
+        </p>
+      )}
+      {transcript && <Omissions of={transcript} />}
+      {transcript && (
+        <ConversationView
+          wanted={wanted}
+          state={transcript}
+          reading={reading}
+          isReading={isReading}
+          isRunning={hasGrown || (isRunning && waitsFor === "")}
+          figures={figures.value}
+          feedbacks={feedbacks}
+        />
+      )}
+    </>
+  );
+}
+
+/** The title until the server has answered. */
+function firstQuestionOf(transcript: TranscriptState | undefined): string {
+  const part = transcript?.conversation.messages.find(({ role }) => role === "user")?.parts[0];
+  return part?.kind === "text" ? shortened(part.text).trim() : "";
+}
+
+interface FindProps extends Pick<Props, "tools" | "isTraced"> {
+  readonly takesFocus: boolean;
+  readonly onClose: () => void;
+}
+
+function FindBar({ tools, isTraced, takesFocus, onClose }: FindProps): JSX.Element {
+  const bar = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (takesFocus) bar.current?.querySelector("input")?.focus();
+  }, [takesFocus]);
+  return (
+    <div ref={bar} class="row" onKeyDown={({ key }) => key === "Escape" && onClose()}>
+      <div class="grow">{isTraced ? <MessageFinder {...tools} /> : <Finder {...tools} isChat />}</div>
+      <button type="button" onClick={onClose}>
+        Close
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,227 @@
+/**
+ * A context as a conversation, oldest first. Only a window of its rows is on the page.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useMemo, useRef, useState } from "preact/hooks";
+import { isFailure } from "../../src/conversations/turns.ts";
+import { shortened } from "../../src/core/json-view.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { type Place, placeOf } from "../context/place.ts";
+import { entriesIn, entriesOf, partsOf, type Row, rowFilter, rowsOf, traceOf } from "../context/rows.ts";
+import type { Reading } from "../context/scrolling.ts";
+import { linkTo } from "../context/tools.tsx";
+import type { TranscriptState } from "../context/transcript.ts";
+import type { Wanted } from "../context/use-feed.ts";
+import { OfAgent } from "../conversation/messages.tsx";
+import { Fold } from "../payload/bounded.tsx";
+import { useProofs } from "../proof/proofs.tsx";
+import { Problem, Text } from "../shell/parts.tsx";
+import { contextLink, parameter } from "../shell/router.ts";
+import { CausesLine, useCauses } from "./causes.tsx";
+import { ChatMessage } from "./chat-message.tsx";
+import { FeedbackList } from "./feedback.tsx";
+import { asideNameOf, excerptOf, groupsOf } from "./groups.ts";
+import { keyOfPlace, placeOfRow } from "./message-place.ts";
+import { EntrySource, MemberSource } from "./message-source.tsx";
+import { OtherEntries } from "./other-entries.tsx";
+import { callStatesOf } from "./tools/call-states.ts";
+import type { Feedbacks } from "./use-feedback.ts";
+import type { Figures } from "./use-figures.ts";
+import { useWindow } from "./use-window.ts";
+
+interface Props {
+  readonly wanted: Wanted;
+  readonly state: TranscriptState;
+  readonly reading: Reading;
+  /** True if the reader is away from the end, or busy with a message. */
+  readonly isReading: boolean;
+  readonly isRunning: boolean;
+  readonly figures: Figures | undefined;
+  readonly feedbacks: Feedbacks;
+}
+
+export function ConversationView(props: Props): JSX.Element {
+  const { wanted, state, reading, isReading, isRunning, figures, feedbacks } = props;
+  const { contextId, key, search } = wanted;
+  const all = useMemo(() => rowsOf(state), [state]);
+  const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted))), [all]);
+  const [place] = useState(() => openingPlaceOf(rows, wanted, state));
+  const window = useWindow(rows, place?.row, reading, isRunning);
+  const { shown, markedKey } = window;
+  const why = useCauses(contextId, state, all);
+  const waitsFor = figures?.summary?.waitsFor ?? "";
+  const callStates = useMemo(() => callStatesOf(state.conversation.messages, waitsFor), [state, waitsFor]);
+
+  const keyOf = (row: Row): string => keyOfPlace(placeOfRow(row, contextId));
+  const feedbackByPlace = useMemo(() => {
+    const here = new Set(all.map(keyOf));
+    return Map.groupBy(feedbacks.all, ({ message }) =>
+      message && here.has(keyOfPlace(message)) ? keyOfPlace(message) : undefined,
+    );
+  }, [all, feedbacks.all]);
+
+  const isOwn = (entry: Entry): boolean => !state.traced || state.entries.get(entry.sequence) === entry;
+  const proofOf = useProofs(
+    contextId,
+    useMemo(() => [...new Set(shown.flatMap(({ entries }) => entries.filter(isOwn)))], [shown]),
+  );
+  const source = (entries: readonly Entry[], inTrace = ""): JSX.Element =>
+    inTrace === "" ? (
+      <EntrySource contextId={contextId} entries={entries} proofOf={proofOf} />
+    ) : (
+      <MemberSource contextId={inTrace} entries={entries} />
+    );
+
+  const drawnRow = (row: Row): JSX.Element => {
+    const { turn, entries } = row;
+    const isMarked = row.key === markedKey;
+    const isCause = why.rows.has(row);
+    const isAsked = row.key === why.asked?.key;
+    if (turn === undefined)
+      return (
+        <div
+          key={row.key}
+          class={isCause ? "no-message is-cause" : "no-message"}
+          aria-current={isMarked}
+          tabIndex={isMarked ? -1 : undefined}
+        >
+          <OtherEntries entries={entries} />
+          <div class="message-head">{source(entries)}</div>
+        </div>
+      );
+    return (
+      <ChatMessage
+        key={row.key}
+        of={turn}
+        isMarked={isMarked}
+        isCause={isCause}
+        opensCalls={isMarked || search !== ""}
+        callStates={callStates}
+        spend={figures?.spends.get(keyOf(row))}
+        source={(message) => source(entriesOf(message, state), traceOf(message))}
+        why={{ isAsked, toggle: () => why.ask(isAsked ? undefined : row) }}
+        feedback={{
+          given: feedbackByPlace.get(keyOf(row)) ?? [],
+          add: feedbacks.adderFor(placeOfRow(row, contextId)),
+        }}
+      >
+        {isAsked && <CausesLine of={why} place={placeOfRow(row, contextId)} reveal={window.reveal} />}
+      </ChatMessage>
+    );
+  };
+  const needsAttention = (row: Row): boolean =>
+    row.key === markedKey ||
+    why.rows.has(row) ||
+    feedbackByPlace.has(keyOf(row)) ||
+    partsOf(row).some(isFailure) ||
+    row.entries.some((entry) => isOwn(entry) && proofOf(entry).kind === "does not match");
+  const groups = groupsOf(shown);
+  const drawnGroup = (group: readonly Row[], index: number): JSX.Element => {
+    const [first] = group;
+    const name = first && asideNameOf(first);
+    const isNearest = place?.isExact === false && group.some((row) => row.key === place.row.key);
+    return (
+      <OfAgent key={first?.key} name={subagentOf(first)} previous={subagentOf(groups[index - 1]?.[0])}>
+        {isNearest && <NearestRemark wanted={wanted} state={state} />}
+        {name === undefined ? (
+          group.map(drawnRow)
+        ) : (
+          <div class="aside">
+            <Fold
+              opens={search !== "" || group.some(needsAttention)}
+              head={
+                <>
+                  <b>
+                    <Text of={shortened(name)} />
+                  </b>{" "}
+                  <Text of={excerptOf(group)} />
+                </>
+              }
+            >
+              {group.map(drawnRow)}
+            </Fold>
+          </div>
+        )}
+      </OfAgent>
+    );
+  };
+  return (
+    <>
+      <Problem text={feedbacks.problem} />
+      <FeedbackList of={feedbackByPlace.get(undefined) ?? []} isApart />
+      <More name="Earlier messages" left={window.earlier} move={() => window.move("older")} />
+      <div ref={reading.list} class="feed messages payload card">
+        {rows.length === 0 && (
+          <p>
+            {all.length > 0 ? "No message matches." : "No messages so far."}{" "}
+            <a href={linkTo({ ...wanted, view: "table" })}>See the entries</a>
+          </p>
+        )}
+        {groups.map(drawnGroup)}
+      </div>
+      <More name="Later messages" left={window.later} move={() => window.move("newer")} />
+      {(window.later > 0 || (isRunning && isReading)) && (
+        <button type="button" class="to-end" onClick={window.toEnd}>
+          {isRunning ? "Follow the end" : "Go to the end"}
+        </button>
+      )}
+    </>
+  );
+}
+
+/** Returns undefined for the top. */
+function openingPlaceOf(
+  rows: readonly Row[],
+  { at, trace }: Wanted,
+  state: TranscriptState,
+): Place | undefined {
+  if (at !== undefined) return placeOf(rows, at, entriesIn(state, trace), parameter("words"));
+  const row = rows.find(({ turn }) => trace !== "" && turn && traceOf(turn.message) === trace);
+  return row && { row, isExact: true };
+}
+
+function subagentOf(row: Row | undefined): string | undefined {
+  const message = row?.turn?.message;
+  return message?.isSideCall ? undefined : message?.agent;
+}
+
+function NearestRemark({ wanted, state }: Pick<Props, "wanted" | "state">): JSX.Element {
+  const { at = 0n, trace } = wanted;
+  if (trace !== "")
+    return (
+      <p class="remark">
+        That part of the trace holds no message. This is the nearest one.{" "}
+        <a href={contextLink(trace, at)}>Show it in the trace</a>
+      </p>
+    );
+  return (
+    <p class="remark">
+      {at <= state.after
+        ? `Entry ${at} is before the part that is shown.`
+        : `Entry ${at} holds no message. This is the nearest one.`}{" "}
+      <a href={linkTo({ ...wanted, view: "table" })}>Show the entry in the table</a>
+    </p>
+  );
+}
+
+interface MoreProps {
+  readonly name: string;
+  readonly left: number;
+  readonly move: () => void;
+}
+
+/** A button that was needed once stays, so that it keeps the focus. */
+function More({ name, left, move }: MoreProps): JSX.Element | null {
+  const wasNeeded = useRef(false);
+  wasNeeded.current ||= left > 0;
+  return wasNeeded.current ? (
+    <p class="feed-end">
+      <button type="button" aria-disabled={left === 0} onClick={() => left > 0 && move()}>
+        {left === 0 ? `No ${name.toLowerCase()}` : name}
+      </button>
+    </p>
+  ) : null;
+}
