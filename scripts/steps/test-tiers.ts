@@ -197,6 +197,7 @@ const longFiles = [
   "store/blocks-model",
   "store/catalog-file",
   "catalog/counts",
+  "usage/recordings",
   "store/context-size",
   "store/damaged-pages",
   "store/disk-full",

@@ -11,6 +11,8 @@ const readLengthMax = 500;
 const headlineLengthMin = 10;
 const omission = "…";
 
+/** Codex puts it before the exit code of a command. */
+const commandHeader = /^(?:(?:Chunk ID|Wall time): .*\n)+/;
 /** With the punctuation inside numbers, ids and mail addresses. */
 const words = /\w+(?:[-+.@]\w+)*/g;
 const quantity = /^[\d.-]+[a-z]{0,3}$/i;
@@ -24,7 +26,10 @@ const reasonPhrase = /^:? \(?[A-Z]/;
 
 /** Empty for a failure without a text. */
 export function failureKeyOf(error: string | undefined): string {
-  const text = headlineOf((error ?? "").slice(0, readLengthMax).trim()).replaceAll(/[\s\p{Cc}]+/gu, " ");
+  const text = headlineOf((error ?? "").slice(0, readLengthMax).replace(commandHeader, "").trim()).replaceAll(
+    /[\s\p{Cc}]+/gu,
+    " ",
+  );
   const key = text.replaceAll(words, (word, at: number) =>
     varies(word) && !isErrorCode(word, text, at) ? omission : word,
   );

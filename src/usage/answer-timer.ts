@@ -5,16 +5,11 @@
  */
 
 import type { Row } from "../catalog/row.ts";
+import { frameworkFormatOf } from "../conversations/formats/formats.ts";
 import type { StepRow } from "../search/steps/step-rows.ts";
 import type { DurationSet } from "./durations.ts";
 
 type TurnStep = Pick<StepRow, "kind" | "status" | "timeMs" | "durationMs">;
-
-/**
- * These date each answer at its end. In other sources only a call with a duration is known to have that time: the rest may have the
- * time of an import, or of the call's beginning.
- */
-const datingSources: ReadonlySet<Row["source"]> = new Set(["claude", "codex", "gemini", "pydantic-ai"]);
 
 export class AnswerTimer {
   readonly #durations: DurationSet;
@@ -29,7 +24,7 @@ export class AnswerTimer {
   }
 
   beginChat({ source, twins, standIn }: Row): void {
-    this.#datesAnswers = datingSources.has(source);
+    this.#datesAnswers = source !== undefined && frameworkFormatOf(source)?.datesAnswers === true;
     this.#unordered = twins.length > 0 && standIn === undefined ? [] : undefined;
   }
 
@@ -50,6 +45,7 @@ export class AnswerTimer {
       this.#endTurn();
       this.#askedMs = timeMs;
     } else if (kind === "model") {
+      // Any other call may have the time of an import, or of its own beginning.
       const isDated = this.#datesAnswers || durationMs !== undefined;
       this.#answeredMs = status === "ok" && isDated ? timeMs : undefined;
     } else if (status === "pending" || status === "error") {
@@ -59,7 +55,8 @@ export class AnswerTimer {
   }
 
   #endTurn(): void {
-    const [askedMs, answeredMs] = [this.#askedMs, this.#answeredMs];
+    const askedMs = this.#askedMs;
+    const answeredMs = this.#answeredMs;
     if (askedMs !== undefined && answeredMs !== undefined && answeredMs > askedMs)
       this.#durations.add(answeredMs - askedMs);
     this.#askedMs = undefined;

@@ -23,10 +23,7 @@ export class DurationSet {
 
   toDurations(): Durations | undefined {
     if (this.#measured === 0) return undefined;
-    return create(DurationsSchema, {
-      measured: this.#measured,
-      medianMs: this.#distribution.percentile(50),
-      p95Ms: this.#distribution.percentile(95),
-    });
+    const [medianMs = 0, p95Ms = 0] = this.#distribution.percentiles([50, 95]);
+    return create(DurationsSchema, { measured: this.#measured, medianMs, p95Ms });
   }
 }

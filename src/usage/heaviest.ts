@@ -20,7 +20,8 @@ export class Top<Item extends Weighted> {
   }
 
   offer(item: Item): void {
-    const [{ items }, { weight }] = [this, item];
+    const { items } = this;
+    const { weight } = item;
     if (items.length === this.#size && weight <= (items.at(-1)?.weight ?? weight)) return;
     const place = firstIndexWhere(items.length, (at) => (items[at]?.weight ?? weight) < weight);
     items.splice(place, 0, item);
@@ -65,16 +66,18 @@ export class HeaviestGroups<Group extends Weighted> {
   }
 
   #forgetLighterHalf(): void {
-    const weights = Float64Array.from(this.#groups.values(), ({ weight }) => weight).sort();
+    const weights = new Float64Array(this.#groups.size);
+    let at = 0;
+    this.#groups.forEach(({ weight }) => (weights[at++] = weight));
     const middle = weights.length >> 1;
-    const median = weights[middle] ?? 0;
+    const median = weights.sort()[middle] ?? 0;
     let tiesLeft = middle + 1 - weights.indexOf(median);
-    for (const [key, { weight }] of this.#groups) {
-      if (weight > median || (weight === median && tiesLeft === 0)) continue;
+    this.#groups.forEach(({ weight }, key) => {
+      if (weight > median || (weight === median && tiesLeft === 0)) return;
       if (weight === median) tiesLeft -= 1;
       this.#groups.delete(key);
       this.bytes -= bytesOf(key);
-    }
+    });
     this.hasForgotten = true;
   }
 }

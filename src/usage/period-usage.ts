@@ -90,13 +90,17 @@ export class PeriodUsage implements ChatObserver {
   }
 
   addStep(step: StepRow): void {
-    this.addCopy(step);
+    this.#noteActivity(step);
     this.#chat?.add(step);
     this.#timer.add(step);
     this.#parts.breakdown?.addStep(step);
   }
 
-  addCopy({ kind, status, isRoutine, tokens }: StepRow): void {
+  addCopy(step: StepRow): void {
+    this.#noteActivity(step);
+  }
+
+  #noteActivity({ kind, status, isRoutine, tokens }: StepRow): void {
     const chat = this.#chat;
     if (chat === undefined) return;
     // An embedding is a model call without output.

@@ -17,6 +17,7 @@ test.each([
   ["order 404 of C-1652 is unknown", "order … of … is unknown"],
   ["Error code: 429 - gpt-4o is busy, try again in 1.5s", "Error code: 429 - gpt-4o is busy, try again in …"],
   ["no account for user@example.com (4bf92f35-77b3-4da6)", "no account for … (…)"],
+  ["Chunk ID: ab3fce\nWall time: 0.1 seconds\nProcess exited with code 2\n", "Process exited with code 2"],
   ["Exit code 1\n3 tests failed", "Exit code 1"],
   ["The tool has failed:\n  no route", "The tool has failed: no route"],
 ])("the key of %j", (error, key) => {

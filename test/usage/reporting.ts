@@ -29,12 +29,12 @@ export async function reportOf(
   }
 }
 
-/** The entries have the times of their recording. */
+/** The entries have the times of their recording. Erased ones are left out. */
 export async function recordedWorld(...names: RecordingName[]): Promise<CatalogWorld> {
   const world = catalogWorld();
   for (const name of names)
     for (const [contextId, entries] of loadRecording(name).contexts)
-      for (const entry of entries) {
+      for (const entry of entries.filter(({ key }) => key !== "")) {
         world.clock.wallNs = entry.appendedAtNs;
         await appendEntries(world.ledger, contextId, [entry]);
       }

@@ -26,6 +26,8 @@ export interface FrameworkFormat {
   readonly userOf?: (contextId: string) => string | undefined;
   /** True if the reasoning, the text and each call of one answer are messages of their own, without an id of the answer. */
   readonly splitsAnswers?: boolean;
+  /** True if each answer has the time of its arrival, even without a duration. */
+  readonly datesAnswers?: boolean;
   /** For evidence. Missing if the payload's own members name all values of an entry, and no entry repeats another. */
   readonly disclosure?: Disclosure;
   /** Missing if a conversation is one context. */

@@ -70,8 +70,22 @@ export class Distribution {
 
   /** Interpolates between the two nearest numbers, as SQL's `percentile_cont` does. There must be a number. */
   percentile(percent: number): number {
+    return this.#percentileIn(this.#allRuns(), percent);
+  }
+
+  /** Like `percentile`, with one sort for all. */
+  percentiles(percents: readonly number[]): number[] {
+    const runs = this.#allRuns();
+    return percents.map((percent) => this.#percentileIn(runs, percent));
+  }
+
+  #allRuns(): Run[] {
     const runs = [...this.#runs, { values: new Float64Array(this.#pending).sort() }];
     if (this.#octaves !== undefined) runs.push(runOf(this.#octaves));
+    return runs;
+  }
+
+  #percentileIn(runs: readonly Run[], percent: number): number {
     const hundredths = (this.#size - 1) * percent;
     const [index, weight] = [Math.floor(hundredths / 100), (hundredths % 100) / 100];
     const lower = valueAt(runs, index);
@@ -114,6 +128,8 @@ function runOf(octaves: ReadonlyMap<number, Float64Array>): Run {
 
 /** Returns the number that would be at `index` if the runs were merged. It halves the range in which that number lies. */
 function valueAt(runs: readonly Run[], index: number): number {
+  // The run of rounded numbers is never alone.
+  if (runs.length === 1) return runs[0]?.values[index] ?? 0;
   let low = runs.reduce((least, { values }) => Math.min(least, values[0] ?? least), Infinity);
   let high = runs.reduce((most, { values }) => Math.max(most, values.at(-1) ?? most), -Infinity);
   while (low < high) {

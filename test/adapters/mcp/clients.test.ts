@@ -29,7 +29,7 @@ test.each([
   const { client } = host;
   const context = `${way}/${generation} ü?#%`;
   expect((await client.listTools()).tools.map(({ name }) => name).join()).toBe(
-    "remember,recall,follow,contexts,prove,why,conversations,conversation",
+    "remember,recall,follow,contexts,prove,why,conversations,conversation,usage",
   );
   const waiting = host.call("follow", { context });
   await untilWatchers(url, 1);

@@ -176,6 +176,7 @@ class ClaudeReader implements FormatReader {
 export const claude: FrameworkFormat = {
   recognises: ({ key }) => /^line:(?:user|assistant|attachment|queue-operation)$/.test(key),
   Reader: ClaudeReader,
+  datesAnswers: true,
   wordsOf: claudeEntry,
   senderGuide: codingAgentGuide,
   copiesOf: () => [],

@@ -234,6 +234,7 @@ export const codex: FrameworkFormat = {
   ...claude,
   recognises: ({ key }) => codexKey.test(key),
   Reader: CodexReader,
+  datesAnswers: true,
   wordsOf: codexEntry,
   splitsAnswers: true,
 };

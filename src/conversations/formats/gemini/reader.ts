@@ -128,6 +128,7 @@ export const gemini: FrameworkFormat = {
   ...claude,
   recognises: ({ key }) => geminiKey.test(key),
   Reader: GeminiReader,
+  datesAnswers: true,
   wordsOf: geminiEntry,
 };
 
