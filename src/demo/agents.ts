@@ -8,19 +8,23 @@ import { createLedgerClient, type LedgerClient } from "../client/index.ts";
 
 export const agents = {
   support: {
-    model: "demo-swift-2",
+    provider: "openai",
+    model: "gpt-4.1",
     promptTokens: 850,
     instructions:
       "You answer the customers of a shop for household goods. Look up facts before you state them.",
   },
   billing: {
-    model: "demo-exact-1",
+    // The shop's own model, which no price list has.
+    provider: "shop",
+    model: "shop-billing-1",
     promptTokens: 1300,
     instructions:
       "You handle invoices, payments and refunds. Name the invoice and the amount in every answer.",
   },
   research: {
-    model: "demo-deep-3",
+    provider: "anthropic",
+    model: "claude-sonnet-4-5",
     promptTokens: 4200,
     instructions: "You study carriers, suppliers and returns, and save facts that other agents rely on.",
   },

@@ -43,6 +43,14 @@ export interface Conversation extends Timed {
   readonly runs: readonly Run[];
 }
 
+/** How many times longer the tools take that call another company. */
+const slowness: Readonly<Record<string, number>> = {
+  track_parcel: 9,
+  charge_card: 4,
+  read_carrier_feed: 3,
+  get_offer: 2,
+};
+
 export function playScript(
   { agent, user, turns }: Script,
   startMs: number,
@@ -89,7 +97,8 @@ export function endOfCalls({ endMs, calls }: Reply): number {
 
 function callOf({ name, args, result }: ToolUse, startMs: number, random: SeededRandom): ToolCall {
   const hasFailed = typeof result === "string";
-  const endMs = startMs + (result === timeoutError ? timeoutMs : random.integer(40, 700));
+  const usualMs = random.integer(60, 400) * (slowness[name] ?? 1);
+  const endMs = startMs + (result === timeoutError ? timeoutMs : usualMs);
   const output = hasFailed ? result : JSON.stringify(result);
   return { id: `call_${random.hex(16)}`, startMs, endMs, name, args, output, hasFailed };
 }

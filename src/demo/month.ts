@@ -8,9 +8,10 @@ import type { AgentName, Step } from "./agents.ts";
 import { dayMs, hourMs, minuteMs } from "./clock.ts";
 import { SeededRandom } from "./random.ts";
 import { inOrder, noteStep, scriptSteps } from "./steps.ts";
+import { waitingRefund } from "./waiting.ts";
 import { billingScript, retryCharge } from "./work/billing.ts";
 import { withOutage, withRetry } from "./work/failures.ts";
-import { makeOrder, type Order } from "./work/order.ts";
+import { customerCount, customerId, makeOrder, type Order } from "./work/order.ts";
 import { researchScript } from "./work/research.ts";
 import type { Script } from "./work/script.ts";
 import { delivery, supportScript } from "./work/support.ts";
@@ -42,6 +43,7 @@ export function monthSteps(nowMs: number): Step[] {
   const badDayMs = midnightMs(nowMs, badDay);
   return inOrder([
     ...policies.map((note, index) => noteStep(note, startMs + 6 * hourMs + index * minuteMs)),
+    preferences(startMs + 6.5 * hourMs),
     ...everyday
       .flat()
       .filter((steps) => steps.every(({ atMs }) => atMs < nowMs))
@@ -51,6 +53,7 @@ export function monthSteps(nowMs: number): Step[] {
     ),
     ...erasedNote(midnightMs(nowMs, weekdayAtLeast(nowMs, 15)) + 10 * hourMs),
     laggingConsumer(midnightMs(nowMs, weekdayAtLeast(nowMs, 3)) + 7 * hourMs),
+    ...recentWait(nowMs),
     ...recentFailures(nowMs),
   ]);
 }
@@ -95,13 +98,23 @@ function everydayScript(agent: AgentName, order: Order, random: SeededRandom): S
   return random.chance(0.07) ? withRetry(script, random) : script;
 }
 
+function recentWait(nowMs: number): Step[] {
+  const random = new SeededRandom("recent wait");
+  const order = makeOrder(random, (days + 1) * serialsPerDay - 1, nowMs);
+  return waitingRefund(order, nowMs - 25 * minuteMs, random);
+}
+
 /** The last of them ends at `nowMs`, so today has a failure at any hour and in any time zone. */
 function recentFailures(nowMs: number): Step[] {
   const random = new SeededRandom("recent failures");
   const order = (index: number): Order => makeOrder(random, days * serialsPerDay + index, nowMs);
+  const feedback = [
+    { thumb: "down" },
+    { note: "The tracking failed at first, and the customer had to wait." },
+  ] as const;
   const endings: readonly (readonly [minutesAgo: number, script: Script])[] = [
-    [47, withRetry({ ...delivery(order(0), random), agent: "support" }, random)],
-    [12, withOutage({ ...retryCharge(order(1), random), agent: "billing" })],
+    [47, withRetry({ ...delivery(order(0), random), agent: "support", feedback }, random)],
+    [12, withOutage({ ...retryCharge(order(1), random), agent: "billing", user: "clerk-1" })],
     [0, withOutage({ ...delivery(order(2), random), agent: "support" })],
   ];
   return endings.flatMap(([minutesAgo, script]) => {
@@ -109,6 +122,18 @@ function recentFailures(nowMs: number): Step[] {
     const durationMs = scriptSteps(script, 0, seed).at(-1)?.atMs ?? 0;
     return scriptSteps(script, nowMs - minutesAgo * minuteMs - durationMs, seed);
   });
+}
+
+/** Each customer has data outside conversations, which stays unless an erasure chooses it. */
+function preferences(atMs: number): Step {
+  const notes = Array.from({ length: customerCount }, (_, index) => {
+    const payload = index % 2 === 0 ? "Prefers delivery to a parcel shop." : "Wants invoices by mail.";
+    return noteStep(
+      { agent: "support", context: `customers/${customerId(index)}`, key: "preference", payload },
+      atMs,
+    );
+  });
+  return { atMs, run: (shop) => Promise.all(notes.map((note) => note.run(shop))) };
 }
 
 function erasedNote(atMs: number): Step[] {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { FeedbackOptions } from "../client/index.ts";
 import type { AgentName, Shop, Step } from "./agents.ts";
 import { type Conversation, playScript } from "./conversation.ts";
 import { claudeAgentSteps } from "./layouts/claude-agent.ts";
@@ -22,6 +23,7 @@ const layouts: Readonly<
 };
 
 const noteGapMs = 1500;
+const feedbackGapMs = 6000;
 
 /** Returns the steps in the order of their times. The seed decides ids and durations. `isBatched` stores each run in one append. */
 export function scriptSteps(script: Script, startMs: number, seed: string, isBatched = false): Step[] {
@@ -33,7 +35,19 @@ export function scriptSteps(script: Script, startMs: number, seed: string, isBat
     ...(script.notes ?? []).map((note, index) =>
       noteStep(note, conversation.endMs + (index + 1) * noteGapMs),
     ),
+    ...(script.feedback ?? []).map((feedback) => feedbackStep(conversation, feedback)),
   ]);
+}
+
+/** The application passes on a customer's thumb, and the operator writes notes. */
+function feedbackStep({ agent, id, endMs }: Conversation, feedback: FeedbackOptions): Step {
+  return {
+    atMs: endMs + feedbackGapMs,
+    run(shop) {
+      const author = feedback.note === undefined ? shop[agent].ledger : shop.operator;
+      return author.addFeedback(`otel/${agent}-agent/${id}`, feedback);
+    },
+  };
 }
 
 export function noteStep({ agent, context, key, payload, label, causes = [] }: Note, atMs: number): Step {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { agents } from "./agents.ts";
 import { storyInvoice, storyRefund } from "./work/wrong-fact.ts";
 
 export interface Welcome {
@@ -21,6 +22,8 @@ export function welcomeText({ url, directory, live, refund, answer, verifierKey 
   const at = refund.lastIndexOf("@");
   const whyPage = `${url}/console/why/${refund.slice(at + 1)}/${encodeURIComponent(refund.slice(0, at))}`;
   const questions = [
+    ["What failed this week, what did it cost, and which tool is slow?", "usage --during 7d"],
+    ["What waits for a person?", "conversations --waiting"],
     [`Which conversation mentioned invoice ${storyInvoice}?`, `search '"${storyInvoice}"'`],
     [
       "Which tool calls failed today?",
@@ -34,12 +37,15 @@ export function welcomeText({ url, directory, live, refund, answer, verifierKey 
 
 Open the console: ${url}/console/
 
+  Conversations  Try Failed, Waiting and Flagged. A click on a user shows the person, whom you can forget.
+  Usage          Costs are estimates from list prices. ${agents.billing.model} has no price until you set one.
+
 Questions to try there, or in another terminal:
 
 ${questions.map(([question, command]) => `  ${question}\n    converge-ledger ${command} --url ${url}\n`).join("\n")}
 The refund's causes in the console: ${whyPage}
 
-Evidence that you save there can be checked on the Verify page, with this key for verifiers:
+Evidence that you save there can be checked under More, on the Verify page, with this key for verifiers:
 ${verifierKey}
 
 ${live ? "New work keeps arriving. " : ""}Ctrl-C stops the demo and removes its ledger, with anything that you add:

@@ -93,6 +93,26 @@ describe("a demo among the settings of a real ledger", () => {
     expect((await lines(...search)).join("\n")).toContain("track_parcel failed: 503");
   });
 
+  test("it has estimates, a model without a price, a slow tool, a waiting thread and feedback", async () => {
+    const { models, tools, users } = await ledger.usage();
+    const unpriced = models.filter(({ spend }) => spend?.total === undefined).map(({ name }) => name);
+    expect([models.length, unpriced, tools[0]?.name, users.length]).toEqual([
+      3,
+      ["shop-billing-1"],
+      "track_parcel",
+      10,
+    ]);
+    expect((await lines(...printed("What failed"))).join("\n")).toContain("track_parcel");
+    expect(await lines(...printed("What waits"))).toContainEqual(expect.stringContaining("arrived broken"));
+    for (const feedback of ["up", "down", "note"])
+      expect((await ledger.conversations({ feedback })).conversations).not.toEqual([]);
+  });
+
+  test("each failure of the usage report leads to conversations", async () => {
+    for (const { name: tool, error } of (await ledger.usage()).failures)
+      expect((await ledger.conversations({ tool, error })).conversations, error).not.toEqual([]);
+  });
+
   test("the refund leads across three agents to a wrong fact, which has other effects", async () => {
     const tree = (await lines(...printed("Why was refund"))).join("\n");
     expect(tree).toMatch(

@@ -15,6 +15,7 @@ import type { LedgerClient, NewValue } from "../../client/index.ts";
 import { agents, type Step } from "../agents.ts";
 import { type Conversation, endOfCalls, type Reply, type ToolCall } from "../conversation.ts";
 import type { SeededRandom } from "../random.ts";
+import type { ToolUse } from "../work/script.ts";
 
 type Channels = Record<string, unknown>;
 
@@ -25,7 +26,12 @@ interface GraphStep {
   readonly node: "__input__" | "__start__" | "model" | "tools";
   readonly messages: readonly object[];
   readonly next?: "model" | "tools";
+  /** With which the next node stops. */
+  readonly interrupt?: object;
 }
+
+/** LangGraph's index of the write of an interrupt. */
+const interruptIndex = -3;
 
 const serde: Namespace["serde"] = {
   dumpsTyped: (value) => Promise.resolve(["json", new TextEncoder().encode(JSON.stringify(value))]),
@@ -35,8 +41,23 @@ const serde: Namespace["serde"] = {
 
 /** With `isBatched`, all checkpoints of a run are appended together at its end. */
 export function langgraphSteps(conversation: Conversation, random: SeededRandom, isBatched: boolean): Step[] {
-  const { agent, runs } = conversation;
-  const graphSteps = runs.flatMap((run): GraphStep[] => {
+  return storingSteps(conversation, graphStepsOf(conversation, random), random, isBatched);
+}
+
+/** The run stops before its last tool call, as LangChain's middleware for approvals makes it. */
+export function interruptedSteps(
+  conversation: Conversation,
+  { name, args }: ToolUse,
+  random: SeededRandom,
+): Step[] {
+  const interrupt = { id: random.hex(32), value: { actionRequests: [{ name, args }] } };
+  const before = graphStepsOf(conversation, random).slice(0, -2);
+  const graphSteps = before.map((step) => (step === before.at(-1) ? { ...step, interrupt } : step));
+  return storingSteps(conversation, graphSteps, random, false);
+}
+
+function graphStepsOf({ agent, runs }: Conversation, random: SeededRandom): GraphStep[] {
+  return runs.flatMap((run): GraphStep[] => {
     const messages = [message("HumanMessage", { content: run.question, id: run.id })];
     return [
       { atMs: run.startMs, node: "__input__", messages },
@@ -56,11 +77,19 @@ export function langgraphSteps(conversation: Conversation, random: SeededRandom,
       }),
     ];
   });
+}
+
+function storingSteps(
+  conversation: Conversation,
+  graphSteps: readonly GraphStep[],
+  random: SeededRandom,
+  isBatched: boolean,
+): Step[] {
   let thread: Thread | undefined;
   return graphSteps.map((step) => ({
     atMs: step.atMs,
     run: (shop) =>
-      (thread ??= new Thread(shop[agent].ledger, conversation, random)).store(
+      (thread ??= new Thread(shop[conversation.agent].ledger, conversation, random)).store(
         step,
         step.node === "__input__" || (isBatched && step.next !== undefined),
       ),
@@ -101,7 +130,7 @@ class Thread {
     this.#writer = new CheckpointWriter(this.#outbox, new ChannelValues());
   }
 
-  async store({ atMs, node, messages, next }: GraphStep, isDeferred: boolean): Promise<void> {
+  async store({ atMs, node, messages, next, interrupt }: GraphStep, isDeferred: boolean): Promise<void> {
     this.#outbox.defers = isDeferred;
     const isInput = node === "__input__";
     const branch = next === undefined ? {} : { [`branch:to:${next}`]: null };
@@ -140,9 +169,16 @@ class Thread {
     });
     this.#parentId = checkpoint.id;
     this.#step += 1;
+    if (interrupt !== undefined) await this.#interrupt(interrupt);
   }
 
-  async #addWrites(node: string, written: Channels): Promise<void> {
+  async #interrupt(interrupt: object): Promise<void> {
+    await this.#addWrites("tools", { __interrupt__: interrupt }, interruptIndex);
+    const { ledger, contextId } = this.#namespace;
+    await ledger.putBatch(contextId, this.#outbox.waiting.splice(0));
+  }
+
+  async #addWrites(node: string, written: Channels, firstIndex = 0): Promise<void> {
     const key = await keyOf("write", this.#namespace, this.#parentId);
     const writes = Object.entries(written);
     const task = {
@@ -152,7 +188,7 @@ class Thread {
     };
     for (const [index, [channel, value]] of writes.entries())
       this.#outbox.waiting.push(
-        entryOf(key, await serde.dumpsTyped(value), { ...task, idx: String(index), channel }),
+        entryOf(key, await serde.dumpsTyped(value), { ...task, idx: String(firstIndex + index), channel }),
       );
   }
 }

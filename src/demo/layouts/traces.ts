@@ -48,11 +48,11 @@ function agentSpan(conversation: Conversation, run: Run): object {
 }
 
 function modelSpan(conversation: Conversation, reply: Reply, history: readonly object[]): object {
-  const { model, instructions } = agents[conversation.agent];
+  const { provider, model, instructions } = agents[conversation.agent];
   const output = { ...outputMessage(reply), finish_reason: reply.calls.length > 0 ? "tool_call" : "stop" };
   return spanOf(conversation, `chat ${model}`, reply, {
     "gen_ai.operation.name": "chat",
-    "gen_ai.provider.name": "demo",
+    "gen_ai.provider.name": provider,
     "gen_ai.request.model": model,
     "gen_ai.response.model": model,
     "gen_ai.system_instructions": JSON.stringify([{ type: "text", content: instructions }]),

@@ -14,6 +14,7 @@ export function billingScript(order: Order, random: SeededRandom): Script {
   return {
     ...random.pick<Topic>([doubleCharge, overdue, reconcile, retryCharge])(order, random),
     agent: "billing",
+    user: `clerk-${random.integer(1, 2)}`,
   };
 }
 

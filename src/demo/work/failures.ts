@@ -32,7 +32,7 @@ export function withOutage(script: Script): Script {
   ];
   const answer =
     "I could not finish this: the service that I need **is not answering**. I tried twice. Please ask again in an hour.";
-  return { agent: script.agent, turns: [{ ...first, rounds, answer }] };
+  return { ...script, turns: [{ ...first, rounds, answer }], notes: [] };
 }
 
 function failed(round: readonly ToolUse[], error: string): ToolUse[] {

@@ -36,6 +36,13 @@ export interface Order {
   readonly due: string;
 }
 
+/** Few, so that most of them come back. */
+export const customerCount = 16;
+
+export function customerId(index: number): string {
+  return `C-${1100 + 46 * index}`;
+}
+
 /** Orders with different serials have different numbers. */
 export function makeOrder(random: SeededRandom, serial: number, atMs: number): Order {
   const { product, sku, price } = random.pick<(typeof products)[number]>(products);
@@ -43,7 +50,7 @@ export function makeOrder(random: SeededRandom, serial: number, atMs: number): O
   return {
     id: String(58_000 + serial),
     invoice: `INV-${21_000 + serial}`,
-    customer: `C-${random.integer(1100, 1899)}`,
+    customer: customerId(random.integer(0, customerCount - 1)),
     parcel: `P${random.integer(10_000_000, 99_999_999)}`,
     depot: `depot ${random.integer(1, 6)}`,
     product,

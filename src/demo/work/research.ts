@@ -13,7 +13,7 @@ type Topic = (order: Order, random: SeededRandom) => Turn & { readonly fact: str
 export function researchScript(order: Order, random: SeededRandom): Script {
   const { fact, ...turn } = random.pick<Topic>([depots, returns, suppliers])(order, random);
   const note = { agent: "research", context: "research/facts", key: "fact", payload: fact } as const;
-  return { agent: "research", turns: [turn], notes: [note] };
+  return { agent: "research", user: "buyer-1", turns: [turn], notes: [note] };
 }
 
 function depots(_: Order, random: SeededRandom): ReturnType<Topic> {

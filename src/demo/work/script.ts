@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { FeedbackOptions } from "../../client/index.ts";
 import type { AgentName } from "../agents.ts";
 
 export interface ToolUse {
@@ -35,11 +36,13 @@ export interface Note {
 
 export interface Script {
   readonly agent: AgentName;
-  /** The customer that the agent talks to. */
+  /** The customer or employee that the agent talks to. */
   readonly user?: string;
   readonly turns: readonly Turn[];
   /** Appended after the last turn. */
   readonly notes?: readonly Note[];
+  /** On the last answer. */
+  readonly feedback?: readonly FeedbackOptions[];
 }
 
 export function tool(name: string, args: object, result: object | string): ToolUse {

@@ -23,7 +23,14 @@ export function supportScript(order: Order, random: SeededRandom): Script {
   ]);
   const script = topic(order, random);
   const followUps = random.chance(0.3) ? [followUp(order, random)] : [];
-  return { ...script, agent: "support", user: order.customer, turns: [...script.turns, ...followUps] };
+  const feedback = random.chance(0.3) ? [{ thumb: "up" } as const] : [];
+  return {
+    ...script,
+    agent: "support",
+    user: order.customer,
+    turns: [...script.turns, ...followUps],
+    feedback,
+  };
 }
 
 export function delivery(order: Order, random: SeededRandom): Omit<Script, "agent"> {
@@ -40,7 +47,10 @@ export function delivery(order: Order, random: SeededRandom): Omit<Script, "agen
     `Your ${product} is **${state}**. Its last scan was at ${depot}, and the carrier expects to deliver it on **${due}**.`,
     `Order ${id} is on its way.\n\n${table(["Parcel", "State", "Last scan", "Expected"], [`\`${parcel}\``, state, depot, due])}\n\nYou get a message on the morning of the delivery.`,
   ]);
-  return { turns: [{ question, rounds: [[getOrder(order, "shipped")], [tracking]], answer }] };
+  return {
+    user: order.customer,
+    turns: [{ question, rounds: [[getOrder(order, "shipped")], [tracking]], answer }],
+  };
 }
 
 function giveBack(order: Order, random: SeededRandom): Omit<Script, "agent"> {

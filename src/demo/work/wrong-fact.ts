@@ -152,7 +152,8 @@ function complaint(order: Order): Script {
       "lost parcel policy",
     ),
   ];
-  return { agent: "support", user: order.customer, turns, notes };
+  const feedback = [{ note: "Is this parcel really lost? The answer rests on a single saved fact." }];
+  return { agent: "support", user: order.customer, turns, notes, feedback };
 }
 
 function refund({ id, total }: Order): Script {
