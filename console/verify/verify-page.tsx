@@ -37,6 +37,26 @@ export function VerifyPage(): JSX.Element {
           Clear
         </button>
       </Heading>
+      <Problem text={problem} />
+      <div role="status">
+        {verdict?.kind === "match" && <Proven evidence={verdict} hasPayload={Boolean(given.payload)} />}
+        {verdict?.kind === "chain" && <ChainSummary verdict={verdict} hasPayload={Boolean(given.payload)} />}
+        {verdict?.kind === "conversation" && <ConversationSummary verdict={verdict} />}
+        {verdict?.kind === "refused" && (
+          <p class="card">
+            <Badge tone="bad">not accepted</Badge> The check fails: <Text of={verdict.message} />.
+          </p>
+        )}
+        {given.evidence && given.key && !verdict && !problem && <p class="muted">Checking…</p>}
+        {verdict?.kind === "mismatch" && (
+          <p class="card">
+            <Badge tone="bad">does not match</Badge> Nothing is proven: <Text of={verdict.message} />.
+          </p>
+        )}
+        {!given.evidence !== !given.key && !problem && (
+          <p class="muted">Now add the {given.key ? "evidence" : "key or policy"}.</p>
+        )}
+      </div>
       <p>
         Drop, choose or paste evidence, and a key or a policy that names witnesses. They are checked in this
         page, and sent nowhere.{" "}
@@ -63,38 +83,28 @@ export function VerifyPage(): JSX.Element {
           label="Verifier key or policy"
           hint="The “key for verifiers” from the operator, or a policy"
         />
-        <Field
-          {...shared}
-          part="payload"
-          label="Payload (optional)"
-          hint="For an entry: its content, compared byte for byte"
+      </div>
+      <details>
+        <summary>Compare a payload {given.payload && <Badge tone="plain">in use</Badge>}</summary>
+        <div class="beside">
+          {" "}
+          <Field
+            {...shared}
+            part="payload"
+            label="Payload (optional)"
+            hint="For an entry: its content, compared byte for byte"
+          />
+        </div>
+      </details>
+      <details>
+        <summary>
+          Special cases {Object.values(choices).some(Boolean) && <Badge tone="plain">in use</Badge>}
+        </summary>
+        <ChoiceFields
+          choices={choices}
+          choose={(change) => setChoices((before) => ({ ...before, ...change }))}
         />
-      </div>
-      <p class="muted">The file and the key are enough. The choices below are for special cases.</p>
-      <ChoiceFields
-        choices={choices}
-        choose={(change) => setChoices((before) => ({ ...before, ...change }))}
-      />
-      <Problem text={problem} />
-      <div role="status">
-        {verdict?.kind === "match" && <Proven evidence={verdict} hasPayload={Boolean(given.payload)} />}
-        {verdict?.kind === "chain" && <ChainSummary verdict={verdict} hasPayload={Boolean(given.payload)} />}
-        {verdict?.kind === "conversation" && <ConversationSummary verdict={verdict} />}
-        {verdict?.kind === "refused" && (
-          <p class="card">
-            <Badge tone="bad">not accepted</Badge> The check fails: <Text of={verdict.message} />.
-          </p>
-        )}
-        {given.evidence && given.key && !verdict && !problem && <p class="muted">Checking…</p>}
-        {verdict?.kind === "mismatch" && (
-          <p class="card">
-            <Badge tone="bad">does not match</Badge> Nothing is proven: <Text of={verdict.message} />.
-          </p>
-        )}
-        {!given.evidence !== !given.key && !problem && (
-          <p class="muted">Now add the {given.key ? "evidence" : "key or policy"}.</p>
-        )}
-      </div>
+      </details>
       {verdict?.kind === "chain" && <ChainMembers chain={verdict.chain} />}
       {verdict?.kind === "conversation" && <ConversationRecord verdict={verdict} />}
     </>

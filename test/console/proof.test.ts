@@ -275,6 +275,7 @@ describe.skipIf(lacksChromium)("proofs in the console (needs Chromium)", () => {
     );
     await page.dispatchEvent("h1", "drop", { dataTransfer });
     await says(page, /^signed .*The payload that you gave is the entry's/);
+    await page.getByText("Compare a payload").click();
     await page.getByLabel("Payload (optional)").fill(payload.replace("49.9", "99.9"));
     await says(page, /^does not match .*the payload has SHA-256/);
     expect(calls).toEqual([]);

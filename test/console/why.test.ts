@@ -136,6 +136,7 @@ describe.skipIf(lacksChromium)("why in the console (needs Chromium)", () => {
     expect(await page.getByRole("list", { name: "Unproven causes" }).innerText()).toContain(
       "rules@1 The prover says",
     );
+    await page.getByText("Special cases").click();
     await page.getByLabel("Accept an incomplete chain").check();
     await says(page, /^incomplete The chain.*the unproven causes, their own causes/s);
   });
@@ -177,6 +178,7 @@ describe.skipIf(lacksChromium)("why in the console (needs Chromium)", () => {
     await page.getByRole("status").scrollIntoViewIfNeeded();
     await expectAccessible(page, "verify-chain");
 
+    await page.getByText("Special cases").click();
     await page.getByLabel("Require a cosigned context").check();
     await says(page, /^not accepted .*--cosign-context/);
     await page.getByLabel("Require a cosigned context").uncheck();
