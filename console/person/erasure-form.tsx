@@ -6,13 +6,24 @@
 
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
+import type { ErasureReport } from "../../src/client/erasure-report.ts";
 import { encodeUtf8, withoutControls } from "../../src/core/utf8.ts";
+import { Remarks } from "../shell/lists.tsx";
 import { useAction, useLoaded } from "../shell/loading.ts";
 import { Problem, submitted, Text } from "../shell/parts.tsx";
-import { extentText, type Stay } from "./erasure-parts.tsx";
+import { extentText, pendingTexts, type Stay } from "./erasure-parts.tsx";
 import { ErasurePlan } from "./erasure-plan.tsx";
 import { ErasureResult } from "./erasure-result.tsx";
-import { erase, type Outcome, type Plan, planErasure, reachesFurther, type Subject } from "./erasure.ts";
+import {
+  erase,
+  type Outcome,
+  type Plan,
+  planErasure,
+  reachesFurther,
+  type Subject,
+  titlesOf,
+  withEarlier,
+} from "./erasure.ts";
 
 interface Props {
   readonly subject: Subject;
@@ -34,6 +45,8 @@ function Attempts({ subject, confirmation, onBegun, onEnded }: Props): JSX.Eleme
   const [ticked, setTicked] = useState<readonly Stay[]>([]);
   const [attempt, setAttempt] = useState(0);
   const [outcome, setOutcome] = useState<Outcome>();
+  const [earlier, setEarlier] = useState<ErasureReport>();
+  const { value: titles } = useLoaded((signal) => titlesOf(subject, signal), [attempt]);
   const action = useAction();
   const also = ticked.map(({ context }) => context);
   const { value: plan, problem } = useLoaded<Plan>(
@@ -45,6 +58,7 @@ function Attempts({ subject, confirmation, onBegun, onEnded }: Props): JSX.Eleme
   shown.current = plan ?? shown.current;
 
   const planAgain = (): void => {
+    setEarlier(outcome?.report ?? earlier);
     setOutcome(undefined);
     setAttempt(attempt + 1);
   };
@@ -55,7 +69,7 @@ function Attempts({ subject, confirmation, onBegun, onEnded }: Props): JSX.Eleme
         throw new Error("Nothing is erased yet, because the plan has grown. Read it again, and confirm.");
       }
       onBegun?.();
-      setOutcome(await erase(subject, also, reason));
+      setOutcome(withEarlier(await erase(subject, also, reason), earlier));
       onEnded?.();
     });
 
@@ -64,8 +78,21 @@ function Attempts({ subject, confirmation, onBegun, onEnded }: Props): JSX.Eleme
     return problem === undefined ? <p role="status">Planning…</p> : <Problem text={problem} />;
   const isReady = plan !== undefined && plan.refusal === undefined && extentText(plan) !== "";
   return (
-    <fieldset class="erasure page" disabled={action.isBusy}>
-      <ErasurePlan plan={shown.current} isCurrent={plan !== undefined} ticked={ticked} onTicked={setTicked} />
+    <fieldset class="erasing page" disabled={action.isBusy}>
+      {earlier && (
+        <Remarks
+          name="Last attempt"
+          tone="problem"
+          texts={[...earlier.gaps, ...pendingTexts(earlier)].map((text) => `At the last attempt: ${text}`)}
+        />
+      )}
+      <ErasurePlan
+        titles={titles}
+        plan={shown.current}
+        isCurrent={plan !== undefined}
+        ticked={ticked}
+        onTicked={setTicked}
+      />
       <Problem text={problem ?? plan?.refusal ?? action.problem} />
       <Confirmation
         wanted={confirmation}
@@ -95,7 +122,7 @@ function Confirmation(props: {
           Reason
           <input
             required
-            placeholder="Request 4711"
+            placeholder="Such as the number of the request"
             autocomplete="off"
             value={reason}
             onInput={({ currentTarget }) => setReason(currentTarget.value)}

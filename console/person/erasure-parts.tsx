@@ -12,11 +12,16 @@ import { contextLink } from "../shell/router.ts";
 
 export type Stay = ErasureReport["stays"][number];
 
-export function Place({ context, note }: Readonly<Record<"context" | "note", string>>): JSX.Element {
+export function Place(props: {
+  readonly context: string;
+  readonly note: string;
+  readonly title?: string | undefined;
+}): JSX.Element {
+  const { context, note, title } = props;
   return (
     <>
-      <a href={contextLink(context)}>
-        <Text of={context} />
+      <a href={contextLink(context)} title={title && context}>
+        <Text of={title || context} />
       </a>
       <small>
         <Text of={note} />
@@ -45,5 +50,11 @@ export function extentText({ conversations, otherParts }: ErasureReport): string
   if (chats === 0) return places === 0 ? "" : `data in ${counted(places, "place")}`;
   return (
     counted(chats, "conversation") + (places === 0 ? "" : `, and data in ${counted(places, "other place")}`)
+  );
+}
+
+export function pendingTexts({ pending }: ErasureReport): string[] {
+  return pending.map(
+    ({ node, why }) => `${node || "the server"} has not finished (${why}), and erases as soon as it can`,
   );
 }

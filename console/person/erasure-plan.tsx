@@ -15,6 +15,8 @@ import type { Plan } from "./erasure.ts";
 
 interface Props {
   readonly plan: Plan;
+  /** Of conversations, by their ids. */
+  readonly titles: ReadonlyMap<string, string> | undefined;
   /** False while the plan for the ticks is on its way. */
   readonly isCurrent: boolean;
   readonly ticked: readonly Stay[];
@@ -22,7 +24,7 @@ interface Props {
 }
 
 export function ErasurePlan(props: Props): JSX.Element {
-  const { plan, ticked } = props;
+  const { plan, titles, ticked } = props;
   const byContext = new Map([...plan.stays, ...ticked].map((stay) => [stay.context, stay]));
   const stays = [...byContext.values()].sort((a, b) => (a.context < b.context ? -1 : 1));
   return (
@@ -34,7 +36,7 @@ export function ErasurePlan(props: Props): JSX.Element {
             name="Conversations to erase"
             items={[...Map.groupBy(plan.conversations, ({ chat }) => chat)]}
           >
-            {([chat, halves]) => <Place context={chat} note={chatText(halves)} />}
+            {([chat, halves]) => <Place context={chat} title={titles?.get(chat)} note={chatText(halves)} />}
           </ShortList>
           <ShortList name="Other data to erase" items={plan.otherParts}>
             {(part) => <Place context={part.context} note={partsText([part])} />}

@@ -4,7 +4,7 @@ import type { ErasureReport } from "../../src/client/erasure-report.ts";
 import { counted } from "../shell/format.ts";
 import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Problem } from "../shell/parts.tsx";
-import { extentText, Place, reasonOf } from "./erasure-parts.tsx";
+import { extentText, pendingTexts, Place, reasonOf } from "./erasure-parts.tsx";
 import type { Outcome } from "./erasure.ts";
 
 /** What an erasure has erased, and what remains. */
@@ -18,7 +18,7 @@ export function ErasureResult(props: {
   const isComplete = report?.complete === true;
   const tone = isComplete ? (report.stays.length === 0 ? "good" : "warn") : "bad";
   return (
-    <div class="erasure page">
+    <div class="erasing page">
       <p ref={verdict} tabIndex={-1} role="status" class={`caution ${tone}`}>
         <strong>{isComplete ? completeText(report) : "The erasure is not complete."}</strong>
       </p>
@@ -63,11 +63,10 @@ function Erased({ report }: { readonly report: ErasureReport }): JSX.Element {
 }
 
 function Remains({ report }: { readonly report: ErasureReport }): JSX.Element {
-  const nodes = report.pending.map(({ node, why }) => `${node || "the server"} has not finished: ${why}`);
   const limits = [
     ...report.notices,
     ...report.remnants.map(({ place, remedy }) => `${place}: ${remedy}`),
-    "copies outside this ledger stay, such as exports, saved evidence and copied backups",
+    "exports and saved evidence stay, and so do earlier backups until you back up to the same place again",
   ];
   const stays = report.stays.map((stay) => ({ context: stay.context, note: reasonOf(stay) }));
   const unerased = unerasedOf(report).map((context) => ({
@@ -77,7 +76,7 @@ function Remains({ report }: { readonly report: ErasureReport }): JSX.Element {
   return (
     <section>
       <h3>What remains</h3>
-      <Remarks name="Gaps" tone="problem" texts={[...report.gaps, ...nodes]} />
+      <Remarks name="Gaps" tone="problem" texts={[...report.gaps, ...pendingTexts(report)]} />
       <ShortList name="Remains" items={[...unerased, ...stays]}>
         {(place) => <Place {...place} />}
       </ShortList>

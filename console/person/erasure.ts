@@ -34,6 +34,8 @@ export interface Outcome {
   readonly problem?: string | undefined;
 }
 
+const titlesMax = 1000;
+
 /** Unlike the plain route, the stream gives the plan also to a token that may not carry it out. */
 export async function planErasure(
   subject: Subject,
@@ -64,6 +66,24 @@ export function applicationsOf({ conversations }: Plan): Application[] {
   const chats = [...new Set(conversations.map(({ chat }) => chat))].sort();
   const folders = Map.groupBy(chats, (id) => id.slice(0, id.lastIndexOf("/") + 1));
   return Array.from(folders, ([prefix, ids]) => ({ prefix, conversations: ids.length }));
+}
+
+/** Returns the titles of a person's newest conversations by their ids. */
+export async function titlesOf(subject: Subject, signal: AbortSignal): Promise<Map<string, string>> {
+  if (!("user" in subject)) return new Map();
+  const { conversations } = await ledger.conversations({ ...subject, limit: titlesMax, signal });
+  return new Map(conversations.map(({ id, title, firstQuestion }) => [id, title || firstQuestion]));
+}
+
+/** A repetition no longer finds what is erased, so it does not tell whether a pending node has erased that too. */
+export function withEarlier({ report, problem }: Outcome, earlier: ErasureReport | undefined): Outcome {
+  if (report === undefined || earlier === undefined) return { report, problem };
+  const repeated = new Set(report.erased.map(({ context }) => context));
+  const before = earlier.erased.filter(({ context }) => !repeated.has(context));
+  const nodes = [...(before.length > 0 ? earlier.pending : []), ...report.pending];
+  const pending = [...new Map(nodes.map((each) => [each.node, each])).values()];
+  const complete = report.complete && pending.length === 0;
+  return { report: { ...report, erased: [...before, ...report.erased], pending, complete }, problem };
 }
 
 /** True if a plan takes a conversation, a context or a person that the shown one does not. New turns do not count. */

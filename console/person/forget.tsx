@@ -9,6 +9,7 @@ import { useState } from "preact/hooks";
 import { counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
+import { searchLink } from "../shell/router.ts";
 import { ErasureForm } from "./erasure-form.tsx";
 import { type Application, applicationsOf, type Person, type Plan, planErasure } from "./erasure.ts";
 
@@ -18,7 +19,10 @@ export function Forget({ person }: { readonly person: Person }): JSX.Element {
     <section class="card page">
       <div>
         <h2>Forget this person</h2>
-        <p class="muted">This covers all time, whatever the period above.</p>
+        <p class="muted">
+          This covers all time, whatever the period above. Text elsewhere that only mentions the person stays:{" "}
+          <a href={searchLink({ q: `"${person.user.replaceAll('"', " ")}"` })}>search for the id</a>.
+        </p>
       </div>
       <Problem text={problem} />
       {plan === undefined && problem === undefined && <p role="status">Planning…</p>}

@@ -94,7 +94,7 @@ function Activity({ person }: { readonly person: Person }): JSX.Element {
         <p class="card">No conversation names this person{during !== undefined && " in this period"}.</p>
       ) : (
         <>
-          {usage.value !== undefined && <Totals report={usage.value} />}
+          <div class="person-totals">{usage.value !== undefined && <Totals report={usage.value} />}</div>
           <ConversationRows of={list.conversations} sort={sort} />
         </>
       )}

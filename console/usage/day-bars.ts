@@ -54,14 +54,14 @@ export function barsOf(rows: readonly DayUsage[], bounds: readonly string[]): { 
   return { unit: unit.name, bars };
 }
 
-/** The largest first. The smallest models share the last series. */
+/** The smallest models share the last series. The others are in the order of their names, so both measures colour them alike. */
 export function seriesOf(rows: readonly DayUsage[], measure: Measure): Series[] {
   const models = [...Map.groupBy(rows, ({ model }) => model)]
     .map(([model, own]) => ({ model, amount: amountOf(own, measure) ?? -1 }))
     .sort((a, b) => b.amount - a.amount)
     .map(({ model }) => model);
   const rest = models.length > seriesMax ? models.splice(seriesMax - 1) : [];
-  const named = models.map((model) => ({ name: model || "(no name)", models: new Set([model]) }));
+  const named = models.toSorted().map((model) => ({ name: model || "(no name)", models: new Set([model]) }));
   return rest.length === 0
     ? named
     : [...named, { name: `${rest.length} other models`, models: new Set(rest) }];
@@ -91,7 +91,7 @@ export function spendOf(rows: readonly DayUsage[]): DayUsage["spend"] {
 export function scaleTopOf(highest: number): number {
   if (highest <= 0) return 1;
   const power = 10 ** Math.floor(Math.log10(highest));
-  return power * ([1, 1.2, 1.6, 2, 3, 4, 5, 6, 8].find((factor) => factor * power >= highest) ?? 10);
+  return power * ([1, 1.2, 1.6, 2, 2.4, 3, 4, 5, 6, 8].find((factor) => factor * power >= highest) ?? 10);
 }
 
 /** A week ends with Sunday. */

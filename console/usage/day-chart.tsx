@@ -22,7 +22,7 @@ import {
   seriesOf,
   spendOf,
 } from "./day-bars.ts";
-import { listLink } from "./links.ts";
+import { listLink, none } from "./links.ts";
 import { tokensText } from "./totals.tsx";
 
 interface Stacking {
@@ -35,14 +35,14 @@ const ticksMax = 8;
 const dollars = new Intl.NumberFormat("en", {
   style: "currency",
   currency: "USD",
-  notation: "compact",
-  maximumSignificantDigits: 3,
+  maximumFractionDigits: 6,
+  trailingZeroDisplay: "stripIfInteger",
 });
 
 export function DayChart({ report }: { readonly report: UsageReport }): JSX.Element {
   const wanted = parameter("by") || (report.totals.spend?.total === undefined ? "tokens" : "cost");
   const measure = wanted === "tokens" ? "tokens" : "cost";
-  const { unit, bars } = useMemo(() => barsOf(report.days, boundsOf(report)), [report]);
+  const { unit, bars } = useMemo(() => barsOfReport(report), [report]);
   const series = useMemo(() => seriesOf(report.days, measure), [report, measure]);
   const [shown, show] = useState<DayBar>();
   const name = `${measureNames[measure]} by ${unit}`;
@@ -148,10 +148,10 @@ function Legend(
         return (
           <li>
             <i class={`series-${colour}`} />
-            {model === "" || another !== undefined ? (
+            {another !== undefined ? (
               <span>{each.name}</span>
             ) : (
-              <a href={listLink({ model, sort: measure })}>
+              <a href={listLink({ model: model || none, sort: measure })}>
                 <Text of={each.name} />
               </a>
             )}
@@ -174,9 +174,18 @@ function amountText(rows: readonly DayUsage[], measure: Measure): string {
   return amount === undefined ? "no price" : moneyText(spendOf(rows));
 }
 
-/** Returns the first and the last day of the period, up to today. All time is bounded by its calls alone. */
-function boundsOf({ since, until }: UsageReport): string[] {
-  if (since === undefined) return [];
+/** The bars cover the period up to today. All time is bounded by its calls alone. */
+function barsOfReport({ since, until, days }: UsageReport): ReturnType<typeof barsOf> {
+  if (since === undefined) return barsOf(days, []);
   const last = new Date(Math.min(Date.now(), (until?.getTime() ?? Infinity) - 1));
-  return [since, last].map((date) => localTime(date).slice(0, 10));
+  const { unit, bars } = barsOf(
+    days,
+    [since, last].map((date) => localTime(date).slice(0, 10)),
+  );
+  const [first, ...later] = bars;
+  const startTime = localTime(since).slice(11, 16);
+  if (first === undefined || startTime === "00:00") return { unit, bars };
+  // The last hours of a day must not pass for all of it.
+  if (first.rows.length === 0) return { unit, bars: later };
+  return { unit, bars: [{ ...first, name: `${first.name}, from ${startTime}` }, ...later] };
 }

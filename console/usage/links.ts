@@ -9,6 +9,9 @@ import { conversationsLink, parameter } from "../shell/router.ts";
 
 type Filters = Readonly<Record<string, string | undefined>>;
 
+/** As the filter tool, model or error, it selects the steps that have none. */
+export const none = "-";
+
 /** The filters in the address, which narrow the whole report. */
 export function reportFilters(): Readonly<Record<"user" | "agent" | "prefix", string | undefined>> {
   const valueOf = (name: string): string | undefined => parameter(name) || undefined;
@@ -19,12 +22,7 @@ export function listLink(filters: Filters = {}): string {
   return conversationsLink({ ...reportFilters(), ...filters });
 }
 
-export function failureLink({ kind, name, error, routine }: FailureGroup): string {
-  return listLink({
-    tool: kind === "tool" ? name : "",
-    model: kind === "model" ? name : "",
-    error,
-    // An empty error selects nothing, and a routine failure fails no conversation.
-    failed: error === "" && !routine ? "true" : "",
-  });
+export function failureLink({ kind, name, error }: FailureGroup): string {
+  const step = kind === "tool" || kind === "model" ? { [kind]: name || none } : { tool: none, model: none };
+  return listLink({ ...step, error: error || none });
 }

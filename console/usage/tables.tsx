@@ -11,7 +11,7 @@ import { count } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Table, Text, Time } from "../shell/parts.tsx";
 import { contextLink, parameter, personLink } from "../shell/router.ts";
-import { failureLink, listLink } from "./links.ts";
+import { failureLink, listLink, none } from "./links.ts";
 import { tokensText } from "./totals.tsx";
 
 type Columns = ComponentProps<typeof Table>["columns"];
@@ -31,7 +31,7 @@ const callColumns: Columns = [
   ["Calls", "number"],
   ["Failed", "number"],
   ["Median", "number"],
-  ["95th percentile", "number"],
+  ["95% within", "number"],
 ];
 const spendColumns: Columns = [
   ["Tokens", "number wide"],
@@ -52,7 +52,7 @@ export function Failures({ of: failures }: { readonly of: readonly FailureGroup[
       whenEmpty="Nothing has failed."
       columns={columns}
       rows={failures}
-      shownAtFirst={5}
+      shownAtFirst={8}
     >
       {(failure) => (
         <>
@@ -187,17 +187,12 @@ function Ranking<Row>({
   );
 }
 
-/** No filter selects the calls without a name. */
 function NameCell({ name, link }: Readonly<Record<"name" | "link", string>>): JSX.Element {
   return (
     <th scope="row" class="one-line">
-      {name === "" ? (
-        <span class="muted">(no name)</span>
-      ) : (
-        <a href={link} title={name}>
-          <Text of={name} />
-        </a>
-      )}
+      <a href={link} title={name}>
+        <Text of={name || "(no name)"} />
+      </a>
     </th>
   );
 }
@@ -212,7 +207,7 @@ function CallCells(props: {
   const measured = `Measured in ${count(durations?.measured ?? 0)} of ${count(calls)} calls`;
   return (
     <>
-      <NameCell name={name} link={listLink({ [props.filter]: name })} />
+      <NameCell name={name} link={listLink({ [props.filter]: name || none })} />
       <td class="number">{count(calls)}</td>
       <td class={`number ${failures > 0 ? "error-text" : "muted"}`}>{count(failures)}</td>
       <td class="number" title={measured}>

@@ -13,6 +13,8 @@ import { listLink } from "./links.ts";
 interface Reading {
   readonly value: number;
   readonly text: string;
+  /** A sum that lacks calls tells no direction. */
+  readonly isPartial?: boolean;
 }
 
 interface Figure {
@@ -53,7 +55,9 @@ const figures: readonly Figure[] = [
     filters: { sort: "cost" },
     isRiseBad: false,
     read: ({ spend }) =>
-      spend?.total === undefined ? undefined : { value: spend.total, text: moneyText(spend) },
+      spend?.total === undefined
+        ? undefined
+        : { value: spend.total, text: moneyText(spend), isPartial: spend.unpricedCalls > 0 },
     noteOf: ({ spend }) => spendNote(spend),
   },
   {
@@ -91,15 +95,16 @@ function Change(props: {
   readonly figure: Figure;
   readonly totals: UsageTotals;
   readonly previous: UsageTotals;
-}): JSX.Element {
+}): JSX.Element | null {
   const { figure, totals, previous } = props;
   const [now, before] = [figure.read(totals), figure.read(previous)];
+  if (before === undefined) return null;
   const { since, until } = previous;
   const title = since && until && `${localTime(since)} to ${localTime(until)}\n${figure.noteOf(previous)}`;
-  if (now === undefined || before === undefined || now.text === before.text)
+  if (now === undefined || now.text === before.text || now.isPartial || before.isPartial)
     return (
       <span class="badge" title={title}>
-        before: {before?.text ?? "–"}
+        before: {before.text}
       </span>
     );
   const hasRisen = now.value > before.value;

@@ -41,6 +41,9 @@ export function UsagePage(): JSX.Element {
             ),
         )}
         {!may("read:*") && <small class="muted">of the conversations that your token may read</small>}
+        {report?.previous !== undefined && (
+          <small class="muted at-end">compared with the period before</small>
+        )}
       </Heading>
       <Problem text={problem} />
       {report === undefined && problem === undefined && (

@@ -111,6 +111,7 @@ const longFiles = [
   "cluster/tokens",
   "consumers/copy",
   "conversations/erase",
+  "conversations/erase-chosen",
   "conversations/erase-related",
   "conversations/evidence",
   "conversations/evidence-edits",

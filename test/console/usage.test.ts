@@ -1,0 +1,132 @@
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import type { Locator, Page } from "playwright-core";
+import { barsOf } from "../../console/usage/day-bars.ts";
+import type { JsonObject } from "../../src/core/json-values.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
+import { send, spanIdOf } from "./recorded-traces.ts";
+
+const open = useChromium();
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const oddModel = "<b>it's $HOME</b>";
+
+interface Chat {
+  readonly day: string;
+  readonly model: string;
+  readonly tool?: string;
+  readonly toolMs?: number;
+  readonly error?: string;
+}
+
+function spansOf({ day, model, tool = "get_order", toolMs = 300, error }: Chat, index: number): JsonObject[] {
+  const at = (ms: number): string => `${Date.parse(`${day}T12:00Z`) + ms}000000`;
+  const said = (role: string, content: string): string =>
+    JSON.stringify([{ role, parts: [{ type: "text", content }] }]);
+  const span = (number: number, startMs: number, endMs: number, attributes: JsonObject): JsonObject => ({
+    traceId: spanIdOf(index + 1).repeat(2),
+    spanId: spanIdOf(2 * index + number),
+    name: "call",
+    startTimeUnixNano: at(startMs),
+    endTimeUnixNano: at(endMs),
+    resource: { attributes: { "service.name": "shop" } },
+    attributes: { ...attributes, "gen_ai.conversation.id": `chat-${index}`, "user.id": `C-${index}` },
+  });
+  const toolCall = span(2, 900, 900 + toolMs, {
+    "gen_ai.operation.name": "execute_tool",
+    "gen_ai.tool.name": tool,
+  });
+  return [
+    span(1, 0, 900, {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.request.model": model,
+      "gen_ai.input.messages": said("user", `Asked on ${day}`),
+      "gen_ai.output.messages": said("assistant", `Answer ${index}`),
+      "gen_ai.usage.input_tokens": 100_000,
+      "gen_ai.usage.output_tokens": 1000 * (index + 1),
+    }),
+    { ...toolCall, status: error === undefined ? {} : { code: 2, message: error } },
+  ];
+}
+
+const table = (page: Page, name: string): Locator => page.getByRole("table", { name, exact: true });
+
+/** Follows a link by keyboard, and returns the days of the listed conversations. */
+async function daysBehind(page: Page, link: Locator): Promise<string[]> {
+  await link.press("Enter");
+  const text = await table(page, "Conversations").innerText();
+  await page.goBack();
+  return text.match(/(?<=Asked on )\S+/g) ?? [];
+}
+
+describe.skipIf(lacksChromium)("Usage in Chromium", () => {
+  beforeAll(async () => {
+    const chats: Chat[] = [
+      { day: "2026-02-10", model: "gpt-4o" },
+      {
+        day: "2026-03-02",
+        model: "gpt-4o",
+        tool: "track_parcel",
+        toolMs: 500,
+        error: "503 <i>Unavailable</i>",
+      },
+      { day: "2026-03-03", model: "gpt-4o-mini" },
+      { day: "2026-03-04", model: oddModel },
+      ...Array.from({ length: 12 }, (_, at) => ({
+        day: `2025-0${1 + (at % 9)}-15`,
+        model: `-${at}-${"long".repeat(at * 3)}`,
+      })),
+    ];
+    await send(server.url, chats.flatMap(spansOf));
+  });
+
+  test("says what is estimated and unknown, and leads from rows and bars to their conversations", async () => {
+    await using tab = await open(`${server.url}/console/usage?during=2026-03`);
+    const { page } = tab;
+    expect(await page.getByRole("list", { name: "Totals" }).innerText()).toMatch(
+      /3\s+↑ up from 1.*33.3%.*~\$0.29\+.*price list of \d{4}-.*1 of 3 calls has no price.*900 ms/s,
+    );
+    expect(await table(page, "Tools").getByRole("rowheader").allInnerTexts()).toEqual([
+      "track_parcel",
+      "get_order",
+    ]);
+    await page.getByText(String.raw`prices set '<b>it'\''s $HOME</b>' --input N --output N`).waitFor();
+    await expectAccessible(page, "usage");
+
+    const link = (within: string, name: string): Locator => table(page, within).getByRole("link", { name });
+    expect(await daysBehind(page, link("Failures", "503 <i>Unavailable</i>"))).toEqual(["2026-03-02"]);
+    expect(await daysBehind(page, link("Tools", "get_order"))).toEqual(["2026-03-04", "2026-03-03"]);
+    expect(await daysBehind(page, link("Models", oddModel))).toEqual(["2026-03-04"]);
+    await page.getByRole("link", { name: "Mar 31: no calls" }).press("Home");
+    await page.keyboard.press("ArrowRight");
+    await page.getByRole("list", { name: "Legend" }).getByText("Mar 2").waitFor();
+    expect(await daysBehind(page, page.locator(":focus"))).toEqual(["2026-03-02"]);
+    expect(await daysBehind(page, link("Dearest users", "C-2"))).toEqual(["2026-03-03"]);
+  });
+
+  test("many models and a long period fit", async () => {
+    await using tab = await open(`${server.url}/console/usage?during=all`);
+    const { page } = tab;
+    await page.getByRole("link", { name: "Tokens", exact: true }).press("Enter");
+    const bars = page.getByRole("toolbar", { name: "Tokens by week" }).getByRole("link");
+    expect(await daysBehind(page, bars.last())).toHaveLength(3);
+    await page.getByText("9 other models").waitFor();
+    await page.getByText(/ -- -0-$/).waitFor();
+    await expectAccessible(page, "usage-long");
+  });
+});
+
+test.each([
+  ["2026-03-01", "day", 31],
+  ["2026-01-01", "week", 14],
+  ["2024-02-29", "month", 26],
+  ["1970-01-01", "year", 57],
+] as const)("the bars from %s on are by %s, and leave out no day", (first, unit, amount) => {
+  const rows = [first, "2026-03-31"].map((day) => ({ day, model: "" }));
+  const { bars, ...chart } = barsOf(rows, []);
+  expect([chart.unit, bars.length, bars.flatMap((bar) => bar.rows)]).toEqual([unit, amount, rows]);
+  expect([...bars.map(({ since }) => since), "2026-04-01"]).toEqual([
+    first,
+    ...bars.map(({ until }) => until),
+  ]);
+});
