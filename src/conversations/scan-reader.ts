@@ -11,6 +11,7 @@ import { checkContextId } from "../core/validate.ts";
 import { withFeedback } from "../feedback/read.ts";
 import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Pricer } from "../prices/pricer.ts";
 import type { ScanSlot } from "../search/scan/scan-pool.ts";
 import type { ScanCall } from "../search/scan/scan.ts";
 import type { Conversation } from "./conversation.ts";
@@ -79,7 +80,7 @@ export async function* streamConversation(
 ): AsyncGenerator<ReadConversationResponse, void> {
   checkContextId(contextId);
   using reader = new ScanReader(call);
-  const responses = await responsesFrom(reader, contextId);
+  const responses = await responsesFrom(reader, contextId, await call.prices.load());
   reader.slot.onEndWhileWaiting(() => {
     responses.return();
     reader[Symbol.dispose]();
@@ -95,9 +96,10 @@ export async function* streamConversation(
 async function responsesFrom(
   reader: ScanReader,
   contextId: string,
+  pricer: Pricer,
 ): Promise<Generator<ReadConversationResponse, void>> {
   const { halves, keptBytes } = await reader.readChat(contextId);
-  const responses = responsesOf(halves);
+  const responses = responsesOf(halves, pricer);
   if (responses === undefined) throw noConversation(contextId);
   // A slow client must not keep the turn from other large reads.
   reader.release();

@@ -8,6 +8,7 @@
 import type { Transcript, TranscriptMessage, TranscriptPart } from "../client/conversations.ts";
 import { shortened } from "../core/json-view.ts";
 import { counted } from "../core/counted.ts";
+import { moneyText, spendNote } from "../core/money.ts";
 
 /** Controls but the tab, separators of lines, overrides of the direction, and invisible tags. */
 const unsafe = /(?!\t)[\p{Cc}\p{Cs}\u{2028}-\u{202E}\u{2066}-\u{2069}\u{E0000}-\u{E007F}]/gu;
@@ -22,18 +23,25 @@ export function transcriptText(transcript: Transcript): string {
 }
 
 function summaryLine(summary: Transcript): string {
-  const { id, source, title, user, turns, toolCalls, failures, cost, problem } = summary;
+  const { id, source, title, user, turns, toolCalls, failures, problem } = summary;
   const counts = [counted(turns, "turn"), counted(toolCalls, "tool call"), counted(failures, "failure")];
-  const costText = cost === undefined ? "" : `cost ${Number(cost.toPrecision(6))}`;
   const facts = [
     summary.twins.length === 0 ? "" : `traced in ${summary.twins.join(", ")}`,
     title && JSON.stringify(title),
     user && `user ${user}`,
     counts.join(", "),
     tokensText(summary),
-    costText,
+    costText(summary),
   ];
   return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);
+}
+
+/** Servers up to version 0.4.0 send no `spend`. */
+function costText({ cost, spend }: Transcript): string {
+  const total = spend?.total ?? cost;
+  if (total === undefined) return "";
+  const note = spendNote(spend);
+  return `cost ${Number(total.toPrecision(6))}${note && ` (${note})`}`;
 }
 
 function messageText(message: TranscriptMessage): string {
@@ -46,6 +54,7 @@ function messageText(message: TranscriptMessage): string {
     `${context}@${sequence}`,
     model,
     tokensText(message),
+    message.spend?.total === undefined ? "" : moneyText(message.spend),
     durationText(message.durationMs),
     droppedLabels[dropped] ?? dropped,
     earlier.length > 0 ? "(rewritten)" : "",

@@ -16,9 +16,13 @@ import {
   ReadConversationResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Feedback } from "../gen/converge/ledger/v1/feedback_pb.ts";
+import { type Pricer, withoutEstimates } from "../prices/pricer.ts";
+import { spendOf } from "../prices/spend-sum.ts";
 import type { Conversation, PlacedMessage, ReadMember } from "./conversation.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
+import { type MessageSpends, messageSpends, pricedStepOf } from "./message-spends.ts";
 import { type Message, type Part, toolDurationOf } from "./message.ts";
+import { stepsOf } from "./steps.ts";
 import { joinedSummary, lineOf, unsigned } from "./summary.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
 import { joinedChat, stepsOfHalves } from "./twins/chat.ts";
@@ -47,23 +51,23 @@ export function transcriptItems(conversation: Conversation): Iterable<Transcript
 /** Takes the halves of one chat, or one conversation. Returns undefined for none. */
 export function responsesOf(
   halves: readonly Conversation[],
+  pricer: Pricer = withoutEstimates,
 ): Generator<ReadConversationResponse, void> | undefined {
   const chat = joinedChat(halves);
-  return chat && responsesWith(chat, summaryOfHalves(halves), transcriptItems(chat));
-}
-
-function summaryOfHalves(halves: readonly Conversation[]): ConversationSummary {
-  const steps = halves.length > 1 ? joinedSteps(stepsOfHalves(halves)) : [];
-  return joinedSummary(
-    orderedHalves(halves).map((half) => lineOf(half)),
-    steps,
-  );
+  if (chat === undefined) return undefined;
+  const steps = stepsOf(chat);
+  const joined = halves.length > 1 ? joinedSteps(stepsOfHalves(halves)) : undefined;
+  const lines = orderedHalves(halves).map((half) => lineOf(half, half === chat ? steps : undefined));
+  const summary = joinedSummary(lines, joined ?? []);
+  summary.spend = spendOf(pricer, joined ?? steps.map(pricedStepOf));
+  return responsesWith(chat, summary, transcriptItems(chat), messageSpends(steps, pricer));
 }
 
 function* responsesWith(
   conversation: Conversation,
   summary: ConversationSummary,
   items: Iterable<TranscriptItem>,
+  spends: MessageSpends,
 ): Generator<ReadConversationResponse, void> {
   const placed = Map.groupBy(placedFeedback(conversation), ({ message }) => message);
   const feedbackOn = (message: Message | undefined): Feedback[] =>
@@ -80,6 +84,7 @@ function* responsesWith(
       [response, length] = [create(ReadConversationResponseSchema), 0];
     }
     if (turn !== undefined) message.feedback = feedbackOn(turn.message);
+    message.spend = turn && spends(turn.message);
     response.messages.push(message);
     for (const { note } of message.feedback) length += messageOverhead + note.length;
     for (const { text, result } of message.parts)

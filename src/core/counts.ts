@@ -13,7 +13,7 @@ export interface CountTotals {
   readonly sums: Readonly<Record<string, number>>;
   /** The sums with all their digits. */
   readonly exactSums: Readonly<Record<string, string>>;
-  /** The numbers that were added. */
+  /** The numbers that were added. A sum of none is 0, which does not mean that the calls were free. */
   readonly summed: Readonly<Record<string, number>>;
   /** The values that are no numbers. */
   readonly skipped: Readonly<Record<string, number>>;
@@ -69,13 +69,28 @@ function byName<Value>(names: readonly string[], values: readonly Value[]): Reco
   return Object.fromEntries(names.map((name, index) => [name, values[index] ?? null]));
 }
 
+/** Returns the beginning of the notice that a sum of steps lacks some values. */
+export function partialSumNotice(field: string): string {
+  return `the sum of ${field} leaves out the calls that `;
+}
+
+/** Returns the fields whose sum of 0 means unknown: the totals have no value of them, and some calls lack one. */
+export function unknownSums({ summed }: CountTotals, { notices = [] }: Counts): string[] {
+  return Object.keys(summed).filter(
+    (field) => summed[field] === 0 && notices.some((notice) => notice.startsWith(partialSumNotice(field))),
+  );
+}
+
 /** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */
 export function countsJson(counts: Counts, gaps: readonly string[], next?: string): string {
-  const totalsText = ({ count, exactSums, median, p95, percentileError }: CountTotals): string => {
+  const totalsText = (totals: CountTotals): string => {
+    const { count, exactSums, median, p95, percentileError } = totals;
+    const unknown = unknownSums(totals, counts);
+    const unknownText = unknown.length === 0 ? "" : `,"unknown":${JSON.stringify(unknown)}`;
     const sums = Object.entries(exactSums).map(([field, sum]) => `${JSON.stringify(field)}:${sum}`);
     const percentiles =
       median === undefined ? "" : `,${JSON.stringify({ median, p95, percentileError }).slice(1, -1)}`;
-    return `"count":${count},"sums":{${sums.join(",")}}${percentiles}`;
+    return `"count":${count},"sums":{${sums.join(",")}}${unknownText}${percentiles}`;
   };
   const groups = counts.groups.map(
     (group) => `{"group":${JSON.stringify(group.group)},${totalsText(group)}}`,

@@ -76,6 +76,11 @@ export function isCall({ kind, tokens, cost }: PricedStep): boolean {
   return kind === "model" || tokens !== undefined || cost !== undefined;
 }
 
+/** Removes the noise of binary fractions. */
+export function roundedCost(dollars: number): number {
+  return Math.round(dollars * 1e12) / 1e12;
+}
+
 /** Knows only reported costs. */
 export const withoutEstimates = new Pricer(() => []);
 

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { type Spend, SpendSchema } from "../gen/converge/ledger/v1/prices_pb.ts";
-import { isCall, listDate, type PricedStep, type Pricer, reportedCostOf } from "./pricer.ts";
+import { isCall, listDate, type PricedStep, type Pricer, reportedCostOf, roundedCost } from "./pricer.ts";
 import { costAt } from "./tariff.ts";
 
 /** Adds up the costs of steps, and counts the calls that are estimated or have no price. */
@@ -69,9 +69,4 @@ export function spendOf(pricer: Pricer, steps: Iterable<PricedStep>): Spend {
   const sum = new SpendSum(pricer);
   for (const step of steps) sum.add(step);
   return sum.toSpend();
-}
-
-/** Removes the noise of binary fractions. */
-export function roundedCost(dollars: number): number {
-  return Math.round(dollars * 1e12) / 1e12;
 }

@@ -10,6 +10,7 @@ import { limits } from "../core/limits.ts";
 import type { Clock } from "../core/ports.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Pricer } from "../prices/pricer.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { HitFolding } from "./conversations/hit-folding.ts";
@@ -48,6 +49,7 @@ export interface RunParts {
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
   readonly catalog?: CallerCatalog | undefined;
+  readonly pricer?: Pricer | undefined;
   /** The selection's contexts that the caller may read. */
   readonly contexts: readonly ContextPart[];
   readonly readable?: VersionParts["readable"];
@@ -92,12 +94,12 @@ export class SearchRun {
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
-    const { ledger, holder, catalog, clock } = parts;
+    const { ledger, holder, catalog, clock, pricer } = parts;
     const onGap = (text: string): unknown => this.#reader.gaps.add(text);
     const call: ReadingCall = { ledger, holder, signal, pause: () => this.#pause(), hold: request.hold };
     if (isAboutSteps(request.selection)) {
       const onKept = (bytes: number): void => this.#reader.countRead(bytes);
-      this.#steps = new StepMatcher({ ...call, catalog, onGap, onKept }, request.selection);
+      this.#steps = new StepMatcher({ ...call, catalog, pricer, onGap, onKept }, request.selection);
     }
     this.#request = { ...request, selection: this.#steps?.entries ?? request.selection };
     this.#signal = signal;

@@ -12,8 +12,10 @@ import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
+import type { PriceSource } from "../prices/pricer.ts";
 import { Turns } from "../tasks/turns.ts";
 import { checkSelection, filterLimits } from "./documents/check-selection.ts";
+import { isAboutSteps } from "./documents/step-fields.ts";
 import type { CallerIndex, Histogram, Periods } from "./index-port.ts";
 import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
@@ -21,6 +23,7 @@ import { type RunParts, SearchRun } from "./search-run.ts";
 
 export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
   readonly catalog?: Pick<Catalog, "of"> | undefined;
+  readonly prices?: PriceSource;
 }
 
 const locateCostEntries = 1000;
@@ -48,7 +51,8 @@ export class Searcher {
       request.current && id !== "" ? readableParts(pass, { id: "", isPrefix: true }) : undefined;
     const clock = this.#turns.clockOf(pass.caller);
     const ofCaller = { ledger: pass.ledger, catalog: this.#parts.catalog?.of(pass), holder: pass.caller };
-    const parts = { ...this.#parts, ...ofCaller, clock, contexts, readable };
+    const pricer = isAboutSteps(request.selection) ? await this.#parts.prices?.load() : undefined;
+    const parts = { ...this.#parts, ...ofCaller, pricer, clock, contexts, readable };
     return await this.#running.run(pass.caller, signal, (ended) =>
       new SearchRun(parts, request, ended).answer(),
     );

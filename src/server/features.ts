@@ -60,6 +60,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const searcher = new Searcher({
     index,
     questions: embeddings.questions,
+    prices,
     reranker: rerankerOf(server),
     catalog: conversations.catalog,
     clock: server.clock,

@@ -13,6 +13,7 @@ import {
 import { listConversations } from "../../src/conversations/list.ts";
 import { limits } from "../../src/core/limits.ts";
 import { shares } from "../../src/core/memory-shares.ts";
+import { noPrices } from "../../src/prices/pricer.ts";
 import { withValues } from "../support/with-values.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
@@ -188,7 +189,13 @@ describe("the list", () => {
         ]);
     }
     const pool = new ScanPool(createSystemClock(), 1, 1.5 * 2 ** 20);
-    const call = { pool, ledger: memory.ledger, holder: undefined, signal: new AbortController().signal };
+    const call = {
+      pool,
+      ledger: memory.ledger,
+      prices: noPrices,
+      holder: undefined,
+      signal: new AbortController().signal,
+    };
     const request = create(ListConversationsRequestSchema, { prefix: "otel/books/", user: "nobody" });
     expect(await listConversations(call, request)).toMatchObject({
       conversations: [],

@@ -10,6 +10,7 @@ import { refused } from "../../src/core/reasons.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { ListSendersResponse } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import type { ContextInfo, LedgerApi } from "../../src/ledger/ledger-api.ts";
+import { noPrices } from "../../src/prices/pricer.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { send } from "../console/recorded-traces.ts";
@@ -171,6 +172,7 @@ describe("the sample", () => {
     const call = {
       pool,
       ledger: timed as LedgerApi,
+      prices: noPrices,
       holder: undefined,
       signal: new AbortController().signal,
     };

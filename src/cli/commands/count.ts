@@ -1,4 +1,10 @@
-import { type CountNames, type Counts, countsJson, type CountTotals } from "../../core/counts.ts";
+import {
+  type CountNames,
+  type Counts,
+  countsJson,
+  type CountTotals,
+  unknownSums,
+} from "../../core/counts.ts";
 import { limits } from "../../core/limits.ts";
 import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
@@ -9,6 +15,8 @@ import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 type Cells = readonly (string | null)[];
+
+const moneyFields: ReadonlySet<string> = new Set(["step.cost", "step.spend"]);
 
 const grammar = {
   description: "count entries and add up their fields, by time, context, key or any field",
@@ -44,6 +52,7 @@ Examples:
 
 Text columns, separated by tabs: the groups, the count, the sums, the percentiles. A - stands for entries without the field.
 With a field step.NAME, it counts the steps of conversations: user messages, model calls and tool calls, each once.
+step.cost is the reported cost, and step.spend includes estimates from tokens. An unknown cost is -, not 0.
 Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`,
 } as const satisfies Grammar;
 
@@ -84,7 +93,7 @@ async function count(
     signal,
     onGap: selection.onGap && onGap,
   });
-  const table = tableOf(counts, { groupBy, sums: sum, medians: median, p95s: p95 });
+  const table = tableOf(counts, { groupBy, sums: sum, medians: median, p95s: p95 }, io.stdout.isTerminal);
   if (session.json) await io.stdout.write(`${countsJson(counts, gaps)}\n`);
   else if (options.format === "text") await io.stdout.write(table.map(textRow).join(""));
   else if (io.stdout.isTerminal)
@@ -101,10 +110,13 @@ async function count(
 }
 
 /** The first row has the names. */
-function tableOf(counts: Counts, { groupBy, sums, medians, p95s }: CountNames): Cells[] {
+function tableOf(counts: Counts, { groupBy, sums, medians, p95s }: CountNames, isTerminal: boolean): Cells[] {
+  // Scripts read sums of tokens and durations as numbers. A cost of 0 would say that the calls were free.
+  const isBlank = (totals: CountTotals, field: string): boolean =>
+    (isTerminal || moneyFields.has(field)) && unknownSums(totals, counts).includes(field);
   const totalsOf = (totals: CountTotals): Cells => [
     String(totals.count),
-    ...sums.map((field) => totals.exactSums[field] ?? null),
+    ...sums.map((field) => (isBlank(totals, field) ? null : (totals.exactSums[field] ?? null))),
     ...medians.map((field) => totals.median?.[field]?.toString() ?? null),
     ...p95s.map((field) => totals.p95?.[field]?.toString() ?? null),
   ];

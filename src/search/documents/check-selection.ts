@@ -67,7 +67,7 @@ function checkStepValue(field: string, value: string): void {
   const never = (remedy: string): LedgerError => wrongFilter(`${field} is never ${quote(value)}`, remedy);
   const known = stepValues.get(field);
   if (known?.includes(value) === false) throw never(`use one of ${known.join(", ")}`);
-  if (/(?:_tokens|_ms|\.cost)$/.test(field) && canonicalNumber(value) === undefined)
+  if (/(?:_tokens|_ms|\.cost|\.spend)$/.test(field) && canonicalNumber(value) === undefined)
     throw never("give a plain number, such as 1000");
   if (field === "step.time" && !/^\d{4}-\d\d(?:-\d\d(?:T.*)?)?$/.test(value))
     throw never("give a time in UTC such as 2026-12-24T18:30, or use since and until");

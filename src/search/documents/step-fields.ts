@@ -22,6 +22,7 @@ export const stepFieldNames = [
   "step.reasoning_tokens",
   "step.total_tokens",
   "step.cost",
+  "step.spend",
   "step.time",
   "step.duration_ms",
   "step.error",

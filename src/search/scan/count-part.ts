@@ -55,7 +55,7 @@ export class CountPart {
     };
     this.options = options;
     this.reader = new SelectionReader(
-      { ledger, index, catalog, onRead, onNotice },
+      { ledger, index, catalog, onRead, onNotice, pricer: counter.pricer },
       slot,
       request,
       counter.fields,

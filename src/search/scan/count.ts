@@ -6,6 +6,7 @@
 
 import { limits } from "../../core/limits.ts";
 import { isAddedUpByServer, Tally } from "../../core/tally.ts";
+import { type Pricer, withoutEstimates } from "../../prices/pricer.ts";
 import { continuedCount } from "./continued-count.ts";
 import { CountPart } from "./count-part.ts";
 import { checkCountRequest, type CountBounds, type CountPage, type CountRequest } from "./count-request.ts";
@@ -31,7 +32,7 @@ async function countPart(call: ScanCall, asked: CountRequest, bounds: CountBound
     asked.pageToken === "" ? undefined : parseCountToken(asked.pageToken, asked.selection.contexts);
   const { sinceNs, untilNs } = token ?? asked.selection;
   const request = withPeriod(asked, { sinceNs, untilNs });
-  const counter = new Counter(request);
+  const counter = new Counter(request, { pricer: await pricerFor(call, request) });
   const { tally } = counter;
   const isFull = (): boolean =>
     tally.size >= bounds.countGroupsMax || tally.valueLength >= limits.countValuesLengthMax;
@@ -39,7 +40,12 @@ async function countPart(call: ScanCall, asked: CountRequest, bounds: CountBound
   const part = new CountPart({ call, slot, request, bounds, counter, isFull });
   const next = await part.run(token ?? {});
   const nextPageToken = next === undefined ? "" : formatCountToken({ ...next, sinceNs, untilNs });
-  return { tally, gaps: part.reader.gaps.take(), notices: [...part.notices], nextPageToken };
+  return {
+    tally,
+    gaps: part.reader.gaps.take(),
+    notices: [...part.notices, ...counter.notices],
+    nextPageToken,
+  };
 }
 
 async function countWhole(call: ScanCall, asked: CountRequest, bounds: CountBounds): Promise<CountPage> {
@@ -49,11 +55,21 @@ async function countWhole(call: ScanCall, asked: CountRequest, bounds: CountBoun
   const request = withPeriod(asked, { sinceNs, untilNs });
   using slot = call.pool.open(call.holder, call.signal);
   const { kept, suspend } = continuedCount(call, request, token);
-  const count = kept instanceof WholeCount ? kept : new WholeCount(request, counts.bytesMax);
+  const count =
+    kept instanceof WholeCount
+      ? kept
+      : new WholeCount(request, counts.bytesMax, await pricerFor(call, request));
   const answer = await count.advance(call, slot, bounds);
   if (answer !== undefined) return answer;
   const nextPageToken = suspend(count, { sinceNs, untilNs });
   return { tally: new Tally(request.sums.length), gaps: [], notices: [], nextPageToken };
+}
+
+/** Most counts need no price list. */
+async function pricerFor({ prices }: ScanCall, request: CountRequest): Promise<Pricer> {
+  const { selection, groupBy, sums, medians = [], p95s = [] } = request;
+  const fields = [...groupBy, ...sums, ...medians, ...p95s, ...selection.filters.map(({ field }) => field)];
+  return fields.includes("step.spend") ? await prices.load() : withoutEstimates;
 }
 
 function withPeriod(request: CountRequest, period: CountPeriod): CountRequest {

@@ -5,13 +5,17 @@
  */
 
 import { decimalIn, type GroupValues, Tally, totalRow, type Totals, totalsOf } from "../../core/tally.ts";
+import { type Pricer, withoutEstimates } from "../../prices/pricer.ts";
 import type { StepRow } from "../steps/step-rows.ts";
 import { type Chat, stepReader, type StepReader } from "../steps/step-values.ts";
 import type { CountRequest } from "./count-request.ts";
 import { Distribution, type DistributionMemory, roundingError } from "./distribution.ts";
 import { type Counted, groupingBy, type GroupsOf, stepGroupingBy, type StepGroupOf } from "./grouping.ts";
+import { SumCaveats } from "./sum-caveats.ts";
 
 export interface CounterOptions {
+  /** For `step.spend`. */
+  readonly pricer?: Pricer;
   /** The memory for numbers that are kept without rounding. */
   readonly exactBytesMax?: number;
   /** Other groups count only in the total. */
@@ -34,6 +38,8 @@ export class Counter {
   /** The names that are grouped by, summed or measured. */
   readonly fields: readonly string[];
   readonly usesSpanTokens: boolean;
+  readonly pricer: Pricer;
+  readonly #caveats: SumCaveats;
   readonly #request: CountRequest;
   readonly #takesGroup: CounterOptions["takesGroup"];
   readonly #groupsOf: GroupsOf;
@@ -43,20 +49,25 @@ export class Counter {
   readonly #memory: DistributionMemory;
 
   /** Throws INVALID_ARGUMENT. */
-  constructor(request: CountRequest, { exactBytesMax = 0, takesGroup }: CounterOptions = {}) {
+  constructor(
+    request: CountRequest,
+    { exactBytesMax = 0, takesGroup, pricer = withoutEstimates }: CounterOptions = {},
+  ) {
     const { groupBy, timeZone, sums, medians = [], p95s = [] } = request;
     const measured = [...new Set([...medians, ...p95s])];
     this.tally = new Tally(sums.length);
     this.fields = [...groupBy, ...sums, ...measured];
     this.usesSpanTokens = [...sums, ...measured].some((field) => spanTokens.test(field));
+    this.pricer = pricer;
+    this.#caveats = new SumCaveats(sums, measured, pricer);
     this.#request = request;
     this.#takesGroup = takesGroup;
     this.#groupsOf = groupingBy(groupBy, timeZone);
-    this.#stepGroupOf = stepGroupingBy(groupBy, timeZone);
-    this.#summed = sums.map(stepReader);
+    this.#stepGroupOf = stepGroupingBy(groupBy, timeZone, pricer);
+    this.#summed = sums.map((field) => stepReader(field, pricer));
     this.#measures = measured.map((field) => ({
       field,
-      read: stepReader(field),
+      read: stepReader(field, pricer),
       distributions: new Map(),
       skipped: 0,
     }));
@@ -74,7 +85,8 @@ export class Counter {
       .map(
         ({ field, skipped }) =>
           `the percentiles of ${field} leave out ${skipped} of its values: not a number`,
-      );
+      )
+      .concat(this.#caveats.notices);
   }
 
   /** Returns the number of its groups. `repeatsUsage` is true for a span whose tokens another span reports too. */
@@ -83,6 +95,7 @@ export class Counter {
     const valuesOf = (field: string): readonly string[] =>
       repeatsUsage && spanTokens.test(field) ? [] : counted.valuesOf(field);
     const groups = groupBy.length === 0 ? [] : this.#groupsOf(counted);
+    if (counted.step !== undefined) this.#caveats.check(counted.step);
     const rows = [totalRow];
     for (const group of groups) if (this.#takesGroup?.(group) !== false) rows.push(this.tally.rowOf(group));
     const totals = totalsOf(sums.map(valuesOf));
@@ -97,6 +110,7 @@ export class Counter {
     const { tally } = this;
     const group = this.#stepGroupOf(step, chat);
     const groupRow = group.length > 0 && this.#takesGroup?.(group) !== false ? tally.rowOf(group) : undefined;
+    this.#caveats.check(step);
     tally.addOne(totalRow);
     if (groupRow !== undefined) tally.addOne(groupRow);
     for (let field = 0; field < this.#summed.length; field += 1) {

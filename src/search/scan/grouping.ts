@@ -8,6 +8,7 @@ import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { GroupValues } from "../../core/tally.ts";
+import type { Pricer } from "../../prices/pricer.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import type { StepRow } from "../steps/step-rows.ts";
 import { type Chat, stepReader, type StepReader, type StepValue } from "../steps/step-values.ts";
@@ -18,6 +19,8 @@ import { timeUnits, TimeZone } from "./time-buckets.ts";
 export interface Counted {
   readonly contextId: string;
   readonly sequence: number;
+  /** Missing if entries are counted. */
+  readonly step?: StepRow;
   timeNs(): bigint | undefined;
   valuesOf(field: string): readonly string[];
 }
@@ -46,9 +49,9 @@ export function groupingBy(names: readonly string[], timeZone: string): GroupsOf
 }
 
 /** Takes names that `groupingBy` accepts. Those of entries have no value. */
-export function stepGroupingBy(names: readonly string[], timeZone: string): StepGroupOf {
+export function stepGroupingBy(names: readonly string[], timeZone: string, pricer: Pricer): StepGroupOf {
   const zone = new TimeZone(timeZone);
-  const readers = names.map((name) => stepDimensionOf(name, zone));
+  const readers = names.map((name) => stepDimensionOf(name, zone, pricer));
   const group: (string | null)[] = names.map(() => null);
   return (step, chat) => {
     for (let index = 0; index < readers.length; index += 1) {
@@ -102,11 +105,12 @@ function contextLabellerOf(name: string): ((contextId: string) => string) | unde
   return segments === undefined ? undefined : (contextId) => contextId.split("/", Number(segments)).join("/");
 }
 
-function stepDimensionOf(name: string, zone: TimeZone): StepReader {
+function stepDimensionOf(name: string, zone: TimeZone, pricer: Pricer): StepReader {
   const [ofTime, ofContext] = [timeLabellerOf(name, zone), contextLabellerOf(name)];
   if (ofTime !== undefined) return ({ timeMs }) => ofTime(timeMs);
   if (ofContext !== undefined) return ({ contextId }) => ofContext(contextId);
-  return name === "step.user" ? oncePerChat(stepReader(name)) : stepReader(name);
+  const read = stepReader(name, pricer);
+  return name === "step.user" ? oncePerChat(read) : read;
 }
 
 function oncePerChat(read: StepReader): StepReader {

@@ -12,9 +12,10 @@ import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../ledger/ledger-api.ts";
-import type { PriceSource } from "../../prices/pricer.ts";
+import type { Pricer, PriceSource } from "../../prices/pricer.ts";
 import { checkSelection } from "../documents/check-selection.ts";
 import type { StepFields } from "../documents/step-fields.ts";
+import { isAboutSteps } from "../documents/step-fields.ts";
 import type { CallerIndex } from "../index-port.ts";
 import { needsSteps } from "../large-entries.ts";
 import type { Selection } from "../selection.ts";
@@ -80,8 +81,9 @@ export async function* scanEntries(
 ): AsyncGenerator<ScanBatch, void> {
   checkSelection(request.selection);
   const token = request.resumeToken === "" ? undefined : parseScanToken(request.resumeToken);
+  const pricer = isAboutSteps(request.selection) ? await call.prices.load() : undefined;
   using slot = call.pool.open(call.holder, call.signal);
-  const scan = new Scan(call, slot, request, bounds);
+  const scan = new Scan(call, slot, request, bounds, pricer);
   for await (const batch of scan.batches(token?.horizonNs, token?.last)) {
     slot.waitForClient();
     yield batch;
@@ -103,11 +105,17 @@ class Scan {
   #bytes = 0;
   #last: Position | undefined;
 
-  constructor(call: ScanCall, slot: ScanSlot, request: ScanRequest, bounds: ScanBounds) {
+  constructor(
+    call: ScanCall,
+    slot: ScanSlot,
+    request: ScanRequest,
+    bounds: ScanBounds,
+    pricer: Pricer | undefined,
+  ) {
     this.#bounds = bounds;
     this.#request = request;
     const { ledger, index, catalog } = call;
-    this.#reader = new SelectionReader({ ledger, index, catalog }, slot, request);
+    this.#reader = new SelectionReader({ ledger, index, catalog, pricer }, slot, request);
     const { steps } = this.#reader;
     if (steps !== undefined && request.selection.contexts.isPrefix)
       this.#reader.narrowBy(stepLookUp(call, steps, slot));

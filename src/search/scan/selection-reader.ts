@@ -80,7 +80,7 @@ export class SelectionReader {
 
   /** `fields` are those that the call uses besides its selection. */
   constructor(
-    call: Pick<StepCall, "onRead" | "catalog" | "onNotice"> & {
+    call: Pick<StepCall, "onRead" | "catalog" | "onNotice" | "pricer"> & {
       readonly ledger: ScannedLedger;
       readonly index?: CallerIndex | undefined;
     },

@@ -123,13 +123,15 @@ export class StepAdder {
 
   #counted(step: StepRow, chat: Chat, entry: Entry): Counted {
     const { filter, entryMatcher } = this.#matcher;
+    const { pricer } = this.#part.options.counter;
     return {
+      step,
       contextId: step.contextId,
       sequence: step.sequence,
       timeNs: () => (filter.usesStepTime ? timeNsOf(step) : entryMatcher.timeOf(entry)),
       valuesOf(field) {
         if (!isStepField(field)) return fieldValues(entry, field);
-        const value = stepReader(field)(step, chat);
+        const value = stepReader(field, pricer)(step, chat);
         return value === undefined ? [] : [String(value)];
       },
     };

@@ -12,6 +12,7 @@ import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Group, type GroupValues, lengthOf, totalRow } from "../../core/tally.ts";
+import type { Pricer } from "../../prices/pricer.ts";
 import { CountPart } from "./count-part.ts";
 import type { CountBounds, CountPage, CountRequest } from "./count-request.ts";
 import { Counter } from "./counter.ts";
@@ -37,6 +38,7 @@ interface Pass {
 export class WholeCount {
   readonly #request: CountRequest;
   readonly #bytesMax: number;
+  readonly #pricer: Pricer;
   readonly #order: GroupOrder;
   readonly #gaps = new Set<string>();
   readonly #notices = new Set<string>();
@@ -46,7 +48,8 @@ export class WholeCount {
   #valueLength = 0;
 
   /** Throws INVALID_ARGUMENT. */
-  constructor(request: CountRequest, bytesMax: number) {
+  constructor(request: CountRequest, bytesMax: number, pricer: Pricer) {
+    this.#pricer = pricer;
     this.#request = request;
     this.#bytesMax = bytesMax;
     this.#order = groupOrderOf(request);
@@ -88,7 +91,11 @@ export class WholeCount {
 
   #newPass(index: number, of: number): Pass {
     const isInShare = (values: GroupValues): boolean => Bun.hash.xxHash32(values.join()) % of === index;
-    const options = { exactBytesMax: 0.4 * this.#bytesMax, takesGroup: of === 1 ? undefined : isInShare };
+    const options = {
+      pricer: this.#pricer,
+      exactBytesMax: 0.4 * this.#bytesMax,
+      takesGroup: of === 1 ? undefined : isInShare,
+    };
     return { index, of, counter: new Counter(this.#request, options), place: {} };
   }
 

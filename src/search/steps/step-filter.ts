@@ -8,6 +8,7 @@ import type { ViewQuery } from "../../catalog/catalog-port.ts";
 import { rowFlags } from "../../catalog/catalog-store.ts";
 import type { Row } from "../../catalog/row.ts";
 import { conversationSegmentOf } from "../../conversations/formats/otel/pointers.ts";
+import type { Pricer } from "../../prices/pricer.ts";
 import { isStepField } from "../documents/step-fields.ts";
 import { isNegated, valueTest } from "../documents/value-test.ts";
 import { type ContextPart, type FieldFilter, isInPart, type Selection } from "../selection.ts";
@@ -40,14 +41,14 @@ export class StepFilter {
   readonly #sourceTests: Test<StepValue>[] = [];
   readonly #stepTests: ((step: StepRow, chat: Chat) => boolean)[] = [];
 
-  constructor({ contexts, filters, sinceNs, untilNs, timeField }: Selection) {
+  constructor({ contexts, filters, sinceNs, untilNs, timeField }: Selection, pricer: Pricer) {
     this.usesStepTime = timeField === "" || isStepField(timeField);
     this.#filters = filters.filter(({ field }) => isStepField(field));
     this.#contexts = contexts.isPrefix && contexts.id === "" ? undefined : contexts;
     if (this.usesStepTime && sinceNs !== undefined) this.#since = stepTimeOf(sinceNs);
     if (this.usesStepTime && untilNs !== undefined) this.#until = stepTimeOf(untilNs);
     for (const filter of this.#filters) {
-      const [read, test] = [stepReader(filter.field), fieldTest(filter)];
+      const [read, test] = [stepReader(filter.field, pricer), fieldTest(filter)];
       if (filter.field === "step.conversation") this.#idTests.push(idTest(filter));
       else if (filter.field === "step.user") this.#userTests.push(test);
       else if (filter.field === "step.source") this.#sourceTests.push(test);

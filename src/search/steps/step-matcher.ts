@@ -16,6 +16,7 @@ import { shares } from "../../core/memory-shares.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { readEntry } from "../../ledger/read-entry.ts";
+import { type Pricer, withoutEstimates } from "../../prices/pricer.ts";
 import { Matcher } from "../documents/matcher.ts";
 import { isStepField, type StepFields } from "../documents/step-fields.ts";
 import { findInSteps, needsSteps } from "../large-entries.ts";
@@ -28,6 +29,8 @@ import { type Chat, chatOf, type Half, stepFieldsOf } from "./step-values.ts";
 
 export interface StepCall extends ReadingCall {
   readonly catalog?: CallerCatalog | undefined;
+  /** For `step.spend`. */
+  readonly pricer?: Pricer | undefined;
   /** Is told of steps that are missing from the answer. */
   readonly onGap: (text: string, cause: LedgerError) => void;
   /** Is told of steps that may be missing. Without it, they are a gap. */
@@ -68,6 +71,7 @@ export class StepMatcher {
   /** True if a step is selected only together with its entry. */
   readonly needsEntry: boolean;
   readonly #call: StepCall;
+  readonly #pricer: Pricer;
   /** Set if the selection has words. */
   readonly #wordMatcher: Matcher | undefined;
   readonly #conversations: KeptConversations<ReadHalf>;
@@ -76,7 +80,8 @@ export class StepMatcher {
 
   constructor(call: StepCall, selection: Selection) {
     const { text, sinceNs = 0n } = selection;
-    this.filter = new StepFilter(selection);
+    this.#pricer = call.pricer ?? withoutEstimates;
+    this.filter = new StepFilter(selection, this.#pricer);
     const { usesStepTime } = this.filter;
     const filters = selection.filters.filter(({ field }) => !isStepField(field));
     const fromNs = sinceNs > clockLeadNsMax ? sinceNs - clockLeadNsMax : undefined;
@@ -154,7 +159,8 @@ export class StepMatcher {
         if (step.sequence !== sequence && !withRequests) continue;
         if (!filter.isInPeriod(step) || !filter.passesStep(step, half)) continue;
         const { chat, standIns } = await this.comparisonOf(half);
-        if (filter.passesChat(chat) && standIns?.has(step) !== true) found.push(stepFieldsOf(step, chat));
+        if (filter.passesChat(chat) && standIns?.has(step) !== true)
+          found.push(stepFieldsOf(step, chat, this.#pricer));
       }
     }
     return found;

@@ -5,6 +5,7 @@
  */
 
 import type { Row } from "../../catalog/row.ts";
+import { type Pricer, roundedCost } from "../../prices/pricer.ts";
 import { type StepFields, stepFieldNames } from "../documents/step-fields.ts";
 import type { StepRow } from "./step-rows.ts";
 
@@ -53,7 +54,7 @@ const readers: Readonly<Record<string, StepReader>> = {
   "step.time": ({ timeMs }) => (timeMs < printedTimeMsMax ? new Date(timeMs).toISOString() : undefined),
   "step.duration_ms": (step) => step.durationMs,
   "step.error": (step) => step.error,
-} satisfies Record<(typeof stepFieldNames)[number], StepReader>;
+} satisfies Record<Exclude<(typeof stepFieldNames)[number], "step.spend">, StepReader>;
 
 /** `relatives` needs the twins only of a half that names no user. */
 export function chatOf(half: Half, relatives: ReadonlyMap<string, Half>): Chat {
@@ -65,8 +66,14 @@ export function chatOf(half: Half, relatives: ReadonlyMap<string, Half>): Chat {
   return { id, source: half.source, users, twins };
 }
 
-export function stepReader(field: string): StepReader {
+export function stepReader(field: string, pricer: Pricer): StepReader {
+  if (field === "step.spend") return (step) => spendValueOf(step, pricer);
   return readers[field] ?? (() => undefined);
+}
+
+function spendValueOf(step: StepRow, pricer: Pricer): number | undefined {
+  const cost = pricer.costOf(step);
+  return step.cost ?? (cost && roundedCost(cost));
 }
 
 export function userOf({ users }: Pick<Chat, "users">): string | undefined {
@@ -74,10 +81,10 @@ export function userOf({ users }: Pick<Chat, "users">): string | undefined {
 }
 
 /** Returns all fields as texts, for an answer. */
-export function stepFieldsOf(step: StepRow, chat: Chat): StepFields {
+export function stepFieldsOf(step: StepRow, chat: Chat, pricer: Pricer): StepFields {
   const fields: Record<string, string> = {};
   for (const name of stepFieldNames) {
-    const value = stepReader(name)(step, chat);
+    const value = stepReader(name, pricer)(step, chat);
     if (value !== undefined) fields[name] = String(value);
   }
   return fields;

@@ -73,6 +73,10 @@ const percentiles = {
 } as const;
 const sums = { type: "object", additionalProperties: { type: "number" } };
 const rate = { type: "number", minimum: 0 };
+const unknownSums = {
+  ...list(text),
+  description: "The fields of steps whose sum is 0 only because no value is known.",
+};
 const anyObject = { type: "object", additionalProperties: true };
 
 type ObjectSchema = Json & { readonly properties: Json };
@@ -144,6 +148,7 @@ export const schemas = {
   Counts: described("If next is there, the answer was cut: add the answers up.", {
     count: whole,
     sums,
+    "unknown?": unknownSums,
     ...percentiles,
     skipped: {
       type: "object",
@@ -184,6 +189,7 @@ export const schemas = {
     group: { type: "object", additionalProperties: { type: ["string", "null"] } },
     count: whole,
     sums,
+    "unknown?": unknownSums,
     ...percentiles,
   }),
   Erased: described("When, by whom and why an entry was erased.", {

@@ -1,0 +1,54 @@
+/** Estimates against the costs that frameworks have reported. */
+
+import { expect, test } from "bun:test";
+import { pricedStepOf } from "../../src/conversations/message-spends.ts";
+import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { stepsOf } from "../../src/conversations/steps.ts";
+import { checkedPrice, ownTariffOf } from "../../src/prices/own-price.ts";
+import { listedTariffs } from "../../src/prices/price-list.ts";
+import { type PricedStep, Pricer } from "../../src/prices/pricer.ts";
+import { spendOf } from "../../src/prices/spend-sum.ts";
+import { portOf } from "../conversations/contexts-port.ts";
+import { recordingFiles } from "../recordings/recordings.ts";
+import { type Sample, sampleOf } from "../recordings/samples.ts";
+
+const anyModel = new Pricer(() => [ownTariffOf(checkedPrice({ model: "any", input: 1, output: 1 }))]);
+
+async function callsOf(id: string, sample: Sample): Promise<PricedStep[]> {
+  const conversation = (await readConversation(portOf(sample), id, {})) ?? expect.unreachable();
+  return stepsOf(conversation)
+    .filter(({ tokens }) => tokens !== undefined)
+    .map(pricedStepOf);
+}
+
+test("each estimate is the cost that Pydantic AI has traced", async () => {
+  const pricer = new Pricer(listedTariffs);
+  const calls = await callsOf(...sampleOf({ scenario: "refunds", name: "pydantic-ai" }));
+  expect(calls).toHaveLength(13);
+  for (const call of calls)
+    expect(pricer.costOf({ ...call, cost: undefined })).toBeCloseTo(call.cost ?? NaN, 12);
+});
+
+test.each(recordingFiles("refunds"))("the tracer of $name is not taken for a provider", async (file) => {
+  const calls = await callsOf(...sampleOf(file));
+  expect(calls.flatMap(({ tokens }) => tokens?.provider ?? [])).toEqual([]);
+});
+
+test.each([
+  { scenario: "chat", name: "claude-python" },
+  { scenario: "ferry", name: "claude" },
+])("no estimate is added to the totals of $name, which include subagents", async (file) => {
+  const calls = await callsOf(...sampleOf(file));
+  expect(calls.some(({ cost }) => cost === undefined)).toBe(true);
+  expect(spendOf(anyModel, calls)).toMatchObject({ estimatedCalls: 0, unpricedCalls: 0 });
+});
+
+test("Claude's calls after the last total are estimated", async () => {
+  const [id, sample] = sampleOf({ scenario: "ferry", name: "claude" });
+  const entries = sample.get(id) ?? [];
+  const running = entries.slice(
+    0,
+    entries.findLastIndex(({ key }) => key === "line:cost-state"),
+  );
+  expect(spendOf(anyModel, await callsOf(id, new Map(sample).set(id, running))).estimatedCalls).toBe(1);
+});
