@@ -69,6 +69,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | GetUsageReport | see [Limits of usage](usage.md#limits) |
 | ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search-reference.md#limits) |
+| [own prices](costs.md) | ${count(limits.ownPricesMax)} in a ledger; a model's name of ${limits.pricedModelLengthMax} characters |
 | [consumers](consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |
 | an [OpenTelemetry request](opentelemetry-reference.md#answers) | ${limits.otlpRequestMibDefault} MiB by default, ${count(limits.otlpRecordsMax)} spans or log records, and ${count(limits.otlpValuesMax)} values |
 | an [MCP message](mcp-reference.md#limitations) | ${size(limits.mcpMessageBytesMax)}, and ${count(limits.mcpValuesMax)} JSON values; an answer stays below ${size(limits.mcpAnswerBytesMax)} |

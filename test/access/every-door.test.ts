@@ -37,7 +37,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
-  operate: /^(Membership|Backup)Service\/|\/Compact$/,
+  operate: /^(Membership|Backup|Price)Service\/|\/Compact$/,
   grant: /\/(IssueToken|ListTokens|RevokeToken)$/,
 };
 
@@ -70,6 +70,9 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "GET /tlog/node/tile/0/000.p/1": "caller",
     "GET /tlog/node/tile/entries/000.p/1": "read:*",
   },
+  "GET /v1/prices": { "GET /v1/prices": "operate", "GET /v1/prices?model=m": "caller" },
+  "PUT /v1/prices": { "PUT /v1/prices?model=m&input=1&output=1": "operate" },
+  "DELETE /v1/prices": { "DELETE /v1/prices?model=m": "operate" },
   "GET /v1/consumers": { "GET /v1/consumers": "caller" },
   "PUT /v1/consumers/{consumer}": { "PUT /v1/consumers/c?prefix=followed/&cursor=": "append:c" },
   "GET /v1/consumers/{consumer}": { "GET /v1/consumers/c": "append:c" },
@@ -203,6 +206,8 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     sequence: 1n,
     firstSize: 1n,
     options: { contextId: "c" },
+    ...(method.name === "SetPrice" && { price: { model: "m", input: 1, output: 1 } }),
+    ...(method.name === "RemovePrices" && { model: "m" }),
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
     ...(method.name.endsWith("Feedback") && { conversationId: "c", thumb: "up" }),
     ...(method.name === "EraseConversations" && { user: "nobody" }),

@@ -1,10 +1,13 @@
 /** Prices through the command, plain HTTP and the client. */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { pricesContextId } from "../../src/core/own-contexts.ts";
 import { listDate } from "../../src/prices/pricer.ts";
+import { clientTools } from "../cli/client-tools.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { memoryIo } from "../support/memory-io.ts";
 import { patienceMs } from "../support/until.ts";
 
 setDefaultTimeout(2 * patienceMs);
@@ -16,7 +19,11 @@ const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
 const client = createLedgerClient({ url, token });
 const usage = { prompt_tokens: 1_000_000, completion_tokens: 100_000 };
 
-//CLI
+async function run(line: string): Promise<{ stdout: string; stderr: string }> {
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url, CONVERGE_LEDGER_TOKEN: token } });
+  await runCli(line.split(" "), io, clientTools);
+  return { stdout: io.written.out(), stderr: io.written.err() };
+}
 
 function http(method: string, path: string, bearer = token): Promise<Response> {
   return fetch(url + path, { method, headers: { authorization: `Bearer ${bearer}` } });
@@ -95,7 +102,7 @@ test("a count tells unknown sums from free ones", async () => {
 test("a tenant gets estimates from own prices, but can neither change nor list them", async () => {
   await chat("tenant/1", { model: "support-7b" });
   await client.prices.set("support-7b", { input: 1, output: 0 });
-  const bearer = (await run("token create tenant --scope read:tenant/*")).stdout.trim();
+  const bearer = (await run("token new tenant --allow read:tenant/*")).stdout.trim();
   const tenant = createLedgerClient({ url, token: bearer });
   expect((await tenant.conversation("tenant/1")).spend).toMatchObject({ total: 1, listDate: "" });
   await expect(tenant.prices.set("support-7b", { input: 0, output: 0 })).rejects.toThrow("operate");

@@ -347,6 +347,7 @@ const rules: Readonly<Record<string, Rule>> = {
       ...["erasure", "system", "supervisor", "access", "backup/server", "cluster", "derived", "search"],
       "causes",
       "conversations",
+      "prices",
     ],
     packages: ["node:"],
   },
