@@ -92,5 +92,5 @@ function hint(): string {
   if (parameter("waiting") !== "")
     return "A conversation is listed here while it waits for a person's approval or input.";
   if (parameter("user") !== "") return "A user's id must match as a whole, and not every source stores one.";
-  return parameter("text") === "" ? "" : "None has these words in its messages.";
+  return parameter("text") === "" ? "" : "All words must be in one message.";
 }

@@ -72,7 +72,9 @@ function Row({
   readonly summary: ConversationSummary;
   readonly words: string;
 }): JSX.Element {
-  const { id, user, problem } = summary;
+  const { id, user } = summary;
+  // Messages that were stored together, without times of their own, tell no duration.
+  const durationMs = summary.durationMs || undefined;
   const tokens = summary.inputTokens + summary.outputTokens;
   return (
     <tr class={summary.waitsFor ? "row-waiting" : summary.failed ? "row-failed" : ""}>
@@ -84,11 +86,6 @@ function Row({
           <Marks of={summary} />
         </div>
         <Outcome of={summary} words={words} />
-        {problem && (
-          <p class="row-problem">
-            <Text of={`Incomplete: ${problem}.`} />
-          </p>
-        )}
       </th>
       <td class="row-user">
         {user === "" ? (
@@ -103,7 +100,7 @@ function Row({
         <Time of={summary.ended ?? summary.updated} relative />
       </td>
       <td class="number">
-        <Duration ms={summary.durationMs} />
+        <Duration ms={durationMs} />
       </td>
       <td class="number row-tokens">
         {tokens > 0 ? <data value={tokens}>{count(tokens)}</data> : <Unknown />}
@@ -115,7 +112,11 @@ function Row({
   );
 }
 
-function Marks({ of: { feedback, erasedEntries } }: { readonly of: ConversationSummary }): JSX.Element {
+function Marks({
+  of: { feedback, erasedEntries, problem },
+}: {
+  readonly of: ConversationSummary;
+}): JSX.Element {
   const { thumbsUp = 0, thumbsDown = 0, notes = 0 } = feedback ?? {};
   return (
     <>
@@ -123,6 +124,11 @@ function Marks({ of: { feedback, erasedEntries } }: { readonly of: ConversationS
       {thumbsUp > 0 && <Badge tone="good">{counted(thumbsUp, "thumb")} up</Badge>}
       {notes > 0 && <Badge tone="plain">{counted(notes, "note")}</Badge>}
       {erasedEntries > 0 && <Badge tone="warn">partly erased</Badge>}
+      {problem !== "" && (
+        <span class="badge warn row-problem" title={withoutControls(problem)}>
+          incomplete
+        </span>
+      )}
     </>
   );
 }

@@ -19,6 +19,9 @@ const Beginning = lazy(async () => (await import("./beginning.tsx")).Beginning);
 const Offers = lazy(async () => (await import("./search-results.tsx")).Offers);
 const SearchTotal = lazy(async () => (await import("./search-results.tsx")).SearchTotal);
 
+/** Counting stops below this while the server catches up with new data. */
+const usefulCountMin = 100;
+
 export function ConversationsPage(): JSX.Element {
   const problem = flagProblem();
   return (
@@ -37,6 +40,7 @@ function Conversations(): JSX.Element {
   const counts = useLive(
     (signal) => ledger.countConversations({ ...filters, signal }),
     [JSON.stringify(filters)],
+    ({ all }) => all?.atLeast === true && all.count < usefulCountMin,
   );
   const { listing } = list;
   const hasNone =

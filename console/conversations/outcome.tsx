@@ -31,5 +31,6 @@ export function Outcome({ of: summary, words }: OutcomeProps): JSX.Element {
 function failureText(error: string): string {
   const [, name, reason] = /^([a-z][\w.-]*)(?<![Ee]rror|Exception): (?:Error: )?(.*)$/s.exec(error) ?? [];
   if (name !== undefined) return `${name} failed: ${reason}`;
+  if (/^[\w ]+ failed\b/.test(error)) return error;
   return error === "" ? "Failed" : `Failed: ${error}`;
 }

@@ -19,6 +19,7 @@ import {
 } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { tallyText } from "./filter-bar.tsx";
+import { sharedFilters } from "./filters.ts";
 
 /** Offers what the text is the id of, in any period. A refusal only means that the text is no id. */
 export function Offers({ text }: { readonly text: string }): JSX.Element {
@@ -78,13 +79,14 @@ export function SearchTotal({ words, counts }: TotalProps): JSX.Element {
     <p class="search-total muted">
       <span>
         Found in {tallyText(all)} {noun}
+        {sharedFilters().during !== undefined && " of this period"}
       </span>
       {/\s/.test(words) && !/["“”]/.test(words) && (
         <a href={changedLink({ text: `"${words}"` })}>Only the exact phrase</a>
       )}
-      {otherEntries !== undefined && otherEntries.count > 0 && (
+      {otherEntries !== undefined && (otherEntries.count > 0 || otherEntries.atLeast) && (
         <a href={searchLink({ q: words, prefix: parameter("prefix") })}>
-          {tallyText(otherEntries)} in other entries
+          {otherEntries.count > 0 ? tallyText(otherEntries) : "Look"} in other entries
         </a>
       )}
     </p>

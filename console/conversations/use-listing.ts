@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import type { ConversationPage, ConversationsOptions } from "../../src/client/conversations.ts";
 import { ledger } from "../shell/server.ts";
+import { isFiltered } from "./filters.ts";
 import { useLive } from "./use-live.ts";
 
 export interface Listing extends ConversationPage {
@@ -45,7 +46,8 @@ export function useListing(filters: ConversationsOptions, sort: string): ListSta
 }
 
 async function readListing(options: ConversationsOptions, sort: string): Promise<Listing> {
-  const page = await ledger.conversations({ ...options, sort });
+  const isFirstScreen = sort === "time" && options.limit === rowsPerStep && !isFiltered();
+  const page = await (isFirstScreen ? readNewest(options) : ledger.conversations({ ...options, sort }));
   const isEmpty = page.conversations.length === 0 && page.nextPageToken === "" && page.gaps.length === 0;
   if (!isEmpty || options.during === undefined) return { ...page, sort, isOfAllTime: false };
   return {
@@ -53,4 +55,14 @@ async function readListing(options: ConversationsOptions, sort: string): Promise
     sort,
     isOfAllTime: true,
   };
+}
+
+/** After an upgrade or a large import, the order by time has to wait for the catalog. The order of changes does not. */
+async function readNewest(options: ConversationsOptions): Promise<ConversationPage> {
+  const brief = { ...options, pagesMax: 2 };
+  const byTime = await ledger.conversations({ ...brief, sort: "time" });
+  if (byTime.conversations.length > 0 || byTime.nextPageToken === "") return byTime;
+  const byChange = await ledger.conversations({ ...brief, sort: "changed" });
+  const gap = "the server is still sorting by time, so these are the ones that changed last";
+  return { ...byChange, gaps: [gap, ...byChange.gaps] };
 }

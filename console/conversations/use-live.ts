@@ -15,17 +15,19 @@ const ageMsMax = 60_000;
 /** An open window keeps a busy server working for at most about one part in this many. */
 const restFactor = 10;
 
-/** Loads something, and again when the ledger has changed or the answer had gaps. */
+/** Loads something, and again when the ledger has changed or the answer had gaps or was provisional. */
 export function useLive<Value extends { readonly gaps: readonly string[] }>(
   load: (signal: AbortSignal) => Promise<Value>,
   inputs: readonly unknown[],
+  isProvisional: (value: Value) => boolean = () => false,
 ): Loaded<Value> {
   const { value: reading, problem } = useLoaded<Reading<Value>>(
     async (signal, before) => {
       const ageMs = performance.now() - (before?.endedMs ?? 0);
       if (before !== undefined && ageMs < restFactor * before.tookMs) return before;
       const change = await newestChange(signal);
-      if (before?.change === change && before.value.gaps.length === 0 && ageMs < ageMsMax) return before;
+      const isFinal = before !== undefined && before.value.gaps.length === 0 && !isProvisional(before.value);
+      if (isFinal && before.change === change && ageMs < ageMsMax) return before;
       const startedMs = performance.now();
       const value = await load(signal);
       const endedMs = performance.now();

@@ -107,6 +107,8 @@ describe.skipIf(lacksChromium)("a page of the console that stays open (needs Chr
     await client.append("below/path", "facts", "hello");
     await using tab = await open(`${proxy.url.origin}${base}/`);
     const { page } = tab;
+    for (const name of ["More", "Contexts"])
+      await page.getByRole("link", { name, exact: true }).press("Enter");
     await page.getByRole("link", { name: "below/path" }).waitFor();
     await page.goto(`${proxy.url.origin}${base}/console/e/1/below/path`);
     await acceptKey(page);

@@ -78,7 +78,8 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
 
   test("shows other times if the period has nothing, and keeps the period across tabs", async () => {
     const [id, sample] = sampleOf({ scenario: "approval", name: "one-of-two" });
-    await storeSample(server.url, sample);
+    const untilInterrupt = sample.get(id)?.slice(0, 14) ?? [];
+    await storeSample(server.url, new Map([[id, untilInterrupt]]));
     await using tab = await open(`${server.url}/console/conversations?during=2020-01&prefix=${id}`);
     const { page } = tab;
     await page.getByText("These conversations are from other times.").waitFor();
