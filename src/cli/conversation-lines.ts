@@ -55,7 +55,8 @@ export function terminalTableOf(summaries: readonly ConversationSummary[]): stri
   });
   const notes = problems.map((problem) => `${markOf(problem)}incomplete: ${escapeText(problem)}\n`);
   const costNote = costNoteOf(summaries);
-  if (costNote !== "") notes.push(`cost: ${costNote}\n`);
+  if (costNote !== "" && summaries.some(({ spend }) => spend?.total !== undefined))
+    notes.push(`cost: ${costNote}\n`);
   return `${[head, ...blocks].join("\n")}\n${notes.length === 0 ? "" : `\n${notes.join("")}`}`;
 }
 

@@ -2,12 +2,12 @@
 
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
-import { createLedgerClient, type LedgerClient, type Sender } from "../../src/client/index.ts";
+import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";
-import { AllWords } from "../../src/search/text/all-words.ts";
+import { AllWords } from "../../src/conversations/list/all-words.ts";
 import { expectFilters, fillLedger } from "./listed-ledger.ts";
 
 let server: InProcessServer;

@@ -158,11 +158,19 @@ async function fillFailures(): Promise<void> {
 test("selects by an agent, and by one step within the period", async () => {
   await fillFailures();
   const error = "parcel … is lost";
-  const [{ endedAtNs } = expect.unreachable()] = await listOf({ tool: "track", model: "-", error, sort: "cost" });
+  const [{ endedAtNs } = expect.unreachable()] = await listOf({
+    tool: "track",
+    model: "-",
+    error,
+    sort: "cost",
+  });
   const during = `${new Date(Number(endedAtNs / 1_000_000n) - 60_000).toISOString()}..`;
   expect([await idsOf({ during, model: "small-1" }), await idsOf({ agent: "Billing" })]).toEqual(["a", "b"]);
   for (const asked of [
-    { during, error }, { tool: "-", error }, { model: "-" }, { error: "-" },
+    { during, error },
+    { tool: "-", error },
+    { model: "-" },
+    { error: "-" },
     { during, failed: true },
     { model: "small-1", error },
   ])

@@ -38,7 +38,9 @@ export function hasWantedSteps(chat: Chat<Row>, { agent, tool, model, error, dur
       (tool === "" || (step.tool || unnamed) === tool) &&
       (model === "" || (step.model || unnamed) === model) &&
       isDuring(step.timeMs, during) &&
-      (error === "" ? step.kind === kind : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error),
+      (error === ""
+        ? step.kind === kind
+        : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error),
   );
 }
 

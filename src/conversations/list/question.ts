@@ -12,7 +12,7 @@ import { refused } from "../../core/reasons.ts";
 import { type FeedbackTest, parseFeedbackFilter } from "../../feedback/summary.ts";
 import type { ListConversationsRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { checkListLimit } from "../../ledger/request-checks.ts";
-import { AllWords } from "../../search/text/all-words.ts";
+import { AllWords } from "./all-words.ts";
 import { frameworks } from "../formats/formats.ts";
 import { endOfRank, type ListOrder, ordersBySort } from "./order.ts";
 import { type ListToken, parseListToken } from "./page-token.ts";

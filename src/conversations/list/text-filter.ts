@@ -10,9 +10,9 @@ import type {
   ConversationMatch,
   ConversationSummary,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { matchingMessage } from "../../search/conversations/matching-message.ts";
+import { matchingMessage } from "./matching-message.ts";
 import type { Located } from "../../search/index-port.ts";
-import type { AllWords } from "../../search/text/all-words.ts";
+import type { AllWords } from "./all-words.ts";
 import { LedgerPort } from "../ledger-port.ts";
 import { joinedChat, readHalves } from "../twins/chat.ts";
 import { gapTextOf, undecidedText } from "./gaps.ts";

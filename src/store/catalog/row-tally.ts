@@ -31,9 +31,7 @@ export function tallySql({ flags, during, limit }: TallyQuery, { table, isConver
   const { firstMs, lastMs } = during;
   const overlaps = sql`last_ms >= ${firstMs} AND first_ms <= ${lastMs}`;
   const rows =
-    flags === 0
-      ? sql`${new Sql(isConversation)} AND ${overlaps} ORDER BY last_ms DESC`
-      : hasFlagsSql(flags);
+    flags === 0 ? sql`${new Sql(isConversation)} AND ${overlaps} ORDER BY last_ms DESC` : hasFlagsSql(flags);
   const isSure = sql`flags & ${rowFlags.unsure} = 0 AND first_ms >= ${firstMs} AND last_ms <= ${lastMs}`;
   return sql`SELECT kind, unsure_id, count(*) FROM (
       SELECT CASE WHEN ${overlaps} THEN flags ELSE ${rowFlags.unlisted} END AS kind,

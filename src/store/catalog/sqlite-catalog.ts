@@ -5,7 +5,18 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { rowFlags, type CatalogState, type CatalogStore, type CatalogWrite, type IdRange, type RowGroup, type RowPage, type RowQuery, type StaleMark, type TallyQuery } from "../../catalog/catalog-store.ts";
+import {
+  rowFlags,
+  type CatalogState,
+  type CatalogStore,
+  type CatalogWrite,
+  type IdRange,
+  type RowGroup,
+  type RowPage,
+  type RowQuery,
+  type StaleMark,
+  type TallyQuery,
+} from "../../catalog/catalog-store.ts";
 import { isBadPage, StoreError } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
 import { damagedCatalogError } from "../indexes/index-damage.ts";

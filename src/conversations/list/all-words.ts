@@ -4,9 +4,9 @@
  * @module
  */
 
-import { hexDigits, parseQueryText, type QueryText } from "./query-text.ts";
-import { TextMatch } from "./text-match.ts";
-import { newWordCursor, visitWordsUntil } from "./words.ts";
+import { hexDigits, parseQueryText, type QueryText } from "../../search/text/query-text.ts";
+import { TextMatch } from "../../search/text/text-match.ts";
+import { newWordCursor, visitWordsUntil } from "../../search/text/words.ts";
 
 /** The characters between two pauses. */
 const stepLength = 4096;
@@ -40,7 +40,11 @@ export class AllWords {
       this.required.every((terms) => terms.some((term) => match.words.has(term))) &&
       this.#query.phrases.every((_, at) => match.hasPhrase(at));
     if (!isMatch) return undefined;
-    return sentenceAt(text, match.phraseStart >= 0 ? match.phraseStart : match.stretchStart, match.lastWordStart);
+    return sentenceAt(
+      text,
+      match.phraseStart >= 0 ? match.phraseStart : match.stretchStart,
+      match.lastWordStart,
+    );
   }
 }
 

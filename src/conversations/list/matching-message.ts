@@ -5,15 +5,15 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import type { PlacedMessage } from "../../conversations/conversation.ts";
-import type { Part } from "../../conversations/message.ts";
+import type { PlacedMessage } from "../conversation.ts";
+import type { Part } from "../message.ts";
 import { isString, type Json, textOf } from "../../core/json-view.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import {
   type ConversationMatch,
   ConversationMatchSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import type { AllWords } from "../text/all-words.ts";
+import type { AllWords } from "./all-words.ts";
 
 /** Prefers the talk between the person and the agent to the work behind it, and an earlier message to a later one. */
 export async function matchingMessage(
