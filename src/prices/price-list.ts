@@ -28,9 +28,12 @@ const makers: readonly (readonly [model: RegExp, provider: string])[] = [
 /** Ollama's tags, files of weights, and open models whose names begin like those that their makers serve. */
 const selfHosted = /:|gguf|distill|^gpt-oss/;
 const prefixed = /^([\w.-]+)[:/](.+)$/;
+/** Each prefix takes a search of the list. An ARN of Bedrock has eight parts. */
+const namePartsMax = 10;
 
 /** Takes a name in lower case. The first tariff that applies at a time is the one in force. */
 export function listedTariffs(model: string, provider: string | undefined): Tariff[] {
+  if (model.split(/[:/]/).length > namePartsMax) return [];
   const prices = (provider === undefined ? findByName(model) : findAt(provider, model))?.prices;
   if (prices === undefined) return [];
   if (!Array.isArray(prices)) return [tariffOf({ prices })];

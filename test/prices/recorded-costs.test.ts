@@ -46,9 +46,8 @@ test.each([
 test("Claude's calls after the last total are estimated", async () => {
   const [id, sample] = sampleOf({ scenario: "ferry", name: "claude" });
   const entries = sample.get(id) ?? [];
-  const running = entries.slice(
-    0,
-    entries.findLastIndex(({ key }) => key === "line:cost-state"),
-  );
+  const totals = entries.filter(({ key }) => key === "line:cost-state");
+  // The last two totals are equal, and each includes the last call.
+  const running = entries.filter((entry) => !totals.slice(-2).includes(entry));
   expect(spendOf(anyModel, await callsOf(id, new Map(sample).set(id, running))).estimatedCalls).toBe(1);
 });

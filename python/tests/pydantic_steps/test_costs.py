@@ -1,5 +1,7 @@
 """The server's estimates equal Pydantic AI's own costs of the same calls."""
 
+from datetime import datetime, timezone
+
 import httpx
 import pytest
 from opentelemetry.sdk.trace import TracerProvider
@@ -11,6 +13,9 @@ from pydantic_ai.models.instrumented import InstrumentationSettings, Instrumente
 
 from converge_ledger.pydantic_ai import LedgerConversationStore
 
+# Pydantic AI may have a newer price list than the server. Both know the prices of this day.
+CALLED_AT = datetime(2026, 10, 1, tzinfo=timezone.utc)
+CALLED_AT_NS = int(CALLED_AT.timestamp()) * 10**9
 CACHE = {"cache_read_tokens": 4000, "cache_write_tokens": 3000}
 HOUR = {"cache_write_1h_tokens": 2000, "details": {"ephemeral_1h_input_tokens": 2000}}
 CALLS = [
@@ -19,7 +24,11 @@ CALLS = [
     ("anthropic", "claude-haiku-4-5", CACHE | HOUR),
     ("bedrock", "us.anthropic.claude-haiku-4-5-20251001-v1:0", CACHE),
     ("google", "gemini-2.5-pro", {"input_tokens": 250_000}),
-    ("google", "gemini-2.5-flash", {"input_audio_tokens": 5000, "cache_read_tokens": 900, "cache_audio_read_tokens": 700}),
+    (
+        "google",
+        "gemini-2.5-flash",
+        {"input_audio_tokens": 5000, "cache_read_tokens": 900, "cache_audio_read_tokens": 700},
+    ),
     ("openrouter", "openai/gpt-4o", {}),
     ("groq", "openai/gpt-oss-120b", {}),
 ]
@@ -30,7 +39,7 @@ def model_of(provider, name, counts):
         system = provider
 
     usage = RequestUsage(**{"input_tokens": 10_000, "output_tokens": 500} | counts)
-    response = ModelResponse([TextPart("Weekly.")], usage=usage, provider_name=provider)
+    response = ModelResponse([TextPart("Weekly.")], usage=usage, provider_name=provider, timestamp=CALLED_AT)
     return HostedModel(lambda *_: response, model_name=name)
 
 
@@ -41,8 +50,8 @@ def without_cost(span):
         "spanId": f"{span.context.span_id:016x}",
         "parentSpanId": f"{span.parent.span_id:016x}" if span.parent else "",
         "name": span.name,
-        "startTimeUnixNano": str(span.start_time),
-        "endTimeUnixNano": str(span.end_time),
+        "startTimeUnixNano": str(CALLED_AT_NS),
+        "endTimeUnixNano": str(CALLED_AT_NS + span.end_time - span.start_time),
         "attributes": [
             {"key": key, "value": {"intValue" if type(value) is int else "stringValue": str(value)}}
             for key, value in span.attributes.items()
@@ -72,7 +81,9 @@ async def test_a_traced_call(async_ledger, url, prefix, call):
     tracers.add_span_processor(SimpleSpanProcessor(exporter))
     model = InstrumentedModel(model_of(*call), InstrumentationSettings(tracer_provider=tracers))
     result = await Agent(model).run("How often do I water a fern?")
-    export = {"resourceSpans": [{"scopeSpans": [{"spans": [without_cost(span) for span in exporter.get_finished_spans()]}]}]}
+    export = {
+        "resourceSpans": [{"scopeSpans": [{"spans": [without_cost(span) for span in exporter.get_finished_spans()]}]}]
+    }
     async with httpx.AsyncClient(trust_env=False) as http:
-        (await http.post(f"{url}/v1/traces", params={"prefix": prefix}, json=export)).raise_for_status()
+        (await http.post(f"{url}/v1/traces", headers={"Ledger-Prefix": prefix}, json=export)).raise_for_status()
     assert await estimate_below(async_ledger, prefix) == result.response.cost().total_price
