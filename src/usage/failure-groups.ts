@@ -47,7 +47,7 @@ class Group {
 
 /** The failed steps of a period, by tool or model and by error. */
 export class FailureGroups {
-  readonly #groups = new HeaviestGroups<Group>(limits.usageFailuresBytesMax);
+  readonly #groups = new HeaviestGroups(limits.usageFailuresBytesMax, (key) => new Group(key));
 
   get bytes(): number {
     return this.#groups.bytes;
@@ -66,7 +66,7 @@ export class FailureGroups {
 
   add(step: StepRow): void {
     const key = JSON.stringify([step.kind, step.tool ?? step.model ?? "", failureKeyOf(step.error)]);
-    (this.#groups.get(key) ?? this.#groups.add(key, new Group(key))).add(step);
+    this.#groups.groupOf(key).add(step);
   }
 
   toMessages(): FailureGroup[] {

@@ -29,59 +29,62 @@ export class Top<Item extends Weighted> {
   }
 }
 
+interface Shard<Group> {
+  readonly groups: Map<string, Group>;
+  bytes: number;
+}
+
 const groupBytes = 300;
+/** Each is thinned out by itself, so that this never takes long. */
+const shardCount = 16;
 
 /** Groups by key. When their memory is used up, the lighter half is forgotten, and a key that comes again begins anew. */
 export class HeaviestGroups<Group extends Weighted> {
   /** An estimate of its memory. */
   bytes = 0;
+  size = 0;
   hasForgotten = false;
   readonly #bytesMax: number;
-  readonly #groups = new Map<string, Group>();
+  readonly #newGroup: (key: string) => Group;
+  readonly #shards: (Shard<Group> | undefined)[] = [];
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, newGroup: (key: string) => Group) {
     this.#bytesMax = bytesMax;
+    this.#newGroup = newGroup;
   }
 
-  get size(): number {
-    return this.#groups.size;
-  }
-
-  get(key: string): Group | undefined {
-    return this.#groups.get(key);
-  }
-
-  /** Takes a key that it lacks. */
-  add(key: string, group: Group): Group {
-    if (this.bytes > this.#bytesMax) this.#forgetLighterHalf();
-    this.#groups.set(key, group);
-    this.bytes += bytesOf(key);
-    return group;
+  groupOf(key: string): Group {
+    const shard = (this.#shards[Bun.hash.xxHash32(key) % shardCount] ??= {
+      groups: new Map<string, Group>(),
+      bytes: 0,
+    });
+    const known = shard.groups.get(key);
+    if (known !== undefined) return known;
+    if (shard.bytes > this.#bytesMax / shardCount) this.#forgetLighterHalf(shard);
+    this.#account(shard, key, 1);
+    return shard.groups.getOrInsert(key, this.#newGroup(key));
   }
 
   top(size: number): Group[] {
     const top = new Top<Group>(size);
-    for (const group of this.#groups.values()) top.offer(group);
+    for (const shard of this.#shards) shard?.groups.forEach((group) => top.offer(group));
     return top.items;
   }
 
-  #forgetLighterHalf(): void {
-    const weights = new Float64Array(this.#groups.size);
-    let at = 0;
-    this.#groups.forEach(({ weight }) => (weights[at++] = weight));
-    const middle = weights.length >> 1;
-    const median = weights.sort()[middle] ?? 0;
-    let tiesLeft = middle + 1 - weights.indexOf(median);
-    this.#groups.forEach(({ weight }, key) => {
-      if (weight > median || (weight === median && tiesLeft === 0)) return;
-      if (weight === median) tiesLeft -= 1;
-      this.#groups.delete(key);
-      this.bytes -= bytesOf(key);
-    });
+  #forgetLighterHalf(shard: Shard<Group>): void {
+    const ranked = Array.from(shard.groups, ([key, { weight }]) => ({ key, weight }));
+    ranked.sort((a, b) => b.weight - a.weight);
+    for (const { key } of ranked.slice(ranked.length >> 1)) {
+      shard.groups.delete(key);
+      this.#account(shard, key, -1);
+    }
     this.hasForgotten = true;
   }
-}
 
-function bytesOf(key: string): number {
-  return groupBytes + 2 * key.length;
+  #account(shard: Shard<Group>, key: string, change: 1 | -1): void {
+    const bytes = change * (groupBytes + 2 * key.length);
+    shard.bytes += bytes;
+    this.bytes += bytes;
+    this.size += change;
+  }
 }

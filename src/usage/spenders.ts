@@ -49,12 +49,11 @@ const forgottenNotice =
   "there are too many users to add up all, so the sums of the dearest may be too low, and one with many cheap conversations may be missing: choose a shorter period, or ask for one user";
 
 export class Spenders {
-  readonly #pricer: Pricer;
   readonly #chats = new Top<ChatUsage>(limits.usageSpendersMax);
-  readonly #users = new HeaviestGroups<UserUsage>(limits.usageUsersBytesMax);
+  readonly #users: HeaviestGroups<UserUsage>;
 
   constructor(pricer: Pricer) {
-    this.#pricer = pricer;
+    this.#users = new HeaviestGroups(limits.usageUsersBytesMax, (id) => new UserUsage(pricer, id));
   }
 
   get bytes(): number {
@@ -69,8 +68,7 @@ export class Spenders {
   add(chat: ChatUsage, isListed: boolean): void {
     if (isListed && chat.isKnown) this.#chats.offer(chat);
     if (chat.user === undefined) return;
-    const user =
-      this.#users.get(chat.user) ?? this.#users.add(chat.user, new UserUsage(this.#pricer, chat.user));
+    const user = this.#users.groupOf(chat.user);
     user.merge(chat);
     if (isListed) user.conversations += 1;
   }

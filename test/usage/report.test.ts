@@ -128,8 +128,8 @@ test("a user or an agent selects whole conversations", async () => {
 
 test("beyond its limits a report keeps its totals and the heaviest rows, and says what it lacks", async () => {
   using _ = withValues(limits, {
-    usageUsersBytesMax: 20_000,
-    usageFailuresBytesMax: 20_000,
+    usageUsersBytesMax: 100_000,
+    usageFailuresBytesMax: 100_000,
     usageNamesMax: 20,
     usageDayRowsMax: 40,
   });
