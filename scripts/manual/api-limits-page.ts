@@ -67,6 +67,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | ListConversations, ReadConversation, SealExtract | see [Limits of conversations](conversations-reference.md#limits) |
 | CountConversations | see [Counts](conversations-filters.md#counts) |
 | GetUsageReport | see [Limits of usage](usage.md#limits) |
+| AddFeedback, ListFeedback | see [Limits of feedback](feedback.md#limits) |
 | ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search-reference.md#limits) |
 | [own prices](costs.md) | ${count(limits.ownPricesMax)} in a ledger; a model's name of ${limits.pricedModelLengthMax} characters |

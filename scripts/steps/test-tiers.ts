@@ -21,6 +21,7 @@ const longFolders = [
   "docs",
   "e2e",
   "examples",
+  "feedback",
   "install",
   "interop",
   "package",

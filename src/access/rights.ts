@@ -169,6 +169,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/consumers(?:$|\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
   [/^(?:\/api\/public\/otel)?\/v1\/(?:traces|logs)$/, otlpRight],
+  [/^\/api\/public\/(?:scores|ingestion)$/, otlpRight],
+  [/^\/v1\/feedback\//, onEach("read")],
   // It only says that metrics are not stored.
   [/^(?:\/api\/public\/otel)?\/v1\/metrics$/, anyCaller],
   // Its tools call the methods above with the pass of their caller.

@@ -121,6 +121,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     import: async () => (await import("./commands/import.ts")).importCommand,
     append: async () => (await import("./commands/append.ts")).appendCommand,
     prices: async () => (await import("./commands/prices.ts")).pricesCommand,
+    feedback: async () => (await import("./commands/feedback.ts")).feedbackCommand,
     senders: async () => (await import("./commands/senders.ts")).sendersCommand,
   },
   "Entries and contexts:": {

@@ -10,7 +10,7 @@ import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import { isEvaluationLog } from "../feedback/evaluations.ts";
+import { hasEvaluations } from "../feedback/evaluations.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import {
   type Conversation,
@@ -54,7 +54,9 @@ const tracePointers: Layout = {
   candidatesOf: () => [],
   pointerIn(contextId, entry) {
     const trace =
-      isCallWithoutTrace(entry) || isEvaluationLog(entry) ? contextId : pointedTrace(contextId, entry);
+      isCallWithoutTrace(entry) || (entry.key === "log" && hasEvaluations(entry))
+        ? contextId
+        : pointedTrace(contextId, entry);
     return trace === undefined ? undefined : { contextId: trace, role: "trace" };
   },
 };

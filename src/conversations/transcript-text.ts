@@ -6,9 +6,11 @@
  */
 
 import type { Transcript, TranscriptMessage, TranscriptPart } from "../client/conversations.ts";
+import type { Feedback } from "../client/feedback.ts";
 import { shortened } from "../core/json-view.ts";
 import { counted } from "../core/counted.ts";
 import { moneyText, spendNote } from "../core/money.ts";
+import { ratingText } from "../feedback/text.ts";
 
 /** Controls but the tab, separators of lines, overrides of the direction, and invisible tags. */
 const unsafe = /(?!\t)[\p{Cc}\p{Cs}\u{2028}-\u{202E}\u{2066}-\u{2069}\u{E0000}-\u{E007F}]/gu;
@@ -19,7 +21,8 @@ const droppedLabels: Readonly<Record<string, string>> = {
 };
 
 export function transcriptText(transcript: Transcript): string {
-  return [`${summaryLine(transcript)}\n`, ...transcript.messages.map(messageText)].join("\n");
+  const head = `${summaryLine(transcript)}\n${feedbackText(transcript.generalFeedback)}`;
+  return [head, ...transcript.messages.map(messageText)].join("\n");
 }
 
 function summaryLine(summary: Transcript): string {
@@ -64,7 +67,11 @@ function messageText(message: TranscriptMessage): string {
       `  earlier wording  ${safe(wording.context)}@${wording.sequence}\n${wording.parts.map(partText).join("")}`,
   );
   const replaced = wordings.length === 0 ? "" : `${wordings.join("")}  rewritten as\n`;
-  return `${heading}\n${replaced}${parts.map(partText).join("")}`;
+  return `${heading}\n${replaced}${parts.map(partText).join("")}${feedbackText(message.feedback)}`;
+}
+
+function feedbackText(items: readonly Feedback[]): string {
+  return items.map((item) => `  feedback: ${safe(ratingText(item))}\n${indented(item.note)}`).join("");
 }
 
 function speakerText({ role, agent, sideCall }: TranscriptMessage): string {

@@ -150,6 +150,9 @@ export const limits = {
   feedbackReadMax: 2000,
   /** The names of scores by which one conversation can be found. */
   feedbackScoreNamesMax: 64,
+  /** In one request of Langfuse's SDKs. */
+  scoreBatchMax: 1000,
+  scoreBatchBytesMax: 3 * MiB,
   /** Conversations in one page of a list. */
   conversationsDefault: 20,
   conversationsMax: 1000,

@@ -22,8 +22,9 @@ export function evaluationsIn(record: JsonObject, isSpan: boolean): FeedbackReco
   return events.map((event) => evaluationOf(event, record["spanId"])).filter((each) => !isEmpty(each));
 }
 
-export function isEvaluationLog({ key, payload }: Pick<Entry, "key" | "payload">): boolean {
-  return key === "log" && eventOf(asObject(parseJson(payload))).name === evaluationEvent;
+export function hasEvaluations({ key, payload }: Pick<Entry, "key" | "payload">): boolean {
+  if (key !== "span" && key !== "log") return false;
+  return evaluationsIn(asObject(parseJson(payload)), key === "span") !== undefined;
 }
 
 /** Leaves out the records that name another conversation than `segment`, if that is given. */

@@ -26,7 +26,7 @@ const tooMuch: Caveat = {
 };
 
 /** Returns the contexts that may have the feedback of one half of a chat. A trace's marker is a foreign entry. */
-export function feedbackCandidatesOf({ id, source, members }: Conversation): string[] {
+function feedbackCandidatesOf({ id, source, members }: Conversation): string[] {
   const ownerIds = members
     .filter(({ role, foreign }) => role === "service" || (role === "trace" && foreign.length > 0))
     .map(({ contextId }) => contextId);
@@ -47,7 +47,7 @@ export async function withFeedback(port: ConversationPort, half: Conversation): 
 }
 
 /** Returns the feedback that stands: none that is erased, replaced or taken back. */
-export async function readFeedback(port: ConversationPort, contextId: string): Promise<StoredFeedback[]> {
+async function readFeedback(port: ConversationPort, contextId: string): Promise<StoredFeedback[]> {
   return withoutReplaced(await readAllFeedback(port, contextId));
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { ConversationSummary, TranscriptMessage } from "../client/conversations.ts";
+import type { Feedback } from "../client/feedback.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { contentBytesMax, Page, sentBytes } from "./answer-size.ts";
 import { excerptOf } from "./excerpt.ts";
@@ -99,8 +100,11 @@ export const conversationTool = tool(
   async ({ id, skip, offset, limit }, call) => {
     using _ = await readingTurn(call);
     const transcript = await call.client.conversation(id, { signal: call.signal });
-    const { messages, members: _members, ...summary } = transcript;
-    const items = messages.flatMap(itemsOf);
+    const { messages, members: _members, generalFeedback, ...summary } = transcript;
+    const items = [
+      ...generalFeedback.map(feedbackItemOf),
+      ...messages.flatMap((message) => [...itemsOf(message), ...message.feedback.map(feedbackItemOf)]),
+    ];
     if (skip > items.length)
       throw wrongArgument("skip", `is ${skip}`, `the conversation has ${items.length} items`);
     const head = { ...shownSummary(summary), total_items: items.length };
@@ -137,6 +141,16 @@ function itemsOf(message: TranscriptMessage): { text: string }[] {
     const ref = refField(result.context, result.sequence);
     return [item, { ...ref, role: "tool", kind: "result", ...facts, text: result.text }];
   });
+}
+
+function feedbackItemOf({ context, sequence, message: _message, note, ...rating }: Feedback): {
+  text: string;
+} {
+  return {
+    ...refField(context, sequence),
+    ...shown({ role: "feedback", kind: "feedback", ...rating }),
+    text: note,
+  };
 }
 
 function shownSummary({ spend, feedback, match, ...summary }: ConversationSummary): object {

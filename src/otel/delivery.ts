@@ -55,7 +55,8 @@ export async function deliver(
           await store({ contextId: destination.contextId, written }, runs, 0);
       };
       if (destination.traceId === "") {
-        await write(destination.items, []);
+        const timely = await late.withoutLateEvaluations(destination);
+        if (timely.length > 0) await write(timely, []);
         return destination;
       }
       const items = await late.keepOut(destination, write, signal);

@@ -88,6 +88,14 @@ export class LateRecords {
     return items;
   }
 
+  /** Takes the records without a trace. An evaluation often comes long after its conversation, which may be erased by then. */
+  async withoutLateEvaluations({ contextId, items }: Destination): Promise<readonly Item[]> {
+    const others = items.filter(({ isLoneEvaluation }) => isLoneEvaluation !== true);
+    if (others.length === items.length) return items;
+    const { records, size } = await this.#erasuresOf(contextId);
+    return records.some(({ isWhole, sequence }) => isWhole && sequence === size) ? others : items;
+  }
+
   #noteChecked(contextId: string, size: number): void {
     if (this.#checkedSizes.size >= knownTracesMax) this.#checkedSizes.clear();
     this.#checkedSizes.set(contextId, size);

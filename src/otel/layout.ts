@@ -9,6 +9,7 @@ import { quote } from "../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../core/span-conversation.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../core/trace-contexts.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
+import { evaluationsIn } from "../feedback/evaluations.ts";
 import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Signal } from "./schema.ts";
@@ -20,6 +21,8 @@ export interface Item {
   readonly stamp: string;
   /** Only for a record of a trace. */
   readonly place?: Place | undefined;
+  /** True for the result of an evaluation that has no trace. */
+  readonly isLoneEvaluation?: boolean;
 }
 
 interface Place {
@@ -88,7 +91,14 @@ export function* layOut(
     destinations.set(contextId, destination);
     const parentId = signal.key === "span" ? record.parentSpanId : record.spanId;
     const place = traceId === "" ? undefined : { service, conversation: conversation && own, parentId };
-    destination.items.push({ key: signal.key, payload, stamp: stampOf(record, signal), place });
+    const isLoneEvaluation = traceId === "" && evaluationsIn({ ...record }, false) !== undefined;
+    destination.items.push({
+      key: signal.key,
+      payload,
+      stamp: stampOf(record, signal),
+      place,
+      isLoneEvaluation,
+    });
 
     if (bytes - told < stepBytes) continue;
     yield bytes - told;
@@ -169,7 +179,7 @@ function stampOf(record: Decoded, { key }: Signal): string {
     : "";
 }
 
-function segmentOf(name: unknown): string | undefined {
+export function segmentOf(name: unknown): string | undefined {
   const start = segmentStartOf(name);
   return start?.endsWith(hashMark) ? start + createHash("sha256").update(String(name)).digest("hex") : start;
 }

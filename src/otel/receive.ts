@@ -1,5 +1,5 @@
 /**
- * Answers the export requests of OpenTelemetry. Loaded with the first of them.
+ * Answers the export requests of OpenTelemetry, and the score calls of Langfuse. Loaded with the first of them.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { checkContextId } from "../core/validate.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
 import { metadataHeader, textOf } from "../rpc/http/rest/append.ts";
-import { otlpEncoding, prefixHeader, type Receiver } from "../rpc/http/rest/otlp.ts";
+import { otlpEncoding, prefixHeader, type Receiver, scorePaths } from "../rpc/http/rest/otlp.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
 import { free, readBody } from "./body.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
@@ -46,9 +46,15 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts
           "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
       });
     if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
+    using account = budget.of(pass.caller).open();
+    if (scorePaths.includes(path)) {
+      const { answerIngestion, answerScores } = await import("../feedback/langfuse-receiver.ts");
+      const answer = path.endsWith("/scores") ? answerScores : answerIngestion;
+      const call = { pass, unguarded: parts, prefix: prefixOf(request), signal: request.signal };
+      return await answer(call, await readBody(request, account, bounds.requestBytesMax));
+    }
     const signal = path.endsWith("/logs") ? logs : traces;
     const outcome = new Outcome();
-    using account = budget.of(pass.caller).open();
     try {
       const destinations = await readDestinations(request, { signal, outcome, account, bounds });
       for (const { contextId, items } of destinations)

@@ -31,9 +31,9 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|SealExtract)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|(Add|List)Feedback|SealExtract)$/,
   "read:*":
-    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ListSenders|GetUsageReport|(Add|List)Feedback|Search|GetLatest|(Scan|Count)Entries)$/,
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ListSenders|GetUsageReport|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -89,6 +89,10 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "DELETE /v1/conversations/{context}": { "DELETE /v1/conversations/c-none": "read:*" },
   "GET /v1/conversation-counts": { "GET /v1/conversation-counts": "read:*" },
   "GET /v1/usage": { "GET /v1/usage": "read:*" },
+  "ALL /api/public/scores": { "POST /api/public/scores": "caller" },
+  "ALL /api/public/ingestion": { "POST /api/public/ingestion": "caller" },
+  "GET /v1/feedback/{context}": { "GET /v1/feedback/c": "read:c" },
+  "POST /v1/feedback/{context}": { "POST /v1/feedback/c": "read:c" },
   "GET /v1/senders": { "GET /v1/senders": "read:*" },
   "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
   "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },
@@ -111,6 +115,9 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 const requestBodies: Readonly<Record<string, string>> = {
   "/mcp": '{"jsonrpc":"2.0","id":1,"method":"ping"}',
   "/api/public/otel/v1/traces": "{}",
+  "/api/public/scores": "[]",
+  "/api/public/ingestion": '{"batch":[]}',
+  "/v1/feedback/c": '{"thumb":"up"}',
 };
 
 const services: DescService[] = [];
@@ -248,7 +255,7 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         // The front page is not served to other pages.
         if (path === "/" && origin !== null) continue;
         const headers = { ...bearer(token), ...(origin && { origin }) };
-        const body = requestBodies[path ?? ""];
+        const body = method === "GET" ? undefined : requestBodies[path ?? ""];
         const content = body !== undefined && {
           body,
           headers: { ...headers, ...mcpTypes },
@@ -256,7 +263,7 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         const answer = await fetch(`${server.url}${path}`, { method, headers, ...content });
         await answer.body?.cancel();
         // This server has no witnesses, is none, and has no conversation.
-        const allowed = /add-checkpoint|witness|cosigned|conversations\/c/.test(request) ? 404 : 200;
+        const allowed = /add-checkpoint|witness|cosigned|feedback|conversations\/c/.test(request) ? 404 : 200;
         expect(answer.ok ? 200 : answer.status).toBe({ allowed, SCOPE_MISSING: 403 }[expected] ?? 401);
         expect(answer.headers.get("www-authenticate")).toBe(answer.status === 401 ? "Bearer" : null);
         expect(answer.headers.get("access-control-allow-origin")).toBe(origin);

@@ -94,6 +94,16 @@ async function startWorld(hasCatalog = true) {
 }
 
 describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
+  test("feedback goes with its conversation, and does not keep it", async () => {
+    await using world = await startWorld(hasCatalog);
+    const { client, roundAfter, contexts } = world;
+    await client.append("chats/rated", "message", message);
+    await roundAfter(29, ["chats/*=30d"]);
+    await client.addFeedback("chats/rated", { thumb: "down" });
+    expect(await roundAfter(2, ["chats/*=30d"])).toEqual([]);
+    expect(await contexts()).toEqual([]);
+  });
+
   test("history with old dates is kept for the age, and a message in any member keeps all of it", async () => {
     await using world = await startWorld(hasCatalog);
     const { url, client, roundAfter, contexts } = world;

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import { limits } from "../../src/core/limits.ts";
-import { entriesWith, sendChat, store } from "../conversations/erasing.ts";
+import { cli, entriesWith, sendChat, store } from "../conversations/erasing.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {});
@@ -97,4 +97,22 @@ test.each<[string, (id: string) => Promise<unknown>]>([
   await storeChat(id);
   await client.addFeedback(id, { thumb: "up" });
   expect(await client.feedback(id)).toMatchObject([{ thumb: "up" }]);
+});
+
+test("HTTP and the command add feedback, and show prints it as text", async () => {
+  const id = "chats/doors";
+  await storeChat(id);
+  const body = JSON.stringify({ name: "tone", score: 0, message: { sequence: 1 } });
+  const add = () =>
+    fetch(`${url}/v1/feedback/${id}`, { method: "POST", body, headers: { "idempotency-key": "one" } });
+  expect(await (await add()).json()).toEqual(await (await add()).json());
+  expect(await cli(url, ["feedback", `${id}@2`, "--thumb", "down", "--note", "late\u001b[2J"])).toMatchObject(
+    { code: 0 },
+  );
+  expect(await (await fetch(`${url}/v1/feedback/${id}`)).json()).toMatchObject({
+    feedback: [{ score: 0 }, { thumb: "down" }],
+  });
+  const { out } = await cli(url, ["show", id]);
+  expect(out).toContain("parcel?\n  feedback: tone 0\n");
+  expect(out).toEndWith("tomorrow.\n  feedback: thumb down\n    late\\u{1b}[2J\n");
 });

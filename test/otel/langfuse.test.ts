@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { bearer, type GuardedServer, startGuarded } from "../access/guarded-server.ts";
+import { bearer, clientOf, outcome, type GuardedServer, startGuarded } from "../access/guarded-server.ts";
 import { newId, post, span, spansOf, stored } from "../adapters/otel/requests.ts";
 
 const path = "/api/public/otel/v1/traces";
@@ -39,4 +39,27 @@ test("basic authentication opens no other path", async () => {
   expect(await send(headers, "/v1/traces")).toBe(401);
   expect((await fetch(`${server.url}/v1/contexts`, { headers })).status).toBe(401);
   expect(await send(headers, "/api/public/otel/v1/contexts")).toBe(404);
+});
+
+test("a score needs only the scope to append below its prefix", async () => {
+  const headers = basic(await server.issue("append:acme/*"));
+  const body = JSON.stringify([{ traceId: newId(), name: "relevance", value: 1 }]);
+  const statusWith = async (own: object) => (await post(`${server.url}/api/public/scores`, body, own)).status;
+  expect(await statusWith(basic("sk-lf-1"))).toBe(401);
+  expect(await statusWith(headers)).toBe(403);
+  expect(await statusWith({ ...headers, "ledger-prefix": "acme/otel/" })).toBe(202);
+});
+
+test("a token for one context neither sees nor adds its feedback, but erases it with the context", async () => {
+  const id = "acme/chat";
+  await server.admin.append(id, "message", { role: "user", content: "Hello." });
+  await clientOf(server, await server.issue("read:acme/*", "append:acme/*")).addFeedback(id, {
+    thumb: "down",
+  });
+  const narrow = clientOf(server, await server.issue(`read:${id}`, `append:${id}`, `erase:${id}`));
+  expect(await narrow.feedback(id)).toEqual([]);
+  expect((await narrow.conversations()).conversations.map(({ feedback }) => feedback)).toEqual([undefined]);
+  expect(await outcome(narrow.addFeedback(id, { thumb: "up" }))).toBe("SCOPE_MISSING");
+  await narrow.erase(id, "all");
+  expect(await Array.fromAsync(server.admin.list({ prefix: id }))).toEqual([]);
 });

@@ -179,7 +179,17 @@ const rules: Readonly<Record<string, Rule>> = {
     packages: ["@bufbuild/protobuf"],
   },
   feedback: {
-    mayUse: ["core", "access", "client", "conversations", "gen", "ledger", "otel", "system/in-lanes.ts"],
+    mayUse: [
+      "core",
+      "access",
+      "client",
+      "conversations",
+      "gen",
+      "ledger",
+      "otel",
+      "rpc/large",
+      "system/in-lanes.ts",
+    ],
     packages: ["@bufbuild/protobuf"],
   },
   consumers: { mayUse: ["core", "access", "ledger", "tasks/fair-queue.ts"], packages: none },
@@ -191,7 +201,7 @@ const rules: Readonly<Record<string, Rule>> = {
   groups: { mayUse: ["core", "ledger", "rpc", "gen", "tasks/release-on-abort.ts"], packages: connect },
   otel: {
     mayUse: [
-      "feedback/evaluations.ts",
+      "feedback",
       "core",
       "access",
       "ledger",

@@ -35,6 +35,7 @@ from ._client.erasure_report import (
     PlannedPart,
     StayingContext,
 )
+from ._client.feedback import Feedback, MessagePlace
 from ._client.feedback_summary import FeedbackSummary, ScoreRange
 from ._client.latest import LatestPage
 from ._client.ledger import Ledger
@@ -78,6 +79,7 @@ __all__ = [
     "Erasure",
     "ErasureReport",
     "FailureGroup",
+    "Feedback",
     "FeedbackSummary",
     "FollowedEntry",
     "FoundEntry",
@@ -87,6 +89,7 @@ __all__ = [
     "Ledger",
     "LedgerError",
     "LinkedEntry",
+    "MessagePlace",
     "NewEntry",
     "Notice",
     "PartList",

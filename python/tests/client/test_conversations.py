@@ -102,3 +102,14 @@ def test_read(filled: Ledger, prefix: str) -> None:
     with pytest.raises(LedgerError) as refusal:
         filled.conversation(prefix + "nowhere")
     assert refusal.value.code == "NOT_FOUND"
+
+
+def test_feedback(ledger: Ledger, prefix: str) -> None:
+    chat = prefix + "rated"
+    for role in "user", "assistant":
+        ledger.append(chat, "message", {"role": role, "content": "Good morning."})
+    score = ledger.add_feedback(chat, name="tone", score=0, message=ledger.conversation(chat).messages[0])
+    thumb = ledger.add_feedback(chat, thumb="down")
+    assert (score.score, thumb.score, thumb.thumb) == (0, None, "down")
+    assert ledger.feedback(chat) == [score, thumb]
+    assert [message.feedback for message in ledger.conversation(chat).messages] == [[score], [thumb]]

@@ -35,6 +35,7 @@ const grammar = {
     },
     "--with-earlier-wordings":
       "with --conversation: show the earlier wordings of rewritten messages, which may have been redacted",
+    "--with-feedback": "with --conversation: add the thumbs, scores and notes on its messages",
     "--depth <N>": { help: "with --with-causes: follow at most N links [default: 10000]", parse: bound },
     "--limit <N>": { help: "with --with-causes: at most N entries [default: 10000]", parse: bound },
     "--from <N>": {
@@ -115,6 +116,7 @@ export function proofChoice(name: string | undefined, options: ProofOptions): Pr
     const withhold = options.withhold?.map(withheldEntry);
     return { kind: "conversation", contextId: conversation, ...defined({ withhold }) };
   }
+  if (options.withFeedback) throw new UsageError("--with-feedback belongs to --conversation CTX");
   if (extract || withEarlierWordings)
     throw new UsageError(
       `${extract ? "--extract" : "--with-earlier-wordings"} belongs to --conversation CTX`,

@@ -1,6 +1,6 @@
-import { parseReference } from "../../core/causes.ts";
 import { type Grammar, serverCommand } from "../command.ts";
-import { latestSequence, notify, notRecordedText } from "../notices.ts";
+import { entryUnlessContext } from "../entry-or-context.ts";
+import { notify, notRecordedText } from "../notices.ts";
 
 const grammar = {
   description: "print the messages of a conversation, with tool calls beside their results",
@@ -22,11 +22,18 @@ Each message names its entry as CTX@SEQ, which "why" and "prove" take. "converge
 /** `show CTX`: prints a conversation. */
 export const showCommand = serverCommand(grammar, async (session, given) => {
   const { client, io, json, signal } = session;
-  const named = parseReference(given)?.contextId;
-  const isEntry = named !== undefined && (await latestSequence(session, given).catch(() => 0n)) === 0n;
-  const transcript = await client.conversation(isEntry ? named : given, { signal });
+  const entry = await entryUnlessContext(session, given);
+  const transcript = await client.conversation(entry?.contextId ?? given, { signal });
   const { transcriptText } = await import("../../conversations/transcript-text.ts");
   await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
+  if (io.stdout.isTerminal && !json && io.memory === undefined)
+    await io.stdout.write(`\nIn the console: ${consoleLink(session.url, transcript.id)}\n`);
   if (transcript.messages.some(({ parts }) => parts.some(({ text }) => text === "(not recorded)")))
     await notify(session, "not-recorded", notRecordedText);
 });
+
+/** Takes the first of several addresses, without a name or password in it. */
+function consoleLink(urls: string, id: string): string {
+  const { origin, pathname } = new URL(urls.split(",")[0] ?? urls);
+  return `${origin}${pathname.replace(/\/$/, "")}/console/in/${encodeURIComponent(id)}`;
+}

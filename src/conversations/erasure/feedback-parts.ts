@@ -13,8 +13,11 @@ import { type Part, rangesOf } from "./parts.ts";
 import type { ErasurePort, Range } from "./port.ts";
 
 /** Returns the feedback of those of the parts that can have any. It must be erased first, because only they lead to it. */
-export async function feedbackPartsOf(port: ErasurePort, parts: readonly Part[]): Promise<Part[]> {
-  const isTraced = parts.some(({ role }) => role === "trace");
+export async function feedbackPartsOf(
+  port: ErasurePort,
+  parts: readonly Part[],
+  isTraced: boolean,
+): Promise<Part[]> {
   const found: Part[] = [];
   for (const owner of parts) {
     if (!["main", "service", "trace"].includes(owner.role)) continue;
@@ -22,6 +25,24 @@ export async function feedbackPartsOf(port: ErasurePort, parts: readonly Part[])
       const part = await partOf(port, contextId, owner);
       if (part !== undefined) found.push(part);
     }
+  }
+  return found;
+}
+
+/** For a traced conversation that keeps other traces. Feedback on no single message may be about the erased ones. */
+export async function feedbackOnTraces(
+  port: ErasurePort,
+  id: string,
+  traces: readonly Part[],
+): Promise<Part[]> {
+  const erased = new Set(traces.filter(({ isErased }) => !isErased).map(({ contextId }) => contextId));
+  const found = await feedbackPartsOf(port, traces, true);
+  for (const contextId of erased.size === 0 ? [] : feedbackContextsOf(id, true, [])) {
+    if (!port.may(onContext("read", contextId))) continue;
+    const items = await port.read((outlines) => readAllFeedback(outlines, contextId));
+    const own = items.filter(({ anchor }) => anchor === undefined || erased.has(anchor.context));
+    if (own.length > 0)
+      found.push({ contextId, role: "feedback", ranges: rangesOf(own.map(({ sequence }) => sequence)) });
   }
   return found;
 }

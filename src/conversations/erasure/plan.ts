@@ -14,7 +14,7 @@ import { identify, membersOfKnown, sampleOf, unlessDenied } from "../members.ts"
 import { readTrace } from "../read-context.ts";
 import { childRunsOf } from "./child-runs.ts";
 import { copiesOf } from "./copies.ts";
-import { feedbackPartsOf } from "./feedback-parts.ts";
+import { feedbackOnTraces, feedbackPartsOf } from "./feedback-parts.ts";
 import { nameIn } from "./names.ts";
 import { ownRecords, type Part, type Stay } from "./parts.ts";
 import type { ErasurePort } from "./port.ts";
@@ -74,7 +74,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const refused = await refusedTraces(port, start, members);
   if (refused.length > 0) {
     const traces = members.filter((part) => part.role === "trace" && !refused.includes(part));
-    const parts = [...(await feedbackPartsOf(port, traces)), ...traces];
+    const parts = [...(await feedbackOnTraces(port, id, traces)), ...traces];
     return { ...start, source, parts, keepsTraces: true };
   }
   const userTraces = members.filter(({ userAt }) => userAt !== undefined);
@@ -96,7 +96,8 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
     .toSorted((a, b) => rank(a) - rank(b))
     .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
   const delegates = await childRunsOf(port, id, [...copies, ...members]);
-  const parts = [...(await feedbackPartsOf(port, members)), ...delegates.parts, ...copies, ...ordered];
+  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], source === "otel");
+  const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
   return { ...start, source, parts, stayingDelegates: delegates.stays };
 }
 

@@ -9,6 +9,7 @@ import { adkUserPrefixOf } from "../formats/adk/copies.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { Application } from "./application.ts";
 import type { Chat } from "./chats.ts";
+import { feedbackPartsOf } from "./feedback-parts.ts";
 import { findForks, sharesMessages } from "./forks.ts";
 import { nameIn } from "./names.ts";
 import type { Part, Stay } from "./parts.ts";
@@ -63,7 +64,8 @@ async function partsOfUser(
     ({ contextId }) => contextId,
   );
   const search: UserSearch = { ...erasure, user, application, planned, stays };
-  const parts = [...(await new StoreItems(search).plan()), ...(await planUserRecords(search))];
+  const found = [...(await new StoreItems(search).plan()), ...(await planUserRecords(search))];
+  const parts = [...(await feedbackPartsOf(erasure.port, found, false)), ...found];
   return await Array.fromAsync(parts, async (part) =>
     part.ranges === undefined
       ? { ...part, entries: (await erasure.port.stateOf(part.contextId))?.size }

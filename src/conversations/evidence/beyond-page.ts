@@ -7,6 +7,8 @@
 import { counted } from "../../core/counted.ts";
 import { authorMetadataName, causesMetadataName, reservedMetadataPrefix } from "../../core/entry.ts";
 import { erasesMetadataName } from "../../core/erasure.ts";
+import { markerKey } from "../../feedback/contexts.ts";
+import { hasEvaluations } from "../../feedback/evaluations.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Disclosure } from "../formats/format.ts";
 import { frameworkFormatOf } from "../formats/formats.ts";
@@ -34,6 +36,8 @@ export interface BeyondPage {
   readonly earlierWordings: readonly Holding[];
   /** The framework's entries that cannot be decoded, if there are any. */
   readonly unreadable: readonly Holding[];
+  /** Spans and log records with the results of evaluations, if there are any. */
+  readonly evaluations: readonly Holding[];
   /** Fields and metadata whose values the page does not show. Names that suggest a secret come first. */
   readonly fields: readonly Holding[];
 }
@@ -61,6 +65,7 @@ export async function beyondPageOf(facts: PageFacts): Promise<BeyondPage> {
   const isShown = shownValuesOf(facts);
   const namer = new FieldNamer(disclosure);
   const [notes, earlierWordings, unreadable, fields] = [new Tally(), new Tally(), new Tally(), new Tally()];
+  const evaluations = new Tally();
   for (const [contextId, entries] of disclosed) {
     const values = new ContextValues(entries);
     const parts = values.parts();
@@ -71,7 +76,11 @@ export async function beyondPageOf(facts: PageFacts): Promise<BeyondPage> {
     for (const entry of entries) {
       const place = { contextId, sequence: Number(entry.sequence) };
       if (entry.erased || erasesMetadataName in entry.metadata || parts.get(entry) === "joined") continue;
-      const isForeign = foreign.has(entry.sequence) && pointedTrace(contextId, entry) === undefined;
+      if (hasEvaluations(entry)) evaluations.add("", place);
+      const isForeign =
+        entry.key !== markerKey &&
+        foreign.has(entry.sequence) &&
+        pointedTrace(contextId, entry) === undefined;
       if (isForeign || parts.has(entry)) notes.add(entry.key.split(":", 2).map(masked).join(":"), place);
       else if (undecoded.has(entry.sequence)) unreadable.add("", place);
       else {
@@ -88,13 +97,14 @@ export async function beyondPageOf(facts: PageFacts): Promise<BeyondPage> {
     notes: notes.holdings(),
     earlierWordings: earlierWordings.holdings(),
     unreadable: unreadable.holdings(),
+    evaluations: evaluations.holdings(),
     fields: fields.holdings().toSorted((a, b) => isSecret(b) - isSecret(a) || Number(a.name > b.name) - 0.5),
   };
 }
 
 /** Returns one line for each kind of content. With more than `namesShown` names of one kind, it says how many it leaves out. */
 export function beyondPageLines(
-  { notes, earlierWordings, unreadable, fields }: BeyondPage,
+  { notes, earlierWordings, unreadable, evaluations, fields }: BeyondPage,
   namesShown: number,
 ): string[] {
   const where = ({ entries, places }: Holding, shown = 3): string =>
@@ -114,6 +124,7 @@ export function beyondPageLines(
       (each) => `earlier wordings of rewritten messages, which may have been redacted: ${where(each)}`,
     ),
     ...unreadable.map((each) => `entries that cannot be decoded, such as encrypted ones: ${where(each)}`),
+    ...evaluations.map((each) => `results of evaluations, which are a part of their traces: ${where(each)}`),
     other.length > 0 && `fields: ${some(other, ({ name }) => name)}`,
   ].filter((line) => line !== false);
 }

@@ -16,6 +16,7 @@ import { type BeyondPage, beyondPageOf } from "./beyond-page.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
 import { citedReading, uncitedTextsOf } from "./cite.ts";
 import { type ExtractOptions, requestExtract } from "./extract/request.ts";
+import { withFeedbackMessages } from "./feedback.ts";
 import { type ConversationFile, extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
 import { disclosedOf, openContexts, type SignedContext } from "./open.ts";
 import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
@@ -32,7 +33,11 @@ export interface ConversationOptions extends ProveOptions {
   readonly withhold?: readonly Place[] | undefined;
   /** Shows the earlier wordings of rewritten messages, which may have been redacted. */
   readonly withEarlierWordings?: boolean | undefined;
+  /** Adds the thumbs, scores and notes that are stored beside the conversation. */
+  readonly withFeedback?: boolean | undefined;
 }
+
+type Making = ExtractOptions & Pick<ConversationOptions, "withFeedback">;
 
 export interface MadeConversation extends ProvenConversation {
   /** The file. */
@@ -110,7 +115,7 @@ function requireHalves(members: readonly Member[], ids: readonly string[]): void
 async function completeOf(
   stored: ConversationPort,
   ids: readonly string[],
-  options: ExtractOptions,
+  options: Making,
 ): Promise<Contents> {
   const { hasher, withEarlierWordings } = options;
   const { signed, port } = await signMembers(stored, options, async (from) => {
@@ -122,7 +127,9 @@ async function completeOf(
     // Traces were read to their ends already.
     for (const { contextId, role, isWithheld } of members)
       if (isWithheld !== true && role !== "trace") await Array.fromAsync(from.entries(contextId, 0n));
-    return { members };
+    return {
+      members: options.withFeedback ? [...members, ...(await feedbackMembersOf(from, ids))] : members,
+    };
   });
   const lines: SignedContext[] = [];
   for (const [contextId, { text, proven }] of signed) {
@@ -142,16 +149,22 @@ async function completeOf(
   return { file, whole, reading, cited, contexts, keys: keysOf([...signed.values()]) };
 }
 
+async function feedbackMembersOf(port: ConversationPort, ids: readonly string[]): Promise<Member[]> {
+  const chat = await readProvenChat(port, ids, { marksWithheld: true });
+  const members = chat === undefined ? [] : (await withFeedbackMessages(port, chat)).members;
+  return members.filter(({ role }) => role === "feedback");
+}
+
 async function extractOf(
   stored: ConversationPort,
   ids: readonly string[],
-  options: ExtractOptions,
+  options: Making,
 ): Promise<Contents> {
   const { found, ...members } = await signMembers(stored, options, async (from) => {
     const conversation = await readProvenChat(from, ids, { marksWithheld: true });
     if (conversation === undefined) throw noConversation(ids[0] ?? "");
     requireHalves(conversation.members, ids);
-    return conversation;
+    return options.withFeedback ? await withFeedbackMessages(from, conversation) : conversation;
   });
   const extract = await requestExtract(members, options);
   const file = { ...extract, version: pageVersion };

@@ -57,6 +57,7 @@ const roleWords = new Map(
     run: "one run of the agent",
     trace: "the trace of one request",
     traced: "the list of the traces of the same conversation",
+    feedback: "thumbs, scores and notes on the conversation",
     service: "the conversation at another service",
   }),
 );

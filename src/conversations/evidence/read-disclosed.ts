@@ -6,6 +6,7 @@
 
 import { compareCodePoints } from "../../core/entry.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { isFeedbackContext } from "../../feedback/contexts.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../conversation.ts";
 import { ContextReads } from "../read-context.ts";
@@ -13,6 +14,7 @@ import type { ReadOptions } from "../read-conversation.ts";
 import { earlierWordingsOf, transcriptItems, wireMessage } from "../transcript.ts";
 import { turnOf } from "../turns.ts";
 import { readProvenChat } from "../twins/chat.ts";
+import { withFeedbackMessages } from "./feedback.ts";
 import type { Disclosed } from "./open.ts";
 import { type Payloads, payloadsInMemory } from "./payloads.ts";
 import {
@@ -62,8 +64,11 @@ export async function readContexts(
   const [id = ""] = contextIds;
   const missing = new Set<string>();
   const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, options);
-  const conversation = await readProvenChat(reads, contextIds, options);
-  if (conversation === undefined) return undefined;
+  const chat = await readProvenChat(reads, contextIds, options);
+  if (chat === undefined) return undefined;
+  const conversation = [...contextIds].some(isFeedbackContext)
+    ? await withFeedbackMessages(reads, chat)
+    : chat;
   // For a reader who lacks its conversation, a trace is one of its own.
   if (tracePrefixOf(id) !== undefined)
     for (const named of (await reads.trace(id)).conversations) missing.add(named);

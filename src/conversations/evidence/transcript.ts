@@ -18,6 +18,7 @@ const speakers = new Map([
   ["task", "Task for a subordinate agent"],
   ["prompt", "The application's prompt to a model"],
   ["notice", "Notice from a program"],
+  ["feedback", "Feedback, which is no part of the conversation"],
   ["retrieval", "Search for documents"],
 ]);
 const markWords = new Map(

@@ -9,6 +9,7 @@ import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { isFeedbackContext } from "../../feedback/contexts.ts";
 import type { ContextPage, LedgerApi, RecentPage } from "../../ledger/ledger-api.ts";
 import type { ScanReader } from "../scan-reader.ts";
 import { type Folder, folderPathOf } from "./folder.ts";
@@ -93,7 +94,7 @@ async function addPage(
   for (const node of unanswered) reader.unanswered.add(node);
   const folders = new Set<Folder>();
   for (const { contextId: id, head } of contexts)
-    if (head.appendedAtNs >= sinceNs && !id.startsWith(reservedPrefix))
+    if (head.appendedAtNs >= sinceNs && !id.startsWith(reservedPrefix) && !isFeedbackContext(id))
       folders.add(root.add({ id, changedNs: head.appendedAtNs }));
   reader.slot.hold("contexts", root.bytes);
   await reader.slot.pause();

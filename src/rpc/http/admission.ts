@@ -9,7 +9,7 @@ import type { Credentials } from "../../access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
 import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
-import { langfusePath, otlpPath, otlpRefusal } from "./rest/otlp.ts";
+import { langfusePath, otlpPath, otlpRefusal, scorePaths } from "./rest/otlp.ts";
 import { browserCredential } from "./browser-credentials.ts";
 
 export class RequestCredentials implements Credentials {
@@ -28,7 +28,8 @@ export class RequestCredentials implements Credentials {
     const value = headers.get(name) ?? undefined;
     if (name !== "authorization" || value === undefined || !/^basic /i.test(value)) return value;
     // Langfuse's secret key is the token. Elsewhere, basic authentication is meant for a proxy, and browsers send it unasked.
-    if (!rawPath(url).startsWith(`${langfusePath}/`)) return value;
+    const path = rawPath(url);
+    if (!path.startsWith(`${langfusePath}/`) && !scorePaths.includes(path)) return value;
     const keys = Buffer.from(value.slice(6), "base64").toString();
     return `Bearer ${keys.slice(keys.indexOf(":") + 1)}`;
   }

@@ -18,7 +18,7 @@ import { tellEndOf } from "./event-stream.ts";
 import { inWords, methodWrong, plainText, rawPath, refuseGrpc, refusePath, withAllow } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
-import { langfusePath } from "./rest/otlp.ts";
+import { langfusePath, scorePaths } from "./rest/otlp.ts";
 import { refusePacked, type Rest, toConsole } from "./rest/routes.ts";
 import { followOverSse } from "./sse-contexts.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
@@ -106,7 +106,7 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
   app.all("/mcp", async ({ req, env }) =>
     afterBody(req.raw, await serveMcp(parts, req.raw, env.pass).catch(problem)),
   );
-  app.on("ALL", ["/v1/*", `${langfusePath}/v1/*`], (context) => {
+  app.on("ALL", ["/v1/*", `${langfusePath}/v1/*`, ...scorePaths], (context) => {
     const request = context.req.raw;
     const path = rawPath(request.url);
     const [watched, id] = watchPath.exec(path) ?? [];

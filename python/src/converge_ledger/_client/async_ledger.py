@@ -26,6 +26,7 @@ from .conversation_counts import ConversationCounts, count_conversations
 from .conversations import (
     ConversationSummary,
     Transcript,
+    TranscriptMessage,
     filters_of,
     list_conversations,
     period_of,
@@ -36,6 +37,7 @@ from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
 from .erase_conversations import conversation_subject, erase_conversations, user_subject
 from .erasure_report import ErasureReport, incomplete_error
+from .feedback import Feedback, MessagePlace, Thumb, add_feedback, list_feedback, rating_of, subject_of
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
@@ -454,6 +456,27 @@ class AsyncLedger:
     ) -> UsageReport:
         """Reports the failures, cost and durations of `during`, or of all time. Raises UNIMPLEMENTED up to 0.4.0."""
         return await get_usage(self._transport, prefix, user=user, agent=agent, during=during, time_zone=time_zone)
+
+    async def add_feedback(
+        self,
+        context: str,
+        *,
+        thumb: Thumb | None = None,
+        name: str | None = None,
+        score: float | None = None,
+        label: str | None = None,
+        note: str | None = None,
+        message: MessagePlace | TranscriptMessage | None = None,
+        response_id: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Feedback:
+        """Adds a thumb, a score or a note to a message of a conversation, by default its last answer."""
+        request = {**subject_of(context, message, response_id), **rating_of(thumb, name, score, label, note)}
+        return await add_feedback(self._transport, request, idempotency_key)
+
+    async def feedback(self, context: str) -> builtins.list[Feedback]:
+        """Returns the feedback of a conversation, the oldest first. Raises UNIMPLEMENTED up to 0.4.0."""
+        return await list_feedback(self._transport, context)
 
     async def senders(self, prefix: str = "", *, since: PointInTime | None = None) -> SenderList:
         """Returns the sources of data, with what their conversations lack. Raises UNIMPLEMENTED up to 0.4.0."""

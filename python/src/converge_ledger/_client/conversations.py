@@ -14,6 +14,7 @@ from .._wire.retry import logger
 from .._wire.transport import Transport, encode_request
 from .arguments import checked_number, checked_text, optional_text
 from .entry import time_of
+from .feedback import Feedback, read_feedback
 from .feedback_summary import FeedbackSummary, read_feedback_summary
 from .scan import GapTeller
 from .selection import PointInTime, bound_of
@@ -139,6 +140,9 @@ class TranscriptMessage:
     side_call: bool = False
     earlier: list[EarlierWording] = field(default_factory=list)
     """Oldest first."""
+    index: int = 0
+    """Among the messages of its entry."""
+    feedback: list[Feedback] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,6 +150,8 @@ class Transcript(ConversationSummary):
     members: list[ConversationMember]
     """The main context is the first."""
     messages: list[TranscriptMessage]
+    general_feedback: list[Feedback] = field(default_factory=list, kw_only=True)
+    """The feedback that is about no single message."""
 
 
 def filters_of(
@@ -205,6 +211,7 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
         **{each.name: getattr(summary, each.name) for each in fields(summary)},
         members=[_read_member(each) for each in whole.get("members", ())],
         messages=[_read_message(each) for each in whole["messages"]],
+        general_feedback=[read_feedback(each) for each in whole.get("generalFeedback", ())],
     )
 
 
@@ -283,6 +290,8 @@ def _read_message(message: Message) -> TranscriptMessage:
         duration_ms=_float_in(message, "durationMs"),
         side_call=message.get("sideCall", False),
         earlier=[_read_wording(each) for each in message.get("earlier", ())],
+        index=message.get("index", 0),
+        feedback=[read_feedback(each) for each in message.get("feedback", ())],
     )
 
 

@@ -109,6 +109,8 @@ class Ledger:
     count_conversations = _call(AsyncLedger.count_conversations)
     conversation = _call(AsyncLedger.conversation)
     usage = _call(AsyncLedger.usage)
+    add_feedback = _call(AsyncLedger.add_feedback)
+    feedback = _call(AsyncLedger.feedback)
     senders = _call(AsyncLedger.senders)
     why = _call(AsyncLedger.why)
     watch = _iterator(AsyncLedger.watch)

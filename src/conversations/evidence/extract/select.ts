@@ -258,7 +258,7 @@ class Selector {
 
   /** A span's log records have its history, and the spans above it name its conversation and its agent. */
   #entriesAround(span: Span | undefined): Entry[] {
-    const records = [...(span?.logs ?? [])];
+    const records = span?.logs.filter(({ evaluations }) => evaluations === undefined) ?? [];
     for (let above = span?.parent; above !== undefined; above = above.parent) records.push(above);
     return records.flatMap((record) =>
       sequencesOf(record).flatMap((each) => this.#entryAt({ ...record, sequence: Number(each) }) ?? []),

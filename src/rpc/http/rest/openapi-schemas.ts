@@ -8,6 +8,7 @@ import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { readableName } from "../../../client/conversations.ts";
 import { limits } from "../../../core/limits.ts";
 import * as wire from "../../../gen/converge/ledger/v1/conversations_pb.ts";
+import { FeedbackSchema, ListFeedbackResponseSchema } from "../../../gen/converge/ledger/v1/feedback_pb.ts";
 import { UsageReportSchema } from "../../../gen/converge/ledger/v1/usage_pb.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -128,7 +129,7 @@ function readableFields({ fields }: DescMessage): Json {
 }
 
 const { conversations, gaps } = readableFields(wire.ListConversationsResponseSchema);
-const { members, messages } = readableFields(wire.ReadConversationResponseSchema);
+const { members, generalFeedback, messages } = readableFields(wire.ReadConversationResponseSchema);
 
 export const schemas = {
   Entry: described("The payload is one of json, text and payload; or the entry is erased.", {
@@ -164,12 +165,14 @@ export const schemas = {
   Latest: object({ entries: list(extension("Entry", { contextId: text })), gaps: list(text), "next?": next }),
   Conversations: object({ conversations, gaps, "next?": next }),
   ConversationCounts: { type: "object", properties: readableFields(wire.CountConversationsResponseSchema) },
+  Feedback: { type: "object", properties: readableFields(FeedbackSchema) },
+  FeedbackList: object(readableFields(ListFeedbackResponseSchema)),
   Senders: object(readableFields(wire.ListSendersResponseSchema)),
   UsageReport: { type: "object", required: ["totals"], properties: readableFields(UsageReportSchema) },
   Transcript: {
     type: "object",
     required: ["id", "source", "members", "messages"],
-    properties: { ...readableFields(wire.ConversationSummarySchema), members, messages },
+    properties: { ...readableFields(wire.ConversationSummarySchema), members, generalFeedback, messages },
   },
   Activity: object({ counts: list(whole), gaps: list(text) }),
   Folders: object({

@@ -18,6 +18,8 @@ import { problem } from "./answers.ts";
 /** The SDKs of Langfuse put this before the usual path. */
 export const langfusePath = "/api/public/otel";
 export const otlpPath = new RegExp(`^(?:${langfusePath})?/v1/(?:traces|logs|metrics)$`);
+/** They send scores to one of these, depending on their version. */
+export const scorePaths: readonly string[] = ["/api/public/scores", "/api/public/ingestion"];
 export const prefixHeader = "Ledger-Prefix";
 
 /** Reasons whose usual status would make exporters retry in vain, or drop their data without need. */

@@ -23,6 +23,7 @@ import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
 import { methodWrong, plainText, withAllow } from "../refusals.ts";
 import { appendEntry, appendParameters, appendLines, refuseForeignPage } from "./append.ts";
+import { feedbackRoutes } from "./feedback-routes.ts";
 import {
   sendsLines,
   metadataPrefix,
@@ -41,7 +42,7 @@ import { scanRoutes } from "./scan-routes.ts";
 import { walkRoutes } from "./walk-routes.ts";
 import { openApi } from "./openapi.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
-import { otlpPath, otlpRefusal, type Receiver } from "./otlp.ts";
+import { otlpPath, otlpRefusal, type Receiver, scorePaths } from "./otlp.ts";
 import { answersJson, jsonAnswer, PartlyDone, problem } from "./answers.ts";
 import {
   contextsParameters,
@@ -189,6 +190,7 @@ export const routes: readonly Route[] = [
   ...conversationRoutes,
   ...usageRoutes,
   ...erasureRoutes,
+  ...feedbackRoutes,
   ...overviewRoutes,
   ...consumerRoutes,
   ...priceRoutes,
@@ -240,6 +242,8 @@ export function createRest(parts: RestParts): Rest {
         () => receive(request, path, pass),
         (error) => otlpRefusal(request, error),
       );
+    if (scorePaths.includes(path))
+      return measured(parts.metrics, "AddFeedback", () => receive(request, path, pass));
     const known = matchers.filter(({ pattern }) => pattern.test(path));
     const found = known.find(({ route }) => route.method === method);
     if (known.length === 0) return path.startsWith("/v1/") ? refusePath(path) : undefined;

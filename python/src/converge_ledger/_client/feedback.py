@@ -1,0 +1,99 @@
+"""Adds and lists thumbs, scores and notes."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+from datetime import datetime
+from typing import TYPE_CHECKING, Literal
+
+from .._wire.protobuf import Message
+from .._wire.transport import Transport
+from .arguments import checked_number, checked_text, optional_text
+from .entry import time_of
+from .new_entry import random_key
+
+if TYPE_CHECKING:
+    from .conversations import TranscriptMessage
+
+Thumb = Literal["up", "down", "none"]
+
+_SERVICE = "/converge.ledger.v1.FeedbackService/"
+
+
+@dataclass(frozen=True, slots=True)
+class MessagePlace:
+    context: str
+    sequence: int
+    index: int | None = None
+    """Among the messages of that entry, from 0. None means the last."""
+
+
+@dataclass(frozen=True, slots=True)
+class Feedback:
+    context: str
+    """With `sequence`: the entry that stores it."""
+    sequence: int
+    message: MessagePlace | None
+    """None if it is about the whole conversation, or its message is not there."""
+    thumb: str
+    name: str
+    score: float | None
+    label: str
+    note: str
+    author: str
+    source: str
+    """`api`, `otel` or `langfuse`."""
+    time: datetime
+
+
+def rating_of(
+    thumb: Thumb | None, name: str | None, score: float | None, label: str | None, note: str | None
+) -> Message:
+    texts = {"thumb": thumb, "name": name, "label": label, "note": note}
+    rating: Message = {field: optional_text(field, text) for field, text in texts.items()}
+    if score is None:
+        return rating
+    if not math.isfinite(score):
+        raise ValueError(f"score is {score}: give a finite number")
+    return {**rating, "score": float(score)}
+
+
+def subject_of(context: str, message: MessagePlace | TranscriptMessage | None, response_id: str | None) -> Message:
+    subject: Message = {
+        "conversationId": checked_text("context", context),
+        "responseId": optional_text("response_id", response_id),
+    }
+    if message is None:
+        return subject
+    place = {"contextId": message.context, "sequence": str(checked_number("sequence", message.sequence))}
+    index = {} if message.index is None else {"index": checked_number("index", message.index)}
+    return {**subject, "message": {**place, **index}}
+
+
+async def add_feedback(transport: Transport, request: Message, idempotency_key: str | None) -> Feedback:
+    key = optional_text("idempotency_key", idempotency_key) or random_key()
+    answer = await transport.call(_SERVICE + "AddFeedback", {**request, "idempotencyKey": key})
+    return read_feedback(answer["feedback"])
+
+
+async def list_feedback(transport: Transport, context: str) -> list[Feedback]:
+    answer = await transport.call(_SERVICE + "ListFeedback", {"conversationId": checked_text("context", context)})
+    return [read_feedback(each) for each in answer.get("feedback", ())]
+
+
+def read_feedback(item: Message) -> Feedback:
+    place = item.get("message")
+    return Feedback(
+        context=item["contextId"],
+        sequence=int(item["sequence"]),
+        message=place and MessagePlace(place["contextId"], int(place["sequence"]), place.get("index", 0)),
+        thumb=item.get("thumb", ""),
+        name=item.get("name", ""),
+        score=float(item["score"]) if "score" in item else None,
+        label=item.get("label", ""),
+        note=item.get("note", ""),
+        author=item.get("author", ""),
+        source=item["source"],
+        time=time_of(int(item["timeNs"])),
+    )
