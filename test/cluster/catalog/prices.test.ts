@@ -10,7 +10,13 @@ import { CatalogCluster } from "./catalog-cluster.ts";
 
 setDefaultTimeout(2 * patienceMs);
 
-const call: PricedStep = { kind: "model", model: "gpt-4o", tokens: { input: 1e6, output: 0 }, cost: undefined, timeMs: 0 };
+const call: PricedStep = {
+  kind: "model",
+  model: "gpt-4o",
+  tokens: { input: 1e6, output: 0 },
+  cost: undefined,
+  timeMs: 0,
+};
 
 test.each([true, false])("all nodes estimate alike, also with one dead; own price: %p", async (isOwn) => {
   using cluster = new CatalogCluster();
