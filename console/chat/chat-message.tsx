@@ -12,7 +12,7 @@ import { messagesOfTurn, type Turn, turnOf } from "../../src/conversations/turns
 import { shortened } from "../../src/core/json-view.ts";
 import { Content, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
-import { counted } from "../shell/format.ts";
+import { counted, dateOf, localTime, utcTime } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Text, Time } from "../shell/parts.tsx";
 import { type MessageFeedback, useFeedbackParts } from "./feedback.tsx";
@@ -107,10 +107,10 @@ export function ChatMessage(props: Props): JSX.Element {
 }
 
 function CallFacts({ of, spend }: { readonly of: Message } & Pick<Props, "spend">): JSX.Element {
-  const { model, tokens, timeNs, durationMs } = of;
+  const { role, model, tokens, timeNs, durationMs } = of;
   return (
     <span class="call-facts">
-      {timeNs !== undefined && <Time ns={timeNs} />}
+      {timeNs !== undefined && (role === "user" ? <Time ns={timeNs} /> : <TimeOfDay of={dateOf(timeNs)} />)}
       {model && <Text of={shortened(model)} />}
       {durationMs !== undefined && <Duration ms={durationMs} />}
       {tokens && (
@@ -120,5 +120,14 @@ function CallFacts({ of, spend }: { readonly of: Message } & Pick<Props, "spend"
       )}
       {spend?.total !== undefined && <Money of={spend} />}
     </span>
+  );
+}
+
+/** The question of its turn has the date. */
+function TimeOfDay({ of: date }: { readonly of: Date }): JSX.Element {
+  return (
+    <time dateTime={date.toISOString()} title={utcTime(date)}>
+      {localTime(date).split(" ")[1]}
+    </time>
   );
 }

@@ -5,7 +5,7 @@
  */
 
 import type { JSX } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { isFailure } from "../../src/conversations/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -24,6 +24,7 @@ import { CausesLine, useCauses } from "./causes.tsx";
 import { ChatMessage } from "./chat-message.tsx";
 import { FeedbackList } from "./feedback.tsx";
 import { asideNameOf, excerptOf, groupsOf } from "./groups.ts";
+import { highlightWords } from "./highlight-words.ts";
 import { keyOfPlace, placeOfRow } from "./message-place.ts";
 import { EntrySource, MemberSource } from "./message-source.tsx";
 import { OtherEntries } from "./other-entries.tsx";
@@ -51,6 +52,10 @@ export function ConversationView(props: Props): JSX.Element {
   const [place] = useState(() => openingPlaceOf(rows, wanted, state));
   const window = useWindow(rows, place?.row, reading, isRunning);
   const { shown, markedKey } = window;
+  useEffect(
+    () => highlightWords(reading.list.current?.querySelector("[aria-current=true]"), parameter("words")),
+    [],
+  );
   const why = useCauses(contextId, state, all);
   const waitsFor = figures?.summary?.waitsFor ?? "";
   const callStates = useMemo(() => callStatesOf(state.conversation.messages, waitsFor), [state, waitsFor]);
@@ -163,7 +168,7 @@ export function ConversationView(props: Props): JSX.Element {
         {groups.map(drawnGroup)}
       </div>
       <More name="Later messages" left={window.later} move={() => window.move("newer")} />
-      {(window.later > 0 || (isRunning && isReading)) && (
+      {(window.later > 0 || (isRunning && isReading && reading.isScrolled.current())) && (
         <button type="button" class="to-end" onClick={window.toEnd}>
           {isRunning ? "Follow the end" : "Go to the end"}
         </button>

@@ -46,7 +46,8 @@ export function Facts({ summary, users: named }: Props): JSX.Element {
         <Time of={started} />
       </Fact>
       <Fact name="Duration">
-        <Duration ms={durationMs} />
+        {/* Messages that were stored at once tell no duration. */}
+        <Duration ms={durationMs || undefined} />
       </Fact>
       <Fact name="Tokens">
         {tokens === 0 ? (

@@ -1,5 +1,5 @@
 /**
- * Gathers the messages that begin folded: instructions, prompts and side calls.
+ * Gathers the messages that begin folded: instructions, prompts, a program's notices and side calls.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import { partsOf, type Row } from "../context/rows.ts";
 const asideNames = new Map([
   ["system", "Instructions"],
   ["developer", "Instructions"],
+  ["notice", "Notice"],
   ["prompt", "Prompt"],
 ]);
 

@@ -74,7 +74,12 @@ export function MemberLinks({
     });
   return (
     <>
-      {mainId !== contextId && <a href={contextLink(mainId)}>Main conversation</a>}
+      {mainId !== contextId && (
+        <span>
+          This page has one part, and the figures cover all.{" "}
+          <a href={contextLink(mainId)}>Main conversation</a>
+        </span>
+      )}
       {links.length <= unfoldedMax ? (
         links
       ) : (

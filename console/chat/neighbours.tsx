@@ -27,13 +27,30 @@ export function Neighbours({ id }: { readonly id: string }): JSX.Element {
   const { previous, next } = listed ?? amongNewest ?? {};
   return (
     <nav aria-label="Other conversations">
-      <Step rel="prev" link={previous}>Previous</Step>
-      <Step rel="next" link={next}>Next</Step>
+      <Step rel="prev" link={previous}>
+        Previous
+      </Step>
+      <Step rel="next" link={next}>
+        Next
+      </Step>
     </nav>
   );
 }
 
-function Step({ rel, link, children }: Parent & { readonly rel: string; readonly link: string | undefined }): JSX.Element {
-  if (link === undefined) return <a class="quiet" rel={rel} role="link" aria-disabled>{children}</a>;
-  return <a class="quiet" rel={rel} href={link}>{children}</a>;
+function Step({
+  rel,
+  link,
+  children,
+}: Parent & { readonly rel: string; readonly link: string | undefined }): JSX.Element {
+  if (link === undefined)
+    return (
+      <a class="quiet" rel={rel} role="link" aria-disabled>
+        {children}
+      </a>
+    );
+  return (
+    <a class="quiet" rel={rel} href={link}>
+      {children}
+    </a>
+  );
 }

@@ -59,7 +59,7 @@ function probeOf(part: Part): string {
   return text.slice(0, probeLength);
 }
 
-function termsOf(text: string): Set<string> {
+export function termsOf(text: string): Set<string> {
   const terms = new Set<string>();
   visitWords(text.slice(0, searchedLengthMax), (word) => word.terms.forEach((term) => terms.add(term)));
   return terms;

@@ -1,6 +1,7 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Locator, Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { moneyText } from "../../src/core/money.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
@@ -112,11 +113,12 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
 
   test("a stored and traced chat is shared, and erased with its title and notes", async () => {
     const id = await stored("twins", "openai-agents");
-    const { firstQuestion } = await client.conversation(id);
+    const { firstQuestion, spend } = await client.conversation(id);
     await client.addFeedback(id, { note: "Ask the depot" });
     await using tab = await open(pageOf(id));
     const { page } = tab;
     await page.getByText("Ask the depot").waitFor();
+    await page.locator(".chat-facts", { hasText: `${moneyText(spend)} estimated` }).waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     for (const [item, name, text] of [
       ["Copy link", "link", pageOf(id)],

@@ -106,6 +106,9 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     );
     await page.goto(`${contextPage(id)}?words=invoice#${copy?.sequence}`);
     await page.locator(".message:focus", { hasText: "The invoice is paid." }).waitFor();
+    await until("the word is painted", () =>
+      page.evaluate<boolean>(`CSS.highlights.get("found")?.size === 1`),
+    );
     await choose(page, "Find or jump");
     await enter(page, "Jump to", `${entries.findLast(({ key }) => key.startsWith("id:"))?.sequence}`);
     await shows(page, "holds no message");

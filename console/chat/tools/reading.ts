@@ -75,7 +75,7 @@ function commandOf(fields: Fields): CallReading | undefined {
   if (words.length === 0 || !words.every((word) => word !== undefined)) return undefined;
   if (words.length === 2 && words[0] === "apply_patch") return patchReading(words[1] ?? "");
   const command = given === undefined ? words.join("\n") : scriptOf(words);
-  const patch = /^apply_patch <<\s*['"]?(\w+)['"]?\n(.*)\n\1\s*$/s.exec(command)?.[2];
+  const patch = /^apply_patch <<\s*['"]?(\w+)['"]?\n((?:(?!\n\1\n).)*)\n\1\s*$/s.exec(command)?.[2];
   return patch === undefined ? { kind: "command", gist: shortened(command), command } : patchReading(patch);
 }
 

@@ -16,7 +16,7 @@ interface Props {
   readonly state?: CallState | undefined;
   readonly durationMs: number | undefined;
   readonly opens: boolean;
-  /** The links and the proof of the result. They stay in sight while the call is folded. */
+  /** The links and the proof of the result. The proof stays in sight while the call is folded. */
   readonly source?: ComponentChildren;
 }
 
