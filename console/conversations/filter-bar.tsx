@@ -68,6 +68,11 @@ function AgentChoice({ agents }: { readonly agents: readonly string[] }): JSX.El
   );
 }
 
+function chipText(name: string, value: string): string {
+  if (name === "source") return sourceName(value);
+  return value === "-" && ["tool", "model", "error"].includes(name) ? "not named" : value;
+}
+
 function Chips(): JSX.Element | null {
   const chips = Object.entries(chipLabels)
     .map(([name, label]) => ({ name, label, value: parameter(name) }))
@@ -79,7 +84,7 @@ function Chips(): JSX.Element | null {
         <a class="chip chosen" href={changedLink({ [name]: "" })} title="Remove this filter">
           <span>
             <span class="unseen">Remove </span>
-            <span class="muted">{label}:</span> <Text of={name === "source" ? sourceName(value) : value} />
+            <span class="muted">{label}:</span> <Text of={chipText(name, value)} />
           </span>
           <span aria-hidden="true">×</span>
         </a>

@@ -4,6 +4,7 @@ import { plainLine } from "../home/plain-line.ts";
 import { lazy } from "../shell/lazy.tsx";
 import { parameter } from "../shell/router.ts";
 import { Text } from "../shell/parts.tsx";
+import { failureText } from "./failure-text.ts";
 
 const MatchingSentence = lazy(async () => (await import("./matching-sentence.tsx")).MatchingSentence);
 
@@ -25,12 +26,4 @@ export function Outcome({ of: summary, words }: OutcomeProps): JSX.Element {
   if (waitsFor !== "" && parameter("failed") === "") return line("outcome-waiting", `Waits for ${waitsFor}`);
   if (summary.failed) return line("outcome-failed", failureText(lastError));
   return line("", plainLine(lastAnswer));
-}
-
-/** A tool's error begins with the tool's name. Any other may begin with the name of an exception's class. */
-function failureText(error: string): string {
-  const [, name, reason] = /^([a-z][\w.-]*)(?<![Ee]rror|Exception): (?:Error: )?(.*)$/s.exec(error) ?? [];
-  if (name !== undefined) return `${name} failed: ${reason}`;
-  if (/^[\w ]+ failed\b/.test(error)) return error;
-  return error === "" ? "Failed" : `Failed: ${error}`;
 }

@@ -1,5 +1,7 @@
 /** Marks of emphasis count only in pairs around words, so that `2 ** 8` and `__init__` stay as they are. */
 const emphasis = /(?<![\w*])(\*{1,3}|~~)(?=[^\s*])([^*]*?[^\s*])\1(?![\w*])/g;
+/** Its closing mark was in the part that is cut off. */
+const cutEmphasis = /(?<!\S)\*\*(?=(?:[^\s*][^*]*)?…$)/;
 
 /** Returns a preview without Markdown's marks of headings, code, links, tables and emphasis. */
 export function plainLine(line: string): string {
@@ -7,7 +9,8 @@ export function plainLine(line: string): string {
     .replaceAll(/^#{1,6} |(?<= )#{2,6} |```\w* ?/g, "")
     .replaceAll(/`([^`]+)`/g, "$1")
     .replaceAll(/\[([^[\]]+)\]\(https?:[^\s)]+\)/g, "$1")
-    .replaceAll(emphasis, "$2");
+    .replaceAll(emphasis, "$2")
+    .replace(cutEmphasis, "");
 }
 
 /** Bars count as a table's only if the rule below its head is there. */

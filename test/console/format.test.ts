@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { failureText } from "../../console/conversations/failure-text.ts";
 import { ageText, durationText, localTime } from "../../console/shell/format.ts";
 
 test("a time is the reader's, and relative within a day", () => {
@@ -22,4 +23,14 @@ test("a duration has the unit that suits it", () => {
   expect([0.2, 81, 999.7, 1440, 12_300, 300_000, 3 * 86_400_000].map(durationText).join()).toBe(
     "<1 ms,81 ms,1 s,1.4 s,12 s,5 min,3 d",
   );
+});
+
+test.each([
+  ["pay: Error: 503 Please fix your mistakes.", "pay failed: 503"],
+  ["pay: An error occurred while running the tool. Please try again. Error: Error: 503", "pay failed: 503"],
+  ["openai.RateLimitError: 429", "Failed: openai.RateLimitError: 429"],
+  ["The run failed: down", "The run failed: down"],
+  ["", "Failed"],
+])("the error %j reads %j", (error, text) => {
+  expect(failureText(error)).toBe(text);
 });

@@ -11,6 +11,7 @@ test("a preview loses Markdown's marks, and keeps other stars and underscores", 
     "Sum 249 EUR for A-1, see this",
   );
   expect(plainLine("| Item | Days | | --- | ---: | | Fan | 25 |")).toBe("Item · Days · Fan · 25");
+  expect(plainLine("It costs **249 E…")).toBe("It costs 249 E…");
   const plain = "ls | wc, 2 ** 8, a*b*c, __init__, *.ts and *.js, order # 7";
   expect(plainLine(plain)).toBe(plain);
 });
