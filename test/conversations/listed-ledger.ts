@@ -10,6 +10,7 @@ import { reservedMetadataPrefix } from "../../src/core/entry.ts";
 import { objectAt } from "../../src/core/json-values.ts";
 import { recordings, send } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";
+import { until } from "../support/until.ts";
 
 export const spans = recordings["openinference-instrumentation-openai 0.1.81"] ?? [];
 
@@ -72,6 +73,7 @@ export async function expectFilters(client: LedgerClient): Promise<void> {
     ["threads/garden"],
     [],
   ]);
+  await until("the count is exact", async () => (await client.countConversations()).all?.atLeast === false);
   expect(await client.countConversations()).toMatchObject({
     all: { count: 3, atLeast: false },
     flagged: { count: 1, atLeast: false },

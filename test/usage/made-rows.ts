@@ -42,14 +42,16 @@ export function callWithRows(count: number, valuesAt: (at: number) => Partial<Li
     });
   };
   const rowsOf: CatalogView["listedRowsOf"] = (ids) => Promise.resolve(ids.map(Number).map(rowAt));
-  const view = {
+  const view: CatalogView = {
     kind: "view",
     readsAll: true,
     rows,
     listedRows: rows,
     rowsOf,
     listedRowsOf: rowsOf,
-  } as CatalogView;
+    listedRowsWith: rowsOf,
+    tally: () => Promise.resolve([]),
+  };
   const call = catalogWorld().call();
   return { ...call, catalog: { ...call.catalog, view: () => Promise.resolve(view) } };
 }
