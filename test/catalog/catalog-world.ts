@@ -14,6 +14,7 @@ import { Catalog } from "../../src/catalog/catalog.ts";
 import { StoreFeed } from "../../src/catalog/store-feed.ts";
 import type { ReadingCall } from "../../src/conversations/ledger-port.ts";
 import type { ConversationCall } from "../../src/conversations/scan-reader.ts";
+import { isFeedbackContext } from "../../src/feedback/contexts.ts";
 import { Prices } from "../../src/prices/prices.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
@@ -50,7 +51,10 @@ export function catalogWorld(
       store: catalogStore,
       feed: new StoreFeed({ ...source, readableSizeOf: (contextId) => ledger.readableSizeOf(contextId) }),
       ledger: {
-        get: (request) => ledger.get(request).finally(() => reads.push(request.contextId)),
+        get: (request) =>
+          ledger.get(request).finally(() => {
+            if (!isFeedbackContext(request.contextId)) reads.push(request.contextId);
+          }),
         list: (range) => ledger.list(range),
       },
       generation: 0,

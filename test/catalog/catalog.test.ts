@@ -3,6 +3,7 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
 import { catalogRevision, decodeManifest, encodeManifest } from "../../src/catalog/manifest.ts";
+import { isFeedbackContext } from "../../src/feedback/contexts.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import { ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
@@ -36,6 +37,7 @@ function interrupted(
     list: (range) => world.ledger.list(range),
     async get(request) {
       const result = await world.ledger.get(request);
+      if (isFeedbackContext(request.contextId)) return result;
       const earlier = reads.filter((id) => id === request.contextId).length;
       reads.push(request.contextId);
       await during(request.contextId, earlier);
