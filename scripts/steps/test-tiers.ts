@@ -119,6 +119,7 @@ const longFiles = [
   "conversations/evidence-pinned",
   "conversations/hits",
   "conversations/list",
+  "conversations/list-filters",
   "conversations/long",
   "conversations/mcp",
   "conversations/odd-entries",

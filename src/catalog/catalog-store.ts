@@ -116,7 +116,7 @@ export interface TallyQuery {
   readonly flags: number;
 }
 
-/** Rows of equal flags. Those outside the period have only `unlisted`, and so may all if `limit` rows have the flags. */
+/** Rows of equal flags. Those outside the period have only `unlisted`, and so may any in a tally that reaches its limit. */
 export interface RowGroup {
   readonly flags: number;
   readonly count: number;

@@ -41,7 +41,7 @@ export async function countByColumns(
   const sure = groups.filter((group) => group.unsureId === undefined && !(group.flags & rowFlags.unlisted));
   const unsureIds = [...new Set(groups.flatMap(({ unsureId }) => unsureId ?? []))];
   // A lower bound can do without a few of them.
-  const isNegligible = isCut && unsureIds.length < limit / 2;
+  const isNegligible = isCut && unsureIds.length < rowCountOf(sure);
   const read = isNegligible ? [] : await counter.groupsOf(unsureIds, question);
   return countsOf([...sure, ...read.filter((group) => (group.flags & flags) === flags)], isCut);
 }

@@ -53,7 +53,8 @@ export class ChatCounter {
       const batch = await source.read(cursor, chatsPerRead);
       if (this.#view === undefined) this.#noteAgents(batch.chats.flatMap(({ halves }) => halves));
       for (const chat of batch.chats) {
-        if (groups.length >= countMax || this.#isSpent) return countsOf(groups, true);
+        if (groups.length >= countMax || (this.#text !== undefined && this.#isSpent))
+          return countsOf(groups, true);
         const group = await this.#groupOf(chat, question);
         if (group !== undefined) groups.push(group);
       }

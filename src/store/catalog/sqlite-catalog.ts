@@ -5,17 +5,16 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import {
-  rowFlags,
-  type CatalogState,
-  type CatalogStore,
-  type CatalogWrite,
-  type IdRange,
-  type RowGroup,
-  type RowPage,
-  type RowQuery,
-  type StaleMark,
-  type TallyQuery,
+import type {
+  CatalogState,
+  CatalogStore,
+  CatalogWrite,
+  IdRange,
+  RowGroup,
+  RowPage,
+  RowQuery,
+  StaleMark,
+  TallyQuery,
 } from "../../catalog/catalog-store.ts";
 import { isBadPage, StoreError } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../tasks/serial.ts";
@@ -25,7 +24,7 @@ import type { CatalogFile } from "../sqlite-store.ts";
 import type { CatalogChange, CatalogOutcome } from "./catalog-writer.ts";
 import { listsOf, readPage } from "./row-pages.ts";
 import { CatalogRowReader } from "./row-reader.ts";
-import { groupOf, hasFlagsSql, tallySql } from "./row-tally.ts";
+import { tallyRows } from "./row-tally.ts";
 import { idSql, listLengthMax, listSql, type Sql, sql } from "./sql-text.ts";
 import { zeroReachableTexts } from "./zero-texts.ts";
 
@@ -85,13 +84,10 @@ export class SqliteCatalog implements CatalogStore {
 
   async tally(query: TallyQuery): Promise<RowGroup[]> {
     const table = `catalog_row INDEXED BY ${query.flags === 0 ? "catalog_row_by_time" : "catalog_row_by_flags"}`;
-    if (query.flags !== 0) {
-      // The index alone tells that the tally would be cut, for a small part of its cost.
-      const last = sql`SELECT 1 FROM catalog_row INDEXED BY catalog_row_by_flags
-        WHERE ${hasFlagsSql(query.flags)} LIMIT 1 OFFSET ${query.limit - 1}`;
-      if ((await this.#read(last)).length > 0) return [groupOf([rowFlags.unlisted, query.limit])];
-    }
-    return (await this.#read(tallySql(query, { table, isConversation: "flags & 1" }))).map(groupOf);
+    return await tallyRows((statement) => this.#read(statement), query, {
+      table,
+      isConversation: "flags & 1",
+    });
   }
 
   async usedKeys(keys: readonly number[]): Promise<number[]> {

@@ -21,7 +21,8 @@ import {
   readPage,
   remainingRange,
 } from "../catalog/row-pages.ts";
-import { groupOf, tallySql } from "../catalog/row-tally.ts";
+import { tallyRows } from "../catalog/row-tally.ts";
+import type { Sql } from "../catalog/sql-text.ts";
 import { array, type Parameter, type Query, records } from "./connection.ts";
 import { theRow } from "./presence.ts";
 
@@ -34,6 +35,7 @@ export interface StatementRows {
 const usualRows: StatementRows = { sorted: 1024, walked: 16_384 };
 const listLengthMax = 256;
 
+const tallyDialect = { table: "ledger.catalog_row", isConversation: "flags & 1 = 1" };
 const stateSql = "SELECT version, manifest, ledger.catalog_is_usable() FROM ledger.catalog_state";
 const writeSql = "SELECT ledger.write_catalog($1, $2, $3, $4, $5, $6, $7, $8, $9)";
 const rowsSql = `SELECT * FROM ledger.catalog_rows(
@@ -57,17 +59,7 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
     write: (write) => ask(writeSql, ...writeArguments(write)),
     clear: (version) => ask("SELECT ledger.clear_catalog($1)", BigInt(version)),
     rows: (asked) => readPage(asked, { listLengthMax, read: (part) => readPart(query, part, statementRows) }),
-    async tally(asked) {
-      const { text, values } = tallySql(asked, {
-        table: "ledger.catalog_row",
-        isConversation: "flags & 1 = 1",
-      });
-      let parameters = 0;
-      const numbered = text.replaceAll("?", () => `$${++parameters}::bigint`);
-      return (await query<unknown[]>(numbered, ...values.map((value) => BigInt(value as number)))).map(
-        groupOf,
-      );
-    },
+    tally: (asked) => tallyRows((statement) => runWithIntegers(query, statement), asked, tallyDialect),
     async usedKeys(keys) {
       const rows = await query<[bigint]>("SELECT ledger.used_catalog_keys($1)", array(keys));
       return rows.map(([key]) => Number(key));
@@ -80,6 +72,12 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
     countMarks: async () =>
       Number(theRow(await query<[bigint]>("SELECT count(*) FROM ledger.catalog_mark"))[0]),
   };
+}
+
+async function runWithIntegers(query: Query, { text, values }: Sql): Promise<unknown[][]> {
+  let parameters = 0;
+  const numbered = text.replaceAll("?", () => `$${++parameters}::bigint`);
+  return [...(await query<unknown[]>(numbered, ...values.map((value) => BigInt(value as number))))];
 }
 
 function writeArguments(write: CatalogWrite): Parameter[] {
