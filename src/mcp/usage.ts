@@ -53,7 +53,7 @@ function answerOf({ report, during, emptyNote }: UsageOverview, rowsMax: number)
     tools: report.tools.map(callOf),
     models: report.models.map(callOf),
     days: report.days.toReversed().map(withCost),
-    conversations: report.conversations.map(({ conversations: _, ...chat }) => withCost(chat)),
+    conversations: report.conversations.map((chat) => ({ ...withCost(chat), conversations: undefined })),
     users: report.users.map(withCost),
   });
   const omitted = lists

@@ -54,7 +54,7 @@ async function expectAgreement(call: CatalogCall, filters: Partial<UsageRequest>
     const { calls, durations } =
       (kind === "tool" ? tools : models).find(({ name }) => name === (group[`step.${kind}`] ?? "")) ??
       expect.unreachable();
-    expect<unknown>([calls, durations?.medianMs, durations?.p95Ms]).toEqual([
+    expect([calls, durations?.medianMs, durations?.p95Ms]).toEqual([
       count,
       median?.["step.duration_ms"] ?? undefined,
       p95?.["step.duration_ms"] ?? undefined,
