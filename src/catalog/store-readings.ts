@@ -65,8 +65,6 @@ class Plan {
     const oldKeys = new Set(before && keys.dependencies(before));
     // Changes and erasures during the reading have found the row only by its old keys.
     const newKeys = keys.dependencies(row).filter((key) => !oldKeys.has(key));
-    // The scores of a session find its row by the name.
-    if (row.source === "otel" && before?.source !== "otel") newKeys.push(keys.name("traced", row.id));
     const isMarkedAgain = mark.last > begun.version;
     if ((isMarkedAgain || newKeys.length > 0) && this.#mayHaveErased(reading)) {
       // With the keys in place, erasures of other contexts do not refuse the next reading.
@@ -84,6 +82,8 @@ class Plan {
     // A former member may be a conversation of its own now.
     for (const id of before?.members ?? [])
       if (!settled.has(id) && this.#rows.get(id) === undefined) this.#mark(id, mark.first);
+    // The scores of a session find its row by the name, which an emptied row lacks.
+    if (row.source === "otel" && before?.source !== "otel") newKeys.push(keys.name("traced", row.id));
     if (isMarkedAgain || (await this.#haveChanged(newKeys, begun))) this.#mark(row.id, begun.version + 1);
   }
 
