@@ -54,6 +54,14 @@ export function barsOf(rows: readonly DayUsage[], bounds: readonly string[]): { 
   return { unit: unit.name, bars };
 }
 
+/** Returns such as `Mar 1 – 31, 2026`. */
+export function rangeText(bars: readonly DayBar[]): string {
+  const [first, last] = [bars[0], bars.at(-1)];
+  if (first === undefined || last === undefined) return "";
+  const format = new Intl.DateTimeFormat("en", { dateStyle: "medium", timeZone: "UTC" });
+  return format.formatRange(Date.parse(first.since), Date.parse(last.until) - 1);
+}
+
 /** The smallest models share the last series. The others are in the order of their names, so both measures colour them alike. */
 export function seriesOf(rows: readonly DayUsage[], measure: Measure): Series[] {
   const models = [...Map.groupBy(rows, ({ model }) => model)]

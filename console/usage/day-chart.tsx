@@ -17,6 +17,7 @@ import {
   barsOf,
   type DayBar,
   type Measure,
+  rangeText,
   scaleTopOf,
   type Series,
   seriesOf,
@@ -52,6 +53,7 @@ export function DayChart({ report }: { readonly report: UsageReport }): JSX.Elem
     <section class="card titled">
       <div class="heading">
         <h2>{name}</h2>
+        <small class="muted wide">{rangeText(bars)}</small>
         <nav class="measures at-end" aria-label="Measure">
           {Object.entries(measureNames).map(([by, label]) => (
             <a href={changedLink({ by })} aria-current={by === measure}>
@@ -151,7 +153,7 @@ function Legend(
             {another !== undefined ? (
               <span>{each.name}</span>
             ) : (
-              <a href={listLink({ model: model || none, sort: measure })}>
+              <a href={listLink({ model: model || none, sort: measure })} title={each.name}>
                 <Text of={each.name} />
               </a>
             )}

@@ -133,7 +133,7 @@ function preferences(atMs: number): Step {
       atMs,
     );
   });
-  return { atMs, run: (shop) => Promise.all(notes.map((note) => note.run(shop))) };
+  return { atMs, run: (shop) => Array.fromAsync(notes, (note) => note.run(shop)) };
 }
 
 function erasedNote(atMs: number): Step[] {

@@ -117,6 +117,6 @@ export class ChosenStays {
   }
 }
 
-export function partsOf(chats: readonly Chat[]): Part[] {
+function partsOf(chats: readonly Chat[]): Part[] {
   return chats.flatMap(({ plans }) => plans.flatMap(({ parts }) => parts));
 }

@@ -13,7 +13,7 @@ import {
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
-import { ChosenStays, partsOf } from "./chosen-stays.ts";
+import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
 import type { ErasurePort, ListedChat } from "./port.ts";
@@ -40,10 +40,10 @@ export async function* eraseConversations(
   requireReadablePrefix(port, request.prefix);
   const erasure: Erasure = { port, request, notices: new Set() };
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
-  const plans = chats.flatMap((chat) => chat.plans);
   const related = await findRelated(erasure, chats);
   const chosen = await ChosenStays.plan(erasure, chats, related);
   yield* chosen.chats.flatMap(plannedConversations);
+  const plans = [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
   const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
   const plan = create(ErasurePlanSchema, {
     otherParts: otherParts.map(plannedPart),
@@ -54,7 +54,7 @@ export async function* eraseConversations(
     conversationsWithoutUser: related.conversationsWithoutUser,
   });
   yield { case: "plan", value: plan };
-  requireScopes(port, [...otherParts, ...partsOf([...chosen.chats, ...chats])]);
+  requireScopes(port, [...otherParts, ...plans.flatMap(({ parts }) => parts)]);
 
   let isFinished = request.dryRun !== true;
   if (request.dryRun !== true) {
