@@ -121,7 +121,7 @@ describe.skipIf(!hasOpenssl || lacksChromium)(
       await choose(page, "Save as evidence", "Share");
       await page
         .getByRole("listitem")
-        .filter({ hasText: /holds fields: .*\bcwd\b/ })
+        .filter({ hasText: /^fields: .*\bcwd\b/ })
         .waitFor();
       const saving = page.waitForEvent("download");
       await page.getByRole("button", { name: "Save the file" }).click();
