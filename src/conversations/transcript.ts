@@ -59,7 +59,7 @@ export function responsesOf(
   const joined = halves.length > 1 ? joinedSteps(stepsOfHalves(halves)) : undefined;
   const lines = orderedHalves(halves).map((half) => lineOf(half, half === chat ? steps : undefined));
   const summary = joinedSummary(lines, joined ?? []);
-  summary.spend = spendOf(pricer, joined ?? steps.map(pricedStepOf));
+  summary.spend = spendOf(pricer, (joined ?? steps).map(pricedStepOf));
   return responsesWith(chat, summary, transcriptItems(chat), messageSpends(steps, pricer));
 }
 
