@@ -10,7 +10,6 @@ import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { choose, trustOfferedKey } from "./chat-menus.ts";
 import { recordings, send } from "./recorded-traces.ts";
-import { readRecording } from "./recording.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
