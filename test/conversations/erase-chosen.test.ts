@@ -14,7 +14,7 @@ const client = createLedgerClient({ url });
 const left = (word: string): Promise<number> => entriesWith(client, word);
 
 async function erase(subject: string, ...also: string[]): Promise<ErasureReport> {
-  const chosen = new URLSearchParams(also.map((context): [string, string] => ["also", context]));
+  const chosen = new URLSearchParams(also.map((context): [string, string] => ["also", context])).toString();
   const answer = await fetch(`${url}/v1/conversations?${subject}&${chosen}`, { method: "DELETE" });
   const report = (await answer.json()) as ErasureReport;
   expect(report).toMatchObject({ complete: true });
