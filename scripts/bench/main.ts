@@ -48,6 +48,7 @@ import { indexCosts } from "./rows/index-costs.ts";
 import { importAgainstOlder } from "./rows/import-against-older.ts";
 import { langgraphRows } from "./rows/langgraph.ts";
 import { memory } from "./rows/memory.ts";
+import { phoenix } from "./rows/phoenix.ts";
 import { postgresRows } from "./rows/postgres.ts";
 import { proofs } from "./rows/proofs.ts";
 import { pythonRows } from "./rows/python.ts";
@@ -76,6 +77,7 @@ const rows: readonly Row[] = [
   conversationsRead,
   conversationsCpu,
   catalog,
+  phoenix,
   appendAgainstOlder,
   importAgainstOlder,
   hook,
@@ -131,9 +133,9 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --agent-seconds N  rows of agents' load: length of one turn; default 10
   --turns N          rows python-langgraph, python-langgraph-chat, conversations-read and conversations-cpu: turns of the thread; default 1000, with --report 300
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
-  --conversations N  row catalog: conversations of the month; default 10000
+  --conversations N  rows catalog and phoenix: conversations of the month; default 10000
   --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
-  --catalog-data FOLDER  row catalog: keeps the filled ledgers there, and uses those that it has
+  --catalog-data FOLDER  rows catalog and phoenix: keeps the filled ledgers there, and uses those that it has
   --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;

@@ -29,7 +29,7 @@ function withPairs(owner: JsonObject): object {
 }
 
 /** Takes records as they are stored. All get the resource of the first; OTLP ignores their own `resource` and `scope`. */
-export async function send(url: string, records: readonly JsonObject[], prefix = "otel/"): Promise<void> {
+export function otlpRequestsOf(records: readonly JsonObject[]): Record<"traces" | "logs", object> {
   const resource = withPairs(objectAt(records[0] ?? {}, "resource"));
   const { spans = [], logRecords = [] } = Object.groupBy(records, (record) =>
     "name" in record ? "spans" : "logRecords",
@@ -39,11 +39,14 @@ export async function send(url: string, records: readonly JsonObject[], prefix =
     events: (events as JsonObject[]).map(withPairs),
     body: body === undefined ? undefined : typed(body),
   });
-  const requests = {
+  return {
     traces: { resourceSpans: [{ resource, scopeSpans: [{ spans: spans.map(otlpOf) }] }] },
     logs: { resourceLogs: [{ resource, scopeLogs: [{ logRecords: logRecords.map(otlpOf) }] }] },
   };
-  for (const [signal, request] of Object.entries(requests)) {
+}
+
+export async function send(url: string, records: readonly JsonObject[], prefix = "otel/"): Promise<void> {
+  for (const [signal, request] of Object.entries(otlpRequestsOf(records))) {
     const answer = await post(`${url}/v1/${signal}`, JSON.stringify(request), { "ledger-prefix": prefix });
     if (!answer.ok) throw new Error(await answer.text());
   }

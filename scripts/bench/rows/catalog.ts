@@ -11,6 +11,7 @@ import { appendTemplates } from "./agents/templates.ts";
 import { postgresLine } from "./catalog/against-postgres.ts";
 import { erasureMs } from "./catalog/erasure.ts";
 import { type FilledMonth, filledMonth, startOn } from "./catalog/filled-month.ts";
+import { firstScreenLine } from "./catalog/first-screen.ts";
 import type { CatalogPart } from "./catalog/options.ts";
 import { ask, type Question, questions, questionsAboutUser } from "./catalog/questions.ts";
 
@@ -29,6 +30,14 @@ const parts: Readonly<Record<CatalogPart, (bench: Bench) => AsyncIterable<Line>>
   disk: diskLines,
   appends: appendLines,
   erasure: erasureLines,
+  async *"first-screen"(bench) {
+    const small = await filledMonth(
+      bench,
+      "current",
+      Math.min(1000, Math.round(bench.catalog.conversations / 10)),
+    );
+    yield await firstScreenLine(await currentMonth(bench), small);
+  },
 };
 
 /** Questions about a month of conversations, and the costs of the catalog that answers them. */

@@ -62,7 +62,7 @@ export async function startOn({ bench, data }: FilledMonth, flags: readonly stri
 }
 
 /** Waits until the index and the catalog have all entries. */
-async function untilIdle(ledger: Ledger): Promise<void> {
+export async function untilIdle(ledger: Ledger): Promise<void> {
   const isIdle = async (): Promise<boolean> => {
     if (/^converge_ledger_(?:search_index|catalog)_lag\w* [1-9]/m.test(await ledger.metrics())) return false;
     const before = await cpuSeconds(ledger.pid);

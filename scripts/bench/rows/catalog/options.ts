@@ -12,6 +12,7 @@ export const catalogParts = [
   "disk",
   "appends",
   "erasure",
+  "first-screen",
 ] as const;
 export type CatalogPart = (typeof catalogParts)[number];
 

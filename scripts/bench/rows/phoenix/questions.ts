@@ -1,0 +1,69 @@
+/**
+ * Four questions, as each program's pages ask them. Phoenix is asked only for the columns that the ledger's pages show too.
+ *
+ * @module
+ */
+
+import type { LedgerClient } from "../../../../src/client/index.ts";
+import type { Phoenix } from "../../peers/phoenix.ts";
+import { listedRows, openFirstScreen } from "../catalog/first-screen.ts";
+import { askedUser } from "../catalog/month.ts";
+
+/** Both functions return the same value. */
+export interface Question {
+  readonly what: string;
+  readonly askLedger: (client: LedgerClient) => Promise<unknown>;
+  readonly askPhoenix: (phoenix: Phoenix) => Promise<unknown>;
+}
+
+const [firstDay, dayAfter] = ["2026-05-29", "2026-07-01"];
+const sessionColumns = `sessionId userId startTime endTime firstInput { truncatedValue } lastOutput { truncatedValue }
+  tokenUsage { total } costSummary { total { cost } }`;
+
+export const questions: readonly Question[] = [
+  {
+    what: "the list, with its counts",
+    askLedger: async (client) => (await openFirstScreen(client)).length,
+    async askPhoenix(phoenix) {
+      await phoenix.project("sessionCount");
+      return (await sessionsOf(phoenix, "sort: { col: endTime, dir: desc }")).length;
+    },
+  },
+  {
+    what: "one user's conversations",
+    askLedger: async (client) => (await namesOf(client, { user: askedUser, sort: "time" })).toSorted(),
+    askPhoenix: async (phoenix) =>
+      (await sessionsOf(phoenix, `sessionFilterCondition: "user.id == '${askedUser}'"`)).toSorted(),
+  },
+  {
+    what: "tokens by day",
+    async askLedger(client) {
+      const { days } = await client.usage({ during: `${firstDay}..${dayAfter}` });
+      return days.reduce((sum, { tokens }) => sum + Number(tokens ?? 0), 0);
+    },
+    async askPhoenix(phoenix) {
+      const range = `timeRange: { start: "${firstDay}T00:00:00Z", end: "${dayAfter}T00:00:00Z" }`;
+      const { data } = await phoenix.project<{ data: { totalTokenCount: number | null }[] }>(
+        `traceTokenCountTimeSeries(${range}, timeBinConfig: { scale: DAY }) { data { timestamp totalTokenCount } }`,
+      );
+      return data.reduce((sum, { totalTokenCount }) => sum + (totalTokenCount ?? 0), 0);
+    },
+  },
+  {
+    what: "the ranking by cost",
+    askLedger: (client) => namesOf(client, { sort: "cost" }),
+    askPhoenix: (phoenix) => sessionsOf(phoenix, "sort: { col: costTotal, dir: desc }"),
+  },
+];
+
+async function namesOf(client: LedgerClient, filters: { user?: string; sort: string }): Promise<string[]> {
+  const { conversations } = await client.conversations({ ...filters, limit: listedRows });
+  return conversations.map(({ id }) => id.slice(id.lastIndexOf("/") + 1));
+}
+
+async function sessionsOf(phoenix: Phoenix, selection: string): Promise<string[]> {
+  const { edges } = await phoenix.project<{ edges: { node: { sessionId: string } }[] }>(
+    `sessions(first: ${listedRows}, ${selection}) { edges { node { ${sessionColumns} } } }`,
+  );
+  return edges.map(({ node }) => node.sessionId);
+}

@@ -1,0 +1,51 @@
+/**
+ * The month of the row `catalog`, with every conversation traced and with models that both programs have prices for.
+ *
+ * @module
+ */
+
+import type { JsonObject } from "../../../../src/core/json-values.ts";
+import { otlpRequestsOf } from "../../../../test/console/recorded-traces.ts";
+import { until } from "../../../../test/support/until.ts";
+import type { Phoenix } from "../../peers/phoenix.ts";
+import { type Bench, scratchFile } from "../../run/bench.ts";
+import { chatsOf, type Month, type Step } from "../catalog/month.ts";
+import { spansOf } from "../catalog/traced-chats.ts";
+
+const pricedModels: Readonly<Record<string, string>> = {
+  "mini-1": "gpt-4o-mini",
+  "mini-2": "gpt-4.1-mini",
+  "max-1": "gpt-4o",
+  "max-2": "gpt-4.1",
+};
+const batchSpans = 512;
+const storeMsMax = 4 * 3_600_000;
+
+/** Its last day is fixed, so that a kept database of Phoenix has the same spans. */
+export function tracedMonth({ catalog }: Bench): Month {
+  return { conversations: catalog.conversations, todayMs: Date.UTC(2026, 5, 30) };
+}
+
+export function* spanBatchesOf(month: Month): Generator<JsonObject[], void> {
+  const batch: JsonObject[] = [];
+  for (const chat of chatsOf(month)) {
+    const turns = chat.turns.map((steps) => steps.map(withPricedModel));
+    if (batch.push(...spansOf({ ...chat, source: "traced", turns })) >= batchSpans) yield batch.splice(0);
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** Resolves when Phoenix has stored all spans, which it may have from an earlier run. */
+export async function fillPhoenix(bench: Bench, phoenix: Phoenix, month: Month): Promise<void> {
+  const batches = [...spanBatchesOf(month)];
+  const spans = batches.flat().length;
+  const isFilled = async (): Promise<boolean> => (await phoenix.project<number>("recordCount")) === spans;
+  if (await isFilled()) return;
+  const requests = batches.map((batch) => JSON.stringify(otlpRequestsOf(batch).traces));
+  await phoenix.send(await scratchFile(bench, requests.join("\n")));
+  await until(`Phoenix has ${spans} spans`, isFilled, storeMsMax, 5000);
+}
+
+function withPricedModel(step: Step): Step {
+  return step.kind === "model" ? { ...step, model: pricedModels[step.model] ?? step.model } : step;
+}
