@@ -14,12 +14,15 @@ declare const renamed: {
     readonly startedAtNs: "started";
     readonly endedAtNs: "ended";
     readonly updatedAtNs: "updated";
+    readonly firstSeenNs: "firstSeen";
     readonly lastSeenNs: "lastSeen";
+    readonly sinceNs: "since";
+    readonly untilNs: "until";
 };
 type ReadableName<Name> = Name extends keyof typeof renamed ? (typeof renamed)[Name] : Name;
-type ReadableField<Name, Value> = Name extends `${string}Ns` ? Date | undefined : Name extends `${string}Tokens` ? number : Readable<Value>;
+type ReadableField<Name, Value> = Name extends `${string}Ns` ? Date | undefined : Name extends `${string}Tokens` | "tokens" ? number | Extract<Value, undefined> : Readable<Value>;
 /** A message of the API as the client, plain HTTP and `--json` give it: times are dates, and tokens are numbers. */
-type Readable<Value> = Value extends readonly (infer Item)[] ? Readable<Item>[] : Value extends Message ? {
+export type Readable<Value> = Value extends readonly (infer Item)[] ? Readable<Item>[] : Value extends Message ? {
     readonly [Name in keyof Value as ReadableName<Exclude<Name, keyof Message>>]: ReadableField<Name, Value[Name]>;
 } : Value;
 export interface ConversationsOptions {
@@ -36,8 +39,18 @@ export interface ConversationsOptions {
     readonly timeZone?: string | undefined;
     /** Only conversations with an open approval or interrupt. */
     readonly waiting?: boolean | undefined;
-    /** The highest first: `changed` (the default), `time` of the last message, `duration` or `tokens`. */
+    /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
     readonly sort?: string | undefined;
+    /** An application, a service or a named agent, as `countConversations` lists them. */
+    readonly agent?: string | undefined;
+    /** Only conversations with a step, within `during`, that has this tool, this model and this error of a usage report. */
+    readonly tool?: string | undefined;
+    readonly model?: string | undefined;
+    readonly error?: string | undefined;
+    /** `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`. */
+    readonly feedback?: string | undefined;
+    /** One message has all these words and "quoted phrases". */
+    readonly text?: string | undefined;
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins?: boolean | undefined;
     /** Only conversations with a failure. */
@@ -59,6 +72,8 @@ export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
+export type ConversationCountOptions = Omit<ConversationsOptions, "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress">;
+export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 export type HalfList = Readable<wire.ListHalvesResponse>;
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
 export type SenderList = Readable<wire.ListSendersResponse>;
@@ -69,6 +84,8 @@ export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | 
 export interface ConversationCalls {
     /** Returns a page of conversations, the newest first. It is full unless it is the last. */
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
+    /** Counts all conversations of a list, and its failed, waiting and flagged ones. Throws UNIMPLEMENTED up to version 0.4.0. */
+    countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
     /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */

@@ -10,7 +10,10 @@ const renamed = {
     startedAtNs: "started",
     endedAtNs: "ended",
     updatedAtNs: "updated",
+    firstSeenNs: "firstSeen",
     lastSeenNs: "lastSeen",
+    sinceNs: "since",
+    untilNs: "until",
 };
 export function conversationCalls(service, call) {
     return {
@@ -36,6 +39,11 @@ export function conversationCalls(service, call) {
                 await options.onProgress?.(examined);
             } while (pageToken !== "" && conversations.length < limit && (pagesLeft -= 1) > 0);
             return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
+        },
+        async countConversations(options = {}) {
+            const request = { list: listFiltersOf(options) };
+            const counts = call(options.signal, (how) => service.countConversations(request, how));
+            return readable(await counts.catch(explainNoCounts));
         },
         conversation: (contextId, { signal } = {}) => call(signal, async (how) => {
             const responses = [];
@@ -74,10 +82,27 @@ function listFiltersOf(options) {
         sort: options.sort ?? "",
         byId: options.byId ?? false,
         joinTwins: options.joinTwins ?? true,
+        agent: options.agent ?? "",
+        tool: options.tool ?? "",
+        model: options.model ?? "",
+        error: options.error ?? "",
+        feedback: options.feedback ?? "",
+        text: options.text ?? "",
     };
 }
-function refuseIgnored({ during, waiting, sort }) {
-    const uses = { during: during !== "", waiting, sort: sort !== "" && sort !== "changed" };
+function refuseIgnored(filters) {
+    const { during, waiting, sort, agent, tool, model, error, feedback, text } = filters;
+    const uses = {
+        during,
+        waiting,
+        sort: sort !== "changed" && sort,
+        agent,
+        tool,
+        model,
+        error,
+        feedback,
+        text,
+    };
     for (const [name, isUsed] of Object.entries(uses))
         if (isUsed)
             throw new ConnectError(`"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`, Code.Unimplemented);
@@ -87,7 +112,8 @@ export function readableTranscript(responses) {
     if (first?.summary === undefined)
         throw new Error("the answer does not describe a conversation");
     const messages = responses.flatMap((response) => readable(response.messages));
-    return { ...readable(first.summary), members: readable(first.members), messages };
+    const generalFeedback = readable(first.generalFeedback);
+    return { ...readable(first.summary), members: readable(first.members), generalFeedback, messages };
 }
 export function readable(value) {
     if (Array.isArray(value))
@@ -107,7 +133,7 @@ function readableField(name, value) {
         return readable(value);
     if (name.endsWith("Ns"))
         return value === 0n ? undefined : new Date(Number(value / 1000000n));
-    return name.endsWith("Tokens") ? Number(value) : value;
+    return name.endsWith("Tokens") || name === "tokens" ? Number(value) : value;
 }
 function noHalves(error) {
     const { code, reason } = readFailure(error);
@@ -116,5 +142,6 @@ function noHalves(error) {
     throw error;
 }
 const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");
+const explainNoCounts = explainUnimplemented("the server cannot count conversations: it is of version 0.4.0 or older, or no ledger; update it, or check the address");
 const explainNoExtracts = explainUnimplemented("the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file");
 const explainNoSenders = explainUnimplemented("the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address");

@@ -22,6 +22,7 @@ const requestTypes = {
     conversationId: ["string"],
     user: ["string"],
     keepDeniedHalves: ["boolean"],
+    also: ["object"],
 };
 const callTypes = { signal: ["object", "undefined"] };
 export function conversationErasureCalls(service, policy) {

@@ -4,15 +4,17 @@
  * @module
  */
 export { type Appended, type AppendedBatch, type AppendOptions, type CallOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
-export type { ConversationPage, ConversationsOptions, ConversationSummary, Sender, SenderLack, HalfList, SenderList, SendersOptions, Transcript, TranscriptMessage, TranscriptPart, } from "./conversations.js";
+export type { ConversationCountOptions, ConversationCounts, ConversationPage, ConversationsOptions, ConversationSummary, Sender, SenderLack, HalfList, SenderList, SendersOptions, Transcript, TranscriptMessage, TranscriptPart, } from "./conversations.js";
 export type { EntryPlace, EntryReference } from "./causes.js";
 export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.js";
 export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.js";
 export { type Failure, readFailure } from "./failure.js";
+export type { Feedback, FeedbackOptions, MessagePlace } from "./feedback.js";
 export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";
 export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.js";
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.js";
+export type { NewPrice, Price, PriceList } from "./price-calls.js";
 export type { SavedPosition } from "./consumer-calls.js";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";
 export { type EraseConversationOptions, type EraseUserOptions, IncompleteErasureError, } from "./erase-conversations.js";
@@ -23,6 +25,7 @@ export type { ListRecentOptions, RecentContexts } from "./list-recent.js";
 export type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "./search.js";
 export { type Embedding, vectorMetadata } from "./vector.js";
 export type { FieldValue, PointInTime, SelectionOptions } from "./selection.js";
+export type { CallUsage, DayUsage, Durations, FailureGroup, Spender, UsageOptions, UsageReport, UsageTotals, } from "./usage.js";
 export type { ScannedEntry, ScanOptions } from "./scan.js";
 export type { LatestOptions, LatestPage } from "./latest.js";
 export type { CountOptions } from "./count.js";

@@ -26,6 +26,7 @@ import { type LedgerEntry, type Payload } from "./entry.js";
 import { type ConversationErasureCalls } from "./erase-conversations.js";
 import { type ErasureCalls } from "./erasure-calls.js";
 import { type Failure } from "./failure.js";
+import { type FeedbackCalls } from "./feedback.js";
 import type { Fetch } from "./foreign-answer.js";
 import { type GroupCalls } from "./group-calls.js";
 import { type IntegrityCalls } from "./integrity-calls.js";
@@ -33,10 +34,12 @@ import { type LatestOptions, type LatestPage } from "./latest.js";
 import { type ListRecentOptions, type RecentContexts } from "./list-recent.js";
 import { type MembershipCalls } from "./membership-calls.js";
 import { type NewEntry } from "./new-entry.js";
+import { type PriceCalls } from "./price-calls.js";
 import { type PageRange } from "./read-pages.js";
 import { type SearchOptions, type SearchResult } from "./search.js";
 import { type ScannedEntry, type ScanOptions } from "./scan.js";
 import type { Token } from "./token.js";
+import { type UsageCalls } from "./usage.js";
 import { type Receipt, type ValueCalls } from "./value-calls.js";
 import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
@@ -123,7 +126,7 @@ export interface LoadOptions extends CallOptions {
     /** Accept a version 1 snapshot of the first implementation, which carries no root. */
     readonly allowUnverified?: boolean;
 }
-export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ValueCalls {
+export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, FeedbackCalls, UsageCalls, ValueCalls {
     /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -178,6 +181,8 @@ export interface LedgerClient extends ConversationCalls, ConversationErasureCall
     readonly cluster: ClusterCalls;
     /** The positions that `consume` keeps, and their lags. */
     readonly consumers: ConsumerCalls;
+    /** The operator's own prices of models. */
+    readonly prices: PriceCalls;
     /** Tokens and tickets. */
     readonly access: AccessCalls;
     /** Processes that belong to a context. */

@@ -9,9 +9,12 @@ import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.js";
 import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.js";
 import { DiscoveryService } from "../gen/converge/ledger/v1/discovery_pb.js";
 import { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
+import { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.js";
 import { IntegrityService } from "../gen/converge/ledger/v1/integrity_pb.js";
 import { LedgerService, } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { MembershipService } from "../gen/converge/ledger/v1/membership_pb.js";
+import { PriceService } from "../gen/converge/ledger/v1/prices_pb.js";
+import { UsageService } from "../gen/converge/ledger/v1/usage_pb.js";
 import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { AddressRotation, readAddresses } from "./addresses.js";
 import { defaultBackoff } from "./backoff.js";
@@ -26,12 +29,14 @@ import { conversationErasureCalls } from "./erase-conversations.js";
 import { erasureCalls } from "./erasure-calls.js";
 import { Nodes } from "./failover.js";
 import { readFailure } from "./failure.js";
+import { feedbackCalls } from "./feedback.js";
 import { groupCalls } from "./group-calls.js";
 import { integrityCalls } from "./integrity-calls.js";
 import { latest } from "./latest.js";
 import { listRecent } from "./list-recent.js";
 import { membershipCalls } from "./membership-calls.js";
 import { entryMessage } from "./new-entry.js";
+import { priceCalls } from "./price-calls.js";
 import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
 import { withRetries } from "./retry.js";
@@ -39,6 +44,7 @@ import { search } from "./search.js";
 import { scan } from "./scan.js";
 import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
+import { usageCalls } from "./usage.js";
 import { valueCalls } from "./value-calls.js";
 import { watchAll } from "./watch-all.js";
 import { watch } from "./watch.js";
@@ -159,12 +165,15 @@ export function clientWithRotation(options, rotation) {
             acknowledged.note(contextId, answer.latestSequence);
             return answer;
         },
+        ...usageCalls(createClient(UsageService, transport), call),
         ...conversationCalls(createClient(ConversationService, transport), call),
         ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
         ...conversationErasureCalls(createClient(ErasureService, transport), policy),
+        ...feedbackCalls(createClient(FeedbackService, transport), call),
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
         access: accessCalls(createClient(AccessService, transport), call),
+        prices: priceCalls(createClient(PriceService, transport), call),
         consumers: consumerCalls(createClient(ConsumerService, transport), call),
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),

@@ -10,7 +10,7 @@ export interface CountTotals {
     readonly sums: Readonly<Record<string, number>>;
     /** The sums with all their digits. */
     readonly exactSums: Readonly<Record<string, string>>;
-    /** The numbers that were added. */
+    /** The numbers that were added. A sum of none is 0, which does not mean that the calls were free. */
     readonly summed: Readonly<Record<string, number>>;
     /** The values that are no numbers. */
     readonly skipped: Readonly<Record<string, number>>;
@@ -33,5 +33,9 @@ export interface Counts extends CountTotals {
 }
 export type CountNames = Readonly<Record<"groupBy" | "sums" | "medians" | "p95s", readonly string[]>>;
 export declare function countsOf(tally: Tallied, names: CountNames, notices: readonly string[]): Counts;
+/** Returns the beginning of the notice that a sum of steps lacks some values. */
+export declare function partialSumNotice(field: string): string;
+/** Returns the fields whose sum of 0 means unknown: the totals have no value of them, and some calls lack one. */
+export declare function unknownSums({ summed }: CountTotals, { notices }: Counts): string[];
 /** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */
 export declare function countsJson(counts: Counts, gaps: readonly string[], next?: string): string;

@@ -25,11 +25,20 @@ function named(totals, names) {
 function byName(names, values) {
     return Object.fromEntries(names.map((name, index) => [name, values[index] ?? null]));
 }
+export function partialSumNotice(field) {
+    return `the sum of ${field} leaves out the calls that `;
+}
+export function unknownSums({ summed }, { notices = [] }) {
+    return Object.keys(summed).filter((field) => summed[field] === 0 && notices.some((notice) => notice.startsWith(partialSumNotice(field))));
+}
 export function countsJson(counts, gaps, next) {
-    const totalsText = ({ count, exactSums, median, p95, percentileError }) => {
+    const totalsText = (totals) => {
+        const { count, exactSums, median, p95, percentileError } = totals;
+        const unknown = unknownSums(totals, counts);
+        const unknownText = unknown.length === 0 ? "" : `,"unknown":${JSON.stringify(unknown)}`;
         const sums = Object.entries(exactSums).map(([field, sum]) => `${JSON.stringify(field)}:${sum}`);
         const percentiles = median === undefined ? "" : `,${JSON.stringify({ median, p95, percentileError }).slice(1, -1)}`;
-        return `"count":${count},"sums":{${sums.join(",")}}${percentiles}`;
+        return `"count":${count},"sums":{${sums.join(",")}}${unknownText}${percentiles}`;
     };
     const groups = counts.groups.map((group) => `{"group":${JSON.stringify(group.group)},${totalsText(group)}}`);
     const end = JSON.stringify({

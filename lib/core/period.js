@@ -18,6 +18,24 @@ export function parsePeriod(text, nowMs, timeZone = "") {
         throw wrongPeriod(text, "is empty", "A..B ends before B: give the earlier time first, or one day or month alone");
     return period;
 }
+export function periodBefore(text, nowMs, timeZone = "") {
+    const nowNs = nsOf(nowMs);
+    const { sinceNs, untilNs = nowNs } = parsePeriod(text, nowMs, timeZone);
+    if (sinceNs === undefined || sinceNs <= 0n || sinceNs >= nowNs)
+        return undefined;
+    const isRunning = untilNs > nowNs;
+    const lengthNs = (isRunning ? nowNs : untilNs) - sinceNs;
+    const isMonth = monthPattern.test(text.trim());
+    if (!isMonth && !dayPattern.test(text.trim()))
+        return { sinceNs: sinceNs - lengthNs, untilNs: sinceNs };
+    const lastMs = Number(sinceNs / nsPerMs) - 1;
+    const name = new Date(lastMs + zoneOffsetOf(timeZone)(lastMs)).toISOString().slice(0, isMonth ? 7 : 10);
+    const { sinceNs: startNs = 0n } = parsePeriod(name, nowMs, timeZone);
+    return {
+        sinceNs: startNs,
+        untilNs: isRunning && startNs + lengthNs < sinceNs ? startNs + lengthNs : sinceNs,
+    };
+}
 export function periodOfSelection(text, nowMs, use) {
     const period = parsePeriod(text, nowMs, use.timeZone);
     if (use.hasSinceOrUntil)

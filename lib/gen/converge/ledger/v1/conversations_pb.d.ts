@@ -1,4 +1,6 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import type { Feedback, FeedbackSummary } from "./feedback_pb.js";
+import type { Spend } from "./prices_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file converge/ledger/v1/conversations.proto.
@@ -37,7 +39,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     untilNs: bigint;
     /**
-     * Only those that have failed, as in ConversationSummary.
+     * Only those that have failed, as in ConversationSummary. With during, the failure must be within it.
      *
      * @generated from field: bool failed = 6;
      */
@@ -80,7 +82,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     waiting: boolean;
     /**
-     * The highest first: changed (updated_at_ns), time (ended_at_ns), duration or tokens; empty means changed. Not with by_id.
+     * The highest first: changed (updated_at_ns), time (ended_at_ns), duration, tokens or cost; empty means changed. Not with by_id.
      *
      * @generated from field: string sort = 13;
      */
@@ -91,12 +93,157 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: bool join_twins = 14;
      */
     joinTwins: boolean;
+    /**
+     * Only those of this application, service or named agent, as CountConversationsResponse names it.
+     *
+     * @generated from field: string agent = 15;
+     */
+    agent: string;
+    /**
+     * Only those with a step, within during, that has this tool, this model and this error of a FailureGroup; empty means any,
+     * and a dash none.
+     *
+     * @generated from field: string tool = 16;
+     */
+    tool: string;
+    /**
+     * @generated from field: string model = 17;
+     */
+    model: string;
+    /**
+     * @generated from field: string error = 18;
+     */
+    error: string;
+    /**
+     * Only those with such feedback: flagged, any, up, down, note, or a test of a score such as relevance<0.5.
+     *
+     * @generated from field: string feedback = 19;
+     */
+    feedback: string;
+    /**
+     * Only those with a message that has all these words and quoted phrases. Each has a match.
+     *
+     * @generated from field: string text = 20;
+     */
+    text: string;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.
  * Use `create(ListConversationsRequestSchema)` to create a new message.
  */
 export declare const ListConversationsRequestSchema: GenMessage<ListConversationsRequest>;
+/**
+ * @generated from message converge.ledger.v1.CountConversationsRequest
+ */
+export type CountConversationsRequest = Message<"converge.ledger.v1.CountConversationsRequest"> & {
+    /**
+     * Its filters apply, except failed, waiting and feedback.
+     *
+     * @generated from field: converge.ledger.v1.ListConversationsRequest list = 1;
+     */
+    list?: ListConversationsRequest | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.CountConversationsRequest.
+ * Use `create(CountConversationsRequestSchema)` to create a new message.
+ */
+export declare const CountConversationsRequestSchema: GenMessage<CountConversationsRequest>;
+/**
+ * @generated from message converge.ledger.v1.CountConversationsResponse
+ */
+export type CountConversationsResponse = Message<"converge.ledger.v1.CountConversationsResponse"> & {
+    /**
+     * @generated from field: converge.ledger.v1.Tally all = 1;
+     */
+    all?: Tally | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Tally failed = 2;
+     */
+    failed?: Tally | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Tally waiting = 3;
+     */
+    waiting?: Tally | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Tally flagged = 4;
+     */
+    flagged?: Tally | undefined;
+    /**
+     * With text: the matching entries that belong to no conversation.
+     *
+     * @generated from field: converge.ledger.v1.Tally other_entries = 5;
+     */
+    otherEntries?: Tally | undefined;
+    /**
+     * Values for the filter agent, the most frequent first. Of many conversations, the newest are looked at.
+     *
+     * @generated from field: repeated string agents = 6;
+     */
+    agents: string[];
+    /**
+     * As in ListConversationsResponse.
+     *
+     * @generated from field: repeated string gaps = 7;
+     */
+    gaps: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.CountConversationsResponse.
+ * Use `create(CountConversationsResponseSchema)` to create a new message.
+ */
+export declare const CountConversationsResponseSchema: GenMessage<CountConversationsResponse>;
+/**
+ * @generated from message converge.ledger.v1.Tally
+ */
+export type Tally = Message<"converge.ledger.v1.Tally"> & {
+    /**
+     * @generated from field: uint32 count = 1;
+     */
+    count: number;
+    /**
+     * True if there may be more.
+     *
+     * @generated from field: bool at_least = 2;
+     */
+    atLeast: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.Tally.
+ * Use `create(TallySchema)` to create a new message.
+ */
+export declare const TallySchema: GenMessage<Tally>;
+/**
+ * The message of a conversation that has the words of a search.
+ *
+ * @generated from message converge.ledger.v1.ConversationMatch
+ */
+export type ConversationMatch = Message<"converge.ledger.v1.ConversationMatch"> & {
+    /**
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * @generated from field: uint64 sequence = 2;
+     */
+    sequence: bigint;
+    /**
+     * As in ConversationMessage; empty if it is not known.
+     *
+     * @generated from field: string role = 3;
+     */
+    role: string;
+    /**
+     * The matching sentence.
+     *
+     * @generated from field: string excerpt = 4;
+     */
+    excerpt: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ConversationMatch.
+ * Use `create(ConversationMatchSchema)` to create a new message.
+ */
+export declare const ConversationMatchSchema: GenMessage<ConversationMatch>;
 /**
  * @generated from message converge.ledger.v1.ListConversationsResponse
  */
@@ -126,7 +273,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
      */
     examined: number;
     /**
-     * 1. Servers up to version 0.4.0 send 0, and ignore during, waiting, sort and join_twins.
+     * 1. Servers up to version 0.4.0 send 0, and ignore the fields from during on.
      *
      * @generated from field: uint32 revision = 5;
      */
@@ -281,6 +428,24 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      * @generated from field: string waits_for = 25;
      */
     waitsFor: string;
+    /**
+     * Unlike cost, it includes estimates.
+     *
+     * @generated from field: converge.ledger.v1.Spend spend = 26;
+     */
+    spend?: Spend | undefined;
+    /**
+     * Missing if it has none.
+     *
+     * @generated from field: converge.ledger.v1.FeedbackSummary feedback = 27;
+     */
+    feedback?: FeedbackSummary | undefined;
+    /**
+     * In a list with text.
+     *
+     * @generated from field: converge.ledger.v1.ConversationMatch match = 28;
+     */
+    match?: ConversationMatch | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationSummary.
@@ -325,6 +490,12 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
      * @generated from field: repeated converge.ledger.v1.ConversationMessage messages = 3;
      */
     messages: ConversationMessage[];
+    /**
+     * The feedback that is about no single message. In the first response only.
+     *
+     * @generated from field: repeated converge.ledger.v1.Feedback general_feedback = 4;
+     */
+    generalFeedback: Feedback[];
 };
 /**
  * Describes the message converge.ledger.v1.ReadConversationResponse.
@@ -595,6 +766,22 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: repeated converge.ledger.v1.EarlierWording earlier = 16;
      */
     earlier: EarlierWording[];
+    /**
+     * Of its call of a model.
+     *
+     * @generated from field: converge.ledger.v1.Spend spend = 17;
+     */
+    spend?: Spend | undefined;
+    /**
+     * As in MessagePlace.
+     *
+     * @generated from field: uint32 index = 18;
+     */
+    index: number;
+    /**
+     * @generated from field: repeated converge.ledger.v1.Feedback feedback = 19;
+     */
+    feedback: Feedback[];
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.
@@ -897,6 +1084,16 @@ export declare const ConversationService: GenService<{
         methodKind: "unary";
         input: typeof ListConversationsRequestSchema;
         output: typeof ListConversationsResponseSchema;
+    };
+    /**
+     * Counts the conversations of a list, with bounded work. Servers up to version 0.4.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.CountConversations
+     */
+    countConversations: {
+        methodKind: "unary";
+        input: typeof CountConversationsRequestSchema;
+        output: typeof CountConversationsResponseSchema;
     };
     /**
      * Streams one conversation, which is whole if the stream ends with OK. NOT_FOUND if the context belongs to none.

@@ -214,6 +214,13 @@ export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConvers
      * @generated from field: bool keep_denied_halves = 8;
      */
     keepDeniedHalves: boolean;
+    /**
+     * Up to 2,000 contexts from the plan's stays, to erase too: the user's items or log records if the reason names these, a
+     * conversation with all its parts, and otherwise the whole context. A dry run shows which. Any other context gets a notice.
+     *
+     * @generated from field: repeated string also = 9;
+     */
+    also: string[];
 };
 /**
  * Describes the message converge.ledger.v1.EraseConversationsRequest.
@@ -318,7 +325,7 @@ export type PlannedPart = Message<"converge.ledger.v1.PlannedPart"> & {
      */
     contextId: string;
     /**
-     * A role of ConversationMember, or logs, memories, index or items.
+     * A role of ConversationMember, or logs, memories, index, items, or chosen for a whole context in also.
      *
      * @generated from field: string role = 2;
      */
@@ -391,6 +398,12 @@ export type ErasurePlan = Message<"converge.ledger.v1.ErasurePlan"> & {
      * @generated from field: optional uint32 conversations_without_user = 5;
      */
     conversationsWithoutUser?: number | undefined;
+    /**
+     * The users of the conversations and traces in also, except the request's user.
+     *
+     * @generated from field: repeated string other_users = 6;
+     */
+    otherUsers: string[];
 };
 /**
  * Describes the message converge.ledger.v1.ErasurePlan.

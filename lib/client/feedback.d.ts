@@ -1,0 +1,41 @@
+/**
+ * Adds and lists feedback.
+ *
+ * @module
+ */
+import type { Client } from "@connectrpc/connect";
+import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.js";
+import { type TranscriptMessage } from "./conversations.js";
+import type { SendCall } from "./integrity-calls.js";
+export type Feedback = TranscriptMessage["feedback"][number];
+/** A message of a transcript has these fields. */
+export interface MessagePlace {
+    readonly context: string;
+    readonly sequence: bigint | number;
+    /** Among the messages of that entry, from 0. The last unless given. */
+    readonly index?: number | undefined;
+}
+/** It needs a thumb, a score, a label or a note. */
+export interface FeedbackOptions {
+    /** The last answer, unless this or `responseId` is given. */
+    readonly message?: MessagePlace | undefined;
+    /** The provider's id of an answer. */
+    readonly responseId?: string | undefined;
+    /** Replaces the caller's earlier thumb on that message. `none` takes it back. */
+    readonly thumb?: "up" | "down" | "none" | undefined;
+    /** Of the score or label, such as `relevance`. */
+    readonly name?: string | undefined;
+    readonly score?: number | undefined;
+    readonly label?: string | undefined;
+    readonly note?: string | undefined;
+    readonly idempotencyKey?: string | undefined;
+    readonly signal?: AbortSignal | undefined;
+}
+/** Both take any context of the conversation, and throw UNIMPLEMENTED up to version 0.4.0. */
+export interface FeedbackCalls {
+    /** Adds a thumb, a score or a note to a message. */
+    addFeedback(conversationId: string, options: FeedbackOptions): Promise<Feedback>;
+    /** Lists the feedback of a conversation, the oldest first, without what was replaced or taken back. */
+    feedback(conversationId: string, options?: Pick<FeedbackOptions, "signal">): Promise<Feedback[]>;
+}
+export declare function feedbackCalls(service: Client<typeof FeedbackService>, call: SendCall): FeedbackCalls;
