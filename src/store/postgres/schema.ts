@@ -16,6 +16,7 @@ import consumers from "./migrations/0008-consumers.sql" with { type: "text" };
 import indexes from "./migrations/0009-indexes.sql" with { type: "text" };
 import replicaIdentity from "./migrations/0010-replica-identity.sql" with { type: "text" };
 import catalog from "./migrations/0011-catalog.sql" with { type: "text" };
+import catalogFlags from "./migrations/0012-catalog-flags.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -29,6 +30,7 @@ export const steps: readonly string[] = [
   indexes,
   replicaIdentity,
   catalog,
+  catalogFlags,
 ];
 
 /** "CLgr". */

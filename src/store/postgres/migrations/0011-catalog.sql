@@ -134,7 +134,7 @@ BEGIN
   END IF;
   IF q.flags > 1 THEN
     _found := ARRAY(SELECT ctid FROM ledger.catalog_row
-      WHERE flags > 1 AND flags = ANY (ARRAY(SELECT f FROM generate_series(2, 255) f WHERE f & q.flags = q.flags)) LIMIT _few + 1);
+      WHERE flags > 1 AND flags = ANY (ARRAY(SELECT f FROM generate_series(2, 15) f WHERE f & q.flags = q.flags)) LIMIT _few + 1);
     IF cardinality(_found) <= _few THEN RETURN _found; END IF;
   END IF;
   IF q.rank_column IS NOT NULL AND (q.from_id <> '' OR q.to_id < decode('ff', 'hex')) THEN
