@@ -11,13 +11,13 @@ import { cpuMsPerCall } from "../../measure/cpu-per-call.ts";
 import type { Ledger } from "../../peers/ledger.ts";
 import { type FilledMonth, startOn } from "./filled-month.ts";
 
-export const listedRows = 30;
+export const listedRows = 25;
 
-/** Returns the ids of the listed conversations. */
-export async function openFirstScreen(client: LedgerClient): Promise<string[]> {
+/** Returns the ids of the listed conversations. The screen's small requests for changes are left out. */
+export async function openFirstScreen(client: LedgerClient, during?: string): Promise<string[]> {
   const [{ conversations }] = await Promise.all([
-    client.conversations({ sort: "time", limit: listedRows }),
-    client.countConversations({}),
+    client.conversations({ sort: "time", during, limit: listedRows }),
+    client.countConversations({ during }),
   ]);
   return conversations.map(({ id }) => id);
 }
@@ -40,5 +40,5 @@ export async function firstScreenLine(large: FilledMonth, small: FilledMonth): P
 
 function firstScreenMs({ pid, url }: Ledger): Promise<number> {
   const client = createLedgerClient({ url });
-  return cpuMsPerCall(pid, () => openFirstScreen(client));
+  return cpuMsPerCall(pid, () => openFirstScreen(client, "7d"));
 }
