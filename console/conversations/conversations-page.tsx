@@ -38,7 +38,7 @@ function Conversations(): JSX.Element {
   const filters = sharedFilters();
   const list = useListing(listFilters(), parameter("sort") || "time");
   const counts = useLive(
-    (signal) => ledger.countConversations({ ...filters, signal }),
+    (signal) => ledger.countConversations({ ...filters, quick: true, signal }),
     [JSON.stringify(filters)],
     ({ all }) => all?.atLeast === true && all.count < usefulCountMin,
   );

@@ -98,7 +98,10 @@ export type TranscriptPart = Readable<wire.MessagePart>;
 export type ConversationCountOptions = Omit<
   ConversationsOptions,
   "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress"
->;
+> & {
+  /** Stops early, and gives large numbers as lower bounds. */
+  readonly quick?: boolean;
+};
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 
 export type HalfList = Readable<wire.ListHalvesResponse>;
@@ -156,7 +159,7 @@ export function conversationCalls(
       return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
     },
     async countConversations(options = {}) {
-      const request = { list: listFiltersOf(options) };
+      const request = { list: listFiltersOf(options), quick: options.quick ?? false };
       const counts = call(options.signal, (how) => service.countConversations(request, how));
       return readable(await counts.catch(explainNoCounts));
     },

@@ -181,9 +181,9 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       return await listConversations(callOf(parts, context), request);
     },
 
-    async countConversations({ list }, context) {
+    async countConversations({ list, quick }, context) {
       const { countConversations } = await import("../conversations/count/count-conversations.ts");
-      return await countConversations(callOf(parts, context), list);
+      return await countConversations(callOf(parts, context), list, quick);
     },
 
     async *readConversation({ contextId }, context) {

@@ -74,8 +74,13 @@ function pageOf(asked: Asked, call: ConversationCall = world.call()): Promise<Li
 function countsOf(
   asked: Asked,
   call: ConversationCall = world.call(),
+  isQuick = false,
 ): ReturnType<typeof countConversations> {
-  return countConversations(call, { ...create(ListConversationsRequestSchema), joinTwins: true, ...asked });
+  return countConversations(
+    call,
+    { ...create(ListConversationsRequestSchema), joinTwins: true, ...asked },
+    isQuick,
+  );
 }
 
 /** Also counts it, and reads it in pages of one, with and without the catalog, and with each in turn. */
@@ -179,12 +184,21 @@ test("selects by an agent, and by one step within the period", async () => {
   expect((await countsOf({ agent: "shop" })).agents).toEqual(["till", "Billing", "shop"]);
 });
 
-test("a large count is a lower bound, and its small subsets stay exact", async () => {
+test("a count is exact beyond the limits of a quick one", async () => {
+  await fillMonth();
+  await fillFailures();
+  const count = (await listOf({})).length;
+  expect(count).toBeGreaterThan(2);
+  using _ = withValues(limits, { conversationsTalliedMax: 2, conversationsCountedMax: 2 });
+  expect((await countsOf({})).all).toMatchObject({ count, atLeast: false });
+});
+
+test("a large quick count is a lower bound, and its small subsets stay exact", async () => {
   await fillMonth();
   await fillFailures();
   using _ = withValues(limits, { conversationsTalliedMax: 2, conversationsCountedMax: 2 });
   for (const call of [world.call(), world.call("otel/*")])
-    expect(await countsOf({}, call)).toMatchObject({
+    expect(await countsOf({}, call, true)).toMatchObject({
       all: { count: 2, atLeast: true },
       failed: { count: 1, atLeast: false },
       waiting: { count: 0, atLeast: false },

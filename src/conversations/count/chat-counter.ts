@@ -19,32 +19,44 @@ import { isFailed, verdictOf } from "../list/verdict.ts";
 import { type ChatGroup, type Counts, countsOf } from "./subsets.ts";
 
 const chatsPerRead = 100;
-/** Of one walk through the catalog. */
-const examinedRowsMax = 5000;
-/** Of all walks. */
-const walkMsMax = 4000;
 const agentSampleRows = 200;
 const agentsMax = 50;
+
+interface Bounds {
+  /** Of one walk. */
+  readonly chatsMax: number;
+  readonly examinedRowsMax: number;
+  /** Of all walks. */
+  readonly msMax: number;
+}
+
+function boundsOf(isQuick: boolean, hasWords: boolean): Bounds {
+  if (!isQuick) return { chatsMax: Infinity, examinedRowsMax: Infinity, msMax: 20_000 };
+  const chatsMax = hasWords ? limits.conversationsMatchedMax : limits.conversationsCountedMax;
+  return { chatsMax, examinedRowsMax: 5000, msMax: 4000 };
+}
 
 export class ChatCounter {
   readonly #call: ListCall;
   readonly #view: CatalogView | undefined;
   readonly #text: TextFilter | undefined;
+  readonly #bounds: Bounds;
   readonly #endMs: number;
   /** The number of sampled rows that have each agent. */
   readonly #agents = new Map<string, number>();
 
-  constructor(call: ListCall, view: CatalogView | undefined, text: TextFilter | undefined) {
+  constructor(call: ListCall, view: CatalogView | undefined, text: TextFilter | undefined, isQuick: boolean) {
     this.#call = call;
     this.#view = view;
     this.#text = text;
-    this.#endMs = call.slot.ageMs + walkMsMax;
+    this.#bounds = boundsOf(isQuick, text !== undefined);
+    this.#endMs = call.slot.ageMs + this.#bounds.msMax;
   }
 
   /** Counts the newest chats of a list, up to its limits. */
   async walk(question: Question): Promise<Counts> {
     const source = await this.#sourceOf(question);
-    const countMax = this.#text ? limits.conversationsMatchedMax : limits.conversationsCountedMax;
+    const { chatsMax, examinedRowsMax } = this.#bounds;
     const groups: ChatGroup[] = [];
     let examinedLeft = Math.min(source.examinedMax, examinedRowsMax);
     let cursor: RowPosition | undefined;
@@ -53,7 +65,7 @@ export class ChatCounter {
       const batch = await source.read(cursor, chatsPerRead);
       if (this.#view === undefined) this.#noteAgents(batch.chats.flatMap(({ halves }) => halves));
       for (const chat of batch.chats) {
-        if (groups.length >= countMax || (this.#text !== undefined && this.#isSpent))
+        if (groups.length >= chatsMax || (this.#text !== undefined && this.#isSpent))
           return countsOf(groups, true);
         const group = await this.#groupOf(chat, question);
         if (group !== undefined) groups.push(group);

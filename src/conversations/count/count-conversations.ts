@@ -1,5 +1,5 @@
 /**
- * CountConversations. Its work does not grow with the ledger, so large numbers are lower bounds.
+ * CountConversations. The work of a quick count does not grow with the ledger, so its large numbers are lower bounds.
  *
  * @module
  */
@@ -35,6 +35,7 @@ const ignored = {
 export async function countConversations(
   call: ConversationCall,
   list: ListRequest = create(ListConversationsRequestSchema),
+  isQuick = false,
 ): Promise<CountConversationsResponse> {
   const question = questionOf({ ...list, ...ignored });
   using reader = new ScanReader(call);
@@ -46,12 +47,15 @@ export async function countConversations(
   });
   const view = opened?.kind === "view" ? opened : undefined;
   const text = question.words && (await TextFilter.open(listCall, question.words));
-  const counter = new ChatCounter(listCall, view, text);
+  const counter = new ChatCounter(listCall, view, text, isQuick);
   const byColumns = view !== undefined && needsOnlyColumns(view, question);
-  const countOf = (name: keyof Counts): Promise<Counts> =>
-    byColumns
-      ? countByColumns(view, counter, question, subsets[name].flags)
-      : counter.walk(questionOf({ ...list, ...ignored, ...subsets[name].filter }));
+  const countOf = async (name: keyof Counts): Promise<Counts> => {
+    const tallied = byColumns
+      ? await countByColumns(view, counter, question, subsets[name].flags)
+      : undefined;
+    if (tallied !== undefined && (isQuick || !tallied[name].atLeast)) return tallied;
+    return await counter.walk(questionOf({ ...list, ...ignored, ...subsets[name].filter }));
+  };
 
   const counts = await countOf("all");
   // The catalog has an index of each subset, which may be small.

@@ -432,7 +432,7 @@ class AsyncLedger:
         error: str | None = None,
         text: str | None = None,
     ) -> ConversationCounts:
-        """Counts what `conversations` lists. A large number is a lower bound. Raises UNIMPLEMENTED up to 0.4.0."""
+        """Counts what `conversations` lists, for at most 20 seconds. Raises UNIMPLEMENTED up to 0.4.0."""
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),

@@ -17,7 +17,7 @@ export const listedRows = 25;
 export async function openFirstScreen(client: LedgerClient, during?: string): Promise<string[]> {
   const [{ conversations }] = await Promise.all([
     client.conversations({ sort: "time", during, limit: listedRows }),
-    client.countConversations({ during }),
+    client.countConversations({ during, quick: true }),
   ]);
   return conversations.map(({ id }) => id);
 }

@@ -86,7 +86,7 @@ export const conversationRoutes: readonly Route[] = [
     operation: "CountConversations",
     name: "countConversations",
     summary: "Count all, failed, waiting and flagged conversations",
-    description: "A large number is a lower bound, and has atLeast.",
+    description: "Counting ends after 20 seconds. A number is then a lower bound, and has atLeast.",
     parameters: filters,
     answers: answersJson("ConversationCounts", "The counts, and values for agent."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerCounts(asked),
