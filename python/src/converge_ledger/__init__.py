@@ -42,6 +42,7 @@ from ._client.ledger import Ledger
 from ._client.named_causes import Causes, EntryLike
 from ._client.new_entry import NewEntry
 from ._client.notice import Notice
+from ._client.prices import Price, PriceList
 from ._client.prove_chain import ChainEvidence
 from ._client.search import FoundEntry, SearchHit, SearchResult
 from ._client.selection import Selection
@@ -96,6 +97,8 @@ __all__ = [
     "PendingNode",
     "PlannedConversation",
     "PlannedPart",
+    "Price",
+    "PriceList",
     "Receipt",
     "Remnant",
     "ScoreRange",

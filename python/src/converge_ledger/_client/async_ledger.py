@@ -7,6 +7,7 @@ import builtins
 import os
 import ssl
 from collections.abc import AsyncGenerator, Callable, Iterable, Mapping, Sequence
+from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 from uuid import UUID
 
@@ -43,6 +44,7 @@ from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
 from .new_entry import NewEntry, encode_entry
 from .notice import OnNotice, erasure_warnings
+from .prices import Price, PriceList, list_prices, remove_prices, set_price
 from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
@@ -456,6 +458,29 @@ class AsyncLedger:
     ) -> UsageReport:
         """Reports the failures, cost and durations of `during`, or of all time. Raises UNIMPLEMENTED up to 0.4.0."""
         return await get_usage(self._transport, prefix, user=user, agent=agent, during=during, time_zone=time_zone)
+
+    async def prices(self, model: str | None = None) -> PriceList:
+        """Returns all own prices, which needs the scope `operate`, or the own and built-in prices of one model."""
+        return await list_prices(self._transport, model)
+
+    async def set_price(
+        self,
+        model: str,
+        *,
+        input: float,
+        output: float,
+        cached: float | None = None,
+        cache_write: float | None = None,
+        from_day: date | str | None = None,
+    ) -> Price:
+        """Sets a model's rates in US dollars for a million tokens, for past calls too. Needs the scope `operate`."""
+        return await set_price(
+            self._transport, model, from_day, input=input, output=output, cached=cached, cache_write=cache_write
+        )
+
+    async def remove_prices(self, model: str, *, from_day: date | str | None = None) -> builtins.list[Price]:
+        """Removes and returns a model's own prices, or the one that begins on `from_day`. Needs the scope `operate`."""
+        return await remove_prices(self._transport, model, from_day)
 
     async def add_feedback(
         self,

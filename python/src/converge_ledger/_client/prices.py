@@ -1,0 +1,81 @@
+"""Lists, sets and removes the operator's own prices."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from .._wire.protobuf import Message
+from .._wire.transport import Transport
+from .arguments import checked_text, optional_text
+
+_SERVICE = "/converge.ledger.v1.PriceService/"
+
+
+@dataclass(frozen=True, slots=True)
+class Price:
+    """In US dollars for a million tokens."""
+
+    model: str
+    from_day: date | None
+    """The first day, in UTC. None means all time."""
+    input: float
+    output: float
+    cached: float | None
+    """Of input that is read from the cache. None means the rate of `input`, also in `cache_write`."""
+    cache_write: float | None
+
+
+@dataclass(frozen=True, slots=True)
+class PriceList:
+    prices: tuple[Price, ...]
+    """The operator's own."""
+    listed: Price | None
+    """The current rates of the built-in list for a small call, if a model was named and the list has it."""
+    list_date: str
+
+
+async def list_prices(transport: Transport, model: str | None) -> PriceList:
+    answer = await transport.call(_SERVICE + "ListPrices", {"model": optional_text("model", model)})
+    return PriceList(
+        prices=tuple(_read_price(each) for each in answer.get("prices", ())),
+        listed=_read_price(answer["listed"]) if "listed" in answer else None,
+        list_date=answer["listDate"],
+    )
+
+
+async def set_price(transport: Transport, model: str, from_day: date | str | None, **rates: float | None) -> Price:
+    given = {name: _checked_rate(name, rate) for name, rate in rates.items() if rate is not None}
+    answer = await transport.call(_SERVICE + "SetPrice", {"price": {**_subject_of(model, from_day), **given}})
+    return _read_price(answer["price"])
+
+
+async def remove_prices(transport: Transport, model: str, from_day: date | str | None) -> list[Price]:
+    answer = await transport.call(_SERVICE + "RemovePrices", _subject_of(model, from_day))
+    return [_read_price(each) for each in answer.get("removed", ())]
+
+
+def _subject_of(model: str, from_day: date | str | None) -> Message:
+    if from_day == "":
+        raise ValueError("from_day is empty: give a day such as 2026-03-01, or leave it out")
+    day = from_day.isoformat() if isinstance(from_day, date) else optional_text("from_day", from_day)
+    return {"model": checked_text("model", model), "from": day}
+
+
+def _checked_rate(name: str, rate: object) -> float:
+    if isinstance(rate, bool) or not isinstance(rate, (int, float, Decimal)) or not math.isfinite(rate) or rate < 0:
+        raise ValueError(f"{name} is {rate!r}: give US dollars for a million tokens, such as 2.5")
+    return float(rate)
+
+
+def _read_price(message: Message) -> Price:
+    return Price(
+        model=message["model"],
+        from_day=date.fromisoformat(message["from"]) if "from" in message else None,
+        input=float(message["input"]),
+        output=float(message["output"]),
+        cached=float(message["cached"]) if "cached" in message else None,
+        cache_write=float(message["cacheWrite"]) if "cacheWrite" in message else None,
+    )
