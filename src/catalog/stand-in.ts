@@ -6,6 +6,7 @@
  * @module
  */
 
+import { withCopiedCosts } from "../conversations/twins/copied-costs.ts";
 import { pairingOf } from "../search/steps/chat-pairing.ts";
 import { copyOfStep } from "./packed-steps.ts";
 import { copyOf } from "./row-body.ts";
@@ -22,8 +23,9 @@ export function standInOf(stored: Row, [traced]: readonly Row[]): Row | undefine
     return undefined;
   const { standIns, storedOrigins } = pairingOf(stored, new Map([[traced.id, traced]]));
   if (!stored.steps.every((step) => standIns.has(step))) return undefined;
+  const costed = withCopiedCosts(standIns);
   const steps = traced.steps
     .filter((step) => !standIns.has(step))
-    .map((step) => ({ ...copyOfStep(step), marks: [], origin: storedOrigins.get(step) }));
+    .map((step) => ({ ...copyOfStep(costed.get(step) ?? step), marks: [], origin: storedOrigins.get(step) }));
   return { ...copyOf(traced), listed: [], steps };
 }

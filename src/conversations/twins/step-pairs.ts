@@ -7,10 +7,11 @@
 import { firstIndexWhere } from "../../core/bisect.ts";
 import type { ConversationSource } from "../conversation.ts";
 import type { Step as WholeStep } from "../steps.ts";
+import { type CostedStep, withCopiedCosts } from "./copied-costs.ts";
 import { isDistinctive, markAt, type StepMarks } from "./step-marks.ts";
 import { alignedByTime } from "./time-alignment.ts";
 
-export interface MarkedStep extends Pick<WholeStep, "kind" | "status" | "tool" | "tokens"> {
+export interface MarkedStep extends CostedStep, Pick<WholeStep, "kind" | "status" | "tool" | "tokens"> {
   readonly marks: StepMarks;
   readonly timeMs: number;
   /** The halves may have different names for one subagent. */
@@ -76,7 +77,10 @@ export function joinedSteps<Step extends MarkedStep>(halves: readonly HalfSteps<
   const stored = ordered.flatMap(({ source, steps }) => (source === "otel" ? [] : steps));
   const traced = ordered.flatMap(({ source, steps }) => (source === "otel" ? steps : []));
   const uncounted = standIns(stored, traced);
-  return [...stored, ...traced].filter((step) => !uncounted.has(step));
+  const costed = withCopiedCosts(uncounted);
+  return [...stored, ...traced]
+    .filter((step) => !uncounted.has(step))
+    .map((step) => costed.get(step) ?? step);
 }
 
 export function areSimultaneous(one: MarkedStep, other: MarkedStep): boolean {

@@ -74,7 +74,7 @@ export class StepAdder {
       if (this.#needsEntry) {
         const entry = await this.#matcher.matchingEntry(step);
         if (entry !== undefined && this.#claims(step, comparison))
-          this.#part.add(this.#counted(step, comparison.chat, entry));
+          this.#part.add(this.#counted(withCost(step, comparison), comparison.chat, entry));
       } else this.#addSelected(step, comparison);
     }
   }
@@ -82,15 +82,17 @@ export class StepAdder {
   #addSelected(step: StepRow, comparison: Comparison): void {
     const { counter, observer } = this.#part.options;
     if (!this.#claims(step, comparison)) observer?.addCopy(step);
-    else if (observer === undefined) counter.addStep(step, comparison.chat);
-    else observer.addStep(step);
+    else if (observer === undefined) counter.addStep(withCost(step, comparison), comparison.chat);
+    else observer.addStep(withCost(step, comparison));
   }
 
   /** A step that counts as its copy in the other half is not selected, and keeps its forks from counting. */
-  #selects(step: StepRow, { chat, standIns, storedOrigins }: Comparison): boolean {
+  #selects(step: StepRow, comparison: Comparison): boolean {
+    const { chat, standIns, storedOrigins } = comparison;
     const copy = standIns?.get(step);
-    if (copy === undefined) return this.#passes(step, chat);
-    if (step.origin === undefined || !(this.#passes(step, chat) || this.#passes(copy, chat))) return false;
+    if (copy === undefined) return this.#passes(withCost(step, comparison), chat);
+    if (step.origin === undefined) return false;
+    if (!this.#passes(step, chat) && !this.#passes(withCost(copy, comparison), chat)) return false;
     if (storedOrigins?.has(copy) === true) this.#origins.reserve(step.origin);
     else this.#origins.addTraced(step.origin);
     return false;
@@ -136,6 +138,10 @@ export class StepAdder {
       },
     };
   }
+}
+
+function withCost(step: StepRow, { costed }: Comparison): StepRow {
+  return costed?.get(step) ?? step;
 }
 
 function stepsIn({ steps }: Half, contextId: string): Pick<Half, "steps"> {

@@ -10,6 +10,7 @@ import { RelatedRows } from "../../catalog/related-rows.ts";
 import { type ListedRow, noRelatives, type Row, type RowGap } from "../../catalog/row.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { ReadingCall } from "../../conversations/ledger-port.ts";
+import { withCopiedCosts } from "../../conversations/twins/copied-costs.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
@@ -44,6 +45,8 @@ export interface Comparison {
   readonly standIns?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** For each step of a traced twin that counts in the place of a stored one: the origin of that, which its forks have too. */
   readonly storedOrigins?: ReadonlyMap<StepRow, number> | undefined;
+  /** For each step that counts in the place of one with a cost, and has none: the same step with that cost. */
+  readonly costed?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** The stored steps that a selected traced step may repeat, although they do not match. */
   readonly overlapping?: ReadonlySet<StepRow> | undefined;
 }
@@ -157,10 +160,13 @@ export class StepMatcher {
       half.byPlace ??= byPlace(half.steps);
       for (const step of half.byPlace.get(`${contextId}@${sequence}`) ?? []) {
         if (step.sequence !== sequence && !withRequests) continue;
-        if (!filter.isInPeriod(step) || !filter.passesStep(step, half)) continue;
-        const { chat, standIns } = await this.comparisonOf(half);
-        if (filter.passesChat(chat) && standIns?.has(step) !== true)
-          found.push(stepFieldsOf(step, chat, this.#pricer));
+        if (!filter.isInPeriod(step)) continue;
+        // The comparison reads the other half, which can change only the step's cost.
+        if (!filter.testsCosts && !filter.passesStep(step, half)) continue;
+        const { chat, standIns, costed } = await this.comparisonOf(half);
+        const whole = costed?.get(step) ?? step;
+        if (filter.passesChat(chat) && filter.passesStep(whole, half) && standIns?.has(step) !== true)
+          found.push(stepFieldsOf(whole, chat, this.#pricer));
       }
     }
     return found;
@@ -200,6 +206,7 @@ export class StepMatcher {
     if (stored === undefined || stored.twins.length + stored.doubtful.length === 0) return { chat };
     const pairing = pairingOf(stored, relatives);
     const { standIns, suspects } = pairing;
+    const costed = withCopiedCosts(standIns);
     const words = this.#wordMatcher;
     standIns.forEach((standIn, step) => {
       if (!this.filter.hasContextOf(standIn)) standIns.delete(step);
@@ -208,7 +215,7 @@ export class StepMatcher {
       for (const [step, standIn] of standIns)
         if (!(await this.matchingEntry(standIn, words))) standIns.delete(step);
     const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
-    return { chat, standIns, storedOrigins: pairing.storedOrigins, overlapping };
+    return { chat, standIns, costed, storedOrigins: pairing.storedOrigins, overlapping };
   }
 
   /** Tells of a conversation that cannot be read, unless the selection is not about it. */
