@@ -87,7 +87,7 @@ test("a count tells unknown sums from free ones", async () => {
     const { stdout, stderr } = await run(
       `count sums/* --where step.kind=model --group-by step.model --sum step.cost,step.spend${order}`,
     );
-    expect(stdout).toEndWith("free\t1\t0\t0\ngpt-4o\t1\t-\t3.5\nsilent\t1\t-\t-\n");
+    expect(stdout).toEndWith("free\t1\t0\t0\ngpt-4o\t1\t0\t3.5\nsilent\t1\t0\t-\n");
     for (const text of ["report no cost", "have no price", listDate]) expect(stderr).toContain(text);
   }
   const answer = await http("GET", "/v1/count?prefix=sums/&step.model=silent&sum=step.total_tokens");

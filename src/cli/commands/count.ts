@@ -16,8 +16,6 @@ import { countText, escapeText } from "../text.ts";
 
 type Cells = readonly (string | null)[];
 
-const moneyFields: ReadonlySet<string> = new Set(["step.cost", "step.spend"]);
-
 const grammar = {
   description: "count entries and add up their fields, by time, context, key or any field",
   takesLong: true,
@@ -52,7 +50,7 @@ Examples:
 
 Text columns, separated by tabs: the groups, the count, the sums, the percentiles. A - stands for entries without the field.
 With a field step.NAME, it counts the steps of conversations: user messages, model calls and tool calls, each once.
-step.cost is the reported cost, and step.spend includes estimates from tokens. An unknown cost is -, not 0.
+step.cost is the reported cost, and step.spend includes estimates from tokens. An unknown step.spend is -.
 Sums are exact. Strings that are numbers are added too; other values are skipped, and standard error says how many.`,
 } as const satisfies Grammar;
 
@@ -111,9 +109,9 @@ async function count(
 
 /** The first row has the names. */
 function tableOf(counts: Counts, { groupBy, sums, medians, p95s }: CountNames, isTerminal: boolean): Cells[] {
-  // Scripts read sums of tokens and durations as numbers. A cost of 0 would say that the calls were free.
+  // Scripts for version 0.4.0 read the sums of its fields as numbers. For them, only the notice tells that a 0 is unknown.
   const isBlank = (totals: CountTotals, field: string): boolean =>
-    (isTerminal || moneyFields.has(field)) && unknownSums(totals, counts).includes(field);
+    (isTerminal || field === "step.spend") && unknownSums(totals, counts).includes(field);
   const totalsOf = (totals: CountTotals): Cells => [
     String(totals.count),
     ...sums.map((field) => (isBlank(totals, field) ? null : (totals.exactSums[field] ?? null))),
