@@ -41,7 +41,7 @@ function MissingPrice({ model }: { readonly model: CallUsage }): JSX.Element {
 /** Returns why no price would help. */
 function obstacleOf({ name, tokens }: CallUsage): string | undefined {
   if (name === "") return "The application does not name the model.";
-  return tokens === undefined ? "The application does not send the tokens." : undefined;
+  return Number(tokens ?? 0) === 0 ? "The application does not send the tokens." : undefined;
 }
 
 function unpricedCallsOf({ spend }: CallUsage): number {

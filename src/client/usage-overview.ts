@@ -58,7 +58,7 @@ export function priceHints({ models }: UsageReport): string[] {
     .filter(({ spend, failures }) => spend !== undefined && spend.unpricedCalls > failures)
     .toSorted((a, b) => (b.tokens ?? 0) - (a.tokens ?? 0));
   const unpriced = lacking.filter(
-    ({ name, tokens, spend }) => name !== "" && tokens !== undefined && spend?.estimatedCalls === 0,
+    ({ name, tokens = 0, spend }) => name !== "" && tokens > 0 && spend?.estimatedCalls === 0,
   );
   const hints = unpriced.slice(0, hintsMax).map(({ name }) => {
     const command = `converge-ledger prices set ${plainWord.test(name) ? name : "MODEL"} --input N --output N`;

@@ -64,9 +64,10 @@ export function checkedDay(day: unknown): string {
 /** Returns the prices of a call's model, the most specific name first. Takes a name in lower case. */
 export function ownPricesOf(prices: OwnPrices, model: string, provider: string | undefined): OwnPrice[] {
   const bare = model.replace(providerPrefix, "");
+  const lastOfPath = model.slice(model.lastIndexOf("/") + 1);
   const atProvider = provider === undefined ? [] : [`${provider}/${model}`, `${provider}:${model}`];
   const respelled = ["/", ":"].map((separator) => model.replace(/[:/]/, separator));
-  const names = [...atProvider, model, ...respelled, bare].flatMap((name) => [
+  const names = [...atProvider, model, ...respelled, bare, lastOfPath].flatMap((name) => [
     name,
     name.replace(snapshotDate, ""),
   ]);

@@ -21,7 +21,7 @@ const makers: readonly (readonly [model: RegExp, provider: string])[] = [
   [/^embed-/, "cohere"],
   [/^sonar/, "perplexity"],
   [/^(?:arn:aws|(?:[a-z-]+\.)?(?:anthropic|amazon|meta|mistral|cohere|deepseek|openai|qwen)\.)/, "aws"],
-  [/^claude.*@/, "google"],
+  [/^claude.*@|(?:^|\/)publishers\/[\w-]+\/models\//, "google"],
   [/^accounts\/fireworks\//, "fireworks"],
   [/^@cf\//, "cloudflare"],
 ];

@@ -84,5 +84,8 @@ export function roundedCost(dollars: number): number {
 /** Knows only reported costs. */
 export const withoutEstimates = new Pricer(() => []);
 
+/** Takes the place of the operator's prices while they cannot be read. It knows only reported costs. */
+export const unreadPrices = new Pricer(() => []);
+
 /** For readers that show no costs. */
 export const noPrices: PriceSource = { load: () => Promise.resolve(withoutEstimates) };

@@ -22,7 +22,7 @@ import {
   type UncheckedPrice,
 } from "./own-price.ts";
 import { isRemovedBy, PriceRecords, type RecordedPrices, type Removal } from "./price-records.ts";
-import { listDate, Pricer, type PriceSource, type TariffFinder, withoutEstimates } from "./pricer.ts";
+import { listDate, Pricer, type PriceSource, type TariffFinder, unreadPrices } from "./pricer.ts";
 import { appliesAt } from "./tariff.ts";
 
 /** As the message `ListPricesResponse`. */
@@ -48,7 +48,7 @@ export class Prices implements PriceSource {
     try {
       return await this.#pricerOf(await this.#records.read());
     } catch (error) {
-      if (error instanceof LedgerError) return withoutEstimates;
+      if (error instanceof LedgerError) return unreadPrices;
       throw error;
     }
   }

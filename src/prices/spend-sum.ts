@@ -11,21 +11,24 @@ export class SpendSum {
   #calls = 0;
   #estimatedCalls = 0;
   #unpricedCalls = 0;
+  #callsInTotals = 0;
   #usesList = false;
 
   constructor(pricer: Pricer) {
     this.#pricer = pricer;
   }
 
-  /** Undefined if no call has a price. */
+  /** Undefined if no call has a price of its own: a call that another step's total includes was not free. */
   get total(): number | undefined {
-    return this.#calls === this.#unpricedCalls ? undefined : this.#reported + this.#estimated;
+    const hasPrice = this.#calls > this.#unpricedCalls + this.#callsInTotals;
+    return hasPrice ? this.#reported + this.#estimated : undefined;
   }
 
   /** Takes any step, and ignores those that are no calls. */
   add(step: PricedStep): void {
     if (!isCall(step)) return;
     this.#calls += 1;
+    if (step.isCostInTotal === true) this.#callsInTotals += 1;
     const reported = reportedCostOf(step);
     if (reported === undefined) this.#addEstimate(step);
     else this.#reported += reported;
@@ -37,6 +40,7 @@ export class SpendSum {
     this.#calls += other.#calls;
     this.#estimatedCalls += other.#estimatedCalls;
     this.#unpricedCalls += other.#unpricedCalls;
+    this.#callsInTotals += other.#callsInTotals;
     this.#usesList ||= other.#usesList;
   }
 

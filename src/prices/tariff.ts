@@ -41,8 +41,10 @@ export function appliesAt({ fromMs, hours }: Tariff, timeMs: number): boolean {
   return endMs < startMs ? ofDayMs >= startMs || ofDayMs < endMs : ofDayMs >= startMs && ofDayMs < endMs;
 }
 
-/** Returns US dollars; undefined if the tariff has no rates, or the counts contradict each other. */
+/** Returns US dollars; undefined if the tariff has no rates, or the counts are missing or contradict each other. */
 export function costAt({ tiers }: Tariff, tokens: Tokens): number | undefined {
+  // Tracers write zeros for a stream that has told no usage.
+  if (tokens.input + tokens.output === 0) return undefined;
   for (const rates of tiers) if (tokens.input > rates.aboveInput) return costAtRates(rates, tokens);
   return undefined;
 }

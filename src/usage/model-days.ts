@@ -11,6 +11,8 @@ import { Consumption } from "./consumption.ts";
 type ByModel = Map<string, Consumption>;
 
 const cellBytes = 300;
+const runTotalsNotice =
+  "some runs report only their total cost, which stands under the model and day of their last answer";
 
 /** The consumption by day and model. Beyond the limit the oldest days give way, so that the others are whole. */
 export class ModelDays {
@@ -21,6 +23,7 @@ export class ModelDays {
   readonly #unlisted: ByModel = new Map();
   #lastUnlistedDay = "";
   #cells = 0;
+  #hasRunTotals = false;
 
   constructor(pricer: Pricer, timeZone: string) {
     this.#pricer = pricer;
@@ -32,13 +35,16 @@ export class ModelDays {
   }
 
   get notices(): string[] {
-    if (this.#lastUnlistedDay === "") return [];
+    const notices = this.#hasRunTotals ? [runTotalsNotice] : [];
+    if (this.#lastUnlistedDay === "") return notices;
     return [
+      ...notices,
       `the days up to ${this.#lastUnlistedDay} are in the sums, but too many to list: choose a shorter period`,
     ];
   }
 
   add(model: string, step: StepRow): void {
+    this.#hasRunTotals ||= step.isCostInTotal === true;
     const day = this.#dayOf(step.timeMs) ?? "";
     (this.#days.get(day)?.get(model) ?? this.#cellFor(day, model)).add(step);
   }

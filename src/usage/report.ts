@@ -15,7 +15,7 @@ import {
   type UsageReport,
   UsageReportSchema,
 } from "../gen/converge/ledger/v1/usage_pb.ts";
-import type { Pricer } from "../prices/pricer.ts";
+import { type Pricer, unreadPrices } from "../prices/pricer.ts";
 import { continuedCount } from "../search/scan/continued-count.ts";
 import { CountPart } from "../search/scan/count-part.ts";
 import { checkCountRequest, type CountBounds, type CountRequest } from "../search/scan/count-request.ts";
@@ -33,6 +33,8 @@ const allTime: Period = { sinceNs: undefined, untilNs: undefined };
 /** The part of a count's memory for durations that are kept without rounding. */
 const exactShare = 0.2;
 const roundedNotice = `some durations were rounded by up to ${100 * roundingError}%, since the server has no memory for all: choose a shorter period for exact ones`;
+const unreadPricesGap =
+  'your own prices cannot be read, so no cost is estimated: "converge-ledger prices" shows the error';
 
 /** Rejects with LedgerError, or the reason of the signal. */
 export async function getUsageReport(
@@ -78,6 +80,7 @@ class UsageCount {
     this.#current = new PeriodUsage({ ...parts, period, breakdown: this.#breakdown });
     this.#previous = before && new PeriodUsage({ ...parts, period: before });
     this.#running = this.#current;
+    if (pricer === unreadPrices) this.#gaps.add(unreadPricesGap);
   }
 
   /** The periods share the memory of durations. */
@@ -127,7 +130,8 @@ class UsageCount {
       previous: this.#previous?.toTotals(),
       ...(await this.#breakdown.toLists(slot)),
       gaps: [...this.#gaps],
-      notices: [...this.#notices, ...this.#breakdown.notices, ...(isExact ? [] : [roundedNotice])],
+      // Those about approximate figures come first, because MCP cuts a long list.
+      notices: [...this.#breakdown.notices, ...(isExact ? [] : [roundedNotice]), ...this.#notices],
     });
   }
 }

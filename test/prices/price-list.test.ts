@@ -5,6 +5,7 @@ import manifest from "../../package.json";
 import { providerOf } from "../../src/conversations/formats/providers.ts";
 import type { Tokens } from "../../src/conversations/message.ts";
 import { moneyText, spendNote } from "../../src/core/money.ts";
+import { checkedPrice, ownPricesOf } from "../../src/prices/own-price.ts";
 import { listedTariffs } from "../../src/prices/price-list.ts";
 import { listDate, type PricedStep, Pricer } from "../../src/prices/pricer.ts";
 import { spendOf } from "../../src/prices/spend-sum.ts";
@@ -70,7 +71,7 @@ test("an estimate equals the library's for any model, time and counts", () => {
       web_searches: parts.searches,
     };
     const expected = calcPrice(usage, id, { providerId: provider, timestamp: new Date(timeMs) });
-    fc.pre(expected !== null);
+    fc.pre(expected !== null && input + output > 0);
     const tokens = { input, output, cached, cacheWritten, reasoning: parts.thought, extras, provider };
     expect(pricer.costOf(callOf(id, tokens, timeMs))).toBeCloseTo(expected.total_price, 10);
   });
@@ -92,6 +93,13 @@ test.each([
   ["gpt-4o", "azure.ai.openai", "gpt-4o", "azure"],
   ["text-embedding-3-small", "openai.embedding", "text-embedding-3-small", "openai"],
   ["models/gemini-2.5-pro", "gcp.gemini", "gemini-2.5-pro", "google"],
+  ["publishers/google/models/gemini-2.5-pro", "", "gemini-2.5-pro", "google"],
+  [
+    "projects/p/locations/us/publishers/google/models/gemini-2.5-pro",
+    "vertex_ai",
+    "gemini-2.5-pro",
+    "google",
+  ],
   ["google-gla:gemini-2.5-pro", "", "gemini-2.5-pro", "google"],
   ["deepseek-chat", "openai", "deepseek-chat", "deepseek"],
   ["deepseek/deepseek-r1", "openrouter", "deepseek/deepseek-r1", "openrouter"],
@@ -133,3 +141,15 @@ test("a sum tells free, estimated and unknown calls apart", () => {
     `partly estimated with the price list of ${listDate}; 1 of 3 calls has no price`,
   ]);
 });
+
+test("a call that reports 0 tokens has no price", () => {
+  expect(pricer.costOf(callOf("gpt-4o", { input: 0, output: 0 }))).toBeUndefined();
+});
+
+test.each(["openrouter/acme/support-7b", "publishers/acme/models/support-7b"])(
+  "an own price covers %s",
+  (model) => {
+    const price = checkedPrice({ model: "support-7b", input: 1, output: 1 });
+    expect(ownPricesOf(new Map([[price.model, [price]]]), model, undefined)).toEqual([price]);
+  },
+);

@@ -3,7 +3,9 @@ import { emptyLine } from "../../src/catalog/line.ts";
 import { failureKeyOf } from "../../src/conversations/failure-key.ts";
 import { limits } from "../../src/core/limits.ts";
 import { periodBefore } from "../../src/core/period.ts";
+import { refused } from "../../src/core/reasons.ts";
 import { dayMs } from "../../src/core/time-text.ts";
+import { Prices } from "../../src/prices/prices.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
 import { eraseAll, say } from "../catalog/chats.ts";
 import { withValues } from "../support/with-values.ts";
@@ -168,4 +170,24 @@ test("a report has nothing erased or withheld, also with the page token of anoth
   expect((await reportOf([world.call(), world.call("b/*")], {}, 1)).totals?.conversations).toBe(2);
   await eraseAll(world.ledger, "b/2");
   expect((await reportOf([world.call("b/*")])).totals?.conversations).toBe(1);
+});
+
+test("a model whose calls are in the total of a run is not shown as free", async () => {
+  const steps = [
+    step("model", 0, { model: "helper", tokens, isCostInTotal: true }),
+    step("model", 1, { model: "main", tokens, cost: 3 }),
+  ];
+  const { totals, models, notices } = await reportOf([callWith({ steps })]);
+  expect(totals?.spend).toMatchObject({ total: 3, unpricedCalls: 0 });
+  expect(models.map(({ spend }) => spend?.total)).toEqual([undefined, 3]);
+  expect(notices.join()).toContain("only their total cost");
+});
+
+test("prices that cannot be read are a gap", async () => {
+  const fail = (): Promise<never> => Promise.reject(refused("SCAN_INCOMPLETE", "no node answers"));
+  const prices = new Prices({ get: fail, append: fail }, catalogWorld().clock);
+  const call = callWith({ steps: [step("model", 0, { model: "gpt-4o", tokens })] });
+  const { totals, gaps } = await reportOf([{ ...call, prices }]);
+  expect(totals?.spend?.unpricedCalls).toBe(1);
+  expect(gaps.join()).toContain("your own prices cannot be read");
 });

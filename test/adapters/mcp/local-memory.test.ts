@@ -140,6 +140,7 @@ test("hints name commands that run on the memory too", async () => {
   expect(await said("conversations", "--failed", "--json")).toContain(
     'no conversation matches; \\"converge-ledger memory ls',
   );
+  expect(await said("usage")).toContain('"converge-ledger memory senders"');
   expect(await said("append", "notes")).toContain("converge-ledger memory append CTX KEY");
   expect(await said("show", "t1")).toContain('"converge-ledger memory conversations"');
 });
