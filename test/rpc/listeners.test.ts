@@ -466,6 +466,7 @@ describe.each([
       "converge.ledger.v1.FeedbackService",
       "converge.ledger.v1.IntegrityService",
       "converge.ledger.v1.LedgerService",
+      "converge.ledger.v1.PriceService",
       "converge.ledger.v1.UsageService",
       "grpc.health.v1.Health",
       "grpc.reflection.v1.ServerReflection",
