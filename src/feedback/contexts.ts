@@ -10,7 +10,8 @@ import { utf8Length } from "../core/utf8.ts";
 
 const segment = "@feedback";
 
-export const feedbackKey = "feedback";
+/** An application's own entries in such a context have other keys, and are neither shown nor erased. */
+export const feedbackKey = "converge-ledger/feedback";
 /** Of the one empty entry by which a trace tells that it has a context of feedback. Other traces then cost no read. */
 export const markerKey = "has-feedback";
 

@@ -5,14 +5,20 @@
  */
 
 import { readFailure } from "../client/failure.ts";
+import { rangesOf } from "../conversations/erasure/ranges.ts";
+import type { Range } from "../conversations/erasure/port.ts";
 import type { EraseEntries } from "../conversations/erasure/server-port.ts";
-import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { entryOf } from "../core/erasure.ts";
+import { getDefaults, type LedgerApi } from "../ledger/ledger-api.ts";
 import { feedbackContextsOf } from "./contexts.ts";
+import { feedbackSequences, hasForeignEntries } from "./stored-entries.ts";
+
+type Reader = Pick<LedgerApi, "describe" | "get">;
 
 /** The scope to erase a context is enough for its feedback, so `ledger` is unguarded. */
 export function withFeedbackErasure(
   eraseEntries: EraseEntries,
-  ledger: Pick<LedgerApi, "describe">,
+  ledger: Reader,
 ): EraseEntries {
   return async (pass, input, signal, onlyRecords) => {
     const result = await eraseEntries(pass, input, signal, onlyRecords);
@@ -20,18 +26,31 @@ export function withFeedbackErasure(
     if (result.fromSequence !== 1n || !reachesEnd) return result;
     for (const contextId of feedbackContextsOf(input.contextId, false, [])) {
       if (!(await exists(ledger, contextId))) continue;
-      const { reason, idempotencyKey } = input;
-      const whole = { contextId, from: undefined, to: undefined, reason, idempotencyKey };
-      const { pending } = await eraseEntries(pass, whole, signal);
-      result.pending.push(
-        ...pending.filter(({ node }) => !result.pending.some((known) => known.node === node)),
-      );
+      const untilNs = await timeIfReused(ledger, input.contextId, result.recordSequence);
+      for (const { from, to } of await rangesToErase(ledger, contextId, untilNs)) {
+        const own = { contextId, from, to, reason: input.reason, idempotencyKey: crypto.randomUUID() };
+        for (const pending of (await eraseEntries(pass, own, signal)).pending)
+          if (!result.pending.some(({ node }) => node === pending.node)) result.pending.push(pending);
+      }
     }
     return result;
   };
 }
 
-async function exists(ledger: Pick<LedgerApi, "describe">, contextId: string): Promise<boolean> {
+/** Returns the time of an erasure's record if entries follow it. A repeated erasure must spare the feedback on those. */
+async function timeIfReused(ledger: Reader, contextId: string, record: bigint): Promise<bigint | undefined> {
+  const { entries, latestSequence } = await ledger.get({ ...getDefaults, contextId, afterSequence: record - 1n, limit: 1 });
+  const [stored] = entries;
+  return stored !== undefined && latestSequence > record ? entryOf(stored)?.appendedAtNs : undefined;
+}
+
+/** A range without ends stands for the whole context. */
+async function rangesToErase(ledger: Reader, contextId: string, untilNs: bigint | undefined): Promise<Partial<Range>[]> {
+  if (untilNs === undefined && !(await hasForeignEntries(ledger, contextId))) return [{}];
+  return rangesOf(await feedbackSequences(ledger, contextId, untilNs));
+}
+
+async function exists(ledger: Reader, contextId: string): Promise<boolean> {
   try {
     await ledger.describe(contextId);
     return true;

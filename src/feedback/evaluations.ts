@@ -11,7 +11,7 @@ import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../c
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { type FeedbackRecord, isEmpty, recordOf, type StoredFeedback } from "./record.ts";
 
-const evaluationEvent = "gen_ai.evaluation.result";
+export const evaluationEvent = "gen_ai.evaluation.result";
 
 /** Takes a span or a log record. Returns undefined if it has no such event. */
 export function evaluationsIn(record: JsonObject, isSpan: boolean): FeedbackRecord[] | undefined {

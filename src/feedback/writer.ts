@@ -17,6 +17,7 @@ import { getDefaults } from "../ledger/ledger-api.ts";
 import type { LateRecordParts } from "../otel/late-records.ts";
 import { feedbackKey, feedbackOwnerOf, markerKey } from "./contexts.ts";
 import type { FeedbackRecord, StoredFeedback } from "./record.ts";
+import { hasForeignEntries } from "./stored-entries.ts";
 
 export interface FeedbackWrite {
   readonly contextId: string;
@@ -74,7 +75,8 @@ export class FeedbackWriter {
         timeNs: appendedAtNs,
         author: caller.author,
       };
-    await this.#erase(contextId, erasure, erasure.isWhole ? undefined : BigInt(sequence));
+    const isWhole = erasure.isWhole && !(await hasForeignEntries(this.#unguarded.ledger, contextId));
+    await this.#erase(contextId, erasure, isWhole ? undefined : BigInt(sequence));
     if (isOfTrace && erasure.isWhole) await this.#erase(ownerId, erasure);
     return undefined;
   }

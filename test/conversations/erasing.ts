@@ -167,4 +167,15 @@ export async function eraseBesideNeighbours(
   expect(await entriesWith(client, "quokkaword")).toBe(0);
   expect(await leftOf("quokkaword")).toEqual([]);
   expect(await neighbours()).toEqual(before);
+  await eraseChosenStay(url, client);
+}
+
+async function eraseChosenStay(url: string, client: LedgerClient): Promise<void> {
+  await client.append("chats/chosen", "message", { role: "user", content: "Hello", user_id: "user-chosen" });
+  await sendChat(url, "chosen", "chosenword");
+  await client.addFeedback("otel/shop/chosen", { note: "chosenword" });
+  const query = "user=user-chosen&prefix=chats/&also=otel/shop/chosen";
+  const answer = await fetch(`${url}/v1/conversations?${query}`, { method: "DELETE" });
+  expect(await answer.json()).toMatchObject({ complete: true, stays: [] });
+  expect(await entriesWith(client, "chosenword")).toBe(0);
 }

@@ -1,8 +1,10 @@
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import { limits } from "../../src/core/limits.ts";
+import { feedbackKey } from "../../src/feedback/contexts.ts";
 import { cli, entriesWith, sendChat, store } from "../conversations/erasing.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { callTool } from "../support/mcp-call.ts";
 
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {});
 afterAll(() => server[Symbol.asyncDispose]());
@@ -74,7 +76,7 @@ test("bad feedback is refused, and so is too much", async () => {
   for (const place of [{ message: { context: id, sequence: 3 } }, { responseId: "none" }])
     expect(await reasonOf(client.addFeedback(id, { ...place, thumb: "up" }))).toBe("MESSAGE_NOT_FOUND");
   const entries = Array.from({ length: limits.feedbackEntriesMax }, () => ({
-    key: "feedback",
+    key: feedbackKey,
     payload: "[",
   }));
   await client.appendBatch(`${id}/@feedback`, entries);
@@ -115,4 +117,49 @@ test("HTTP and the command add feedback, and show prints it as text", async () =
   const { out } = await cli(url, ["show", id]);
   expect(out).toContain("parcel?\n  feedback: tone 0\n");
   expect(out).toEndWith("tomorrow.\n  feedback: thumb down\n    late\\u{1b}[2J\n");
+});
+
+test.each<[string, (id: string) => Promise<unknown>]>([
+  ["conversation", (id) => client.eraseConversation(id)],
+  ["context", (id) => client.erase(id, "all")],
+])("an application's own entries beside the feedback outlast the erasure of the %s", async (name, erase) => {
+  const id = `chats/foreign-${name}`;
+  await storeChat(id);
+  await client.append(`${id}/@feedback`, "feedback", { note: `kept-${name}` });
+  await client.addFeedback(id, { note: `gone-${name}` });
+  expect(await client.feedback(id)).toHaveLength(1);
+  await Promise.all([reasonOf(client.addFeedback(id, { note: `gone-${name}` })), erase(id)]);
+  expect([await entriesWith(client, `kept-${name}`), await entriesWith(client, `gone-${name}`)]).toEqual([1, 0]);
+});
+
+test("a repeated erasure spares the feedback on newer messages", async () => {
+  const id = "chats/reused";
+  await storeChat(id);
+  await client.erase(id, { from: 1n, to: 2n });
+  await storeChat(id);
+  await client.addFeedback(id, { thumb: "up" });
+  await client.erase(id, { from: 1n, to: 2n });
+  expect(await client.feedback(id)).toMatchObject([{ thumb: "up" }]);
+});
+
+test("the command names the notes that outlast their message", async () => {
+  const id = "chats/one-message";
+  await storeChat(id);
+  for (const sequence of [1, 2]) await client.addFeedback(id, { message: { context: id, sequence }, note: "a quote" });
+  expect((await cli(url, ["erase", `${id}@2`])).err).toBe(
+    `${id}/@feedback@2 stays: it is a note on an erased message, and may quote it\n`,
+  );
+  expect(await cli(url, ["erase", id])).toMatchObject({ code: 0, err: "" });
+});
+
+test("MCP finds a conversation by its feedback, and has each item after its message", async () => {
+  const id = "mcp/rated";
+  for (const each of [id, "mcp/other"]) await storeChat(each);
+  await client.addFeedback(id, { message: { context: id, sequence: 1 }, name: "tone", score: 0, note: "curt" });
+  expect(JSON.parse(await callTool(server, "conversations", { prefix: "mcp/", feedback: "tone<1" }))).toMatchObject({
+    conversations: [{ id, feedback: { scores: 1 } }],
+  });
+  expect(JSON.parse(await callTool(server, "conversation", { id }))).toMatchObject({
+    items: [{ role: "user" }, { role: "feedback", name: "tone", score: 0, text: "curt" }, { role: "assistant" }],
+  });
 });

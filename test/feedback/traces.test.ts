@@ -4,6 +4,7 @@ import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { proveConversation } from "../../src/conversations/evidence/make.ts";
 import { verifyConversation } from "../../src/conversations/evidence/verify.ts";
+import { limits } from "../../src/core/limits.ts";
 import { parseFeedbackFilter } from "../../src/feedback/summary.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
@@ -46,6 +47,11 @@ function callOf(name: string, span = 1, trace = name) {
 
 function evaluation(name: string, more: object = {}): object {
   return { "gen_ai.evaluation.name": name, "gen_ai.evaluation.score.value": 0.25, ...more };
+}
+
+function judgement(name: string, responseId: string) {
+  const attributes = evaluation(name, { "gen_ai.response.id": responseId });
+  return { eventName, attributes, resource: { attributes: { "service.name": "judge" } } };
 }
 
 async function post(path: "scores" | "ingestion", body: unknown): Promise<[number, unknown]> {
@@ -167,4 +173,28 @@ test("a chat has the feedback of both halves, and its evidence only on request",
     }
   await client.eraseConversation(id);
   expect(await entriesWith(client, "tapir")).toBe(0);
+});
+
+test.each([1, limits.filterValuesMax + 1])("evaluations with only a response id are erased: %d answers", async (length) => {
+  const name = `outside-${length}`;
+  const idOf = (at: number): string => `chatcmpl-0123456789-${name}-${at}`;
+  const calls = Array.from({ length }, (_, at) => {
+    const call = callOf(name, at + 1);
+    return { ...call, attributes: { ...call.attributes, "gen_ai.response.id": idOf(at) } };
+  });
+  await send(url, calls);
+  await send(url, [
+    judgement(`gone-${name}`, idOf(0)),
+    judgement(`kept-${name}`, idOf(length)),
+    { ...judgement(`gone-${name}`, idOf(length - 1)), traceId: traceIdOf(`judge-${name}`) },
+  ]);
+  await client.eraseUser(`owner-${name}`, { prefix: "otel/vet/" });
+  expect([await entriesWith(client, `kept-${name}`), await entriesWith(client, `gone-${name}`)]).toEqual([1, 0]);
+});
+
+test("an evaluation whose response id is too short to be unique is named", async () => {
+  await send(url, [callOf("7")]);
+  await send(url, [judgement("gerbil", "response-7")]);
+  expect((await client.eraseConversation("otel/vet/7")).stays).toMatchObject([{ context: "otel/judge" }]);
+  expect(await entriesWith(client, "gerbil")).toBe(1);
 });

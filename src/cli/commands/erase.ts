@@ -2,6 +2,7 @@ import type { ErasedEntries } from "../../client/erasure-calls.ts";
 import { ClosedPipeError } from "../cli-io.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { Erasures, rangeText } from "../erase/erasures.ts";
+import { namingStayingNotes } from "../erase/staying-feedback.ts";
 import { UsageError } from "../errors.ts";
 import { sequence } from "../options.ts";
 import type { Session } from "../session.ts";
@@ -69,7 +70,9 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
   }
   const erasures = new Erasures(session, options);
   await erasures.confirm(`${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)}`);
-  for (const range of ranges) await erasures.erase(contextId, range);
+  await namingStayingNotes(session, contextId, entries, async () => {
+ for (const range of ranges) await erasures.erase(contextId, range);
+});
   await erasures.finish();
 });
 

@@ -10,7 +10,8 @@ import { asObject, firstText } from "../../core/json-values.ts";
 import { outlineOf, usersOf } from "../conversation-users.ts";
 import { parseJson } from "../formats/values.ts";
 import { sampleOf, unlessDenied } from "../members.ts";
-import { type Part, rangesOf, type Stay } from "./parts.ts";
+import type { Part, Stay } from "./parts.ts";
+import { rangesOf } from "./ranges.ts";
 import type { ErasurePort } from "./port.ts";
 
 export interface Delegates {

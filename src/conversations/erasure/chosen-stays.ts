@@ -11,7 +11,8 @@ import { usersOfSpans } from "../formats/otel/trace.ts";
 import { identify, unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import { type Chat, chatOfId } from "./chats.ts";
-import { type Part, rangesOf, type Stay, type UsersEntries } from "./parts.ts";
+import type { Part, Stay, UsersEntries } from "./parts.ts";
+import { rangesOf } from "./ranges.ts";
 import { usersIn } from "./plan.ts";
 import { findRelated, type Related } from "./related.ts";
 import type { Erasure } from "./request.ts";
@@ -101,7 +102,9 @@ export class ChosenStays {
     });
     this.chats.push({ ...chat, plans });
     this.#settle(partsOf([chat]));
-    this.#name((await findRelated(this.erasure, [chat])).stays);
+    const related = await findRelated(this.erasure, [chat]);
+    this.firstParts.push(...related.parts);
+    this.#name(related.stays);
   }
 
   #name(stays: readonly Stay[]): void {

@@ -15,7 +15,8 @@ import type { Copies, EntrySelection } from "../formats/format.ts";
 import { frameworkFormatOf, frameworks } from "../formats/formats.ts";
 import { unlessDenied } from "../members.ts";
 import { nameIn } from "./names.ts";
-import { type Part, rangesOf } from "./parts.ts";
+import type { Part } from "./parts.ts";
+import { rangesOf } from "./ranges.ts";
 import type { ErasurePort } from "./port.ts";
 
 /** Without a source, as after the erasure of the main context, every framework is asked. */

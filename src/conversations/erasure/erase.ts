@@ -16,7 +16,7 @@ import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
-import type { ErasurePort, ListedChat } from "./port.ts";
+import { type ErasurePort, type ListedChat, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
 import { applicationsOf, limitsOf, plannedConversations, plannedPart } from "./report.ts";
 import {
@@ -65,6 +65,9 @@ export async function* eraseConversations(
     if (request.user !== undefined && chats.length > 0)
       for (const { id } of yield* listChats(erasure, request.user))
         port.gaps.add(`${id} still names this user; repeat the erasure`);
+    // No list has the chats of an earlier attempt, and a node that has missed it still has their contents.
+    if (request.user !== undefined && isFinished)
+      for (const node of (await port.silentNodes?.()) ?? []) port.gaps.add(unansweredGap(node));
   }
   const outcome = create(ErasureOutcomeSchema, {
     complete: isFinished && port.gaps.size === 0,

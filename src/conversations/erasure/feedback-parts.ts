@@ -5,11 +5,13 @@
  */
 
 import { onContext } from "../../access/scopes.ts";
-import { feedbackContextsOf, feedbackOwnerOf } from "../../feedback/contexts.ts";
+import { erasesMetadataName } from "../../core/erasure.ts";
+import { feedbackContextsOf, feedbackKey, feedbackOwnerOf } from "../../feedback/contexts.ts";
 import { readAllFeedback } from "../../feedback/read.ts";
 import type { ConversationPort } from "../conversation.ts";
 import { readTrace } from "../read-context.ts";
-import { type Part, rangesOf } from "./parts.ts";
+import type { Part } from "./parts.ts";
+import { rangesOf } from "./ranges.ts";
 import type { ErasurePort, Range } from "./port.ts";
 
 /** Returns the feedback of those of the parts that can have any. It must be erased first, because only they lead to it. */
@@ -38,7 +40,7 @@ export async function feedbackOnTraces(
   const erased = new Set(traces.filter(({ isErased }) => !isErased).map(({ contextId }) => contextId));
   const found = await feedbackPartsOf(port, traces, true);
   for (const contextId of erased.size === 0 ? [] : feedbackContextsOf(id, true, [])) {
-    if (!port.may(onContext("read", contextId))) continue;
+    if (!(await isReadable(port, contextId))) continue;
     const items = await port.read((outlines) => readAllFeedback(outlines, contextId));
     const own = items.filter(({ anchor }) => anchor === undefined || erased.has(anchor.context));
     if (own.length > 0)
@@ -48,13 +50,33 @@ export async function feedbackOnTraces(
 }
 
 async function partOf(port: ErasurePort, contextId: string, owner: Part): Promise<Part | undefined> {
-  // Without this scope, the server still erases the feedback of each context that it erases whole.
-  const state = port.may(onContext("read", contextId)) ? await port.stateOf(contextId) : undefined;
-  if (state === undefined) return undefined;
   const erased = owner.ranges;
-  if (erased === undefined) return { contextId, role: "feedback", ...state };
-  const ranges = await port.read((outlines) => rangesInSharedTrace(outlines, contextId, erased));
+  const hasScopes = port.may(onContext("read", contextId)) && port.may(onContext("erase", contextId));
+  // The server erases the feedback of a context that it erases whole, and asks for no further scope.
+  if (!hasScopes && erased === undefined && feedbackOwnerOf(contextId) === owner.contextId) return undefined;
+  const state = (await isReadable(port, contextId)) ? await port.stateOf(contextId) : undefined;
+  if (state === undefined) return undefined;
+  if (erased === undefined && (await port.read((outlines) => hasOnlyFeedback(outlines, contextId))))
+    return { contextId, role: "feedback", ...state };
+  const ranges =
+    erased === undefined
+      ? rangesOf(await port.sequencesOf(contextId, feedbackKey, state.size + 1n))
+      : await port.read((outlines) => rangesInSharedTrace(outlines, contextId, erased));
   return ranges.length === 0 ? undefined : { contextId, role: "feedback", ranges };
+}
+
+/** Adds a gap if the context has feedback that the caller may not read. */
+async function isReadable(port: ErasurePort, contextId: string): Promise<boolean> {
+  if (port.may(onContext("read", contextId))) return true;
+  if (await port.hasFeedback?.(contextId))
+    port.gaps.add(`the feedback in ${contextId} stays, because this token may not read it; erase that context with another token`);
+  return false;
+}
+
+async function hasOnlyFeedback(outlines: ConversationPort, contextId: string): Promise<boolean> {
+  for await (const { key, erased, metadata } of outlines.entries(contextId, 0n, true))
+    if (key !== feedbackKey && erased === undefined && !(erasesMetadataName in metadata)) return false;
+  return true;
 }
 
 /** Only the feedback on a span that stays is kept. That on the whole trace may be about any of its conversations. */

@@ -9,6 +9,7 @@ import type { Copies } from "../formats/format.ts";
 import { sequencesOf } from "../formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../formats/otel/trace.ts";
 import type { ContextState, Range } from "./port.ts";
+import { rangesOf } from "./ranges.ts";
 
 /** A context that is not erased, although it may be about the same chat or person. */
 export interface Stay {
@@ -34,6 +35,8 @@ export interface Part extends Partial<ContextState & Pick<Member, "isWithheld" |
   readonly entries?: bigint | undefined;
   /** Of a trace that names the request's user: the contexts that its services have for the conversation. */
   readonly userAt?: readonly string[];
+  /** Of a trace: the provider's ids of the conversation's answers. */
+  readonly responseIds?: readonly string[];
   /** True if a repeated erasure needs it to find the earlier parts. */
   readonly leadsToRest?: boolean;
   /** The spans of a shared trace that stay although no other conversation has them. */
@@ -62,14 +65,6 @@ export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, 
   };
 }
 
-/** Joins each sequence with an adjacent range before it, and keeps the order. */
-export function rangesOf(sequences: Iterable<bigint>): Range[] {
-  const ranges: { from: bigint; to: bigint }[] = [];
-  for (const sequence of sequences) {
-    const last = ranges.at(-1);
-    if (last?.to === sequence - 1n) last.to = sequence;
-    else if (last?.from === sequence + 1n) last.from = sequence;
-    else ranges.push({ from: sequence, to: sequence });
-  }
-  return ranges;
+export function hasEntry({ ranges }: Part, sequence: bigint): boolean {
+  return ranges?.some(({ from, to }) => from <= sequence && sequence <= to) ?? true;
 }

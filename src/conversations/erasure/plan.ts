@@ -96,7 +96,9 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
     .toSorted((a, b) => rank(a) - rank(b))
     .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
   const delegates = await childRunsOf(port, id, [...copies, ...members]);
-  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], source === "otel");
+  // An erased conversation has no source.
+  const mayBeTraced = (source ?? "otel") === "otel";
+  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced);
   const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
   return { ...start, source, parts, stayingDelegates: delegates.stays };
 }
@@ -156,8 +158,10 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
   const facts = new Map<string, Partial<Part>>();
   const onTrace = (found: Trace): void => {
     const own = found.conversations.filter((each) => conversationSegmentOf(each) === segment);
-    const users = usersOfSpans(spansOfConversation(id, [found]));
+    const spans = spansOfConversation(id, [found]);
+    const users = usersOfSpans(spans);
     facts.set(found.contextId, {
+      responseIds: spans.filter(({ kind }) => kind === "llm").flatMap(({ callId }) => callId ?? []),
       ...(users.some((each) => each === user) && { userAt: own }),
       ...(own.length < found.conversations.length && !wholeTraces && ownRecords(found, segment)),
     });

@@ -96,6 +96,10 @@ export interface ErasurePort {
   search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
   /** Takes a traced conversation. Only a server has it. */
   questionsOf?(id: string): Promise<Question[]>;
+  /** Answers for any context, whatever the caller's scopes. Only a server has it. */
+  hasFeedback?(contextId: string): Promise<boolean>;
+  /** Returns the nodes of a cluster that do not answer, dead ones too. Only a server has it. */
+  silentNodes?(): Promise<readonly string[]>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
   /** Returns none unless the context belongs to a chat that is stored and traced. */
   halvesOf(id: string): Promise<readonly Half[]>;

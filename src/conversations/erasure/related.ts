@@ -12,6 +12,7 @@ import type { Chat } from "./chats.ts";
 import { feedbackPartsOf } from "./feedback-parts.ts";
 import { findForks, sharesMessages } from "./forks.ts";
 import { nameIn } from "./names.ts";
+import { planOutsideEvaluations } from "./outside-evaluations.ts";
 import type { Part, Stay } from "./parts.ts";
 import type { Plan } from "./plan.ts";
 import { contextsQuoting } from "./quotes.ts";
@@ -31,11 +32,13 @@ export interface Related {
 export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Promise<Related> {
   const { user, prefix = "" } = erasure.request;
   const plans = chats.flatMap((chat) => chat.plans);
-  const erased = wholeContextsOf(plans.flatMap((plan) => plan.parts));
+  const planned = plans.flatMap((plan) => plan.parts);
+  const erased = wholeContextsOf(planned);
   const ofChats = chats.flatMap((chat) => chat.stays);
   const stays = new Stays(erasure, [...erased, ...ofChats.map(({ contextId }) => contextId)]);
 
-  const parts = user === undefined ? [] : await partsOfUser(erasure, user, plans, stays);
+  const ofUser = user === undefined ? [] : await partsOfUser(erasure, user, plans, stays);
+  const parts = [...ofUser, ...(await planOutsideEvaluations(erasure.port, [...planned, ...ofUser], stays))];
   await nameAdkUsers(plans, stays);
   for (const id of await findForks(erasure.port, plans)) await stays.add("copy", id, sharesMessages);
   await nameNamesakes(erasure, plans, stays);

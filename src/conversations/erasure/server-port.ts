@@ -12,6 +12,7 @@ import { readFailure } from "../../client/failure.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { EraseInput } from "../../erasure/erasures.ts";
+import { feedbackSequences } from "../../feedback/stored-entries.ts";
 import { ListConversationsRequestSchema } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { getDefaults } from "../../ledger/ledger-api.ts";
@@ -226,6 +227,15 @@ export class ServerErasurePort implements ErasurePort {
 
   questionsOf(id: string): Promise<Question[]> {
     return questionsOf(this.#call, id);
+  }
+
+  async hasFeedback(contextId: string): Promise<boolean> {
+    return (await feedbackSequences(this.#parts.notes.ledger, contextId)).length > 0;
+  }
+
+  async silentNodes(): Promise<readonly string[]> {
+    const { unanswered = [] } = await this.#parts.notes.ledger.list({ prefix: "", startAfter: "", limit: 1 });
+    return unanswered;
   }
 
   async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {

@@ -13,7 +13,8 @@ import type { PlacedRecord, Span, Trace } from "../formats/otel/trace.ts";
 import { parseJson } from "../formats/values.ts";
 import { unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
-import { type Part, rangesOf } from "./parts.ts";
+import { hasEntry, type Part } from "./parts.ts";
+import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
@@ -160,7 +161,5 @@ function folderOf(contextId: string, service: string): string {
 }
 
 function isPlanned({ planned }: UserSearch, contextId: string, sequence: bigint): boolean {
-  const covers = ({ ranges }: Part): boolean =>
-    ranges?.some(({ from, to }) => from <= sequence && sequence <= to) ?? true;
-  return planned.get(contextId)?.some(covers) ?? false;
+  return planned.get(contextId)?.some((part) => hasEntry(part, sequence)) ?? false;
 }

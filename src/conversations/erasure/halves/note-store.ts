@@ -12,7 +12,7 @@ import type { Erasures } from "../../../erasure/erasures.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../ledger/ledger-api.ts";
 import { chatNameOf } from "../../twins/chat-name.ts";
-import { rangesOf } from "../parts.ts";
+import { rangesOf } from "../ranges.ts";
 import { digestOf, type Note, type StoredNote, usersOfNote } from "./note.ts";
 
 const contextId = halvesContextId;
