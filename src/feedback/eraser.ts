@@ -16,10 +16,7 @@ import { feedbackSequences, hasForeignEntries } from "./stored-entries.ts";
 type Reader = Pick<LedgerApi, "describe" | "get">;
 
 /** The scope to erase a context is enough for its feedback, so `ledger` is unguarded. */
-export function withFeedbackErasure(
-  eraseEntries: EraseEntries,
-  ledger: Reader,
-): EraseEntries {
+export function withFeedbackErasure(eraseEntries: EraseEntries, ledger: Reader): EraseEntries {
   return async (pass, input, signal, onlyRecords) => {
     const result = await eraseEntries(pass, input, signal, onlyRecords);
     const reachesEnd = input.to === undefined || result.toSequence + 1n === result.recordSequence;
@@ -39,13 +36,22 @@ export function withFeedbackErasure(
 
 /** Returns the time of an erasure's record if entries follow it. A repeated erasure must spare the feedback on those. */
 async function timeIfReused(ledger: Reader, contextId: string, record: bigint): Promise<bigint | undefined> {
-  const { entries, latestSequence } = await ledger.get({ ...getDefaults, contextId, afterSequence: record - 1n, limit: 1 });
+  const { entries, latestSequence } = await ledger.get({
+    ...getDefaults,
+    contextId,
+    afterSequence: record - 1n,
+    limit: 1,
+  });
   const [stored] = entries;
   return stored !== undefined && latestSequence > record ? entryOf(stored)?.appendedAtNs : undefined;
 }
 
 /** A range without ends stands for the whole context. */
-async function rangesToErase(ledger: Reader, contextId: string, untilNs: bigint | undefined): Promise<Partial<Range>[]> {
+async function rangesToErase(
+  ledger: Reader,
+  contextId: string,
+  untilNs: bigint | undefined,
+): Promise<Partial<Range>[]> {
   if (untilNs === undefined && !(await hasForeignEntries(ledger, contextId))) return [{}];
   return rangesOf(await feedbackSequences(ledger, contextId, untilNs));
 }

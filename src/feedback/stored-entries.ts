@@ -20,7 +20,11 @@ export async function hasForeignEntries(ledger: Reader, contextId: string): Prom
 }
 
 /** Returns the sequences of the feedback that is not erased, and not newer than `untilNs`. */
-export async function feedbackSequences(ledger: Reader, contextId: string, untilNs?: bigint): Promise<bigint[]> {
+export async function feedbackSequences(
+  ledger: Reader,
+  contextId: string,
+  untilNs?: bigint,
+): Promise<bigint[]> {
   const sequences: bigint[] = [];
   for await (const stored of storedEntries(ledger, contextId, feedbackKey))
     if (untilNs === undefined || (entryOf(stored)?.appendedAtNs ?? 0n) <= untilNs)
@@ -28,7 +32,11 @@ export async function feedbackSequences(ledger: Reader, contextId: string, until
   return sequences;
 }
 
-async function* storedEntries(ledger: Reader, contextId: string, key: string): AsyncGenerator<StoredEntry, void> {
+async function* storedEntries(
+  ledger: Reader,
+  contextId: string,
+  key: string,
+): AsyncGenerator<StoredEntry, void> {
   const request = { ...getDefaults, contextId, key, maxBytes: limits.readPageBytes };
   let afterSequence = 0n;
   for (;;) {

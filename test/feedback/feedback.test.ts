@@ -75,6 +75,8 @@ test("bad feedback is refused, and so is too much", async () => {
     expect(await reasonOf(client.addFeedback(id, bad))).toBe("PARAMETER_INVALID");
   for (const place of [{ message: { context: id, sequence: 3 } }, { responseId: "none" }])
     expect(await reasonOf(client.addFeedback(id, { ...place, thumb: "up" }))).toBe("MESSAGE_NOT_FOUND");
+  const refusal = await fetch(`${url}/v1/feedback/${id}`, { method: "POST", body: '{"score":"good"}' });
+  expect(await refusal.json()).toMatchObject({ field: "score", value: "good" });
   const entries = Array.from({ length: limits.feedbackEntriesMax }, () => ({
     key: feedbackKey,
     payload: "[",
@@ -129,7 +131,9 @@ test.each<[string, (id: string) => Promise<unknown>]>([
   await client.addFeedback(id, { note: `gone-${name}` });
   expect(await client.feedback(id)).toHaveLength(1);
   await Promise.all([reasonOf(client.addFeedback(id, { note: `gone-${name}` })), erase(id)]);
-  expect([await entriesWith(client, `kept-${name}`), await entriesWith(client, `gone-${name}`)]).toEqual([1, 0]);
+  expect([await entriesWith(client, `kept-${name}`), await entriesWith(client, `gone-${name}`)]).toEqual([
+    1, 0,
+  ]);
 });
 
 test("a repeated erasure spares the feedback on newer messages", async () => {
@@ -145,7 +149,8 @@ test("a repeated erasure spares the feedback on newer messages", async () => {
 test("the command names the notes that outlast their message", async () => {
   const id = "chats/one-message";
   await storeChat(id);
-  for (const sequence of [1, 2]) await client.addFeedback(id, { message: { context: id, sequence }, note: "a quote" });
+  for (const sequence of [1, 2])
+    await client.addFeedback(id, { message: { context: id, sequence }, note: "a quote" });
   expect((await cli(url, ["erase", `${id}@2`])).err).toBe(
     `${id}/@feedback@2 stays: it is a note on an erased message, and may quote it\n`,
   );
@@ -155,11 +160,22 @@ test("the command names the notes that outlast their message", async () => {
 test("MCP finds a conversation by its feedback, and has each item after its message", async () => {
   const id = "mcp/rated";
   for (const each of [id, "mcp/other"]) await storeChat(each);
-  await client.addFeedback(id, { message: { context: id, sequence: 1 }, name: "tone", score: 0, note: "curt" });
-  expect(JSON.parse(await callTool(server, "conversations", { prefix: "mcp/", feedback: "tone<1" }))).toMatchObject({
+  await client.addFeedback(id, {
+    message: { context: id, sequence: 1 },
+    name: "tone",
+    score: 0,
+    note: "curt",
+  });
+  expect(
+    JSON.parse(await callTool(server, "conversations", { prefix: "mcp/", feedback: "tone<1" })),
+  ).toMatchObject({
     conversations: [{ id, feedback: { scores: 1 } }],
   });
   expect(JSON.parse(await callTool(server, "conversation", { id }))).toMatchObject({
-    items: [{ role: "user" }, { role: "feedback", name: "tone", score: 0, text: "curt" }, { role: "assistant" }],
+    items: [
+      { role: "user" },
+      { role: "feedback", name: "tone", score: 0, text: "curt" },
+      { role: "assistant" },
+    ],
   });
 });

@@ -31,9 +31,16 @@ test("an erasure is incomplete while a score of the session is beyond its token"
     await admin.append(context, "name" in record ? "span" : "log", record);
   await admin.append(id, "trace", { context, traceId: context.slice(-32) });
   await admin.append("otel/@feedback/8", feedbackKey, { note: "bilby" });
-  const tenant = await clientWith("read:otel/shop*", "erase:otel/shop*", "read:otel/traces/*", "erase:otel/traces/*");
+  const tenant = await clientWith(
+    "read:otel/shop*",
+    "erase:otel/shop*",
+    "read:otel/traces/*",
+    "erase:otel/traces/*",
+  );
   for (const _ of ["first", "repeated"])
-    expect(await tenant.eraseConversation(id).catch(String)).toContain("the feedback in otel/@feedback/8 stays");
+    expect(await tenant.eraseConversation(id).catch(String)).toContain(
+      "the feedback in otel/@feedback/8 stays",
+    );
   await admin.eraseConversation(id);
   expect(await entriesWith(admin, "bilby")).toBe(0);
 });

@@ -175,22 +175,27 @@ test("a chat has the feedback of both halves, and its evidence only on request",
   expect(await entriesWith(client, "tapir")).toBe(0);
 });
 
-test.each([1, limits.filterValuesMax + 1])("evaluations with only a response id are erased: %d answers", async (length) => {
-  const name = `outside-${length}`;
-  const idOf = (at: number): string => `chatcmpl-0123456789-${name}-${at}`;
-  const calls = Array.from({ length }, (_, at) => {
-    const call = callOf(name, at + 1);
-    return { ...call, attributes: { ...call.attributes, "gen_ai.response.id": idOf(at) } };
-  });
-  await send(url, calls);
-  await send(url, [
-    judgement(`gone-${name}`, idOf(0)),
-    judgement(`kept-${name}`, idOf(length)),
-    { ...judgement(`gone-${name}`, idOf(length - 1)), traceId: traceIdOf(`judge-${name}`) },
-  ]);
-  await client.eraseUser(`owner-${name}`, { prefix: "otel/vet/" });
-  expect([await entriesWith(client, `kept-${name}`), await entriesWith(client, `gone-${name}`)]).toEqual([1, 0]);
-});
+test.each([1, limits.filterValuesMax + 1])(
+  "evaluations with only a response id are erased: %d answers",
+  async (length) => {
+    const name = `outside-${length}`;
+    const idOf = (at: number): string => `chatcmpl-0123456789-${name}-${at}`;
+    const calls = Array.from({ length }, (_, at) => {
+      const call = callOf(name, at + 1);
+      return { ...call, attributes: { ...call.attributes, "gen_ai.response.id": idOf(at) } };
+    });
+    await send(url, calls);
+    await send(url, [
+      judgement(`gone-${name}`, idOf(0)),
+      judgement(`kept-${name}`, idOf(length)),
+      { ...judgement(`gone-${name}`, idOf(length - 1)), traceId: traceIdOf(`judge-${name}`) },
+    ]);
+    await client.eraseUser(`owner-${name}`, { prefix: "otel/vet/" });
+    expect([await entriesWith(client, `kept-${name}`), await entriesWith(client, `gone-${name}`)]).toEqual([
+      1, 0,
+    ]);
+  },
+);
 
 test("an evaluation whose response id is too short to be unique is named", async () => {
   await send(url, [callOf("7")]);

@@ -71,8 +71,8 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
   const erasures = new Erasures(session, options);
   await erasures.confirm(`${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)}`);
   await namingStayingNotes(session, contextId, entries, async () => {
- for (const range of ranges) await erasures.erase(contextId, range);
-});
+    for (const range of ranges) await erasures.erase(contextId, range);
+  });
   await erasures.finish();
 });
 

@@ -26,6 +26,9 @@ export async function namingStayingNotes(
     const [entry] = await client.last(context, { before: sequence + 1n, limit: 1, signal });
     if (entry?.sequence !== sequence || entry.erased) continue;
     const text = `${context}@${sequence} stays: it is a note on an erased message, and may quote it`;
-    await notify(session, "feedback-stays", escapeText(text), { contextId: context, sequence: String(sequence) });
+    await notify(session, "feedback-stays", escapeText(text), {
+      contextId: context,
+      sequence: String(sequence),
+    });
   }
 }

@@ -69,7 +69,9 @@ async function partOf(port: ErasurePort, contextId: string, owner: Part): Promis
 async function isReadable(port: ErasurePort, contextId: string): Promise<boolean> {
   if (port.may(onContext("read", contextId))) return true;
   if (await port.hasFeedback?.(contextId))
-    port.gaps.add(`the feedback in ${contextId} stays, because this token may not read it; erase that context with another token`);
+    port.gaps.add(
+      `the feedback in ${contextId} stays, because this token may not read it; erase that context with another token`,
+    );
   return false;
 }
 

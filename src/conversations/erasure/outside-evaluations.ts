@@ -45,7 +45,11 @@ export async function planOutsideEvaluations(
       await stays.addEntry("certain", contextId, why, { sequence });
     } else found.getOrInsert(contextId, new Set()).add(sequence);
   }
-  return Array.from(found, ([contextId, sequences]) => ({ contextId, role: "logs", ranges: rangesOf(sequences) }));
+  return Array.from(found, ([contextId, sequences]) => ({
+    contextId,
+    role: "logs",
+    ranges: rangesOf(sequences),
+  }));
 }
 
 async function evaluationsOf(port: ErasurePort, parts: readonly Part[]): Promise<Evaluation[]> {

@@ -79,20 +79,30 @@ test.skipIf(lacksPostgres)("no table of PostgreSQL has a word after compact (nee
   await forgetRecordings(server.url, recordingsWith("twins.pydantic-ai"), async () => [await compacted()]);
 });
 
-test("no node of a cluster has a word afterwards", async () => {
-  using folder = temporaryDirectory();
-  await using held = new AsyncDisposableStack();
+async function startCluster(
+  folder: string,
+  held: AsyncDisposableStack,
+  otherNames: readonly string[],
+): Promise<readonly [ServerProcess, ...ServerProcess[]]> {
   const start = async (name: string, seed?: ServerProcess): Promise<ServerProcess> => {
     const joined = seed === undefined ? [] : ["--join", /gossip +(\S+) /.exec(seed.stdout())?.[1] ?? ""];
     const flags = ["--node-name", name, "--gossip", "127.0.0.1:0", "--gossip-timing", "local", ...joined];
-    return held.use(await startServerProcess({ data: join(folder.path, name), flags }));
+    return held.use(await startServerProcess({ data: join(folder, name), flags }));
   };
   const first = await start("a");
-  const nodes = [first, ...(await Promise.all(withRepeats(["b"], ["c"]).map((name) => start(name, first))))];
+  const nodes = [first, ...(await Promise.all(otherNames.map((name) => start(name, first))))] as const;
   for (const { url } of nodes)
     await until("all have it", () =>
       createLedgerClient({ url }).append("ready", "k", "v", { minCopies: nodes.length }),
     );
+  return nodes;
+}
+
+test("no node of a cluster has a word afterwards", async () => {
+  using folder = temporaryDirectory();
+  await using held = new AsyncDisposableStack();
+  const nodes = await startCluster(folder.path, held, withRepeats(["b"], ["c"]));
+  const [first] = nodes;
   await eraseBesideNeighbours(first.url, createLedgerClient({ url: first.url }), (word) =>
     nodes
       .values()
@@ -101,4 +111,21 @@ test("no node of a cluster has a word afterwards", async () => {
       .toArray(),
   );
   await forgetRecordings(first.url, recordingsWith("twins.adk"), () => nodes.map(({ data }) => data));
+});
+
+test("a user's erasure is incomplete while a node is down, also if no list has the chats any more", async () => {
+  using folder = temporaryDirectory();
+  await using held = new AsyncDisposableStack();
+  const [first, , last] = await startCluster(folder.path, held, ["b", "c"]);
+  const client = createLedgerClient({ url: first.url, onRetry() {} });
+  const message = { role: "user", content: "Hello", user_id: "7" };
+  await client.append("chats/7", "message", message, { minCopies: 3 });
+  await last?.kill();
+  await until("the chat is erased on the others", async () => {
+    await client.eraseUser("7", { prefix: "chats/" }).catch(String);
+    return (await client.describe("chats/7")).latestSequence > 1n;
+  });
+  expect(await client.eraseUser("7", { prefix: "chats/" }).catch(String)).toContain(
+    "the node c did not answer",
+  );
 });

@@ -69,7 +69,9 @@ async function answerAdd(asked: Asked): Promise<Response> {
 }
 
 function requestOf({ contextId, request }: Asked, body: QueryValues): FeedbackRequest {
-  if (body.text("score")?.trim() === "") throw wrongParameter("score", "", "is empty", "give a number");
+  const score = body.text("score");
+  if (score !== undefined && (score.trim() === "" || Number.isNaN(Number(score))))
+    throw wrongParameter("score", score, "is no number", "give a number such as 0.8, or a label");
   const message = {
     contextId: body.text("message.context") ?? "",
     sequence: BigInt(body.text("message.sequence") ?? 0),
