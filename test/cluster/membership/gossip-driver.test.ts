@@ -134,7 +134,7 @@ describe("GossipDriver", () => {
     expect(machine.inputs("timer").map((input) => input.timer.token)).toEqual([1, 2, 0]);
     const times = machine.seen.map(({ nowMs }) => nowMs);
     expect(times).toEqual(times.toSorted((one, other) => one - other));
-    expect((times[3] ?? 0) - (times[0] ?? 0)).toBeGreaterThanOrEqual(200);
+    expect((times.at(-1) ?? 0) - (times[0] ?? 0)).toBeGreaterThanOrEqual(200);
   });
 
   test("tells what the machine tells, in order", async () => {
