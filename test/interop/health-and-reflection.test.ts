@@ -20,6 +20,7 @@ const services = [
   "converge.context.v1.ContextService",
   "converge.ledger.v1.LedgerService",
   "converge.ledger.v1.IntegrityService",
+  "converge.ledger.v1.PriceService",
   "converge.ledger.v1.UsageService",
   "converge.ledger.v1.ConversationService",
   "converge.ledger.v1.MembershipService",

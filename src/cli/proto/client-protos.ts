@@ -22,6 +22,8 @@ import ledger from "../../../proto/converge/ledger/v1/ledger.proto" with { type:
 import membership from "../../../proto/converge/ledger/v1/membership.proto" with { type: "text" };
 import causes from "../../../proto/converge/ledger/v1/causes.proto" with { type: "text" };
 import search from "../../../proto/converge/ledger/v1/search.proto" with { type: "text" };
+import prices from "../../../proto/converge/ledger/v1/prices.proto" with { type: "text" };
+import usage from "../../../proto/converge/ledger/v1/usage.proto" with { type: "text" };
 import errorDetails from "../../../proto/google/rpc/error_details.proto" with { type: "text" };
 import status from "../../../proto/google/rpc/status.proto" with { type: "text" };
 
@@ -42,6 +44,8 @@ export const clientProtos: Readonly<Record<string, string>> = {
   "converge/ledger/v1/membership.proto": membership,
   "converge/ledger/v1/causes.proto": causes,
   "converge/ledger/v1/search.proto": search,
+  "converge/ledger/v1/prices.proto": prices,
+  "converge/ledger/v1/usage.proto": usage,
   "google/rpc/error_details.proto": errorDetails,
   "google/rpc/status.proto": status,
 };
