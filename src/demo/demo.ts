@@ -92,6 +92,8 @@ async function fill(shop: Shop, clock: DemoClock, nowMs: number, stopping: Abort
   clock.heldAtMs = undefined;
   while (!(await shop.operator.search(storyRefund)).complete)
     await sleep(indexPollMs, undefined, { signal: stopping });
+  // The order by cost waits for the catalog and loads the prices, which would otherwise delay the first screen.
+  await shop.operator.conversations({ sort: "cost", limit: 1, signal: stopping });
 }
 
 async function lostParcelAnswer({ operator }: Shop): Promise<string> {
