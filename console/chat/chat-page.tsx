@@ -19,7 +19,7 @@ import { Menus } from "./menus.tsx";
 import { Neighbours } from "./neighbours.tsx";
 import { Omissions } from "./omissions.tsx";
 import { useActivity } from "./use-activity.ts";
-import { useCopy } from "./use-copy.tsx";
+import { useCopy } from "../shell/use-copy.tsx";
 import { useFeedback } from "./use-feedback.ts";
 import { useFigures } from "./use-figures.ts";
 

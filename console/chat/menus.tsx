@@ -18,9 +18,9 @@ import { contextLink, tracesLink } from "../shell/router.ts";
 import { ledger, may } from "../shell/server.ts";
 import { tracePrefixOf } from "../traces/links.ts";
 import { TraceListLink } from "../traces/trace-list-link.tsx";
-import { Dialog } from "./dialog.tsx";
+import { Dialog } from "../shell/dialog.tsx";
 import { showsNumbers } from "./message-source.tsx";
-import type { Copy } from "./use-copy.tsx";
+import type { Copy } from "../shell/use-copy.tsx";
 
 interface Props {
   /** Of the conversation's main context. */

@@ -7,6 +7,7 @@ import { Money } from "../shell/money.tsx";
 import { moveFocus } from "../shell/move-focus.ts";
 import { Badge, Duration, Text, Time, Unknown } from "../shell/parts.tsx";
 import { changedLink, parameter, personLink } from "../shell/router.ts";
+import { type Copy, useCopy } from "../shell/use-copy.tsx";
 import { lastList, rowLink } from "./last-list.ts";
 import { Outcome } from "./outcome.tsx";
 
@@ -25,6 +26,7 @@ let openedId: string | undefined;
 /** The table of conversations. It becomes the list in which a conversation has a previous and a next one. */
 export function ConversationRows({ of: conversations, sort, words = "" }: RowsProps): JSX.Element {
   const body = useRef<HTMLTableSectionElement>(null);
+  const [copy, copied] = useCopy();
   // The way back from a conversation ends at its row.
   useLayoutEffect(() => {
     const index = conversations.findIndex(({ id }) => id === openedId);
@@ -57,25 +59,27 @@ export function ConversationRows({ of: conversations, sort, words = "" }: RowsPr
         </thead>
         <tbody ref={body} onKeyDown={(event) => moveFocus(event, ".row-title a")}>
           {conversations.map((summary) => (
-            <Row key={summary.id} summary={summary} words={words} />
+            <Row key={summary.id} summary={summary} words={words} copy={copy} />
           ))}
         </tbody>
       </table>
+{copied}
     </div>
   );
 }
 
-function Row({
-  summary,
-  words,
-}: {
+interface RowProps {
   readonly summary: ConversationSummary;
   readonly words: string;
-}): JSX.Element {
+  readonly copy: Copy;
+}
+
+function Row({ summary, words, copy }: RowProps): JSX.Element {
   const { id, user } = summary;
   // Messages that were stored together, without times of their own, tell no duration.
   const durationMs = summary.durationMs || undefined;
   const tokens = summary.inputTokens + summary.outputTokens;
+  const copyLabel = `Copy the id ${withoutControls(id)}`;
   return (
     <tr class={summary.waitsFor ? "row-waiting" : summary.failed ? "row-failed" : ""}>
       <th scope="row">
@@ -86,6 +90,7 @@ function Row({
           <Marks of={summary} />
         </div>
         <Outcome of={summary} words={words} />
+<button type="button" class="row-id" aria-label={copyLabel} title={copyLabel} onClick={() => copy("the id", () => id)}><span><Text of={id} /></span></button>
       </th>
       <td class="row-user">
         {user === "" ? (
@@ -107,6 +112,7 @@ function Row({
       </td>
       <td class="number row-cost">
         <Money of={summary.spend} />
+
       </td>
     </tr>
   );

@@ -85,7 +85,7 @@ export function SearchTotal({ words, counts }: TotalProps): JSX.Element {
         <a href={changedLink({ text: `"${words}"` })}>Only the exact phrase</a>
       )}
       {otherEntries !== undefined && (otherEntries.count > 0 || otherEntries.atLeast) && (
-        <a href={searchLink({ q: words, prefix: parameter("prefix") })}>
+        <a href={searchLink({ q: words, prefix: parameter("prefix"), outside: "true" })}>
           {otherEntries.count > 0 ? tallyText(otherEntries) : "Look"} in other entries
         </a>
       )}

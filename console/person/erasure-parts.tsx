@@ -6,6 +6,7 @@
 
 import type { JSX } from "preact";
 import type { ErasureReport, PlannedPart } from "../../src/client/erasure-report.ts";
+import { withoutControls } from "../../src/core/utf8.ts";
 import { counted } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
@@ -20,7 +21,7 @@ export function Place(props: {
   const { context, note, title } = props;
   return (
     <>
-      <a href={contextLink(context)} title={title && context}>
+      <a href={contextLink(context)} title={title && withoutControls(context)}>
         <Text of={title || context} />
       </a>
       <small>

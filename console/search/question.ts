@@ -1,5 +1,6 @@
 /**
  * The question of the search page, which is its address: the parameters of `GET /v1/search`, and `group_by` and `sum` of `GET /v1/count`.
+ * With `outside=true`, the page leaves out the hits in conversations.
  *
  * @module
  */
@@ -14,7 +15,7 @@ export type Question = ReadonlyMap<string, readonly string[]>;
 export type Changes = Readonly<Record<string, string | readonly string[]>>;
 
 const scopeNames: readonly string[] = ["q", "context", "prefix", "since", "until", "time"];
-const viewNames: readonly string[] = ["page", "group_by", "sum"];
+const viewNames: readonly string[] = ["page", "group_by", "sum", "outside"];
 
 export function isField(name: string): boolean {
   return /^(?:key$|by$|cause$|(?:meta|json|span|step)\.)/.test(name);

@@ -11,6 +11,7 @@ import { suggestionsOf } from "./fields.ts";
 import { Filters } from "./filters.tsx";
 import { Gaps } from "./gaps.tsx";
 import { Hits } from "./hits.tsx";
+import { searchOutsideConversations } from "./outside-conversations.ts";
 import { QuestionForm } from "./question-form.tsx";
 import {
   changed,
@@ -37,24 +38,21 @@ export function SearchPage(): JSX.Element {
   const pageToken = valueOf(question, "page");
   // Without words, the neighbours of a hit are mostly hits too.
   const around = question.has("q") ? neighboursRead : 0;
+  const isOutside = valueOf(question, "outside") === "true";
   const { value: result, problem } = useLoaded(
-    (signal) =>
-      ledger.search({
-        ...selectionOf(question),
-        limit: hitsPerPage,
-        around,
-        current: true,
-        pageToken,
-        signal,
-      }),
-    [selection, pageToken, around],
+    (signal) => {
+      const options = { ...selectionOf(question), limit: hitsPerPage, around, current: true, pageToken, signal };
+      return isOutside ? searchOutsideConversations(options) : ledger.search(options);
+    },
+    [selection, pageToken, around, isOutside],
   );
   const suggestions = useMemo(() => suggestionsOf(result?.hits ?? []), [result]);
 
   // A count begins after the hits have come, and only if it can find something. It lasts from page to page.
   const counted = useRef("");
   if (result !== undefined && (result.hits.length > 0 || !result.complete)) counted.current = selection;
-  const hasMatches = counted.current === selection;
+  // Totals and downloads would include the conversations.
+  const hasMatches = counted.current === selection && !isOutside;
   // Merely opening the page does not make the server read the whole ledger.
   const isAsked = question.size > 0;
 
@@ -81,6 +79,7 @@ export function SearchPage(): JSX.Element {
         <p ref={summary} role="status" tabIndex={-1}>
           {problem === undefined && summaryOf(question, result)}
         </p>
+{isOutside && (<p class="muted">Conversations are left out. <a href={searchLink(changed(question, { outside: "" }))}>Include them</a></p>)}
         {result !== undefined && !/["“”]/.test(words) && parseQueryText(words).words.length > 1 && (
           <p class="muted">
             Any word may match.{" "}
@@ -107,6 +106,7 @@ function summaryOf(question: Question, result: SearchResult | undefined): string
   if (result === undefined) return "Searching…";
   const { length } = result.hits;
   if (length === 0) {
+    if (question.has("outside") && result.nextPageToken !== "") return "No hit so far. The next page looks further.";
     if (question.has("page")) return "There are no more hits.";
     if (question.size === 0) return "There are no entries that you may read.";
     if (result.nextPageToken !== "") return "No hit among the newest entries. The next page has older ones.";

@@ -8,6 +8,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { DayUsage, UsageReport } from "../../src/client/usage.ts";
 import { moneyText, spendNote } from "../../src/core/money.ts";
+import { withoutControls } from "../../src/core/utf8.ts";
 import { moveFocus } from "../chart/chart.tsx";
 import { localTime } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
@@ -153,7 +154,7 @@ function Legend(
             {another !== undefined ? (
               <span>{each.name}</span>
             ) : (
-              <a href={listLink({ model: model || none, sort: measure })} title={each.name}>
+              <a href={listLink({ model: model || none, sort: measure })} title={withoutControls(each.name)}>
                 <Text of={each.name} />
               </a>
             )}

@@ -7,6 +7,7 @@
 import type { ComponentChildren, ComponentProps, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { CallUsage, FailureGroup, Spender } from "../../src/client/usage.ts";
+import { withoutControls } from "../../src/core/utf8.ts";
 import { count } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Table, Text, Time } from "../shell/parts.tsx";
@@ -190,7 +191,7 @@ function Ranking<Row>({
 function NameCell({ name, link }: Readonly<Record<"name" | "link", string>>): JSX.Element {
   return (
     <th scope="row" class="one-line">
-      <a href={link} title={name}>
+      <a href={link} title={withoutControls(name)}>
         <Text of={name || "(no name)"} />
       </a>
     </th>

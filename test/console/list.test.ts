@@ -116,6 +116,10 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     await page.getByText("Found in 1 conversation").waitFor();
     await page.getByRole("link", { name: "1 in other entries" }).waitFor();
     await expectAccessible(page, "found");
+    await follow(page, "1 in other entries");
+    await page.getByText("1 hit, best first").waitFor();
+    expect(await page.locator(".hit-place").allInnerTexts()).toEqual(["stock/1"]);
+    await page.goBack();
     await follow(page, "Good morning");
     await page.locator(".message:focus", { hasText: "My kettle leaks." }).waitFor();
 

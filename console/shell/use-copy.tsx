@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { useAction } from "../shell/loading.ts";
-import { Problem } from "../shell/parts.tsx";
+import { useAction } from "./loading.ts";
+import { Problem } from "./parts.tsx";
 import { Dialog } from "./dialog.tsx";
 
 export type Copy = (name: string, read: (signal: AbortSignal) => string | Promise<string>) => void;

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { Parent } from "../shell/parts.tsx";
+import type { Parent } from "./parts.tsx";
 
 /** A modal dialog. The browser closes it on Escape, and gives the focus back. */
 export function Dialog({
