@@ -63,7 +63,7 @@ export function ConversationRows({ of: conversations, sort, words = "" }: RowsPr
           ))}
         </tbody>
       </table>
-{copied}
+      {copied}
     </div>
   );
 }
@@ -90,7 +90,17 @@ function Row({ summary, words, copy }: RowProps): JSX.Element {
           <Marks of={summary} />
         </div>
         <Outcome of={summary} words={words} />
-<button type="button" class="row-id" aria-label={copyLabel} title={copyLabel} onClick={() => copy("the id", () => id)}><span><Text of={id} /></span></button>
+        <button
+          type="button"
+          class="row-id"
+          aria-label={copyLabel}
+          title={copyLabel}
+          onClick={() => copy("the id", () => id)}
+        >
+          <span>
+            <Text of={id} />
+          </span>
+        </button>
       </th>
       <td class="row-user">
         {user === "" ? (
@@ -112,7 +122,6 @@ function Row({ summary, words, copy }: RowProps): JSX.Element {
       </td>
       <td class="number row-cost">
         <Money of={summary.spend} />
-
       </td>
     </tr>
   );

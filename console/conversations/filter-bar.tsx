@@ -7,6 +7,7 @@ import { Text } from "../shell/parts.tsx";
 import { changedLink, go, parameter } from "../shell/router.ts";
 import { chipLabels } from "./filters.ts";
 import { sourceName } from "./source-names.ts";
+import type { CountsState } from "./use-counts.ts";
 
 const anyStatus = { failed: "", waiting: "", feedback: "" };
 const statuses = [
@@ -15,6 +16,7 @@ const statuses = [
   { name: "Waiting", tally: "waiting", tone: "warn", query: { waiting: "true" } },
   { name: "Flagged", tally: "flagged", tone: "plain", query: { feedback: "flagged" } },
 ] as const;
+const fullCountLabels = { offered: "Count all", running: "Counting…", done: "Count again" } as const;
 
 /** Returns `141`, or `1,000+` if counting has stopped there. */
 export function tallyText(tally: ConversationCounts["all"] | undefined): string {
@@ -22,7 +24,7 @@ export function tallyText(tally: ConversationCounts["all"] | undefined): string 
   return count(tally.count) + (tally.atLeast ? "+" : "");
 }
 
-export function FilterBar({ counts }: { readonly counts: ConversationCounts | undefined }): JSX.Element {
+export function FilterBar({ counts, fullCount }: Pick<CountsState, "counts" | "fullCount">): JSX.Element {
   return (
     <>
       <div class="filter-bar">
@@ -39,6 +41,16 @@ export function FilterBar({ counts }: { readonly counts: ConversationCounts | un
             </a>
           ))}
         </nav>
+        {fullCount && (
+          <button
+            type="button"
+            class="full-count"
+            aria-disabled={fullCount.state === "running"}
+            onClick={fullCount.start}
+          >
+            {fullCountLabels[fullCount.state]}
+          </button>
+        )}
         <AgentChoice agents={counts?.agents ?? []} />
       </div>
       <Chips />

@@ -40,6 +40,8 @@ export function Senders({ hideIfNone = false }: { readonly hideIfNone?: boolean 
 function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
   const { source, prefix, service, conversations, others, instrumentations } = sender;
   const writers = instrumentations.map(({ name, version }) => `${name} ${version}`.trim());
+  // Tenants may give their services the same name.
+  const folder = service !== "" && prefix !== "" ? [`in ${prefix}`] : [];
   return (
     <li>
       <div class="heading">
@@ -47,7 +49,7 @@ function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
           <Text of={service || prefix || "Outside any folder"} />
         </a>
         <span class="muted grow">
-          <Text of={[sourceName(source) || "Other data", ...writers].join(" · ")} />
+          <Text of={[...folder, sourceName(source) || "Other data", ...writers].join(" · ")} />
         </span>
         <span class="muted">
           {amountOf(sender)} · <Time of={sender.lastSeen} relative />

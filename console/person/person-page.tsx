@@ -85,13 +85,17 @@ function Activity({ person }: { readonly person: Person }): JSX.Element {
         Loading…
       </p>
     );
+  const isWhole = list.gaps.length === 0 && list.nextPageToken === "";
   const gaps = new Set([...list.gaps, ...(usage.value?.gaps ?? [])]);
   return (
     <>
       <Problem text={usage.problem} />
       <Remarks name="Gaps" tone="problem" texts={[...gaps]} />
       {list.conversations.length === 0 ? (
-        <p class="card">No conversation names this person{during !== undefined && " in this period"}.</p>
+        <p class="card">
+          {isWhole ? "No conversation names this person" : "No conversation was found so far"}
+          {during !== undefined && " in this period"}.
+        </p>
       ) : (
         <>
           <div class="person-totals">{usage.value !== undefined && <Totals report={usage.value} />}</div>

@@ -41,7 +41,14 @@ export function SearchPage(): JSX.Element {
   const isOutside = valueOf(question, "outside") === "true";
   const { value: result, problem } = useLoaded(
     (signal) => {
-      const options = { ...selectionOf(question), limit: hitsPerPage, around, current: true, pageToken, signal };
+      const options = {
+        ...selectionOf(question),
+        limit: hitsPerPage,
+        around,
+        current: true,
+        pageToken,
+        signal,
+      };
       return isOutside ? searchOutsideConversations(options) : ledger.search(options);
     },
     [selection, pageToken, around, isOutside],
@@ -79,7 +86,12 @@ export function SearchPage(): JSX.Element {
         <p ref={summary} role="status" tabIndex={-1}>
           {problem === undefined && summaryOf(question, result)}
         </p>
-{isOutside && (<p class="muted">Conversations are left out. <a href={searchLink(changed(question, { outside: "" }))}>Include them</a></p>)}
+        {isOutside && (
+          <p class="muted">
+            Conversations are left out.{" "}
+            <a href={searchLink(changed(question, { outside: "" }))}>Include them</a>
+          </p>
+        )}
         {result !== undefined && !/["“”]/.test(words) && parseQueryText(words).words.length > 1 && (
           <p class="muted">
             Any word may match.{" "}
@@ -106,7 +118,8 @@ function summaryOf(question: Question, result: SearchResult | undefined): string
   if (result === undefined) return "Searching…";
   const { length } = result.hits;
   if (length === 0) {
-    if (question.has("outside") && result.nextPageToken !== "") return "No hit so far. The next page looks further.";
+    if (question.has("outside") && result.nextPageToken !== "")
+      return "No hit so far. The next page looks further.";
     if (question.has("page")) return "There are no more hits.";
     if (question.size === 0) return "There are no entries that you may read.";
     if (result.nextPageToken !== "") return "No hit among the newest entries. The next page has older ones.";

@@ -125,7 +125,10 @@ export function DearestConversations({ of: spenders }: { readonly of: readonly S
     >
       {(spender) => (
         <>
-          <NameCell name={spender.title || spender.id} link={contextLink(spender.id)} />
+          <NameCell
+            name={spender.title || spender.id}
+            link={contextLink(spender.id, undefined, { view: "conversation" })}
+          />
           <SpendCells of={spender} />
         </>
       )}

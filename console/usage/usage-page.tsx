@@ -55,7 +55,8 @@ export function UsagePage(): JSX.Element {
         <>
           <Remarks name="Gaps" tone="problem" texts={report.gaps.map((gap) => `Incomplete: ${gap}`)} />
           <Totals report={report} />
-          {report.totals.conversations === 0 ? <Empty /> : <Details report={report} />}
+          {report.totals.conversations > 0 && <Details report={report} />}
+          {report.totals.conversations === 0 && report.gaps.length === 0 && <Empty />}
           <Remarks name="Notices" tone="muted" texts={report.notices} />
         </>
       )}

@@ -1,6 +1,8 @@
 import { afterAll, describe, expect, test } from "bun:test";
+import { create, toBinary } from "@bufbuild/protobuf";
 import type { Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { CountConversationsResponseSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -74,6 +76,22 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     expect(new URL(page.url()).search).toBe("?prefix=many%2F&during=all&sort=cost&agent=many");
     await page.goto(`${server.url}/console/conversations?during=yesteryear`);
     await page.getByRole("alert").getByText("yesteryear").waitFor();
+  });
+
+  test("counts all on request, where the quick count is a lower bound", async () => {
+    await using tab = await open("about:blank");
+    const { page } = tab;
+    const quick = create(CountConversationsResponseSchema, { all: { count: 400, atLeast: true } });
+    const body = Buffer.from(toBinary(CountConversationsResponseSchema, quick));
+    await page.route(
+      /CountConversations/,
+      (route) => route.fulfill({ contentType: "application/proto", body }),
+      { times: 1 },
+    );
+    await page.goto(`${server.url}/console/conversations?prefix=many/`);
+    await page.getByRole("link", { name: "All 400+" }).waitFor();
+    await page.getByRole("button", { name: "Count all" }).press("Enter");
+    await page.getByRole("link", { name: "All 27", exact: true }).waitFor();
   });
 
   test("shows other times if the period has nothing, and keeps the period across tabs", async () => {
