@@ -72,7 +72,10 @@ export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
-export type ConversationCountOptions = Omit<ConversationsOptions, "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress">;
+export type ConversationCountOptions = Omit<ConversationsOptions, "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress"> & {
+    /** Stops early, and gives large numbers as lower bounds. */
+    readonly quick?: boolean;
+};
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 export type HalfList = Readable<wire.ListHalvesResponse>;
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;

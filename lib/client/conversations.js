@@ -41,7 +41,7 @@ export function conversationCalls(service, call) {
             return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
         },
         async countConversations(options = {}) {
-            const request = { list: listFiltersOf(options) };
+            const request = { list: listFiltersOf(options), quick: options.quick ?? false };
             const counts = call(options.signal, (how) => service.countConversations(request, how));
             return readable(await counts.catch(explainNoCounts));
         },

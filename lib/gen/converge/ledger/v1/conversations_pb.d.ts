@@ -142,6 +142,12 @@ export type CountConversationsRequest = Message<"converge.ledger.v1.CountConvers
      * @generated from field: converge.ledger.v1.ListConversationsRequest list = 1;
      */
     list?: ListConversationsRequest | undefined;
+    /**
+     * True: the work does not grow with the ledger, and large numbers are lower bounds. Otherwise counting ends after 20 seconds.
+     *
+     * @generated from field: bool quick = 2;
+     */
+    quick: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.CountConversationsRequest.
