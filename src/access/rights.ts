@@ -157,7 +157,7 @@ export const otlpRight: Right = onEach("append");
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [
-    /^\/v1\/(?:watch|search|entries|latest|count|senders|usage|overview\/(?:activity|folders|preview))$/,
+    /^\/v1\/(?:watch|search|entries|latest|count|conversation-counts|senders|usage|overview\/(?:activity|folders|preview))$/,
     onEach("read"),
   ],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],
