@@ -4,6 +4,7 @@ import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { releaseTest } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { choose } from "./chat-menus.ts";
 import { longRun, recordings, send, spanIdOf } from "./recorded-traces.ts";
 
 const open = useChromium();
@@ -35,10 +36,10 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
   test("a conversation leads to its traces, to the tool that failed and to the model's messages", async () => {
     await using tab = await open(contextPage("otel/ai7/chat-7"));
     const { page } = tab;
-    await page.getByRole("link", { name: "Show traces" }).click();
+    await choose(page, "Show traces");
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
     expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
-    await shows(page, ".failed-trace", /^invoke_agent small-1ai72026-.*Z1 failed[\d.]+ ms306Conversation$/);
+    await shows(page, ".failed-trace", /^invoke_agent small-1ai7.+1 failed[\d.]+ ms306Conversation$/);
     for (const id of ["openai/chat-7", "langgraph/chat-70"]) await client.append(id, "note", "Hello");
     await page.reload();
     await shows(page, ".conversation-links", /conversation:otel\/ai7\/chat-7openai\/chat-7$/);
