@@ -16,6 +16,7 @@ import { langGraph } from "./langgraph/reader.ts";
 import { langGraphStoreEntry } from "./langgraph/store-words.ts";
 import { openAiAgents } from "./openai-agents/reader.ts";
 import { chatGptEntry } from "./plain/chatgpt.ts";
+import { openWebUiEntry } from "./plain/open-webui.ts";
 import { pydanticAi } from "./pydantic-ai/reader.ts";
 import type { FrameworkEntry } from "./words.ts";
 
@@ -41,6 +42,7 @@ export function frameworkFormatOf(source: string): FrameworkFormat | undefined {
 const wordReaders = [
   langGraphStoreEntry,
   telemetryEntry,
+  openWebUiEntry,
   chatGptEntry,
   ...Object.values(frameworks).map(({ wordsOf }) => wordsOf),
 ];

@@ -206,3 +206,100 @@ test("nothing is stored from a zip file that is refused", async () => {
     expect(await importFile("bad.zip", zip)).toContain(cause);
   expect(await cli("ls")).not.toContain("refused");
 });
+
+/** A step is `PARENT>ID`, or only the id. Questions begin with q. */
+function stepsOf(steps: string): { id: string; parent: string | undefined; isQuestion: boolean }[] {
+  return steps.split(" ").map((step) => {
+    const [id = "", parent] = step.split(">").toReversed();
+    return { id, parent, isQuestion: id.startsWith("q") };
+  });
+}
+
+function claudeChat(uuid: string, steps: string, more: Record<string, object> = {}): object {
+  const messages = stepsOf(steps).map(({ id, parent, isQuestion }, at) => ({
+    uuid: id,
+    text: id,
+    sender: isQuestion ? "human" : "assistant",
+    created_at: new Date(1.7e12 + at * 1000),
+    attachments: [],
+    parent_message_uuid: parent === "" ? "00000000-0000-4000-8000-000000000000" : parent,
+    ...more[id],
+  }));
+  return { uuid, name: `About ${uuid}`, chat_messages: messages };
+}
+
+function webUiChat(
+  name: string,
+  steps: string,
+  currentId: string,
+  more: Record<string, object> = {},
+): object {
+  const nodes = stepsOf(steps).map(({ id, parent = null, isQuestion }, at) => {
+    const role = isQuestion ? "user" : "assistant";
+    return [
+      id,
+      { id, parentId: parent, childrenIds: [], role, content: id, timestamp: 1.7e9 + at, ...more[id] },
+    ] as const;
+  });
+  const history = { messages: Object.fromEntries(nodes.toReversed()), currentId };
+  return {
+    id: name,
+    user_id: "user-7",
+    title: `About ${name}`,
+    chat: { history },
+    updated_at: 1.7e9 + nodes.length,
+  };
+}
+
+test("Claude's retries and edits are abandoned branches, with or without parents", async () => {
+  await importFile("claude.json", [
+    claudeChat("retried", ">q1 q1>a1 q1>a2 a2>q2 q2>a3 a2>q3"),
+    claudeChat("restarted", ">q1 q1>a1 >q2 a1>q3", { a1: { text: "" } }),
+    claudeChat("flat", "q1 a1 a2 q2 q3"),
+  ]);
+  expect(await shown("chats/retried")).toBe("q1 [a1] a2 [q2] [a3] q3");
+  expect(await shown("chats/restarted")).toBe("q1 [q2] q3");
+  expect(await shown("chats/flat")).toBe("q1 [a1] a2 q2 q3");
+});
+
+test("Claude's attachments are shown and found, and so is the newest title", async () => {
+  const attachments = [{ file_name: "paste.txt", extracted_content: "The allotment" }];
+  const pasted = claudeChat("pasted", "q1 a1", {
+    q1: { text: "", attachments, files: [{ file_name: "plan.png" }] },
+  });
+  await importFile("pasted.json", [pasted]);
+  expect(await cli("show", "chats/pasted")).toMatch(/About pasted[^]*paste.txt[^]*The allotment[^]*plan.png/);
+  expect(await cli("search", "allotment")).toContain("chats/pasted");
+  await importFile("renamed.json", [{ ...pasted, name: "The rent" }]);
+  expect(await cli("show", "chats/pasted")).toContain('"The rent"');
+});
+
+test("Open WebUI's branches are all kept, and a later export adds only what is new", async () => {
+  await importFile("webui-1.json", [webUiChat("tree", "q1 q1>a1 q1>a2", "a1")]);
+  expect(await shown("chats/tree")).toBe("q1 a1 [a2]");
+  const later = [webUiChat("cycle", "a1>q1 q1>a1", "gone"), webUiChat("tree", "q1 q1>a1 q1>a2 a2>q2", "q2")];
+  expect(await importFile("webui-2.json", later)).toContain("4 entries added, 4 already present");
+  expect(await shown("chats/tree")).toBe("q1 [a1] a2 q2");
+});
+
+test("Open WebUI's answers have their model, usage, reasoning, calls and errors", async () => {
+  const content = `<details type="reasoning" done="true">\n<summary>Thought</summary>\n&gt; ponder\n</details>
+<details type="tool_calls" done="true" id="c" name="clock" arguments="&quot;{}&quot;" result="&quot;noon&quot;">
+<summary>Tool Executed</summary>\n</details>\nIt is lunchtime`;
+  const more = {
+    a1: { content, model: "llama3", info: { prompt_eval_count: 31, eval_count: 17 } },
+    a2: {
+      content: "",
+      output: [{ type: "message", content: [{ type: "output_text", text: "Soup" }] }],
+      error: { content: "Overloaded" },
+    },
+  };
+  await importFile("webui-3.json", [webUiChat("rich", "q1 q1>a1 a1>q2 q2>a2", "a2", more)]);
+  const text = await cli("show", "chats/rich");
+  expect(text).toMatch(
+    /About rich.*user-7[^]*llama3[^]*reasoning[^]*call clock[^]*noon[^]*lunchtime[^]*Soup[^]*Overloaded/,
+  );
+  expect(text).toMatch(/31.* 17/);
+  expect(text).not.toContain("details");
+  expect(await cli("search", "lunchtime")).toContain("chats/rich");
+});

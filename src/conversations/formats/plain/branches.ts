@@ -1,9 +1,23 @@
-/** The messages of a chat, to which later exports of ChatGPT may have added other branches and versions. */
+/** The messages of a chat, to which retries, edits and later exports may have added other branches and versions. */
 
 import type { StoredMessage } from "../../message.ts";
 import { marked } from "../history-order.ts";
 import { rewritten } from "../history/timeline.ts";
 import { chatUpdatedName } from "./chatgpt.ts";
+
+export interface TreePlace {
+  readonly id: string;
+  readonly parent: string;
+  /** The current branch leads to the highest value. */
+  readonly updated: number;
+}
+
+/** Returns the place that `import` has noted in an entry's metadata. */
+export function notedPlaceOf(metadata: Readonly<Record<string, string>>): TreePlace | undefined {
+  const { id, parent, [chatUpdatedName]: updated } = metadata;
+  if (id === undefined || parent === undefined || updated === undefined) return undefined;
+  return { id, parent, updated: Number(updated) || 0 };
+}
 
 interface TreeNode {
   readonly parent: string;
@@ -17,17 +31,12 @@ export class Branches {
   /** By id, parents first. */
   readonly #nodes = new Map<string, TreeNode>();
 
-  /** Returns false for a message that is in no tree. */
-  add(
-    message: StoredMessage,
-    { id, parent, [chatUpdatedName]: updated }: Readonly<Record<string, string>>,
-  ): boolean {
-    if (id === undefined || parent === undefined || updated === undefined) return false;
-    const node = this.#nodes.get(id) ?? { parent, updated: Number(updated) || 0, wordings: [] };
-    node.wordings.push(message);
+  /** An empty message is undefined: it only links its children to its parent. */
+  add(message: StoredMessage | undefined, { id, parent, updated }: TreePlace): void {
+    const node = this.#nodes.get(id) ?? { parent, updated, wordings: [] };
+    if (message !== undefined) node.wordings.push(message);
     node.message = undefined;
     this.#nodes.set(id, node);
-    return true;
   }
 
   /** Of siblings, the current one leads to a message of the latest export. */
@@ -38,8 +47,9 @@ export class Branches {
       if (updated > (currentChild.get(parent)?.updated ?? -1)) currentChild.set(parent, { id, updated });
     }
     const abandoned = new Set<string>();
-    return Array.from(this.#nodes, ([id, node]) => {
+    return [...this.#nodes].flatMap(([id, node]) => {
       if (abandoned.has(node.parent) || currentChild.get(node.parent)?.id !== id) abandoned.add(id);
+      if (node.wordings.length === 0) return [];
       node.message ??= rewritten(node.wordings);
       return marked(node.message, abandoned.has(id) ? "branch" : undefined);
     });

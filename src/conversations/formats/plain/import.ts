@@ -10,6 +10,7 @@ import { Fields } from "../record-fields.ts";
 import { type Draft, jsonContents, type Shape } from "../import-shape.ts";
 import { chatUpdatedName } from "./chatgpt.ts";
 import { shownMessages } from "./chatgpt-import.ts";
+import { type OpenWebUiChat, openWebUiChatOf } from "./open-webui-import.ts";
 import { roleOfSpeaker, shareGptJson, withoutPairs } from "./sharegpt.ts";
 
 export const chatsPrefix = "chats/";
@@ -53,9 +54,10 @@ export function isConversation(json: string): boolean {
   return first !== undefined && isMessage(new Fields(first));
 }
 
-/** Tells if a record is a chat of ChatGPT or ShareGPT; undefined if its list is empty. */
+/** Tells if a record is a chat of ChatGPT, Open WebUI or ShareGPT; undefined if its list is empty. */
 export function isExportedChat(json: string): boolean | undefined {
   const fields = new Fields(json);
+  if (openWebUiChatOf(fields) !== undefined) return true;
   const messages = messagesOf(json, fields);
   if (messages === undefined || isMessage(fields)) return false;
   const first = Iterator.from(messages).take(4).toArray();
@@ -91,6 +93,8 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
   return function* (json) {
     number += 1;
     const outer = new Fields(json);
+    const webUiChat = openWebUiChatOf(outer);
+    if (webUiChat !== undefined) return yield* openWebUiDrafts(webUiChat, outer, `${folder}/${number}`);
     // ChatGPT's export can have a chat without its tree.
     const messages = messagesOf(json, outer) ?? (outer.members.has("update_time") ? [] : undefined);
     if (messages === undefined)
@@ -127,6 +131,16 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
   };
 }
 
+/** A chat without an id is named after its first message, unless that has a counter as its id. */
+function* openWebUiDrafts(chat: OpenWebUiChat, outer: Fields, numbered: string): Generator<Draft, void> {
+  if (chat.isSharedCopy) return;
+  const firstId = chat.messages[0]?.metadata["id"] ?? "";
+  const context = chat.id ?? (isLongId(firstId) ? firstId : numbered);
+  const common = { context, prefix: chatsPrefix, kind: "chat" } as const;
+  yield { ...common, ...jsonContents(chat.rest), key: conversationKey, fields: outer };
+  for (const message of chat.messages) yield { ...common, ...message, outer };
+}
+
 /** Data sets give one id to several chats. The second gets `~2` after its name. */
 function unusedName(name: string, counts: Map<string, number>): string {
   const count = (counts.get(name) ?? 0) + 1;
@@ -139,7 +153,7 @@ export function conversationIdentity(json: string): string {
   const fields = new Fields(json);
   // Many conversations begin with the same system prompt.
   const [opening = json, reply = ""] = messagesOf(json, fields) ?? [];
-  return uniqueIdOf(fields) ?? `${opening}\0${reply}`;
+  return uniqueIdOf(fields) ?? openWebUiChatOf(fields)?.id ?? `${opening}\0${reply}`;
 }
 
 function uniqueIdOf(conversation: Fields): string | undefined {

@@ -16,10 +16,12 @@ import { partsOf } from "../parts.ts";
 import { asList, asObject, firstText } from "../../../core/json-values.ts";
 import { caveatsOfUnknownItems, unknownItem } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
-import { Branches } from "./branches.ts";
+import { Branches, notedPlaceOf } from "./branches.ts";
 import { chatGptMessageOf } from "./chatgpt.ts";
+import { claudeMessageOf, ClaudeTree } from "./claude-export.ts";
 import { conversationKey, listNames } from "./import.ts";
 import { MessageLog } from "./message-log.ts";
+import { openWebUiMessageOf } from "./open-webui.ts";
 import { shareGptMessageOf } from "./sharegpt.ts";
 
 /** Returns the messages of one payload; none if it has another shape. */
@@ -32,6 +34,8 @@ export function messagesIn(payload: Uint8Array): Message[] {
 function singleMessageOf(json: unknown, entry?: StoredValue): Message | undefined {
   return (
     chatGptMessageOf(json, entry?.metadata["parent"]) ??
+    claudeMessageOf(json) ??
+    openWebUiMessageOf(json) ??
     messageOf(json) ??
     shareGptMessageOf(json, entry?.key)
   );
@@ -41,7 +45,7 @@ function listIn(json: unknown): Said[] {
   const outer = asObject(json);
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
   const items = [json, ...lists].flatMap(asList);
-  const found = items.map(messageOf);
+  const found = items.map((item) => claudeMessageOf(item) ?? messageOf(item));
   if (found.every((message) => message === undefined)) return [];
   const last = found.at(-1);
   if (last?.role === "assistant") found[found.length - 1] = { ...answerFactsOf(outer), ...defined(last) };
@@ -72,6 +76,8 @@ export class PlainReader implements FormatReader {
   readonly #branches = new Branches();
   readonly #log = new MessageLog();
   readonly #users = new Set<string | undefined>();
+  readonly #claudeTree = new ClaudeTree();
+  #title: string | undefined;
   #treeBytes = 0;
   readonly #abridger: Abridger | undefined;
 
@@ -98,18 +104,21 @@ export class PlainReader implements FormatReader {
       const { metadata, account } = asObject(json);
       this.#users.add(userIn(json, metadata, value.metadata) ?? firstText(asObject(account)["uuid"]));
     }
+    if (value.key === conversationKey) this.#title = titleOf(json) ?? this.#title;
     return isRead ? "read" : "foreign";
   }
 
   history(): History {
     const messages = inOrderOfEntries(this.#branches.messages(), this.#log.messages());
-    return { messages, users: this.#users, caveats: caveatsOfUnknownItems(messages) };
+    return { messages, users: this.#users, title: this.#title, caveats: caveatsOfUnknownItems(messages) };
   }
 
   /** Returns false if the value has no message. */
   #addMessages(json: unknown, value: StoredValue): boolean {
     const single = singleMessageOf(json, value);
+    const place = notedPlaceOf(value.metadata) ?? this.#claudeTree.placeOf(json, value);
     if (single === undefined) {
+      if (place !== undefined) this.#branches.add(undefined, place);
       const list = listIn(json).map(({ id, message }) => ({
         id,
         message: abridged(message, this.#abridger),
@@ -118,12 +127,21 @@ export class PlainReader implements FormatReader {
       return list.length > 0;
     }
     const message = storedMessage(abridged(withSummaryRole(single), this.#abridger), value);
-    if (this.#branches.add(message, value.metadata))
+    if (place !== undefined) {
+      this.#branches.add(message, place);
       this.#treeBytes += this.#abridger === undefined ? value.payload.length : bytesOf(message);
+      return true;
+    }
     // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
-    else this.#log.addMessage(message, isUiMessage(json) ? idOf(json) : undefined);
+    this.#log.addMessage(message, isUiMessage(json) ? idOf(json) : undefined);
     return true;
   }
+}
+
+/** Claude's export has the title in `name`. Elsewhere that may be a person's. */
+function titleOf(conversation: unknown): string | undefined {
+  const { title, chat, uuid, name } = asObject(conversation);
+  return firstText(title, asObject(chat)["title"], uuid === undefined ? undefined : name);
 }
 
 function inOrderOfEntries(one: StoredMessage[], other: StoredMessage[]): StoredMessage[] {
