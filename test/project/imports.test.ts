@@ -344,6 +344,7 @@ const rules: Readonly<Record<string, Rule>> = {
       ...connect,
       "@connectrpc/connect-node",
       "@zip.js/zip.js/lib/zip-core-custom.js",
+      "bun:sqlite",
       "commander",
       "csv-parse",
       "csv-parse/sync",

@@ -21,6 +21,24 @@ const grammar = {
     "--key-prefix <PREFIX>": "put this before every key",
     "--id-field <FIELD>": "the field for the metadata id, if it is not id, uuid or the like",
     "--time-field <FIELD>": "the field for the metadata time, if it is not time, timestamp or the like",
+    "--conversation-field <FIELD>": {
+      help: "the column of a chat table that tells its conversations apart",
+      conflicts: ["context", "contextField"],
+    },
+    "--user-field <FIELD>": "the column with the user of a conversation",
+    "--role-field <FIELD>": "the column that says who speaks",
+    "--content-field <FIELD>": "the column with the text of a message",
+    "--question-field <FIELD>": {
+      help: "the column with the user's text, if a row has the answer too",
+      conflicts: ["roleField", "contentField"],
+    },
+    "--answer-field <FIELD>": {
+      help: "the column with that answer",
+      conflicts: ["roleField", "contentField"],
+    },
+    "--user-role <NAMES>": { help: "the speakers that are the user, separated by commas", parse: namesOf },
+    "--assistant-role <NAMES>": { help: "the speakers that answer, separated by commas", parse: namesOf },
+    "--dry-run": "say what the input would become; stores nothing, and needs no server",
     "--format <FORMAT>": { help: "recognised unless given", choices: ["jsonl", "json", "csv"] },
     "--shape <SHAPE>": {
       help: "the meaning of a record; recognised unless given",
@@ -53,11 +71,12 @@ const grammar = {
 Examples:
   converge-ledger import events.jsonl --context-field agent --prefix agents/ --key-field type
   converge-ledger import orders.csv --context orders --time-field "Order date"
+  converge-ledger import tickets.csv --conversation-field Ref --user-role Buyer --dry-run
   converge-ledger import ~/.claude/projects/*/*.jsonl
   gunzip -c entries.jsonl.gz | converge-ledger import --prefix copy/
 
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
-Chat messages, the exports of ChatGPT and Claude (also as zip files), ShareGPT files, transcripts of Claude Code, Codex and Gemini CLI, and the output of dump get contexts and keys of their own.
+Chat tables, the exports of ChatGPT and Claude (also as zip files), ShareGPT files, transcripts of Claude Code, Codex and Gemini CLI, and the output of dump get contexts and keys of their own.
 
 Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`,
 } as const satisfies Grammar;
@@ -78,23 +97,40 @@ export const importCommand = serverCommand(grammar, async (session, files, optio
   const { importSource } = await import("../import/import-source.ts");
   const { ContextIndexes } = await import("../import/context-index.ts");
   const { ErasureFinder } = await import("../import/erased/erasure-finder.ts");
+  const { ImportReport } = await import("../import/report.ts");
+  const { hasRecordFlags } = await import("../import/tables/recognize-table.ts");
+  const report = new ImportReport();
+  const { dryRun = false } = options;
   const erasures = new ErasureFinder(session.client, session.signal);
   const indexes = new ContextIndexes(session.client);
   const totals: Totals = { added: 0, present: 0, contexts: new Set() };
   try {
     await using progress = new Progress(io.stderr, totalBytes(sources));
     for (const source of sources)
-      await importSource({ session, options, progress, totals, indexes, erasures }, source);
+      await importSource({ session, options, progress, totals, report, indexes, erasures }, source);
   } catch (error) {
     const { added, present } = totals;
     const message = `stopped with ${countsText(totals)}; run the command again to continue`;
-    if (added + present > 0) await notify(session, "stopped", message, { added, present });
+    const warning = report.notices.get("several-users");
+    if (warning !== undefined) await notify(session, "several-users", escapeText(warning));
+    if (added + present > 0 && !dryRun) await notify(session, "stopped", message, { added, present });
     throw error;
   }
   const { added, present, contexts } = totals;
-  const summary = json ? JSON.stringify({ added, present, contexts: contexts.size }) : summaryText(totals);
+  const wantsRecords = hasRecordFlags(options) || options.shape === "records";
+  const isReported = dryRun || report.made.conversations > 0 || (report.mayHaveChats && !wantsRecords);
+  for (const [notice, message] of isReported ? report.notices : [])
+    if (!json || notice !== "made") await notify(session, notice, escapeText(message));
+  const counts = dryRun ? { dryRun, entries: added } : { added, present };
+  const summary = json
+    ? JSON.stringify({ ...counts, contexts: contexts.size, ...(isReported && report.made) })
+    : (dryRun ? `dry run, nothing stored: ${countText(added)}` : countsText(totals)) + contextsText(contexts);
   await io.stdout.write(`${summary}\n`);
 });
+
+function namesOf(text: string, before: string[] = []): string[] {
+  return [...before, ...text.split(",")];
+}
 
 function delimiterOf(text: string): string {
   const delimiter = new Map(Object.entries(delimiters)).get(text) ?? text;
@@ -128,9 +164,9 @@ function countsText({ added, present }: Totals): string {
   return `${countText(added)} added, ${present} already present`;
 }
 
-function summaryText(totals: Totals): string {
-  const [first] = totals.contexts;
-  if (first === undefined) return countsText(totals);
-  const { size } = totals.contexts;
-  return `${countsText(totals)}, in ${size === 1 ? "" : `${size} contexts such as `}${escapeText(first)}`;
+function contextsText(contexts: ReadonlySet<string>): string {
+  const [first] = contexts;
+  if (first === undefined) return "";
+  const { size } = contexts;
+  return `, in ${size === 1 ? "" : `${size} contexts such as `}${escapeText(first)}`;
 }

@@ -13,6 +13,7 @@ import { erasedId, erasureKey } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
 import { summaryKey } from "../../conversations/formats/claude/words.ts";
+import { userIn } from "../../conversations/formats/message-of.ts";
 import { isCallError } from "../session.ts";
 import { DigestTable } from "./digest-table.ts";
 import { type Compared, fingerprintOf, isConversationEntry } from "./fingerprint.ts";
@@ -46,6 +47,8 @@ export class ContextIndex {
   readonly erasedBeforeWithheld = new Map<number, number[]>();
   /** The group of the first message. */
   firstMessage: number | undefined;
+  /** The first user that a stored row or message names. */
+  user: string | undefined;
   readonly #contextId: string;
   readonly #groupsByFingerprint = new DigestTable();
   readonly #groupsByEntryId = new DigestTable();
@@ -75,7 +78,7 @@ export class ContextIndex {
 
   /** Tells if an input has the context's entries from the first on, in their order. */
   get isWhole(): boolean {
-    return this.kind === "chat" || this.kind === "transcript";
+    return this.kind === "chat" || this.kind === "table" || this.kind === "transcript";
   }
 
   /** Adds the entries since the last call, up to `sizeMax`. Returns false if an erasure or a fork has made the index useless. */
@@ -147,10 +150,11 @@ export class ContextIndex {
       });
     const json = utf8Of(bytes) ?? "";
     if (!isJsonText(json)) return;
+    if (this.kind === "table" || this.kind === "message") this.user ??= userIn(JSON.parse(json));
     const isWithheld = this.kind === "transcript" && withheldName in metadata;
     const fingerprint = isWithheld
       ? labelDigest(entry)
-      : fingerprintOf(this.kind, { key, id: metadata["id"], json });
+      : fingerprintOf(this.kind, { key, id: metadata["id"], time: metadata["time"], json });
     const group = this.#groupsByFingerprint.get(fingerprint) ?? this.#groupSizes.length;
     this.#groupsByFingerprint.set(fingerprint, group);
     this.#groupSizes[group] = this.sizeOf(group) + 1;

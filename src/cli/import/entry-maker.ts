@@ -86,6 +86,7 @@ export class EntryMaker {
     formerJson: string | undefined,
   ): RecordKind | undefined {
     const { kind } = draft;
+    if (kind === "table") return kind;
     const hasOwnContext = (this.#options.context ?? this.#options.contextField) === undefined;
     if ((kind === "chat" || kind === "transcript") && hasOwnContext) return kind;
     // Version 0.3.0 stored some records with other cells or another time, so the server would refuse them as changed.
@@ -112,7 +113,7 @@ export class EntryMaker {
         ? draft.fields.usual(idNames).find(({ length }) => length <= usualIdLengthMax)
         : draft.fields.text(idField);
     if (idField !== undefined) this.#checkFirst(draft, idField, "--id-field");
-    const time = this.#timeOf(draft);
+    const time = draft.hasOwnTime === true ? undefined : this.#timeOf(draft);
     const metadata = { ...draft.metadata };
     const hasRoom = (): boolean => Object.keys(metadata).length < limits.metadataPairsMax;
     if (time !== undefined && hasRoom()) metadata["time"] ??= time;

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { fieldTimeNs } from "../../core/field-time.ts";
 import { compactJson } from "../../json-lines/compact-json.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { contentNames, conversationKey, isLongId } from "../../conversations/formats/plain/import.ts";
@@ -9,6 +10,8 @@ import { withoutSecrets } from "./secrets.ts";
 export interface Compared {
   readonly key: string;
   readonly id: string | undefined;
+  /** In ISO 8601. Only the rows of a table are compared by it. */
+  readonly time?: string | undefined;
   /** Valid JSON. */
   readonly json: string;
 }
@@ -29,7 +32,9 @@ export function isConversationEntry(kind: RecordKind, key: string): boolean {
 }
 
 /** Exports update the times and counters of a chat, and gain fields. Only its title and its words tell a change. */
-function comparedParts(kind: RecordKind, { key, id = "", json }: Compared): string[] {
+function comparedParts(kind: RecordKind, record: Compared): string[] {
+  if (kind === "table") return comparedCells(record);
+  const { key, id = "", json } = record;
   if (kind !== "chat" && !(kind === "message" && isLongId(id))) return [json];
   const fields = new Fields(json);
   const membersOf = (names: readonly string[]): string[] =>
@@ -37,4 +42,12 @@ function comparedParts(kind: RecordKind, { key, id = "", json }: Compared): stri
   if (isConversationEntry(kind, key)) return membersOf(["name", "title"]);
   const contents = membersOf(fields.text("text") === undefined ? contentNames : ["text"]);
   return contents.length === 0 ? [json] : [...membersOf(["role", "sender"]), ...contents];
+}
+
+/** Flags decide the role and the user of a row, and the next export may have another status in its other cells. */
+function comparedCells({ id = "", time = "", json }: Compared): string[] {
+  const { members } = new Fields(json);
+  const contents = contentNames.flatMap((name) => members.get(name) ?? []);
+  const timeNs = isLongId(id) ? undefined : fieldTimeNs(time);
+  return contents.length === 0 ? [json] : [`"${timeNs ?? ""}"`, ...contents];
 }

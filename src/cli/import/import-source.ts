@@ -31,10 +31,15 @@ import {
 } from "../../conversations/formats/plain/import.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
+import type { ImportReport } from "./report.ts";
 import type { Source } from "./source.ts";
+import { hasChatFlags } from "./tables/layout.ts";
+import { recognizeTable } from "./tables/recognize-table.ts";
 
 /** How far an input is read for a first chat that has messages. */
 const emptyChatsLengthMax = 1024 * 1024;
+
+const dryWriter: Pick<RecordWriter, "write"> = { write: (_, entries) => Promise.resolve(entries.length) };
 
 /** Of all sources of one command. */
 export interface Totals {
@@ -48,6 +53,7 @@ export interface ImportRun {
   readonly options: ImportOptions;
   readonly progress: Progress;
   readonly totals: Totals;
+  readonly report: ImportReport;
   readonly indexes: ContextIndexes;
   readonly erasures: ErasureFinder;
 }
@@ -62,7 +68,9 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
     isFile ? (contextId) => run.erasures.find(contextId, source.realPath) : undefined,
   );
   // A pipe may stay silent for long, and the failure must not wait for its next line.
-  const sender = new BatchSender(writer, session.signal, () => session.io.stdin.close());
+  const sender = new BatchSender(run.options.dryRun === true ? dryWriter : writer, session.signal, () =>
+    session.io.stdin.close(),
+  );
   const readFault = await queueEntries(run, source, sender).then(() => undefined, asError);
   await sender.drain();
   totals.added += sender.added;
@@ -86,7 +94,7 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
       `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
     ),
   );
-  const recognized = await recognizeWithChats(run, source, input);
+  const recognized = await recognizeWithTables(run, source, input);
   if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
   const maker = new EntryMaker(recognized.sourceId, options);
   const told = new Set<string>();
@@ -105,7 +113,8 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
     if (notice !== undefined) await tellOnce(notice.name, line, notice.message);
     try {
       for (const draft of recognized.shape(json)) {
-        const entry = maker.make(draft, formerJson);
+        const entry = maker.make(draft, draft.formerJson ?? formerJson);
+        run.report.addEntry(entry, draft, source.label, line);
         if (!totals.contexts.has(entry.contextId))
           totals.contexts.add(Buffer.from(entry.contextId).toString());
         await sender.push({ entry, line });
@@ -120,6 +129,26 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
   }
 }
 
+async function recognizeWithTables(
+  run: ImportRun,
+  source: Source,
+  input: AsyncIterable<SourceRecord>,
+): Promise<Recognized | undefined> {
+  const { session, options } = run;
+  const usual = await recognizeWithChats(run, source, input);
+  if (usual === undefined) return undefined;
+  if (usual.name === "messages" || (usual.name === "records" && options.shape === undefined))
+    return await recognizeTable(
+      { session, options, source, tell: (notice, message) => tell(run, notice, message) },
+      usual,
+    );
+  if (hasChatFlags(options))
+    throw new Error(
+      `it has the shape ${usual.name}, and the flags for columns and roles are for the shape messages`,
+    );
+  return usual;
+}
+
 /** Version 0.3.0 stored each chat of ChatGPT or ShareGPT, and each line of Codex or Gemini CLI, as a plain record. */
 async function recognizeWithChats(
   run: ImportRun,
@@ -128,8 +157,10 @@ async function recognizeWithChats(
 ): Promise<Recognized | undefined> {
   const { session, options } = run;
   const earlier: EarlierImports = {
-    findFolders: () => earlierFolders(session, options.prefix ?? chatsPrefix),
-    hasContext: (prefix, context) => hasEntries(session, (options.prefix ?? prefix) + context),
+    findFolders: async () =>
+      options.dryRun === true ? new Map() : await earlierFolders(session, options.prefix ?? chatsPrefix),
+    hasContext: async (prefix, context) =>
+      options.dryRun !== true && (await hasEntries(session, (options.prefix ?? prefix) + context)),
   };
   const usual = await recognize(input, source, options.shape, earlier);
   if (usual === undefined || options.shape !== undefined) return usual;
@@ -160,7 +191,11 @@ async function staysPlain(
 ): Promise<boolean> {
   const { context, contextField, key, keyField, idField, timeField, prefix = "" } = options;
   if ((context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined) return true;
-  return stem !== undefined && (await isStored(session, prefix + stem, placeKey(sourceId, 1)));
+  return (
+    stem !== undefined &&
+    options.dryRun !== true &&
+    (await isStored(session, prefix + stem, placeKey(sourceId, 1)))
+  );
 }
 
 /** Tells if version 0.3.0 began this import, and named contexts after cells as they are written. Other names would double it. */
@@ -173,7 +208,7 @@ async function hasSpacedContexts(
   const [context, former] = [json, formerJson].map((text) =>
     new Fields(text).text(options.contextField ?? ""),
   );
-  if (former === undefined || former === context) return false;
+  if (former === undefined || former === context || options.dryRun === true) return false;
   return await isStored(session, (options.prefix ?? "") + former, placeKey(sourceId, 1));
 }
 

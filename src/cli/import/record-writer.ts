@@ -7,6 +7,8 @@ import type { Finding } from "./erased/erasure-finder.ts";
 import type { LineFilter } from "./erased/line-filter.ts";
 import { isLongId } from "../../conversations/formats/plain/import.ts";
 import type { RecordKind } from "../../conversations/formats/import-shape.ts";
+import { userIn } from "../../conversations/formats/message-of.ts";
+import { parseJson } from "../../conversations/formats/values.ts";
 import { StoredRecords } from "./stored-records.ts";
 
 type FindErasures = (contextId: string) => Promise<Finding>;
@@ -51,6 +53,7 @@ export class RecordWriter {
         );
       return { key: entry.key, payload, metadata, idempotencyKey };
     });
+    if (stored !== undefined) this.#checkSamePerson(contextId, stored, entries);
     const receipts = await this.#client.putBatch(contextId, values, { signal });
     const added = receipts.filter(({ duplicate }) => !duplicate).length;
     if (
@@ -64,6 +67,22 @@ export class RecordWriter {
         `${quote(contextId)} has erased entries, and the records have moved since their import; check that no erased one was added again`,
       );
     return added;
+  }
+
+  /** Two tables may give one id to the chats of different people. */
+  #checkSamePerson(contextId: string, stored: StoredRecords, entries: readonly ImportedEntry[]): void {
+    const remedy = "if each file counts its own ids, give each its own --prefix";
+    if (stored.user === undefined) {
+      if (stored.isContinued && entries[0]?.kind === "table")
+        this.#tell(
+          "continued",
+          `rows are added to conversations that have other messages, such as ${quote(contextId)}; ${remedy}`,
+        );
+    } else if (entries.some(({ payload }) => (userIn(parseJson(payload)) ?? stored.user) !== stored.user))
+      this.#tell(
+        "other-user",
+        `warning: ${quote(contextId)} has the messages of another user already; ${remedy}`,
+      );
   }
 
   async #filterOf(contextId: string): Promise<LineFilter | undefined> {

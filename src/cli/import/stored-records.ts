@@ -21,6 +21,8 @@ const offsetMaxNs = 14n * 3600n * 1_000_000_000n;
 export class StoredRecords {
   /** True once a record was found that another input has stored, or this one at another place. */
   hasMoved = false;
+  /** True if the input begins with an unknown message, in a conversation that has others. */
+  isContinued = false;
   readonly #index: ContextIndex;
   /** By group, how many entries a record has matched. Equal records need one each. */
   readonly #matched = new Map<number, number>();
@@ -37,6 +39,10 @@ export class StoredRecords {
     this.#skewNs = BigInt(skewMs) * 1_000_000n;
     this.#index = index;
     this.#erasedTimesNs = [...index.erasedTimesNs];
+  }
+
+  get user(): string | undefined {
+    return this.#index.user;
   }
 
   get hasErased(): boolean {
@@ -58,10 +64,12 @@ export class StoredRecords {
       // An input that begins with another message continues the conversation, and does not repeat it.
       const isRepeated =
         atPlace !== undefined || this.hasErased || groups.includes(this.#index.firstMessage ?? -1);
-      this.#hasNewMessages = this.#index.kind === "chat" && !isRepeated;
+      this.#hasNewMessages = ["chat", "table"].includes(this.#index.kind) && !isRepeated;
+      this.isContinued = this.#hasNewMessages && this.#index.hasRecords && groups.length === 0;
     }
     // A second "yes" without an id is a new message, unless all before it were stored too.
-    const mayBeStored = id !== undefined || !this.#hasNewMessages;
+    const isTimed = this.#index.kind === "table" && "time" in entry.metadata;
+    const mayBeStored = id !== undefined || isTimed || !this.#hasNewMessages;
     const found = mayBeStored ? groups.find((group) => this.#take(group)) : undefined;
     if (found !== undefined) {
       this.hasMoved ||= found !== atPlace;
@@ -80,9 +88,14 @@ export class StoredRecords {
     return { idempotencyKey, isChanged };
   }
 
-  #groupsOf({ key, metadata: { id }, payload, formerJson }: ImportedEntry): number[] {
+  #groupsOf({ key, metadata: { id, time }, payload, formerJson }: ImportedEntry): number[] {
     const texts = [decodeUtf8(payload), ...(formerJson === undefined ? [] : [formerJson])];
-    return texts.flatMap((json) => this.#index.groupOf({ key, id, json }) ?? []);
+    // An earlier import may have read only the date of a row, or no time at all.
+    const times =
+      this.#index.kind === "table" ? [...new Set([time, time?.slice(0, 10), undefined])] : [undefined];
+    return texts.flatMap((json) =>
+      times.flatMap((each) => this.#index.groupOf({ key, id, time: each, json }) ?? []),
+    );
   }
 
   /** Lines of one type without id and time look alike, so the erased entries before a withheld one are matched first. */

@@ -5,9 +5,10 @@ import type { Fields } from "./record-fields.ts";
 export type ShapeName = "records" | "messages" | "conversations" | "claude" | "agent" | "entries";
 
 /**
- * How a record is compared with stored entries. The records of a `chat` or a `transcript` are all of their context, in order.
+ * How a record is compared with stored entries. The records of a `chat` or a `transcript` are all of their context, in order. The rows of
+ * a `table` are like those of a `chat`, and are told apart by their times too.
  */
-export type RecordKind = "record" | "message" | "chat" | "transcript";
+export type RecordKind = "record" | "message" | "chat" | "table" | "transcript";
 
 /** An entry as its shape suggests it, before the flags are applied. */
 export interface Draft {
@@ -22,6 +23,10 @@ export interface Draft {
   readonly kind?: RecordKind;
   /** True if the record is an entry with causes, which its copy does not get. */
   readonly isUnlinked?: boolean;
+  /** True if the shape has read the time itself, so that `metadata` has it if there is one. */
+  readonly hasOwnTime?: boolean;
+  /** The payload that version 0.4.0 stored, if that differs. */
+  readonly formerJson?: string | undefined;
   /** Of the record or the message. */
   readonly fields: Fields;
   /** Of the conversation around a message. */

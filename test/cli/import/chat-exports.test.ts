@@ -14,7 +14,7 @@ afterAll(() => held.disposeAsync());
 async function cli(...args: string[]): Promise<string> {
   const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
   await runCli(args, io, clientTools);
-  return io.written.err() + io.written.out();
+  return io.written.err().replace(/^\d+ conversations?, \d+ users?\n/m, "") + io.written.out();
 }
 
 async function importFile(name: string, data: unknown, ...flags: string[]): Promise<string> {

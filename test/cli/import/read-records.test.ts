@@ -122,6 +122,7 @@ describe("CSV", () => {
           const lines = [["a", "b"], ...table].map((row) => row.map(written).join(delimiter));
           expect(await Array.fromAsync(reader(bytesOf(lines.join(end)), {}, size))).toEqual(
             table.map(([a, b], at) => ({
+              isRow: true,
               line:
                 lines
                   .slice(0, at + 1)

@@ -1,10 +1,11 @@
 /**
- * Headers of several rows: groups above the names, or units below them.
+ * Headers of several rows: groups above the names, or units below them. Also titles above a header.
  *
  * @module
  */
 
 import { quote } from "../../../core/errors.ts";
+import { isChatHeader } from "../tables/names.ts";
 import type { CsvRow } from "./csv-rows.ts";
 import { LineError } from "./record.ts";
 
@@ -12,6 +13,23 @@ import { LineError } from "./record.ts";
 const figure = /^[+\-($€£ ]*\d[\d.,:/+\-TZ\s]*[%)$€£]?$/;
 const missingValue = /^(?:[-–?]*|n\/?a|n\.a\.|#n\/a|nan|null|none|unknown|tbd)$/i;
 const unit = /^(?:\(.+\)|\[.+\])$/;
+const titleLinesMax = 10;
+
+/** Finds the header of a chat table after narrower lines. `topLine` is the first line of `sample` that counts. */
+export function chatHeaderBelowTitle(
+  sample: string,
+  topLine: number,
+): { line: number; titleCells: number } | undefined {
+  const rows = sample
+    .split(/\r\n?|\n/, topLine + titleLinesMax)
+    .slice(topLine - 1)
+    .map((line) => (line.match(/"[^"]*"|[^\t;,|]+/g) ?? []).filter((cell) => /[^\s"]/.test(cell)));
+  const header = rows.find(isChatHeader);
+  if (header === undefined) return undefined;
+  const at = rows.indexOf(header);
+  const titleCells = rows.slice(0, at).find(({ length }) => length > 0)?.length ?? Infinity;
+  return titleCells < header.length ? { line: topLine + at, titleCells } : undefined;
+}
 
 /** Joins the cells of each column with a space. A group stands above its first column only, as merged cells are saved. */
 export function joinedHeader(rows: readonly CsvRow[]): string[] {

@@ -6,7 +6,7 @@
 
 import { quote } from "../../../core/errors.ts";
 import type { ImportOptions } from "../../commands/import.ts";
-import { checkSecondRow, joinedHeader } from "./csv-header.ts";
+import { chatHeaderBelowTitle, checkSecondRow, joinedHeader } from "./csv-header.ts";
 import { DecimalCheck, withDecimalPoint } from "./csv-numbers.ts";
 import { type CsvRow, readCsvRows } from "./csv-rows.ts";
 import { peek, type Peeked } from "./peek.ts";
@@ -33,16 +33,23 @@ export async function* readCsvRecords(
     return lines > sampleLines + (headerLine ?? 0) || sample.length > sampleLengthMax;
   });
   const declared = /^"?sep=([^\r\n"])"?[,;\t]*[\r\n]/i.exec(sample)?.[1];
-  const firstLine = Math.max(headerLine ?? 1, declared === undefined ? 1 : 2);
+  const topLine = declared === undefined ? 1 : 2;
+  const titled =
+    (headerLine ?? options.headerRows) === undefined ? chatHeaderBelowTitle(sample, topLine) : undefined;
+  // A title of several cells is a valid header, under which an earlier import may have stored the rows.
+  const skipsTitle = titled?.titleCells === 1;
+  const firstLine = Math.max(headerLine ?? (skipsTitle ? titled.line : 1), topLine);
   const sampled = linesOf(sample, firstLine);
   const delimiter = options.delimiter ?? declared ?? guessDelimiter(sampled);
-  yield* recordsOf(readCsvRows(all, delimiter, firstLine, isSpaced(sampled, delimiter)), delimiter, options);
+  const rows = readCsvRows(all, delimiter, firstLine, isSpaced(sampled, delimiter));
+  yield* recordsOf(rows, delimiter, options, skipsTitle ? undefined : titled?.line);
 }
 
 async function* recordsOf(
   rows: AsyncIterable<CsvRow>,
   delimiter: string,
   { headerLine, headerRows, decimal }: ImportOptions,
+  likelyHeaderLine: number | undefined,
 ): AsyncGenerator<SourceRecord, void> {
   const headerSize = headerLine === 0 ? 0 : (headerRows ?? 1);
   const decimals = decimal === undefined ? new DecimalCheck(delimiter) : undefined;
@@ -54,10 +61,11 @@ async function* recordsOf(
   );
   const [first] = header;
   const mayBeTitle = first !== undefined && widthOf(first) === 1 && (headerLine ?? headerRows) === undefined;
-  const doubt =
-    headerSize === 1 && headerRows === undefined && !mayBeTitle
-      ? checkSecondRow(head.slice(0, sampleLines))
-      : undefined;
+  let doubt: string | undefined;
+  if (likelyHeaderLine !== undefined)
+    doubt = `line ${likelyHeaderLine} looks like the header of a chat table, below a title; give --header-line ${likelyHeaderLine}`;
+  else if (headerSize === 1 && headerRows === undefined && !mayBeTitle)
+    doubt = checkSecondRow(head.slice(0, sampleLines));
   for await (const row of all) {
     if (header.includes(row)) continue;
     const { line, cells, untrimmed } = row;
@@ -74,7 +82,7 @@ async function* recordsOf(
       row === head[1] && doubt !== undefined
         ? { name: "header", message: doubt }
         : (decimals?.noticeAt(line) ?? totalNotice(row));
-    yield { line, json, ...(formerJson !== json && { formerJson }), ...(notice && { notice }) };
+    yield { line, json, isRow: true, ...(formerJson !== json && { formerJson }), ...(notice && { notice }) };
   }
 }
 

@@ -6,6 +6,8 @@ export interface SourceRecord {
   readonly json: string;
   /** The record with its cells as they are written, if that differs. Version 0.3.0 stored this, and named the source after it. */
   readonly formerJson?: string;
+  /** True for a row of CSV. */
+  readonly isRow?: boolean;
   /** What the user should know about the record. */
   readonly notice?: { readonly name: string; readonly message: string };
 }

@@ -29,6 +29,7 @@ import { Fields } from "../../../conversations/formats/record-fields.ts";
 import { jsonContents, type Shape, type ShapeName } from "../../../conversations/formats/import-shape.ts";
 
 export interface Recognized {
+  readonly name: ShapeName;
   readonly shape: Shape;
   /** Set if version 0.3.0 read the input as plain records. */
   readonly formerShape?: Shape;
@@ -67,7 +68,8 @@ export async function recognize(
   const sourceId = sourceIdOf(source, head[0]?.formerJson ?? first, name);
   const shape =
     (forced ?? "agent") === "agent" ? await agentShape(source.realPath, first, hasContext) : undefined;
-  if (shape !== undefined) return { shape, formerShape: recordsShape(source.stem), sourceId, records: all };
+  if (shape !== undefined)
+    return { name: "agent", shape, formerShape: recordsShape(source.stem), sourceId, records: all };
   if (name === "agent") throw new Error("it does not begin like a transcript of Codex or Gemini CLI");
   const folders =
     name === "conversations" && hasOnlyLongId(first) ? await findFolders() : new Map<string, string>();
@@ -78,7 +80,7 @@ export async function recognize(
     claude: () => claudeShape(source.realPath, firstTurn),
     entries: () => entriesShape(source.stem),
   };
-  return { shape: shapes[name](), sourceId, records: all };
+  return { name, shape: shapes[name](), sourceId, records: all };
 }
 
 function shapeNameOf(json: string): ShapeName {

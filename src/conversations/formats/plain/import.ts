@@ -19,7 +19,7 @@ export const conversationKey = "conversation";
 /** The second is that of Claude's data export. */
 export const listNames = ["messages", "chat_messages"];
 const shareGptListNames = ["conversations", "conversation", "items"];
-const conversationIdNames = ["conversationid", "sessionid", "threadid", "chatid"];
+export const conversationIdNames = ["conversationid", "sessionid", "threadid", "chatid"];
 export const contentNames = ["content", "tool_calls", "function_call", "parts", "text"];
 
 /** Tells if an id is too long to be a counter, such as `7` or `train_7`, which other files have too. */
@@ -174,7 +174,11 @@ function listNameOf(fields: Fields): string | undefined {
   return name ?? (fields.members.get("mapping")?.startsWith("{") ? "mapping" : undefined);
 }
 
+export function messageKeyOf(fields: Fields): string {
+  return fields.text("role") ?? fields.text("sender") ?? fields.text("type") ?? "message";
+}
+
 function messageDraft(json: string, fields: Fields, context: string | undefined): Draft {
-  const key = fields.text("role") ?? fields.text("sender") ?? fields.text("type") ?? "message";
+  const key = messageKeyOf(fields);
   return { ...jsonContents(json), context, prefix: chatsPrefix, key, fields, kind: "message" };
 }

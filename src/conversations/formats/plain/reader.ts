@@ -8,6 +8,7 @@ import { defined } from "../../../core/defined.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import type { Sample } from "../format.ts";
 import type { Said } from "../history/alignment.ts";
 import { withSummaryRole } from "../history/summaries.ts";
 import { bytesOf } from "../history/timeline.ts";
@@ -31,7 +32,20 @@ export function messagesIn(payload: Uint8Array): Message[] {
   return single === undefined ? listIn(json).map(({ message }) => message) : [single];
 }
 
-function singleMessageOf(json: unknown, entry?: StoredValue): Message | undefined {
+/** Returns what the reader will make of an entry. */
+export function plainFactsOf(entry: Sample): { hasMessages: boolean; user: string | undefined } {
+  const json = parseJson(entry.payload);
+  const hasMessages = singleMessageOf(json, entry) !== undefined || listIn(json).length > 0;
+  return { hasMessages, user: userOf(json, entry) };
+}
+
+function userOf(json: unknown, entry: Sample): string | undefined {
+  // Claude's data export has an account.
+  const { metadata, account } = asObject(json);
+  return userIn(json, metadata, entry.metadata) ?? firstText(asObject(account)["uuid"]);
+}
+
+function singleMessageOf(json: unknown, entry?: Sample): Message | undefined {
   return (
     chatGptMessageOf(json, entry?.metadata["parent"]) ??
     claudeMessageOf(json) ??
@@ -99,11 +113,7 @@ export class PlainReader implements FormatReader {
       ...value,
       timeNs: timeNsOf(value.metadata["time"]) ?? value.timeNs,
     });
-    if (isRead || value.key === conversationKey) {
-      // Claude's data export has an account.
-      const { metadata, account } = asObject(json);
-      this.#users.add(userIn(json, metadata, value.metadata) ?? firstText(asObject(account)["uuid"]));
-    }
+    if (isRead || value.key === conversationKey) this.#users.add(userOf(json, value));
     if (value.key === conversationKey) this.#title = titleOf(json) ?? this.#title;
     return isRead ? "read" : "foreign";
   }

@@ -1,0 +1,57 @@
+/**
+ * The time of a chat table's row, in the spellings of spreadsheets and help desks. Other records keep the narrower rules of
+ * `isoTimeOf`, since the server would refuse a stored one whose metadata has changed.
+ *
+ * @module
+ */
+
+import type { Fields } from "../../../conversations/formats/record-fields.ts";
+import { dayMs } from "../../../core/time-text.ts";
+import { type DateOrder, isoTimeOf } from "../source-time.ts";
+
+const months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+const weekday = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? /i;
+const spelledDates = [
+  /^(?<month>[a-z]{3}) (?<day>\d\d?) (?<clock>\d\d:.+) (?<year>\d{4})$/i,
+  /^(?<month>[a-z]{3})[a-z]*\.? (?<day>\d\d?)(?:st|nd|rd|th)?,? (?<year>\d{4})(?:,? (?:at )?(?<clock>.+))?$/i,
+  /^(?<day>\d\d?)(?:st|nd|rd|th|\.)?[ -](?<month>[a-z]{3})[a-z]*[.,]?[ -](?<year>\d{4}|\d\d)(?:,? (?:at )?(?<clock>.+))?$/i,
+  /^(?<year>\d{4})[/.-](?<month>\d\d?)[/.-](?<day>\d\d?)(?:,? (?<clock>.+))?$/,
+];
+/** The days from 1982 to 2064, as a spreadsheet counts them. */
+const serialDay = /^[345]\d{4}[.,]\d+$/;
+const serialDayOf1970 = 25_569;
+const timeLengthMax = 80;
+
+export function isClock(text: string): boolean {
+  return /^\d\d?:\d\d/.test(text);
+}
+
+/** Joins a date and a time of day that have a column each. Otherwise it prefers the first cell that is a time. */
+export function timeTextOf(row: Fields, columns: readonly string[]): string | undefined {
+  const cells = columns.flatMap((column) => row.text(column)?.trim() ?? []);
+  if (cells.length < 2) return cells[0];
+  const date = cells.find((cell) => (rowTimeOf(cell, "dmy") ?? rowTimeOf(cell, "mdy")) !== undefined);
+  const clock = cells.find(isClock);
+  if (date === undefined) return cells[0];
+  return clock === undefined || /:|^[\d]{5}/.test(date) ? date : `${date} ${clock}`;
+}
+
+/** Returns a time in ISO 8601; undefined for other text, and for a date that needs an `order`. */
+export function rowTimeOf(text: string, order: DateOrder | undefined): string | undefined {
+  if (text.length > timeLengthMax) return undefined;
+  return (
+    isoTimeOf(text, order) ?? isoTimeOf(respelled(text.replaceAll(/\s+/g, " ").replace(weekday, "")), order)
+  );
+}
+
+function respelled(text: string): string {
+  if (serialDay.test(text)) {
+    const days = Number(text.replace(",", ".")) - serialDayOf1970;
+    return String(Math.round((days * dayMs) / 1000));
+  }
+  const parts = spelledDates.map((pattern) => pattern.exec(text)?.groups).find(Boolean);
+  if (parts === undefined) return text;
+  const { year = "", month = "", day = "", clock = "" } = parts;
+  const monthNumber = /\d/.test(month) ? month : String(months.indexOf(month.toLowerCase()) + 1);
+  return `${year.padStart(4, "20")}-${monthNumber.padStart(2, "0")}-${day.padStart(2, "0")} ${clock}`;
+}
