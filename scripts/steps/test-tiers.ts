@@ -247,6 +247,7 @@ const releaseFiles = [
   // These install and run other vendors' programs. The long tier replays their recordings.
   "coding-agents/claude-code",
   "coding-agents/real-programs",
+  "coding-agents/resume-programs",
   "tracers/real-sdks",
   // These build the previous release from the git history.
   "released/previous/*",

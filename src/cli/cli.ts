@@ -106,6 +106,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     demo: async () => (await import("./commands/demo.ts")).demoCommand,
     conversations: async () => (await import("./commands/conversations.ts")).conversationsCommand,
     show: async () => (await import("./commands/show.ts")).showCommand,
+    resume: async () => (await import("./commands/resume.ts")).resumeCommand,
     usage: async () => (await import("./commands/usage.ts")).usageCommand,
     search: async () => (await import("./commands/search.ts")).searchCommand,
     why: async () => (await import("./commands/why.ts")).whyCommand,

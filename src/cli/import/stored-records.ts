@@ -7,6 +7,7 @@
 import { hash } from "node:crypto";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { fieldTimeNs } from "../../core/field-time.ts";
+import { isStandIn } from "../resume/stand-ins.ts";
 import type { ContextIndex } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import { isConversationEntry } from "./fingerprint.ts";
@@ -76,6 +77,8 @@ export class StoredRecords {
       return found === atPlace ? "present" : "moved";
     }
     if (this.#takeWithheld(entry, atPlace)) return "present";
+    if (this.#index.size > 0 && isStandIn(entry.payload))
+      return this.#takeErased(entry) ? "erased" : "present";
     const isChanged = id !== undefined && this.#index.hasRecordId(id);
     if (!isChanged && (!isConversation || this.#index.isFirstErased) && this.#takeErased(entry))
       return "erased";
