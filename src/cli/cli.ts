@@ -117,6 +117,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
   },
   "Ways in:": {
     hook: async () => (await import("./commands/hook.ts")).hookCommand,
+    sync: async () => (await import("./commands/sync.ts")).syncCommand,
     mcp: async () => (await import("./commands/mcp.ts")).mcpCommand,
     memory: async () => (await import("./commands/memory.ts")).memoryCommand,
     import: async () => (await import("./commands/import.ts")).importCommand,

@@ -64,7 +64,7 @@ export class Progress extends BarLine {
 }
 
 /** How often progress is a line of its own where there is no terminal. */
-const lineMs = 5000;
+export const lineMs = 5000;
 
 /** Shows how many entries are done in each phase of a long job: as a bar on a terminal, elsewhere as a line now and then. */
 export class PhaseProgress extends BarLine {
@@ -85,6 +85,25 @@ export class PhaseProgress extends BarLine {
     if (nowMs - this.#told.atMs < lineMs) return;
     this.#told.atMs = nowMs;
     const count = total === 0 ? countText(done) : `${done} of ${countText(total)}`;
+    await this.sink.write(`${this.#json ? JSON.stringify({ phase, done, total }) : `${phase}: ${count}`}\n`);
+  }
+}
+
+/** Shows how many files are done: as a bar on a terminal, elsewhere as a line now and then once the job takes long. */
+export class FileProgress extends BarLine {
+  readonly #json: boolean;
+  #toldAtMs = performance.now();
+
+  constructor(sink: Sink, json: boolean) {
+    super(sink);
+    this.#json = json;
+  }
+
+  async tell(phase: string, done: number, total: number): Promise<void> {
+    const count = `${done} of ${countText(total, "file", "files")}`;
+    if (this.sink.isTerminal) return await this.draw(() => `${phase} ${bar(done / total)}  ${count}`);
+    if (performance.now() - this.#toldAtMs < lineMs) return;
+    this.#toldAtMs = performance.now();
     await this.sink.write(`${this.#json ? JSON.stringify({ phase, done, total }) : `${phase}: ${count}`}\n`);
   }
 }

@@ -83,7 +83,8 @@ export async function withSession<Result>(
     token,
     fetch,
     timeoutMs,
-    attemptsMax: 3,
+    // The local memory passes to this process when the one that serves it ends.
+    attemptsMax: io.memory === undefined ? 3 : 8,
     waitForRateLimits: true,
     onRetry,
   });

@@ -64,6 +64,7 @@ export async function appendMissing(
       const added = missing(stored, entries, finding.filter);
       const receipts = await client.putBatch(contextId, added, { signal });
       run.lineIds?.add(contextId, added, receipts);
+      run.onAdded?.(receipts.filter(({ duplicate }) => !duplicate).length);
       const receipt = receipts.at(-1);
       isClear &&=
         receipt === undefined || receipt.sequence <= (anchor?.sequence ?? 0n) + BigInt(added.length);

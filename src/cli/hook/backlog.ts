@@ -5,11 +5,12 @@
  */
 
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { agents, type CodingAgent } from "./agents.ts";
 import type { Note, Notes } from "./notes.ts";
-import { type Position, type Run, storeTranscript } from "./store-transcript.ts";
+import { type Run, storeTranscript, type Storing } from "./store-transcript.ts";
+import { stampOf } from "./transcript-paths.ts";
 
 /** An agent writes a transcript only with the first prompt, which may come this long after its start. */
 const absentMsMax = 7 * 24 * 3_600_000;
@@ -50,18 +51,21 @@ async function storeConversation(run: Run, notes: Notes, note: Note): Promise<vo
   const { transcript, positions, keepsSecrets } = note;
   for (const path of transcriptsOf(note)) {
     if (path !== transcript && !hasGrown(note, path)) continue;
-    const save = (position: Position | undefined): void => {
-      // A ledger that lacks the entries of one transcript may lack those of the others.
-      for (const other of position === undefined ? Object.keys(positions) : [path])
-        positions[other] = position ?? null;
-      notes.save(note);
-    };
-    const storing = { shape: agents[note.agent].shape, keepsSecrets, save };
+    const storing = { shape: agents[note.agent].shape, keepsSecrets, save: positionSaver(notes, note, path) };
     if (!(await storeTranscript(run, storing, path, positions[path] ?? undefined))) return;
     // Each run gets to one subagent at least.
     if (path !== transcript && run.isLate()) return;
   }
   if (existsSync(transcript)) notes.finish(note);
+}
+
+export function positionSaver(notes: Notes, note: Note, path: string): Storing["save"] {
+  return (position) => {
+    // A ledger that lacks the entries of one transcript may lack those of the others.
+    for (const other of position === undefined ? Object.keys(note.positions) : [path])
+      note.positions[other] = position ?? null;
+    notes.save(note);
+  };
 }
 
 function transcriptsOf({ agent, transcript, positions }: Note): string[] {
@@ -71,11 +75,19 @@ function transcriptsOf({ agent, transcript, positions }: Note): string[] {
 }
 
 function hasGrown({ positions }: Note, path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.size !== positions[path]?.offset;
+  const { complete, offset } = positions[path] ?? {};
+  if (complete !== undefined) return complete.stamp !== stampOf(path);
+  return statSync(path, { throwIfNoEntry: false })?.size !== offset;
 }
 
 /** Tells if one of the folders is one of the `parents`, or below it. */
 export function isWithin(folders: readonly string[], parents: readonly string[]): boolean {
-  const real = (path: string): string => join(unlessThrown(() => realpathSync(path)) ?? resolve(path), sep);
+  const real = (path: string): string => join(realPathOf(resolve(path)), sep);
   return parents.some((parent) => folders.some((folder) => real(folder).startsWith(real(parent))));
+}
+
+/** The folder of an old conversation may be gone, while a link above it is still there. */
+function realPathOf(path: string): string {
+  if (dirname(path) === path) return path;
+  return unlessThrown(() => realpathSync(path)) ?? join(realPathOf(dirname(path)), basename(path));
 }

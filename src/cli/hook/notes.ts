@@ -6,7 +6,7 @@
  */
 
 import { hash } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { AgentName } from "./agents.ts";
@@ -40,6 +40,10 @@ export class Notes {
 
   find(transcript: string): Note | undefined {
     return readNote(this.#pathOf("due", transcript)) ?? readNote(this.#pathOf("done", transcript));
+  }
+
+  isDue(transcript: string): boolean {
+    return existsSync(this.#pathOf("due", transcript));
   }
 
   *list(state: State): Generator<Note, void> {

@@ -18,7 +18,8 @@ import { withoutSecrets } from "../import/secrets.ts";
 import { recognize } from "../import/shapes/recognize.ts";
 import { describeSource } from "../import/source.ts";
 import type { LineIds } from "./line-ids.ts";
-import { TranscriptFile, unreadable } from "./transcript-file.ts";
+import { badLine, TranscriptFile, unfinishedLine, unreadable } from "./transcript-file.ts";
+import { outputFolderOf, stampOf } from "./transcript-paths.ts";
 
 /** The lines before `offset` are stored, and no later line is among the entries up to `anchor`. Both are checked before use. */
 export interface Position {
@@ -34,15 +35,35 @@ export interface Position {
   readonly isClear?: boolean;
   /** As in `Finding`. */
   readonly searchedCompactions?: number | undefined;
+  readonly complete?: Completion;
+}
+
+/** The last state of a transcript in which all its lines and long outputs were stored. */
+interface Completion {
+  readonly contextId: string;
+  /** Of the file before it was read, and of the folder with the outputs. */
+  readonly stamp: string | undefined;
+  readonly outputsStamp: string | undefined;
+  /** The end of the lines in the file, and in the context. */
+  readonly offset: number;
+  readonly sequence: bigint;
+  /** The entries of outputs that followed. */
+  readonly addedOutputs: number;
 }
 
 export interface Run {
   /** Makes one call in Connect's JSON. Loading the client takes longer than all else in a usual run. */
-  readonly post: (method: string, request: object) => Promise<unknown>;
+  readonly post?: (method: string, request: object) => Promise<unknown>;
   readonly loadClient: () => Promise<LedgerClient>;
   readonly signal: AbortSignal;
   readonly isLate: () => boolean;
   readonly lineIds?: LineIds;
+  /** True if the outputs of earlier lines are looked for again. In a copied history, a file may come after its line. */
+  readonly isThorough?: boolean;
+  /** Gets the numbers of new entries, in a run without `post`. */
+  readonly onAdded?: (entries: number) => void;
+  /** Gets each line or output that cannot be stored as it is. */
+  readonly onProblem?: (notice: string, message: string) => Promise<void>;
 }
 
 export interface Storing {
@@ -69,7 +90,8 @@ export async function storeTranscript(
   path: string,
   known?: Position,
 ): Promise<boolean> {
-  using file = new TranscriptFile(path);
+  const stamp = stampOf(path);
+  using file = await TranscriptFile.open(path);
   const source = await describeSource(path, undefined);
   const recognized = await recognize(file.records(), source, storing.shape, {
     findFolders: async () => new Map(),
@@ -81,12 +103,23 @@ export async function storeTranscript(
   const [draft] = recognized?.shape((await file.slice(0, 1024)).records[0]?.json ?? "{}") ?? [];
   // Without a context, the transcript has no turn yet.
   if (recognized === undefined || draft?.context === undefined) return true;
+  const start = known && known.digest === file.digestBefore(known.offset) ? known : undefined;
+  let reached = start;
   const transcript: Transcript = {
     contextId: draft.prefix + draft.context,
     path: source.realPath,
-    save: (position) => storing.save(position && { ...position, digest: file.digestBefore(position.offset) }),
+    save(position) {
+      reached = position && { ...position, digest: file.digestBefore(position.offset) };
+      storing.save(reached);
+    },
     async read({ offset, place }) {
       const { records, end } = await file.slice(offset, sliceBytes);
+      for (const { line, notice } of records)
+        if (notice === badLine)
+          await run.onProblem?.(
+            badLine.name,
+            `${path}, line ${file.lineAt(offset) + line - 1}: ${badLine.message}`,
+          );
       const maker = new EntryMaker(recognized.sourceId, {}, place);
       const entriesOf = (json: string): ImportedEntry[] =>
         Array.from(recognized.shape(json), (line) => maker.make({ ...line, context: draft.context }));
@@ -96,10 +129,48 @@ export async function storeTranscript(
       return { entries, end };
     },
   };
-  const start = known && known.digest === file.digestBefore(known.offset) ? known : undefined;
   const isShort = start !== undefined && (source.bytes ?? 0) - start.offset <= directBytesMax;
-  if (isShort && (await appendDirectly(run, transcript, start).catch(() => false))) return true;
-  return await (await import("./append-missing.ts")).appendMissing(run, transcript, start);
+  const hasEnded =
+    (isShort && (await appendDirectly(run, transcript, start).catch(() => false))) ||
+    (await (await import("./append-missing.ts")).appendMissing(run, transcript, start));
+  if (!hasEnded || reached === undefined) return hasEnded;
+
+  const { offset, anchor, complete: before } = reached;
+  if (file.hasTextAt(offset))
+    await run.onProblem?.(
+      unfinishedLine.name,
+      `${path}, line ${file.lineAt(offset)}: ${unfinishedLine.message}`,
+    );
+  const outputs = await storeOutputs(run, storing, transcript, file, before);
+  const complete = {
+    contextId: transcript.contextId,
+    stamp,
+    offset,
+    sequence: anchor?.sequence ?? 0n,
+    ...outputs,
+  };
+  storing.save({ ...reached, complete });
+  return true;
+}
+
+/** Stores the long outputs that are new since `before`. The usual run has none, and does not load the client. */
+async function storeOutputs(
+  { loadClient, signal, isThorough, onAdded, onProblem }: Run,
+  { keepsSecrets }: Storing,
+  { contextId, path }: Transcript,
+  file: TranscriptFile,
+  before: Completion | undefined,
+): Promise<Pick<Completion, "outputsStamp" | "addedOutputs">> {
+  const folder = outputFolderOf(path);
+  const outputsStamp = stampOf(folder);
+  const since = !isThorough && before?.outputsStamp !== undefined ? before : undefined;
+  if (outputsStamp === undefined || !file.texts(since?.offset).some((text) => text.includes("tool-results")))
+    return { outputsStamp, addedOutputs: 0 };
+  const { storeToolOutputs } = await import("../import/tool-outputs.ts");
+  const storing = { client: await loadClient(), signal, contextId, folder, keepsSecrets, onProblem };
+  const addedOutputs = await storeToolOutputs(storing, since?.sequence);
+  onAdded?.(addedOutputs);
+  return { outputsStamp, addedOutputs };
 }
 
 /** The usual case: the context still ends with the anchor. After false or a failure, the client must look more closely. */
@@ -108,6 +179,7 @@ async function appendDirectly(
   transcript: Transcript,
   start: Position,
 ): Promise<boolean> {
+  if (post === undefined) return false;
   type Stored = { sequence: string; contentHash: string };
   const { contextId } = transcript;
   const anchorOf = ({ sequence, contentHash }: Stored): Anchor => ({

@@ -2,12 +2,24 @@ import { hash } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { readJsonRecords } from "../import/read/json-records.ts";
 import { recordLengthMax, type SourceRecord } from "../import/read/record.ts";
+import { isPacked } from "./transcript-paths.ts";
 
 /** Whole lines, and the offset after them. */
 export interface Slice {
+  /** Their lines count from the beginning of the slice. */
   readonly records: readonly SourceRecord[];
   readonly end: number;
+  readonly lineBreaks: number;
 }
+
+export const badLine = {
+  name: "bad-line",
+  message: "the line is not JSON, so it is stored as text and is no message",
+};
+export const unfinishedLine = {
+  name: "unfinished-line",
+  message: "the last line is incomplete, and is left for a later run",
+};
 
 const lineFeed = 0x0a;
 const textsBytes = 256 * 1024;
@@ -17,8 +29,29 @@ const sampleBytes = 64 * 1024;
 export class TranscriptFile implements Disposable {
   readonly #descriptor: number;
 
-  constructor(path: string) {
-    this.#descriptor = openSync(path, "r");
+  private constructor(descriptor: number) {
+    this.#descriptor = descriptor;
+  }
+
+  /** The offsets in a packed transcript are those of its unpacked lines. */
+  static async open(path: string): Promise<TranscriptFile> {
+    return new TranscriptFile(
+      isPacked(path) ? await (await import("./unpack.ts")).unpack(path) : openSync(path, "r"),
+    );
+  }
+
+  /** Returns the number of the line at an offset, from 1. */
+  lineAt(offset: number): number {
+    let line = 1;
+    for (let start = 0; start < offset; start += textsBytes) {
+      const bytes = this.#read(start, Math.min(textsBytes, offset - start));
+      for (let at = bytes.indexOf(lineFeed); at !== -1; at = bytes.indexOf(lineFeed, at + 1)) line += 1;
+    }
+    return line;
+  }
+
+  hasTextAt(offset: number): boolean {
+    return this.#read(offset, sampleBytes).toString().trim() !== "";
   }
 
   /** Returns a digest that changes if the file is replaced, or rewritten near its beginning or before `end`. */
@@ -32,27 +65,35 @@ export class TranscriptFile implements Disposable {
   async slice(start: number, length: number): Promise<Slice> {
     const { bytes, whole, isAtEnd } = this.#readLines(start, length);
     const records: SourceRecord[] = [];
-    for (const text of bytes.toString("utf8", 0, whole).split("\n"))
-      records.push(...((await recordsOf(text)) ?? [{ line: 1, json: unreadable(text) }]));
+    const texts = bytes.toString("utf8", 0, whole).split("\n");
+    for (const [index, text] of texts.entries()) {
+      const line = index + 1;
+      records.push(...((await recordsOf(text, line)) ?? [{ line, json: unreadable(text), notice: badLine }]));
+    }
     const rest = isAtEnd ? bytes.toString("utf8", whole) : "";
-    const last = rest.endsWith("}") ? await recordsOf(rest) : undefined;
-    if (last === undefined) return { records, end: start + whole };
-    return { records: [...records, ...last], end: start + bytes.length };
+    const last = rest.trimEnd().endsWith("}") ? await recordsOf(rest, texts.length) : undefined;
+    const lineBreaks = texts.length - 1;
+    if (last === undefined) return { records, end: start + whole, lineBreaks };
+    return { records: [...records, ...last], end: start + bytes.length, lineBreaks };
   }
 
-  /** Yields the records from the first on. */
-  async *records(): AsyncGenerator<SourceRecord, void> {
-    for (let start = 0; ;) {
-      const { records, end } = await this.slice(start, 1024);
-      if (end === start) return;
-      yield* records;
+  /** Yields the records from the first on. `onUnfinished` gets the number of a half-written last line. */
+  async *records(onUnfinished?: (line: number) => Promise<void>): AsyncGenerator<SourceRecord, void> {
+    let [start, linesBefore] = [0, 0];
+    for (;;) {
+      // Most callers need only the first records.
+      const { records, end, lineBreaks } = await this.slice(start, Math.min(1024 + start, textsBytes));
+      if (end === start) break;
+      for (const record of records) yield { ...record, line: linesBefore + record.line };
       start = end;
+      linesBefore += lineBreaks;
     }
+    if (this.hasTextAt(start)) await onUnfinished?.(linesBefore + 1);
   }
 
   /** Yields the lines unchecked, which is much quicker than `records`. */
-  *texts(): Generator<string, void> {
-    for (let start = 0; ;) {
+  *texts(offset = 0): Generator<string, void> {
+    for (let start = offset; ;) {
       const { bytes, whole, isAtEnd } = this.#readLines(start, textsBytes);
       yield* bytes
         .toString("utf8", 0, isAtEnd ? bytes.length : whole)
@@ -91,6 +132,8 @@ export function unreadable(text: string): string {
 }
 
 /** Returns undefined for a line that is not JSON. */
-async function recordsOf(line: string): Promise<SourceRecord[] | undefined> {
-  return await Array.fromAsync(readJsonRecords([line], false)).catch(() => undefined);
+async function recordsOf(text: string, line: number): Promise<SourceRecord[] | undefined> {
+  return await Array.fromAsync(readJsonRecords([text], false), (record) => ({ ...record, line })).catch(
+    () => undefined,
+  );
 }

@@ -14,6 +14,8 @@ import { hex } from "../../core/hex.ts";
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
 import { summaryKey } from "../../conversations/formats/claude/words.ts";
 import { userIn } from "../../conversations/formats/message-of.ts";
+import { toolOutputKey } from "../../conversations/formats/claude/tool-output.ts";
+import { PossiblePieces } from "./output-keys.ts";
 import { isCallError } from "../session.ts";
 import { DigestTable } from "./digest-table.ts";
 import { type Compared, fingerprintOf, isConversationEntry } from "./fingerprint.ts";
@@ -54,6 +56,9 @@ export class ContextIndex {
   readonly #groupsByEntryId = new DigestTable();
   readonly #groupSizes: number[] = [];
   readonly #recordIds = new DigestTable();
+  readonly #outputPieces = new PossiblePieces((key) =>
+    erasedId(idempotentId(this.#contextId, key, hasher), hasher),
+  );
   /** The last entry that was read. */
   last: Anchor | undefined;
   /** How many records were read, erased ones included. */
@@ -127,8 +132,16 @@ export class ContextIndex {
     return this.#erased.get(erasedId(idempotentId(this.#contextId, idempotencyKey, hasher), hasher));
   }
 
+  /** The long outputs of a transcript stand for none of its lines, also once they are erased. */
+  #isOutput({ key, id, sequence, erased }: LedgerEntry): boolean {
+    if (erased !== undefined) return this.#outputPieces.take(sequence, hex(erased.retryHash));
+    if (key === toolOutputKey) this.#outputPieces.take(sequence, erasedId(id, hasher));
+    return key === toolOutputKey;
+  }
+
   async #add(entry: LedgerEntry, reader: Reader, signal: AbortSignal): Promise<void> {
     const { key, metadata } = entry;
+    if (this.kind === "transcript" && this.#isOutput(entry)) return;
     if (entry.erased !== undefined) {
       this.#erased.set(hex(entry.erased.retryHash), entry.appendedAtNs);
       this.size += 1;

@@ -27,7 +27,8 @@ export async function describeSource(path: string, givenName: string | undefined
     if (stats?.isDirectory()) throw new Error("it is a folder; name its files, as in FOLDER/*.jsonl");
     const bytes = stats?.isFile() ? stats.size : undefined;
     const realPath = bytes === undefined ? "" : await realpath(path);
-    const name = givenName ?? realPath;
+    // Codex compresses its older rollouts.
+    const name = givenName ?? realPath.replace(/(?<=\.jsonl)\.zst$/, "");
     const label = path === "-" ? "standard input" : path;
     return { path, label, realPath, name, stem: parse(name).name || undefined, bytes };
   } catch (error) {

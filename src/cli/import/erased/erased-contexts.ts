@@ -65,7 +65,7 @@ export class ErasedContexts {
   async *erasedLines(contextId: string, path: string): AsyncGenerator<JsonObject, void> {
     const index = new ContextIndex(contextId, "transcript");
     await index.readOn(this.#client, this.#signal, (await this.recordsOf(contextId)).at(-1)?.sequence);
-    using file = new TranscriptFile(path);
+    using file = await TranscriptFile.open(path);
     const recognized = await recognize(file.records(), await describeSource(path, undefined), undefined, {
       findFolders: async () => new Map(),
       hasContext: async () => false,

@@ -8,7 +8,6 @@
 import { statSync } from "node:fs";
 import type { LedgerClient } from "../../../client/ledger-client.ts";
 import { isUniqueLineId } from "../../../conversations/formats/coding-agents.ts";
-import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { LineIds } from "../../hook/line-ids.ts";
 import { ErasedContexts, skewMsMax } from "./erased-contexts.ts";
 import { Erased, LineFilter } from "./line-filter.ts";
@@ -53,16 +52,16 @@ export class ErasureFinder {
 
   /** `searchedCompactions` is that of an earlier finding for the transcript. */
   async find(contextId: string, path: string, searchedCompactions?: number): Promise<Finding> {
-    const own = Outline.of(path);
+    const own = await Outline.of(path);
     const isSearched = own.compactions === searchedCompactions && own.titledIds.isSubsetOf(own.ids);
-    const lineage = this.#lineageOf(contextId, own, isSearched ? [] : own.sessions);
+    const lineage = await this.#lineageOf(contextId, own, isSearched ? [] : own.sessions);
     const erased = new Erased();
     for (const candidate of isSearched ? [contextId] : await this.#candidatesOf(lineage))
       await this.#addErased(erased, candidate, lineage);
     for (const { formerIds } of lineage.outlines.toReversed())
       for (const [id, formerId] of formerIds) if (erased.ids.has(formerId)) erased.ids.add(id);
     if (erased.lacksTexts)
-      for (const line of linesOf(path))
+      for await (const line of linesOf(path))
         if (idsOf(line).some((id) => erased.ids.has(id))) erased.addLine(line);
     const needsFilter = erased.isInHistory || erased.titledIds.size > 0;
     const isSettled =
@@ -75,14 +74,14 @@ export class ErasureFinder {
     };
   }
 
-  #lineageOf(contextId: string, own: Outline, origins: Iterable<string>): Lineage {
+  async #lineageOf(contextId: string, own: Outline, origins: Iterable<string>): Promise<Lineage> {
     const { session: ownSession, subagent } = partsOf(contextId);
     const outlines = [own];
     const sessions = new Set([ownSession, ...origins]);
     // The loop also visits the sessions that it adds.
     for (const session of sessions) {
       if (subagent === "" ? session === ownSession : subagent.endsWith(session)) continue;
-      const outline = this.#outlineOf(this.#files.find(session, own.path));
+      const outline = await this.#outlineOf(this.#files.find(session, own.path));
       if (outline !== undefined) outlines.push(outline);
       for (const earlier of outline?.sessions ?? []) sessions.add(earlier);
     }
@@ -123,7 +122,7 @@ export class ErasureFinder {
     if (records.length === 0) return;
 
     const isNamed = lineage.sessions.has(session);
-    const found = isSame ? lineage.own : this.#outlineOf(this.#files.find(session, lineage.own.path));
+    const found = isSame ? lineage.own : await this.#outlineOf(this.#files.find(session, lineage.own.path));
     // The name of a file may have only the beginning of an id.
     const outline =
       isSame || found?.path.includes(session) || found?.sessions.has(session) ? found : undefined;
@@ -150,9 +149,9 @@ export class ErasureFinder {
   }
 
   /** Returns undefined if the file cannot be read. */
-  #outlineOf(path: string | undefined): Outline | undefined {
+  async #outlineOf(path: string | undefined): Promise<Outline | undefined> {
     if (path === undefined) return undefined;
-    const outline = this.#outlines.get(path) ?? unlessThrown(() => Outline.of(path));
+    const outline = this.#outlines.get(path) ?? (await Outline.of(path).catch(() => undefined));
     if (this.#outlines.size < keptOutlinesMax) this.#outlines.set(path, outline);
     return outline;
   }

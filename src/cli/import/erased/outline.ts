@@ -45,9 +45,9 @@ export class Outline {
     this.path = path;
   }
 
-  static of(path: string): Outline {
+  static async of(path: string): Promise<Outline> {
     const outline = new Outline(path);
-    for (const line of linesOf(path)) outline.#add(line);
+    for await (const line of linesOf(path)) outline.#add(line);
     return outline;
   }
 
@@ -103,7 +103,7 @@ export class Outline {
   }
 }
 
-export function* linesOf(path: string): Generator<JsonObject, void> {
-  using file = new TranscriptFile(path);
+export async function* linesOf(path: string): AsyncGenerator<JsonObject, void> {
+  using file = await TranscriptFile.open(path);
   for (const text of file.texts()) yield asObject(unlessThrown((): unknown => JSON.parse(text)));
 }

@@ -7,11 +7,12 @@
 import { statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
+import { isPacked, plainPathOf } from "../../hook/transcript-paths.ts";
 
 /** For Gemini CLI, Codex and Claude Code: the agent's folder in the path of a transcript, and the main transcripts below it. */
 const layouts: readonly (readonly [RegExp, string])[] = [
-  [/^(.*)\/[^/]+\/chats\/(?:[^/]+\/)?[^/]+$/, "*/chats/*.jsonl"],
-  [/^(.*)\/(?:sessions\/[\d/]*|archived_sessions\/)[^/]+$/, "*sessions/**/*.jsonl"],
+  [/^(.*)\/[^/]+\/chats\/(?:[^/]+\/)?[^/]+$/, "*/chats/*.{json,jsonl}"],
+  [/^(.*)\/(?:sessions\/[\d/]*|archived_sessions\/)[^/]+$/, "*sessions/**/*.{jsonl,zst}"],
   [/^(.*\/projects)\/[^/]+\/(?:[^/]+\/subagents\/.+|[^/]+)$/, "*/*.jsonl"],
 ];
 
@@ -24,7 +25,10 @@ export class SessionFiles {
     const paths = this.#pathsBeside(neighbour.replaceAll("\\", "/"));
     const found = paths.get(idIn(session)) ?? paths.get(session.slice(0, 8)) ?? [];
     const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    return found.filter((path) => sizeOf(path) > 0).toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
+    const isReplaced = (path: string): boolean => isPacked(path) && found.includes(plainPathOf(path));
+    return found
+      .filter((path) => sizeOf(path) > 0 && !isReplaced(path))
+      .toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
   }
 
   #pathsBeside(path: string): Map<string, string[]> {
@@ -32,7 +36,7 @@ export class SessionFiles {
     const cwd = layout?.exec(path)?.[1] ?? dirname(path);
     return this.#paths.getOrInsertComputed(`${cwd}/${pattern}`, () => {
       const paths = unlessThrown(() => [...new Bun.Glob(pattern).scanSync({ cwd, absolute: true })]);
-      return Map.groupBy(paths ?? [], (each) => idIn(basename(each, ".jsonl")));
+      return Map.groupBy(paths ?? [], (each) => idIn(basename(plainPathOf(each), ".jsonl")));
     });
   }
 }

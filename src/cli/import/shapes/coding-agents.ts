@@ -4,6 +4,7 @@
  * @module
  */
 
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { encodeName } from "../../../adapters/names.ts";
 import { jsonContents, type Shape } from "../../../conversations/formats/import-shape.ts";
@@ -40,10 +41,20 @@ export async function agentShape(
   const [session, projectHash] = [first.text("sessionId"), first.text("projectHash")];
   if (session === undefined || projectHash === undefined || first.members.has("messages")) return undefined;
   // The lines have only a hash of the project's folder, and do not name the parent of a subagent.
-  const [, folder, parent = session] = geminiPath.exec(path) ?? [];
-  const project = folder && (await readFile(`${folder}/.project_root`, "utf8").catch(() => ""));
+  const parent = geminiPath.exec(path)?.[2] ?? session;
   const root = first.text("kind") === "subagent" ? parent : session;
-  return linesShape("gemini", contextOf(project?.trim() || projectHash, root, session));
+  const context = contextOf((await geminiProjectOf(path)) ?? projectHash, root, session);
+  // An older chat may have been stored before Gemini CLI noted the folder.
+  const former = contextOf(projectHash, root, session);
+  const isOlder = former !== context && existsSync(path.replace(/\.jsonl$/, ".json"));
+  return linesShape("gemini", isOlder && (await hasContext?.("gemini/", former)) ? former : context);
+}
+
+/** Returns the project's folder, if Gemini CLI has noted it beside a transcript. */
+export async function geminiProjectOf(path: string): Promise<string | undefined> {
+  const folder = geminiPath.exec(path)?.[1];
+  const project = folder && (await readFile(`${folder}/.project_root`, "utf8").catch(() => ""));
+  return project?.trim() || undefined;
 }
 
 function contextOf(project: string, root: string, own: string): string {

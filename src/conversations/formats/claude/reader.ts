@@ -17,6 +17,8 @@ import { costOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Calls, type LineMessages } from "./calls.ts";
 import { isCopy, messagesOf } from "./messages.ts";
+import { LongOutputs } from "./long-outputs.ts";
+import { toolOutputKey } from "./tool-output.ts";
 import { PromptQueue } from "./prompt-queue.ts";
 import { claudeEntry, summaryKey } from "./words.ts";
 import { codingAgentGuide } from "../sender-guide.ts";
@@ -41,7 +43,8 @@ const subagents = `/${encodeName("subagents/")}`;
 const skippedKey = /^line:(?:file-history-|api-request-)/;
 
 class ClaudeReader implements FormatReader {
-  keptBytes = 0;
+  #lineBytes = 0;
+  readonly #outputs = new LongOutputs();
   /** By uuid. */
   readonly #lines = new Map<unknown, Line>();
   readonly #subagents = new Map<unknown, Subagent>();
@@ -63,7 +66,13 @@ class ClaudeReader implements FormatReader {
     this.#abridger = abridger;
   }
 
+  get keptBytes(): number {
+    return this.#lineBytes + this.#outputs.keptBytes;
+  }
+
   add(value: StoredValue): Outcome {
+    // An abridged result needs no more than the preview.
+    if (value.key === toolOutputKey) return this.#abridger === undefined ? this.#outputs.add(value) : "read";
     if (summaryKey.test(value.key) || skippedKey.test(value.key)) return "read";
     if (!value.key.startsWith("line:")) return "foreign";
     const json = parseJson(value.payload);
@@ -77,7 +86,7 @@ class ClaudeReader implements FormatReader {
     this.#lines.set(uuid, line);
     if (line.isPrompt) this.#lastPrompt = line;
     const isWhole = hasName || isOfQueue || (this.#abridger === undefined && line.messages.length > 0);
-    this.keptBytes += isWhole ? value.payload.length : bookkeepingBytes + bytesOfAll(line.messages);
+    this.#lineBytes += isWhole ? value.payload.length : bookkeepingBytes + bytesOfAll(line.messages);
     return "read";
   }
 
@@ -94,7 +103,7 @@ class ClaudeReader implements FormatReader {
       if (!chain.has(line) && (isFork || (parent !== undefined && forked.has(parent)))) forked.add(line);
       for (const message of line.messages)
         if ((message.parts.length > 0 || message.tokens !== undefined) && !this.#queue.repeated.has(message))
-          messages.push(marked(message, forked.has(line) ? "branch" : undefined));
+          messages.push(marked(this.#outputs.completed(message), forked.has(line) ? "branch" : undefined));
     }
     return {
       messages,

@@ -9,6 +9,7 @@ import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, objectAt } from "../../../core/json-values.ts";
 import { type Content, contentsOf, type FrameworkEntry, hasOnlyMetadata } from "../words.ts";
 import { messagesOf } from "./messages.ts";
+import { isOutputPiece, toolOutputKey } from "./tool-output.ts";
 
 export const summaryKey = /^summary(?::python)?$/;
 const bookkeeping: ReadonlySet<string> = new Set(
@@ -20,6 +21,8 @@ const usersAttachment = /^(?:queued_command|file|edited_text_file|selected_lines
 
 export function claudeEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
   const { key } = entry;
+  if (key === toolOutputKey && isOutputPiece(json))
+    return { contents: [{ value: json.text, messageId: json.toolUseId }], header: [], isVerbatim: true };
   if (!isJsonObject(json)) return undefined;
   const isSummary = summaryKey.test(key) && typeof json["through"] === "number" && isJsonObject(json["data"]);
   const isLine = typeof json["sessionId"] === "string" && (key.startsWith("line:") || "parentUuid" in json);

@@ -1,0 +1,33 @@
+/**
+ * The idempotency keys of long tool outputs. They follow from the sequence of the line that names the output, so an erased piece
+ * is never stored again, and can be told from an erased line.
+ *
+ * @module
+ */
+
+export function outputKey(lineSequence: bigint, piece: number): string {
+  return `tool-output:${lineSequence}:${piece}`;
+}
+
+/** The pieces that may come next in a context, by the hashes that their entries would keep after an erasure. */
+export class PossiblePieces {
+  readonly #hashOf: (idempotencyKey: string) => string;
+  readonly #pieces = new Map<string, readonly [lineSequence: bigint, piece: number]>();
+  #nextLine = 1n;
+
+  constructor(hashOf: (idempotencyKey: string) => string) {
+    this.#hashOf = hashOf;
+  }
+
+  /** Tells if an entry is a piece. Call it in order, for each entry that may be one. */
+  take(sequence: bigint, hash: string): boolean {
+    for (; this.#nextLine < sequence; this.#nextLine += 1n) this.#expect(this.#nextLine, 1);
+    const found = this.#pieces.get(hash);
+    if (found !== undefined) this.#expect(found[0], found[1] + 1);
+    return found !== undefined;
+  }
+
+  #expect(lineSequence: bigint, piece: number): void {
+    this.#pieces.set(this.#hashOf(outputKey(lineSequence, piece)), [lineSequence, piece]);
+  }
+}
