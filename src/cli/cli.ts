@@ -133,6 +133,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     dump: async () => (await import("./commands/dump.ts")).dumpCommand,
     latest: async () => (await import("./commands/latest.ts")).latestCommand,
     count: async () => (await import("./commands/count.ts")).countCommand,
+    secrets: async () => (await import("./commands/secrets.ts")).secretsCommand,
     consumers: async () => (await import("./commands/consumers.ts")).consumersCommand,
     snapshot: async () => (await import("./commands/snapshot.ts")).snapshotCommand,
     load: async () => (await import("./commands/load.ts")).loadCommand,

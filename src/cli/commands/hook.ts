@@ -10,7 +10,7 @@ const grammar = {
   options: {
     "--print-config": "print the setting that lets the agent run this command, and exit",
     "--exclude <DIR>": { help: "keep nothing of this folder and those below it; repeatable", parse: collect },
-    "--keep-secrets": "also store keys and tokens of well-known forms",
+    "--keep-secrets": "also store passwords, keys and tokens",
     "--recent <N>": {
       help: "at its start, tell the agent of the project's last N conversations",
       parse: countUpTo("--recent", 20),

@@ -61,6 +61,7 @@ const grammar = {
       help: "whether the day or the month is first in 04/03/2026",
       choices: ["dmy", "mdy"],
     },
+    "--keep-secrets": "also store the passwords, keys and tokens in transcripts of coding agents",
     "--encoding <NAME>": {
       help: "such as shift_jis; UTF-8, UTF-16 and Windows-1252 are recognised",
       parse: encodingOf,
@@ -101,13 +102,15 @@ export const importCommand = serverCommand(grammar, async (session, files, optio
   const { hasRecordFlags } = await import("../import/tables/recognize-table.ts");
   const report = new ImportReport();
   const { dryRun = false } = options;
+  const { RedactingAppender } = await import("../import/secrets/redacting-appender.ts");
+  const appender = new RedactingAppender(session.client, options.keepSecrets === true);
   const erasures = new ErasureFinder(session.client, session.signal);
   const indexes = new ContextIndexes(session.client);
   const totals: Totals = { added: 0, present: 0, contexts: new Set() };
   try {
     await using progress = new Progress(io.stderr, totalBytes(sources));
     for (const source of sources)
-      await importSource({ session, options, progress, totals, report, indexes, erasures }, source);
+      await importSource({ session, options, progress, totals, report, indexes, erasures, appender }, source);
   } catch (error) {
     const { added, present } = totals;
     const message = `stopped with ${countsText(totals)}; run the command again to continue`;
@@ -115,6 +118,8 @@ export const importCommand = serverCommand(grammar, async (session, files, optio
     if (warning !== undefined) await notify(session, "several-users", escapeText(warning));
     if (added + present > 0 && !dryRun) await notify(session, "stopped", message, { added, present });
     throw error;
+  } finally {
+    await appender.tellReplaced(session);
   }
   const { added, present, contexts } = totals;
   const wantsRecords = hasRecordFlags(options) || options.shape === "records";

@@ -53,6 +53,8 @@ export class ContextIndex {
   user: string | undefined;
   readonly #contextId: string;
   readonly #groupsByFingerprint = new DigestTable();
+  /** Of a transcript. Most lines are stored as they are, and their fingerprints take a search for secrets. */
+  readonly #groupsByText = new DigestTable();
   readonly #groupsByEntryId = new DigestTable();
   readonly #groupSizes: number[] = [];
   readonly #recordIds = new DigestTable();
@@ -104,7 +106,8 @@ export class ContextIndex {
   }
 
   groupOf(record: Compared): number | undefined {
-    return this.#groupsByFingerprint.get(fingerprintOf(this.kind, record));
+    const same = this.kind === "transcript" ? this.#groupsByText.get(hash("sha256", record.json)) : undefined;
+    return same ?? this.#groupsByFingerprint.get(fingerprintOf(this.kind, record));
   }
 
   /** Returns the group of the entries that may have a line without its erased contents. */
@@ -172,6 +175,7 @@ export class ContextIndex {
     this.#groupsByFingerprint.set(fingerprint, group);
     this.#groupSizes[group] = this.sizeOf(group) + 1;
     if (isWithheld) this.erasedBeforeWithheld.getOrInsert(group, []).push(this.erasedTimesNs.length);
+    else if (this.kind === "transcript") this.#groupsByText.set(hash("sha256", json), group);
     // A loaded entry can have an id that no idempotency key gives.
     if (/^[\da-f]{32}$/.test(entry.id)) this.#groupsByEntryId.set(entry.id, group);
     if (!isConversationEntry(this.kind, key)) this.firstMessage ??= group;

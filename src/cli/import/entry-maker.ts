@@ -16,6 +16,8 @@ export interface ImportedEntry {
   readonly kind?: RecordKind | undefined;
   /** The id that the record is recognised by. */
   readonly recordId?: string | undefined;
+  /** True for a line of a transcript, also if flags have changed its `kind`. */
+  readonly isTranscriptLine?: boolean;
   /** As in `SourceRecord`. */
   readonly formerJson?: string | undefined;
 }
@@ -70,7 +72,18 @@ export class EntryMaker {
     this.#counts.set(number === 1 ? Buffer.from(contextId).toString() : contextId, number);
     const recordId = this.#recordIdOf(draft, metadata["id"]);
     const kind = this.#kindOf(draft, recordId, metadata["time"], formerJson);
-    return { contextId, key, payload: draft.payload, metadata, idempotencyKey, kind, recordId, formerJson };
+    const isTranscriptLine = draft.kind === "transcript";
+    return {
+      contextId,
+      key,
+      payload: draft.payload,
+      metadata,
+      idempotencyKey,
+      kind,
+      recordId,
+      isTranscriptLine,
+      formerJson,
+    };
   }
 
   /** Many files count their ids from 1. With `--source`, the user says which files are the same. */

@@ -5,7 +5,7 @@ import { Fields } from "../../conversations/formats/record-fields.ts";
 import { contentNames, conversationKey, isLongId } from "../../conversations/formats/plain/import.ts";
 import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 import { withoutFileReferences } from "../resume/file-references.ts";
-import { withoutSecrets } from "./secrets.ts";
+import { comparedFormOf } from "./secrets/comparison.ts";
 
 /** A record of the input, or a stored entry. */
 export interface Compared {
@@ -21,7 +21,7 @@ export interface Compared {
 export function fingerprintOf(kind: RecordKind, record: Compared): string {
   // The hook leaves out secrets, and a session store gives its lines no metadata.
   if (kind === "transcript")
-    return hash("sha256", withoutSecrets(withoutFileReferences(compactJson(record.json, Infinity) ?? "")));
+    return hash("sha256", comparedFormOf(withoutFileReferences(compactJson(record.json, Infinity) ?? "")));
   const compared = comparedParts(kind, record).map((json) => compactJson(json, Infinity));
   // Equal rows under the keys "january" and "february" are two records. Version 0.3.0 kept the spaces before a cell.
   const key = kind === "record" ? record.key.replaceAll(/\s/g, "") : "";

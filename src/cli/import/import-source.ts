@@ -32,6 +32,7 @@ import {
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { ImportReport } from "./report.ts";
+import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import type { Source } from "./source.ts";
 import { hasChatFlags } from "./tables/layout.ts";
 import { recognizeTable } from "./tables/recognize-table.ts";
@@ -56,6 +57,7 @@ export interface ImportRun {
   readonly report: ImportReport;
   readonly indexes: ContextIndexes;
   readonly erasures: ErasureFinder;
+  readonly appender: RedactingAppender;
 }
 
 /** Adds to the totals also if it fails. All records before a bad one are stored. */
@@ -63,7 +65,7 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
   const { session, totals } = run;
   const isFile = source.realPath !== "" && source.unzip === undefined;
   const writer = new RecordWriter(
-    session.client,
+    run.appender,
     run.indexes,
     isFile ? (contextId) => run.erasures.find(contextId, source.realPath) : undefined,
   );

@@ -1,5 +1,4 @@
 import { readFailure } from "../../client/failure.ts";
-import type { LedgerClient } from "../../client/ledger-client.ts";
 import { quote } from "../../core/errors.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
@@ -9,6 +8,7 @@ import { isLongId } from "../../conversations/formats/plain/import.ts";
 import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 import { userIn } from "../../conversations/formats/message-of.ts";
 import { parseJson } from "../../conversations/formats/values.ts";
+import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import { StoredRecords } from "./stored-records.ts";
 
 type FindErasures = (contextId: string) => Promise<Finding>;
@@ -17,7 +17,7 @@ type FindErasures = (contextId: string) => Promise<Finding>;
 export class RecordWriter {
   /** What the user should know afterwards, by the name of the notice. Each tells of its first context. */
   readonly notices = new Map<string, string>();
-  readonly #client: Pick<LedgerClient, "putBatch">;
+  readonly #appender: RedactingAppender;
   readonly #indexes: ContextIndexes;
   /** Undefined for a context that the caller may not read. */
   readonly #stored = new Map<string, StoredRecords | undefined>();
@@ -25,9 +25,9 @@ export class RecordWriter {
   readonly #findings = new Map<string, Promise<Finding>>();
 
   /** `findErasures` is undefined for an input that can be read only once. */
-  constructor(client: Pick<LedgerClient, "putBatch">, indexes: ContextIndexes, findErasures?: FindErasures) {
+  constructor(appender: RedactingAppender, indexes: ContextIndexes, findErasures?: FindErasures) {
     this.#findErasures = findErasures;
-    this.#client = client;
+    this.#appender = appender;
     this.#indexes = indexes;
   }
 
@@ -51,11 +51,10 @@ export class RecordWriter {
           "withheld",
           `lines that may repeat erased entries are stored without that text, as in ${quote(contextId)}`,
         );
-      return { key: entry.key, payload, metadata, idempotencyKey };
+      return { ...entry, payload, metadata, idempotencyKey };
     });
     if (stored !== undefined) this.#checkSamePerson(contextId, stored, entries);
-    const receipts = await this.#client.putBatch(contextId, values, { signal });
-    const added = receipts.filter(({ duplicate }) => !duplicate).length;
+    const added = await this.#appender.append(contextId, values, signal);
     if (
       added > 0 &&
       (kind === "record" || kind === "message") &&

@@ -1,50 +1,87 @@
 /**
- * Keys and tokens of well-known forms in JSON text. It stays valid: a match has no half escape, and spans strings only in a list.
- * A pattern that can fail is bounded, or begins only once in a run of its characters, so the time is linear.
+ * Replaces the secrets in a line of a transcript. Only strings change, so the JSON stays valid, and so does JSON within them.
  *
  * @module
  */
 
-const keyLabel = "[A-Z ]{0,24}PRIVATE KEY(?: BLOCK)?-----";
-/** Also has the headers of an encrypted key, the line numbers that agents add to a file, and a diff as a list of lines. */
-const keyBody = String.raw`(?:[\w+/=:,.→ ]|-(?!----)|\\{1,8}[nrt]|","(?=[^"\\]{0,256}(?:\\r)?"[,\]])){48,16384}`;
-/** From a name to its string, also in JSON within a string. A bare quotation mark and colon must be followed by a string. */
-const assignment = String.raw`(?:": ?"|(?:\\{1,7}"|')? ?[=:] ?(?:\\{1,7}"|')?)`;
+import { isJsonText } from "../../core/readable-payload.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
+import { replaceStrings } from "./secrets/json-strings.ts";
+import { keyword } from "./secrets/names.ts";
+import type { Secret } from "./secrets/secret.ts";
+import { findSecrets, withMarks } from "./secrets/texts.ts";
 
-/** Matches a prefix that is not within a word or an escape. It may follow the escape of a line break or a terminal's colour. */
-function word(prefix: string): string {
-  return String.raw`${prefix}(?<=(?:[^A-Za-z\d\\]|\\[nrt]|\[[\d;]{0,12}m)${prefix})`;
+export interface Redacted {
+  readonly json: string;
+  readonly secrets: readonly Secret[];
 }
 
-/** The kind, the secret, and any text before it that announces it. */
-const forms: readonly (readonly [kind: string, secret: string, lead?: string])[] = [
-  ["private-key", `-----BEGIN ${keyLabel}${keyBody}(?:-----END ${keyLabel})?`],
-  ["api-key", String.raw`${word("sk-")}(?:(?:ant|proj|svcacct|admin|or|lf)-[\w-]{20,}|[A-Za-z\d]{20,})`],
-  ["api-key", String.raw`${word("(?:[sr]k_live_|[sr]k_test_|whsec_|gsk_|xai-)")}[A-Za-z\d]{20,}`],
-  ["google-key", String.raw`${word("AIza")}[\w-]{35}(?![\w-])|(?:ya29\.(?:c\.)?|GOCSPX-)[\w-]{20,}`],
-  ["aws-key", String.raw`${word("A[KS]IA")}[A-Z\d]{16}(?![A-Za-z\d])`],
-  ["github-token", String.raw`gh[pousr]_[A-Za-z\d]{30,}|github_pat_\w{30,}`],
-  ["gitlab-token", String.raw`glpat-[\w-]{20,}`],
-  ["slack-token", String.raw`(?:xox[abeprs]|xapp)-\d[A-Za-z\d-]{10,}`],
-  ["package-token", String.raw`${word("(?:npm|hf)_")}[A-Za-z\d]{30,}|pypi-AgE[\w-]{30,}`],
-  ["ledger-token", String.raw`${word("cvl_")}\w{20,}`],
-  ["jwt", String.raw`eyJ(?<=(?:[^\w\\-]|\\[nrt]|\[[\d;]{0,12}m)eyJ)[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]{8,}`],
-  [
-    "aws-key",
-    String.raw`[\w+/]{40,}=*`,
-    `(?:secret_access_key|SECRET_ACCESS_KEY|ecretAccessKey|session_token|SESSION_TOKEN|essionToken)${assignment}`,
-  ],
-  ["credentials", String.raw`[\w.~+/-]{20,}=*`, `[Bb]earer |Bearer%20|uthorization${assignment}Basic `],
-  ["password", String.raw`[^\s"\\/@[\]]{1,256}(?=@)`, String.raw`://[\w.%+-]{0,64}:`],
-];
+const passesMax = 8;
+/** JSON that lies deeper within strings is searched as text. */
+const depthMax = 4;
+/** A model's API refuses a conversation in which one of these has changed. */
+const sealedName = /^(?:signature|thought_?[sS]ignature|encrypted_\w+)$/;
+/** Most strings are names, types, ids or times. Only the name of its member can make one of these a secret. */
+const plainWord = /^"(?:[\w-]{0,19}|[a-z_]{20,30}|[\da-f-]{36}|[\d:.TZ-]{24})"$/;
+const mediaName = /^(?:data|base64|image_url|images|url|result)$/;
+const mediaLengthMin = 256;
+const encoded = /^"(?:data:[\w/+.-]+;base64,)?[\w+/-]+=*"$/;
 
-const patterns = forms.map(([kind, secret, lead = ""]) => ({
-  pattern: new RegExp(lead === "" ? secret : `(${lead})${secret}`, "g"),
-  mark: `${lead === "" ? "" : "$1"}[redacted:${kind}]`,
-}));
+/** Returns the JSON with a mark in the place of each secret. */
+export function withoutSecrets(json: string): string {
+  return redact(json).json;
+}
 
-/** Returns the JSON with a mark in the place of each secret. A mark may expose a secret that touches it, so the search repeats. */
-export function withoutSecrets(json: string, passesMax = 8): string {
-  const marked = patterns.reduce((text, { pattern, mark }) => text.replace(pattern, mark), json);
-  return marked === json || passesMax === 1 ? marked : withoutSecrets(marked, passesMax - 1);
+/** A mark may expose a secret that touches it, so the search repeats. */
+export function redact(original: string): Redacted {
+  const secrets: Secret[] = [];
+  let json = original;
+  for (let pass = 0, known = -1; pass < passesMax && secrets.length > known; pass += 1) {
+    known = secrets.length;
+    json = markJson(json, secrets, 0);
+  }
+  return { json, secrets };
+}
+
+function markJson(json: string, secrets: Secret[], depth: number): string {
+  /** Names the next value, as in `{"name": "DB_PASSWORD", "value": "…"}`. */
+  let label = "";
+  return replaceStrings(json, (tokens, name) => {
+    const member = name === "value" || name === "Value" ? label : name;
+    if (name !== "") label = /^(?:name|key)$/i.test(name) ? decoded(tokens[0] ?? "") : "";
+    if (tokens.length === 1 && plainWord.test(tokens[0] ?? "") && !keyword.test(member)) return undefined;
+    if (tokens.every((token) => isOpaque(token, name))) return undefined;
+    const texts = tokens.map(decoded);
+    const known = secrets.length;
+    const marked = markTexts(texts, member, secrets, depth);
+    if (secrets.length === known) return undefined;
+    return tokens.map((token, at) => (marked[at] === texts[at] ? token : JSON.stringify(marked[at])));
+  });
+}
+
+/** The strings of a list are searched together, because they may be the lines of a diff or the arguments of a command. */
+function markTexts(
+  texts: readonly string[],
+  member: string,
+  secrets: Secret[],
+  depth: number,
+): readonly string[] {
+  const areJson = texts.map((text) => depth < depthMax && /^\s*[[{][\s[{]*"/.test(text) && isJsonText(text));
+  const plain = texts.map((text, at) => (areJson[at] ? "" : text));
+  const spans = findSecrets(plain.join("\n"), member);
+  for (const { kind, name } of spans) secrets.push({ kind, name });
+  const marked = spans.length === 0 ? plain : withMarks(plain, spans);
+  return texts.map((text, at) => (areJson[at] ? markJson(text, secrets, depth + 1) : (marked[at] ?? "")));
+}
+
+/** Signatures, encrypted reasoning and images have the beginning of some key by chance. */
+function isOpaque(token: string, name: string): boolean {
+  return (
+    (sealedName.test(name) || (token.length >= mediaLengthMin && mediaName.test(name))) && encoded.test(token)
+  );
+}
+
+function decoded(token: string): string {
+  const text = token.includes("\\") ? unlessThrown(() => JSON.parse(token) as string) : undefined;
+  return text ?? token.slice(1, -1);
 }

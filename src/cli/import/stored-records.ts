@@ -11,6 +11,7 @@ import { isStandIn } from "../resume/stand-ins.ts";
 import type { ContextIndex } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import { isConversationEntry } from "./fingerprint.ts";
+import { storedFormsOf } from "./secrets/comparison.ts";
 
 /** `moved` is stored, but not from this place. An erased entry is taken to stand for `erased`. A new record gets its idempotency key. */
 export type Verdict =
@@ -91,8 +92,11 @@ export class StoredRecords {
     return { idempotencyKey, isChanged };
   }
 
-  #groupsOf({ key, metadata: { id, time }, payload, formerJson }: ImportedEntry): number[] {
-    const texts = [decodeUtf8(payload), ...(formerJson === undefined ? [] : [formerJson])];
+  #groupsOf({ key, metadata: { id, time }, payload, formerJson, isTranscriptLine }: ImportedEntry): number[] {
+    const text = decodeUtf8(payload);
+    // Only the fingerprint of a whole transcript disregards secrets.
+    const forms = isTranscriptLine && this.#index.kind !== "transcript" ? storedFormsOf(text) : [text];
+    const texts = [...forms, ...(formerJson === undefined ? [] : [formerJson])];
     // An earlier import may have read only the date of a row, or no time at all.
     const times =
       this.#index.kind === "table" ? [...new Set([time, time?.slice(0, 10), undefined])] : [undefined];

@@ -161,7 +161,7 @@ releaseTest("so it does after many kills", () => expectSurvivesKills(10_000, 12)
 test("the hook and import do not store each other's lines again, with or without secrets", async () => {
   using home = new AgentHome(server.url);
   const chat = home.chat().say("one", `imported ${token}`);
-  expect((await home.run(["import", chat.path])).stdout).toStartWith("2 entries added");
+  expect((await home.run(["import", "--keep-secrets", chat.path])).stdout).toStartWith("2 entries added");
   await home.hook(chat.say(`hooked ${token}`));
   expect((await home.run(["import", chat.say("four").path])).stdout).toStartWith("1 entry added");
   expect(await afterHook(home, chat.say("five"))).toEqual([

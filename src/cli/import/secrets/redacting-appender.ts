@@ -1,0 +1,76 @@
+import { readFailure } from "../../../client/failure.ts";
+import type { LedgerClient } from "../../../client/ledger-client.ts";
+import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
+import { notify } from "../../notices.ts";
+import { isCallError, type Session } from "../../session.ts";
+import type { ImportedEntry, NewEntry } from "../entry-maker.ts";
+import { redact } from "../secrets.ts";
+import { storedFormsOf } from "./comparison.ts";
+
+interface Prepared {
+  readonly original: ImportedEntry;
+  readonly sent: NewEntry;
+  readonly secretCount: number;
+}
+
+/** Appends the entries of an import, and leaves out the secrets of those that are lines of transcripts. */
+export class RedactingAppender {
+  readonly #client: Pick<LedgerClient, "putBatch">;
+  readonly #keepsSecrets: boolean;
+  #replaced = 0;
+
+  constructor(client: Pick<LedgerClient, "putBatch">, keepsSecrets: boolean) {
+    this.#client = client;
+    this.#keepsSecrets = keepsSecrets;
+  }
+
+  /** Returns how many entries were new. */
+  async append(contextId: string, entries: readonly ImportedEntry[], signal: AbortSignal): Promise<number> {
+    const batch = entries.map((entry) => this.#prepare(entry));
+    for (;;) {
+      try {
+        const values = batch.map(({ sent }) => sent);
+        const receipts = await this.#client.putBatch(contextId, values, { signal });
+        const added = batch.filter((_, at) => receipts[at]?.duplicate === false);
+        for (const { secretCount } of added) this.#replaced += secretCount;
+        return added.length;
+      } catch (error) {
+        const reusedKey = reusedKeyOf(error);
+        const refused = batch.find(({ sent }) => sent.idempotencyKey === reusedKey);
+        if (refused === undefined || !hasOtherForms(refused.original)) throw error;
+        batch.splice(batch.indexOf(refused), 1);
+      }
+    }
+  }
+
+  /** Says how many secrets the new entries have lost, if any. */
+  async tellReplaced(session: Session): Promise<void> {
+    const replaced = this.#replaced;
+    if (replaced === 0) return;
+    const what = replaced === 1 ? "1 secret with a mark" : `${replaced} secrets with marks`;
+    await notify(session, "secrets", `replaced ${what}; --keep-secrets turns this off`, { replaced });
+  }
+
+  #prepare(original: ImportedEntry): Prepared {
+    const { key, payload, metadata, idempotencyKey, isTranscriptLine } = original;
+    const sent = { key, payload, metadata, idempotencyKey };
+    if (this.#keepsSecrets || !isTranscriptLine) return { original, sent, secretCount: 0 };
+    const { json, secrets } = redact(decodeUtf8(payload));
+    if (secrets.length > 0) sent.payload = encodeUtf8(json);
+    return { original, sent, secretCount: secrets.length };
+  }
+}
+
+/** The parts of a large value have numbers after its key. */
+function reusedKeyOf(error: unknown): string | undefined {
+  const failure = isCallError(error) ? readFailure(error) : undefined;
+  return failure?.reason === "IDEMPOTENCY_KEY_REUSED" ? failure.value?.replace(/#\d+$/, "") : undefined;
+}
+
+/**
+ * Some lines are known only by their place, as for a token that may not read. Other bytes in the place of a line with secrets are
+ * taken for another form of it. To make sure, the secrets would have to be sent.
+ */
+function hasOtherForms({ isTranscriptLine = false, payload }: ImportedEntry): boolean {
+  return isTranscriptLine && storedFormsOf(decodeUtf8(payload)).length > 1;
+}

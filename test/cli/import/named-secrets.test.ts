@@ -1,0 +1,195 @@
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import { fingerprintOf } from "../../../src/cli/import/fingerprint.ts";
+import { redact, withoutSecrets } from "../../../src/cli/import/secrets.ts";
+import { storedFormsOf } from "../../../src/cli/import/secrets/comparison.ts";
+
+const generated = "q7Zx4".repeat(5);
+const pem = (word: string): string => `-----${word} PRIVATE KEY-----`;
+const nested = (text: string, depth: number): string =>
+  depth === 0 ? text : nested(JSON.stringify({ text }), depth - 1);
+/** Returns the JSON with § for each mark. */
+const marked = (json: string): string => withoutSecrets(json).replaceAll(/\[redacted:[a-z-]+\]/g, "§");
+
+/** § stands for the value. */
+const passwordForms = [
+  "DB_PASSWORD=§",
+  "export SMTP_PASS='§' # mail",
+  "PGPASSWORD=§ psql shop",
+  "  - MYSQL_PWD=§",
+  "  password: §",
+  "  POSTGRES_PASSWORD: §",
+  'client_secret = "§"',
+  "password = §",
+  "spring.datasource.password=§",
+  '{"user": "shop", "password": "§"',
+  "'password' => '§',",
+  'os.environ["DB_PASSWORD"] = "§"',
+  'password: str = "§"',
+  "define('DB_PASSWORD', '§');",
+  "<password>§</password>",
+  '<add key="ClearTextPassword" value="§" />',
+  "- name: DB_PASSWORD\n  value: §",
+  "Server=db;User Id=shop;Password=§;Encrypt=true",
+  "host=db user=shop password=§ dbname=shop",
+  "jdbc:postgresql://db/shop?user=shop&password=§&ssl=true",
+  "redis://:§@cache:6379",
+  "deploy --password §",
+  "deploy --db-password=§ --fast",
+  "mysql -u root -p§ shop",
+  "curl -u shop:§ https://example.com",
+  "docker login -u shop -p §",
+  "CREATE USER shop WITH PASSWORD '§';",
+  "machine example.com login shop password §",
+  "URL=${DB_PASSWORD:-§}",
+  "Password=§;Server=db",
+  "ENV DB_PASSWORD §",
+];
+const keyForms = [
+  "TIDES_API_KEY=§",
+  "SECRET_KEY_BASE=§",
+  "MAPS_KEY=§",
+  "token: §",
+  "api_key: >-\n  §",
+  "client-key-data: §",
+  '"auth": "§"',
+  "//example.com/:_authToken=§",
+  'curl -H "X-Api-Key: §" example.com',
+  "PRIVATE-TOKEN: §",
+  "Authorization: Token §",
+  "Authorization: §",
+  "Cookie: theme=light; sid=§; lang=en",
+  "Set-Cookie: id=§; Path=/; HttpOnly",
+  "https://example.com/a?key=§&page=2",
+  "https://example.com/a?sv=1&sig=§",
+  "https://§@example.com/shop.git",
+  "AccountName=shop;AccountKey=§;EndpointSuffix=example.com",
+  "deploy --token § --fast",
+  "The password is §.",
+];
+const harmless = [
+  "password = get_password()",
+  "password = args.password",
+  "    password = entered",
+  "connect(user=user, password=password1)",
+  "    password=db_password,",
+  'password = input("Password: ") or fail("none")',
+  'API_KEY = os.environ["API_KEY"]',
+  "const token = base64UrlToken;",
+  "apiKey: process.env.S3_API_KEY,",
+  "token: string",
+  "secret: Uint8Array;",
+  "  password: SecretStr",
+  "  password: Optional[str] = None",
+  "max_tokens: 100",
+  "MAX_TOKENS=4096",
+  "DB_PASSWORD=${DB_PASSWORD}",
+  "DB_PASSWORD=$DB_PASSWORD",
+  "DB_PASSWORD=\nPORT=8443",
+  "TOKEN=$(cat token.txt)",
+  "password: ${{ secrets.DB_PASSWORD }}",
+  "postgres://shop:${DB_PASSWORD}@db/shop",
+  "API_KEY=<your key>",
+  "API_KEY=your-api-key-here",
+  "PASSWORD=********",
+  "PASSWORD_FILE=/run/secrets/db",
+  "PWD=/home/shop",
+  'ACCESS_TOKEN = "access_token"',
+  '"password": "Enter a password"',
+  '"jsonwebtoken": "^9.0.2"',
+  "--- PASS: TestE2E_Base64Url2 (0.01s)",
+  "Use the --password option here",
+  `PUBLIC_KEY=${generated} nextPageToken=${generated} RELEASE=${generated}`,
+];
+
+function expectMarked(form: string, value: string): void {
+  for (const margin of ["", "    12→", "12\t", "+", "-", "app.conf:3:"]) {
+    const text = `first\n${form.replaceAll(/^/gm, margin)}\r\nlast`;
+    for (const depth of [1, 3])
+      expect(
+        marked(
+          nested(
+            text.replace("§", () => value),
+            depth,
+          ),
+        ),
+      ).toBe(nested(text, depth));
+  }
+}
+
+test.each(passwordForms)("marks the password in %p", (form) => {
+  for (const value of [generated, "tide".repeat(2), `Tide${2026}!`, `t!d${3}@Sea$x`])
+    expectMarked(form, value);
+});
+
+test.each(keyForms)("marks the key in %p", (form) => {
+  for (const value of [generated, "0a1b".repeat(8)]) expectMarked(form, value);
+});
+
+test.each(["a(b7$(c,d;ef=#g)", "tide ".repeat(4).trim(), "low_tide", "Low.Tide7"])(
+  "marks all of %p",
+  (value) => {
+    for (const form of ["DB_PASSWORD=§", "  password: §", "password = '§'"]) expectMarked(form, value);
+  },
+);
+
+test.each(harmless)("keeps %p", (text) => {
+  expect(withoutSecrets(nested(text, 1))).toBe(nested(text, 1));
+});
+
+test.each<object>([
+  { input: { password: "§", user: "shop" } },
+  { headers: { Authorization: "Basic §", Cookie: "theme=light; sid=§" } },
+  { env: [{ name: "DB_PASSWORD", value: "§" }] },
+  { command: ["deploy", "--token", "§", "--fast"] },
+  { lines: ["-API_KEY=§", "+API_KEY=§", " PORT=8443"] },
+  { cut: nested('PORT=1\nTOKEN=§\n{"secret": "§"}', 2).slice(0, -1) },
+])("marks the values in %j", (value) => {
+  const json = JSON.stringify(value);
+  expect(marked(json.replaceAll("§", generated))).toBe(json);
+});
+
+test("keeps what a model needs to resume, and every byte outside the changed string", () => {
+  const blob = `${generated.repeat(12)}-sk-${generated}`;
+  const sealed = JSON.stringify({
+    signature: blob,
+    encrypted_content: blob,
+    data: blob,
+    image_url: `data:image/png;base64,${blob}`,
+  });
+  const json = String.raw`{"a": ${sealed}, "input_tokens": 12345678901234567890, "b": "\u00e9", "text": "TOKEN=§"}`;
+  expect(marked(json.replace("§", generated))).toBe(json);
+});
+
+test("tells each secret once, by kind and name", () => {
+  expect(redact(nested(`OPENAI_TOKEN=sk-${generated}`, 2)).secrets).toEqual([
+    { kind: "api-key", name: "OPENAI_TOKEN" },
+  ]);
+});
+
+test("all stored forms of a line have one fingerprint, and another line has another", () => {
+  const value = fc.constantFrom(generated, `sk-${generated}`, "${A}", `a/${generated}é`);
+  const piece = fc.oneof(
+    fc
+      .tuple(fc.constantFrom(...passwordForms, ...keyForms, ...harmless), value)
+      .map(([form, text]) => form.replace("§", text)),
+    fc.constantFrom("\n", " ", '"', "\\", pem("BEGIN"), generated.repeat(3), pem("END")),
+  );
+  const text = fc.array(piece, { maxLength: 4 }).map((pieces) => pieces.join(""));
+  const fingerprint = (json: string): string => fingerprintOf("transcript", { key: "", id: undefined, json });
+  fc.assert(
+    fc.property(text, fc.array(text, { maxLength: 4 }), fc.nat(1), (content, lines, indent) => {
+      const line = (uuid: string): string => JSON.stringify({ content, lines, uuid }, undefined, indent);
+      expect(new Set(storedFormsOf(line("1")).map(fingerprint)).size).toBe(1);
+      expect(fingerprint(line("2"))).not.toBe(fingerprint(line("1")));
+    }),
+    { numRuns: 200, seed: 1 },
+  );
+});
+
+test.each(["token", "token=", "token:${", 'secret="', "cookie: a=", "mysql ", "-eyJ"])(
+  "ends for 100 KB of %p",
+  (unit) => {
+    expect(JSON.parse(withoutSecrets(JSON.stringify(unit.repeat(1e5 / unit.length))))).toBeString();
+  },
+);
