@@ -15,11 +15,13 @@ import {
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { type RowColumns, rowFlags } from "./catalog-store.ts";
 import { hasUnreadParts, isUndecided } from "./keys.ts";
+import { Packer, Unpacker } from "./packing.ts";
 import type { Line, ListedRow } from "./row.ts";
 
 export { lineOf } from "../conversations/summary.ts";
 
 const flagsOfUnread = rowFlags.failed | rowFlags.waiting | rowFlags.errors | rowFlags.unsure;
+const lineBits = { hasTalk: 1, hasChangedFiles: 2 } as const;
 
 export function emptyLine(id: string): Line {
   return { summary: create(ConversationSummarySchema, { id }), hasTalk: false, unread: "", otherTimesMs: [] };
@@ -82,14 +84,16 @@ export function totalTokensOf({ inputTokens, outputTokens }: ConversationSummary
 }
 
 /** Each time is stored as its distance from the one before, and the first from the start. */
-export function encodeLine({ summary, hasTalk, unread, otherTimesMs }: Line): Uint8Array {
+export function encodeLine({ summary, hasTalk, unread, otherTimesMs, changedFiles }: Line): Uint8Array {
   const writer = new BinaryWriter().bytes(toBinary(ConversationSummarySchema, { ...summary, id: "" }));
-  writer.bool(hasTalk).string(unread).uint32(otherTimesMs.length);
+  writer.uint32((hasTalk ? lineBits.hasTalk : 0) | (changedFiles ? lineBits.hasChangedFiles : 0));
+  writer.string(unread).uint32(otherTimesMs.length);
   let previousMs = startMsOf(summary);
   for (const timeMs of otherTimesMs) {
     writer.sint64(timeMs - previousMs);
     previousMs = timeMs;
   }
+  if (changedFiles !== undefined) writer.bytes(packedPaths(changedFiles));
   return writer.finish();
 }
 
@@ -98,11 +102,20 @@ export function decodeLine(id: string, bytes: Uint8Array): Line {
   const reader = new BinaryReader(bytes);
   const summary = fromBinary(ConversationSummarySchema, reader.bytes());
   summary.id = id;
-  const hasTalk = reader.bool();
+  const bits = reader.uint32();
   const unread = reader.string();
   let timeMs = startMsOf(summary);
   const otherTimesMs = Array.from({ length: reader.uint32() }, () => (timeMs += Number(reader.sint64())));
-  return { summary, hasTalk, unread, otherTimesMs };
+  const line = { summary, hasTalk: (bits & lineBits.hasTalk) !== 0, unread, otherTimesMs };
+  if ((bits & lineBits.hasChangedFiles) === 0) return line;
+  return { ...line, changedFiles: new Unpacker(reader.bytes(), 0).ids("") };
+}
+
+/** Like ids, each is stored without the beginning that it shares with the one before. */
+function packedPaths(paths: readonly string[]): Uint8Array {
+  const packer = new Packer();
+  packer.ids(paths, "");
+  return packer.take();
 }
 
 function startMsOf({ startedAtNs }: ConversationSummary): number {

@@ -67,6 +67,8 @@ export interface Line {
   readonly unread: string;
   /** The times of messages at which it has no step. */
   readonly otherTimesMs: readonly number[];
+  /** Sorted. Missing if there are none. */
+  readonly changedFiles?: readonly string[];
 }
 
 export interface ListedRow extends Row {

@@ -18,6 +18,8 @@ export interface SearchOptions extends SelectionOptions {
   readonly conversation?: string | undefined;
   /** Only the conversations that name this user. */
   readonly user?: string | undefined;
+  /** Only the contexts that begin with one of these. Empty for all. */
+  readonly prefixes?: readonly string[] | undefined;
   /** Only the first hit of each conversation. A context outside conversations has one hit too. */
   readonly groupBy?: "conversation" | undefined;
   /** 1 to 100 hits: 10 unless given. */
@@ -92,6 +94,7 @@ export async function search(
     }),
     conversation: checkedId("conversation", options.conversation),
     user: checkedId("user", options.user),
+    prefixes: [...(options.prefixes ?? [])],
     groupBy: options.groupBy ?? "",
     limit,
     around,
@@ -110,6 +113,8 @@ export async function search(
   if (current && !answer.current) throw tooOld("for the option current");
   if (!answer.namesConversations && (request.conversation || request.user || request.groupBy) !== "")
     throw tooOld("to search by conversation or user");
+  if (!answer.namesConversations && request.prefixes.length > 0)
+    throw tooOld("to search a project or several prefixes");
   return { hits: hits.map(searchHit), complete: gaps.length === 0, gaps, nextPageToken };
 }
 

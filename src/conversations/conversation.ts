@@ -77,4 +77,6 @@ export interface Conversation {
   readonly feedback?: readonly StoredFeedback[];
   /** The name that the program or the user has given it. */
   readonly title?: string | undefined;
+  /** The paths of the files that a coding agent's editing tools have changed. */
+  readonly changedFiles?: readonly string[] | undefined;
 }

@@ -8,6 +8,7 @@ import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { evaluationsOfTrace } from "../feedback/evaluations.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
 import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
+import { joinedFiles } from "./files/changed-files.ts";
 import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
@@ -79,6 +80,7 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
       ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),
     ]),
     title: read[0]?.title,
+    changedFiles: joinedFiles(read.map(({ changedFiles }) => changedFiles)),
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
   };
 }

@@ -41,7 +41,7 @@ const timeMsMax = Math.floor(2 ** 63 / 1e6);
 
 /** Its numbers are those of the steps, so that the list, `show` and `count` agree. */
 export function lineOf(conversation: Conversation, steps: readonly Step[] = stepsOf(conversation)): Line {
-  const { id, source, user = "", title = "", members, messages, caveats } = conversation;
+  const { id, source, user = "", title = "", members, messages, caveats, changedFiles } = conversation;
   const said = messages.filter(isSaid);
   const stepTimesMs = new Set(steps.map(({ message }) => timeMsOf(message)));
   const otherTimesMs = [...new Set(said.map(timeMsOf))].filter((ms) => isTime(ms) && !stepTimesMs.has(ms));
@@ -66,7 +66,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     erasedEntries: members.reduce((total, { erased }) => total + erased, 0),
     problem: [unread, ...caveats.map(({ text }) => text)].filter(Boolean).join("; "),
   });
-  return { summary, hasTalk: said.length > 0, unread, otherTimesMs };
+  return { summary, hasTalk: said.length > 0, unread, otherTimesMs, ...(changedFiles && { changedFiles }) };
 }
 
 export function summaryOf(conversation: Conversation): ConversationSummary {

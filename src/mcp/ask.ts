@@ -15,8 +15,10 @@ import { parseTime, timeAdvice } from "../core/time-text.ts";
 import { fillPage } from "./fill-page.ts";
 import { HitVersions, type VersionedHit } from "./hit-versions.ts";
 import { isNote } from "./notes.ts";
-import { pageText, parsePage } from "./question-page.ts";
+import { prefixesOf } from "./project.ts";
+import { pageText, parsePage, parseShortPage, type ShortPage, shortPageText } from "./question-page.ts";
 import { readingTurn } from "./reading-turns.ts";
+import { isMostlyOfTranscripts, ShortAnswer } from "./short-answer.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
 /** The arguments of `recall` that a search takes. */
@@ -25,6 +27,8 @@ export interface Question {
   readonly words?: string | undefined;
   readonly context?: string | undefined;
   readonly prefix?: string | undefined;
+  readonly project?: string | undefined;
+  readonly detail?: string | undefined;
   readonly conversation?: string | undefined;
   readonly user?: string | undefined;
   readonly group_by?: string | undefined;
@@ -44,6 +48,10 @@ export async function ask(call: Call, question: Question): Promise<object> {
   const versions = new HitVersions(call, options);
   const entriesMax = Math.min(question.limit, limits.searchHitsMax);
   const isRanked = options.text !== "";
+  const shortPage = parseShortPage(question.page ?? "");
+  if (shortPage !== undefined) return await answerShortly(call, question, options, shortPage);
+  const mayBeShort =
+    question.detail !== "all" && question.page === undefined && (isRanked || question.project !== undefined);
   let page = parsePage(question.page ?? "");
   /** The current version of the first hit that has no room. */
   let ahead: VersionedHit[] = [];
@@ -52,6 +60,8 @@ export async function ask(call: Call, question: Question): Promise<object> {
     const around = near ? 1 : 0;
     const result = await call.client.search({ ...options, near, around, limit, pageToken: page.token });
     const { hits, nextPageToken } = result;
+    if (mayBeShort && isMostlyOfTranscripts(hits))
+      return await answerShortly(call, question, options, { token: "", skip: 0 });
     // The notes beside a note are about other things: they would spoil the ranking, and fill the answer.
     if (near && question.page === undefined && 2 * hits.filter(isNote).length > hits.length) {
       page = { ...page, isOfNotes: true };
@@ -85,10 +95,27 @@ export async function ask(call: Call, question: Question): Promise<object> {
   }
 }
 
+async function answerShortly(
+  call: Call,
+  question: Question,
+  options: SearchOptions,
+  page: ShortPage,
+): Promise<object> {
+  const versions = new HitVersions(call, options);
+  const { entries, next, result } = await new ShortAnswer(call, options, versions, question.limit).read(page);
+  return {
+    entries,
+    ...(next && { next: defined({ ...question, page: shortPageText(next) }) }),
+    ...notesOf(result, versions.gaps),
+  };
+}
+
 async function optionsOf(call: Call, question: Question): Promise<SearchOptions> {
   const { query = "", words = "", context, conversation, user, group_by: groupBy, key } = question;
   if (groupBy !== undefined && groupBy !== "conversation")
     throw wrongArgument("group_by", `is ${quote(groupBy)}`, "give conversation, or leave it empty");
+  if (question.detail !== undefined && question.detail !== "all")
+    throw wrongArgument("detail", `is ${quote(question.detail)}`, "give all, or leave it empty");
   if (context !== undefined && question.prefix !== undefined)
     throw wrongArgument("prefix", "is given together with context", "leave one of them empty");
   const prefix =
@@ -99,6 +126,7 @@ async function optionsOf(call: Call, question: Question): Promise<SearchOptions>
   return {
     context: prefix === undefined ? context : undefined,
     prefix,
+    prefixes: await prefixesOf(call, question.project),
     conversation,
     user,
     groupBy,

@@ -32,3 +32,19 @@ export function pageText({ isOfNotes, token, corrections }: QuestionPage): strin
 export function digestOf(ref: string): string {
   return crc32(ref).toString(16).padStart(8, "0");
 }
+
+/** The place of a short answer. The hits of one page of the search fill several answers. */
+export interface ShortPage {
+  readonly token: string;
+  /** The number of that page's groups in earlier answers. */
+  readonly skip: number;
+}
+
+export function parseShortPage(page: string): ShortPage | undefined {
+  const [, skip, token = ""] = /^s(\d{1,3}):(.*)$/s.exec(page) ?? [];
+  return skip === undefined ? undefined : { token, skip: Number(skip) };
+}
+
+export function shortPageText({ token, skip }: ShortPage): string {
+  return `s${skip}:${token}`;
+}

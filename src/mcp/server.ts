@@ -38,7 +38,7 @@ const template = {
 /** Uses the SDK's lower layer: the upper one cannot list resources in pages. */
 export function createMcpServer({ version, projectPrefixes, ...parts }: McpParts): Server {
   const project = projectPrefixes
-    ? ` For this project's earlier conversations with coding agents, give recall or conversations one of the prefixes ${projectPrefixes.join(", ")}`
+    ? ` For this project's earlier conversations with coding agents, in all its worktrees and subfolders, give recall or conversations the project ".". For those that changed a file, give conversations changed_file. For one agent in this folder alone, give one of the prefixes ${projectPrefixes.join(", ")}`
     : "";
   const server = new Server(
     { name: "converge-ledger", title: "Converge Ledger", version },

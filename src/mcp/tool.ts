@@ -6,11 +6,20 @@
 
 import type { Tool as Definition } from "@modelcontextprotocol/server";
 import type { LedgerClient } from "../client/index.ts";
+import type { Project } from "../conversations/files/project.ts";
 import { type LedgerError, quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { jsonIfValid } from "../core/unless-thrown.ts";
 
+/** The repositories on the host's machine. */
+interface HostDisk {
+  projectOf(folder: string): Project;
+  pathsInWorktrees(path: string): string[];
+}
+
 export interface Call {
+  /** Missing over HTTP: a caller learns nothing about the server's files. */
+  readonly disk?: HostDisk;
   readonly client: LedgerClient;
   /** Set where one process has several callers. */
   readonly callerId?: string;

@@ -20,6 +20,7 @@ import { correctionOptions } from "./corrections.ts";
 import { follow } from "./follow.ts";
 import { listContexts } from "./list-contexts.ts";
 import { notesContext, notesKey } from "./notes.ts";
+import { projectParameter } from "./project.ts";
 import { checkRef, refField } from "./refs.ts";
 import { scan } from "./scan.ts";
 import { readEntry } from "./shown-entry.ts";
@@ -112,7 +113,7 @@ const remember = tool(
 export const recall = tool(
   {
     name: "recall",
-    description: `Find or read what was stored. Give query, a question or keywords, to search all contexts for the best matches, each with the entries next to it. An entry with replaced_by or retired_by is outdated: rely on the entry that it names. later and newest_of_key are newer entries on its topic: read them, as each may be a reply, another fact or a correction. Without query, the entries of one context come newest first: for the current version of a topic give key and limit 1. If the answer has next, there may be more: call again with those arguments. Long entries are shortened: to continue one, call with the arguments in its read_on. The ref of an entry names it in the causes of remember, and for why. ${dataNotice}`,
+    description: `Find or read what was stored. Give query, a question or keywords, to search all contexts for the best matches, each with the entries next to it. Matches in coding agents' conversations are short and grouped, talk first: for all hits of one give its id as conversation, and to read on give the tool conversation the ref as from. An entry with replaced_by or retired_by is outdated: rely on the entry that it names. later and newest_of_key are newer entries on its topic: read them, as each may be a reply, another fact or a correction. Without query, the entries of one context come newest first: for the current version of a topic give key and limit 1. If the answer has next, there may be more: call again with those arguments. Long entries are shortened: to continue one, call with the arguments in its read_on. The ref of an entry names it in the causes of remember, and for why. ${dataNotice}`,
     annotations: reads,
     properties: {
       query: {
@@ -126,6 +127,11 @@ export const recall = tool(
         description: `The name of a list of entries, such as projects/shop. Empty: all contexts with query, prefix, where or a time, and otherwise ${notesContext}.`,
       },
       prefix: { type: "string", description: "Search the contexts whose names begin with this." },
+      project: projectParameter,
+      detail: {
+        type: "string",
+        description: "all: coding agents' matches ungrouped and at length. Empty: short.",
+      },
       conversation: { type: "string", description: "Search only the conversation with this id." },
       user: { type: "string", description: "Search only the conversations of the user with this id." },
       group_by: { type: "string", description: "conversation: one match for each. Empty: all matches." },
@@ -178,10 +184,22 @@ export const recall = tool(
     },
     literalZeros: ["after"],
   },
-  async ({ sequence, offset, from_start: isFromStart, time_field, ...given }, call) => {
+  async ({ sequence, offset, from_start: isFromStart, time_field, project, detail, ...given }, call) => {
     const { query, prefix, where, during, since, until, page, conversation, user, group_by, ...ofContext } =
       given;
-    const ofSearch = [query, prefix, where, during, since, until, page, conversation, user, group_by];
+    const ofSearch = [
+      query,
+      prefix,
+      where,
+      during,
+      since,
+      until,
+      page,
+      conversation,
+      user,
+      group_by,
+      project,
+    ];
     if (sequence === undefined && ofSearch.some((value) => value !== undefined)) {
       const { before, after, ...question } = given;
       if ((before ?? 0) > 0 || (after ?? 0) > 0 || isFromStart)
@@ -190,7 +208,7 @@ export const recall = tool(
           "and its filters do not go with before, after or from_start",
           "use since and until",
         );
-      return await ask(call, { ...question, time_field });
+      return await ask(call, { ...question, time_field, project, detail });
     }
     const filters = { ...ofContext, context: ofContext.context ?? notesContext };
     await refusePattern(call, filters.context);

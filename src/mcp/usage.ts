@@ -8,9 +8,10 @@ import { priceHints, type UsageOverview, usageOverview } from "../client/usage-o
 import type { CallUsage, Durations, UsageTotals } from "../client/usage.ts";
 import { moneyText, type SpendFigures, spendNote } from "../core/money.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
-import { notice, shown } from "./conversations.ts";
+import { notice } from "./conversations.ts";
 import { readingTurn } from "./reading-turns.ts";
 import { firstRefs } from "./refs.ts";
+import { shown } from "./shown-fields.ts";
 import { reads, tool } from "./tool.ts";
 
 const notesBytesMax = 3000;

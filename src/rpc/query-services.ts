@@ -73,6 +73,7 @@ export function queryMethods(
         conversation: message.conversation || undefined,
         user: message.user || undefined,
         groupBy: message.groupBy || undefined,
+        prefixes: message.prefixes,
         pageToken,
         hold: account.add,
       };

@@ -16,6 +16,8 @@ export interface SearchRequest {
   readonly conversation?: string | undefined;
   /** Only the conversations that name this user. */
   readonly user?: string | undefined;
+  /** Only the selected contexts that begin with one of these. Empty for all. */
+  readonly prefixes?: readonly string[] | undefined;
   /** `conversation` for only the first hit of each. */
   readonly groupBy?: string | undefined;
   /** 0 means the default. */

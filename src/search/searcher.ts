@@ -9,6 +9,7 @@ import { readableParts } from "../access/readable-list.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { distinctPrefixes } from "../core/prefix-list.ts";
 import { refused } from "../core/reasons.ts";
 import { checkText } from "../core/validate.ts";
 import { vectorProblem } from "../core/vector.ts";
@@ -20,6 +21,7 @@ import type { CallerIndex, Histogram, Periods } from "./index-port.ts";
 import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
+import { type ContextPart, isInPart } from "./selection.ts";
 
 export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
   readonly catalog?: Pick<Catalog, "of"> | undefined;
@@ -45,7 +47,7 @@ export class Searcher {
     checkAtMost("around", request.around, limits.searchAroundMax);
     checkVector(request);
     checkConversationOptions(request);
-    const contexts = readableParts(pass, request.selection.contexts);
+    const contexts = narrowed(readableParts(pass, request.selection.contexts), request.prefixes ?? []);
     const { id } = request.selection.contexts;
     const readable =
       request.current && id !== "" ? readableParts(pass, { id: "", isPrefix: true }) : undefined;
@@ -76,6 +78,17 @@ export class Searcher {
     const query = { ...periods, contexts, holder: pass.caller };
     return await this.#running.run(pass.caller, signal, (ended) => this.#parts.index.histogram(query, ended));
   }
+}
+
+function narrowed(parts: readonly ContextPart[], prefixes: readonly string[]): readonly ContextPart[] {
+  if (prefixes.length === 0) return parts;
+  const distinct = distinctPrefixes(prefixes);
+  for (const prefix of distinct) checkId("prefixes", prefix, limits.contextIdBytesMax);
+  return parts.flatMap((part) =>
+    distinct.some((prefix) => part.id.startsWith(prefix))
+      ? part
+      : distinct.filter((prefix) => isInPart(part, prefix)).map((id) => ({ id, isPrefix: true })),
+  );
 }
 
 function checkAtMost(field: string, value: number, limit: number): void {

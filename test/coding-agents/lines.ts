@@ -50,3 +50,16 @@ export function toolStatuses(conversation: Conversation): string[] {
 export function origins({ messages }: Conversation): (string | undefined)[] {
   return messages.map(({ originId }) => originId);
 }
+
+/** Returns Claude's lines for the call of a tool and its result. */
+export function claudeCall(name: string, input: JsonObject, result: JsonObject = {}): JsonObject[] {
+  const id = crypto.randomUUID();
+  return [
+    claudeLine("assistant", [{ type: "tool_use", id, name, input }]),
+    claudeLine("user", [{ type: "tool_result", tool_use_id: id, content: "done", ...result }]),
+  ];
+}
+
+export function claudeLine(role: string, content: unknown): JsonObject {
+  return { type: role, sessionId: "1", uuid: crypto.randomUUID(), message: { role, content } };
+}

@@ -1,4 +1,5 @@
 import type { ConversationCountOptions } from "../../client/conversations.ts";
+import { unseenChangesText } from "../../conversations/files/unseen-changes.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { periodForms } from "../../core/period.ts";
@@ -40,6 +41,10 @@ const grammar = {
     "--model <NAME>": "only those with a call of this model",
     "--error <TEXT>": 'only those with this error, as "converge-ledger usage" words it',
     "--text <WORDS>": "only those with a message that has all these words",
+    "--changed-file <PATH>":
+      "only those in which a coding agent changed this file: /PATH or ./PATH in any worktree, or else the end of a path",
+    "--project <FOLDER>":
+      "only those of coding agents in this folder's repository, with its worktrees and subfolders",
     "--count": "print the numbers of all, failed, waiting and flagged ones, and the agents",
     "--sort <ORDER>": {
       help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost",
@@ -59,6 +64,7 @@ Examples:
   converge-ledger conversations --failed --during today
   converge-ledger conversations --during 2026-03 --sort cost -n 10
   converge-ledger conversations --waiting
+  converge-ledger conversations --project . --changed-file src/main.ts
   converge-ledger conversations otel/ --user user-7 --all --json
 
 Piped text has these columns, separated by tabs: conversation, last change, source, user, turns, tokens, failures,
@@ -79,7 +85,11 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     feedback = flags.flagged === true ? "flagged" : undefined,
   } = flags;
   const contents = { agent, tool, model, error, text, feedback };
-  for (const [name, value] of Object.entries(contents))
+  for (const [name, value] of Object.entries({
+    ...contents,
+    "changed-file": flags.changedFile,
+    project: flags.project,
+  }))
     if (value === "") throw new UsageError(`--${name} is empty; give a value, or leave it out`);
   if (flags.flagged === true && feedback !== "flagged")
     throw new UsageError("--flagged is short for --feedback flagged; give only one of them");
@@ -103,6 +113,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     waiting,
     sort,
     ...contents,
+    ...(await repositoryFilters(session, flags)),
     signal,
   };
   if (flags.count === true) return await printCounts(session, filters);
@@ -135,13 +146,32 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     failed,
     waiting,
     ...Object.values(contents),
+    flags.changedFile,
+    flags.project,
     flags.pageToken,
   ].some(Boolean);
   if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
+  if (flags.changedFile !== undefined) await notify(session, "unseen-changes", unseenChangesText);
   if (lacksText) await notify(session, "not-recorded", notRecordedText);
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
 });
+
+async function repositoryFilters(
+  session: Session,
+  {
+    project,
+    changedFile,
+  }: { readonly project?: string | undefined; readonly changedFile?: string | undefined },
+): Promise<ConversationCountOptions> {
+  if ((project ?? changedFile) === undefined) return {};
+  const { localProject, pathsInWorktrees } = await import("../local-project.ts");
+  const { prefixesOfProject } = await import("../../conversations/files/project.ts");
+  return {
+    changedFile: changedFile && pathsInWorktrees(changedFile),
+    prefixes: project === undefined ? undefined : await prefixesOfProject(session, localProject(project)),
+  };
+}
 
 async function printCounts(session: Session, filters: ConversationCountOptions): Promise<void> {
   const { gaps, ...counts } = await session.client.countConversations(filters);

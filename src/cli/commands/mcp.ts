@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { buildInfo } from "../build-info.ts";
 import { defineCommand, type Grammar } from "../command.ts";
-import { agents, projectPrefix } from "../hook/agents.ts";
+import { agents } from "../hook/agents.ts";
 import { loadSettings, scopeOptions } from "../options.ts";
 import { loadTarget } from "../session.ts";
 
@@ -39,8 +39,11 @@ export const mcpCommand = defineCommand(grammar, async ({ io, tools }, flags) =>
   const { token, fetch } = credentials;
   const client = createLedgerClient({ url, token, fetch, timeoutMs, retryMs: 10_000, onRetry() {} });
   if (io.stdin.isTerminal) await io.stderr.write("waiting for an MCP host on standard input; Ctrl-C ends\n");
+  const { localProject, pathsInWorktrees } = await import("../local-project.ts");
+  const { projectPrefix } = await import("../../conversations/files/project.ts");
+  const disk = { projectOf: localProject, pathsInWorktrees };
   const projectPrefixes = Object.keys(agents).map((agent) => projectPrefix(agent, resolve()));
-  await serveLines({ client, version: buildInfo.version, projectPrefixes }, io.stdin.bytes(), (line) =>
+  await serveLines({ client, version: buildInfo.version, disk, projectPrefixes }, io.stdin.bytes(), (line) =>
     io.stdout.write(line),
   );
 });

@@ -31,6 +31,7 @@ export interface Conversation {
   readonly users: readonly string[];
   readonly owner?: string | undefined;
   readonly title?: string | undefined;
+  readonly changedFiles?: History["changedFiles"];
   readonly subagents?: History["subagents"];
   readonly toolDurations?: History["toolDurations"];
   readonly caveats: readonly Caveat[];
@@ -135,6 +136,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       users: this.#isStale ? [] : this.#usersOf(history),
       owner,
       title,
+      changedFiles: history.changedFiles,
       subagents: history.subagents,
       toolDurations: history.toolDurations,
       caveats: distinctCaveats(caveats),

@@ -28,6 +28,8 @@ export interface History {
   readonly caveats?: Iterable<Caveat>;
   /** The name that the program or the user has given the conversation. */
   readonly title?: string | undefined;
+  /** The paths of the files that a coding agent's editing tools have changed. */
+  readonly changedFiles?: readonly string[] | undefined;
   /** The ids of the subagents that should have transcripts of their own. */
   readonly subagents?: readonly string[] | undefined;
   /** The milliseconds of the tool calls whose messages are in another context of the conversation, by the id of the call. */

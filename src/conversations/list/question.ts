@@ -8,12 +8,14 @@ import type { RowQuery } from "../../catalog/catalog-store.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { parsePeriod, type Period } from "../../core/period.ts";
+import { distinctPrefixes } from "../../core/prefix-list.ts";
 import { refused } from "../../core/reasons.ts";
 import { type FeedbackTest, parseFeedbackFilter } from "../../feedback/summary.ts";
 import type { ListConversationsRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { checkListLimit } from "../../ledger/request-checks.ts";
 import { AllWords } from "./all-words.ts";
 import { frameworks } from "../formats/formats.ts";
+import { FileFilter } from "./file-filter.ts";
 import { endOfRank, type ListOrder, ordersBySort } from "./order.ts";
 import { type ListToken, parseListToken } from "./page-token.ts";
 
@@ -23,6 +25,7 @@ export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byI
   readonly order: ListOrder;
   readonly during: RowQuery["during"];
   readonly words: AllWords | undefined;
+  readonly files: FileFilter | undefined;
   readonly feedbackTest: FeedbackTest | undefined;
   readonly token: ListToken;
 }
@@ -44,6 +47,8 @@ export function questionOf(request: ListRequest): Question {
     sinceNs: request.sinceNs < limits.timeNsMax ? request.sinceNs : limits.timeNsMax,
     order,
     words: /^[\s*]*$/.test(request.text) ? undefined : new AllWords(request.text),
+    prefixes: distinctPrefixes(request.prefixes),
+    files: request.changedFiles.length === 0 ? undefined : new FileFilter(request.changedFiles),
     feedbackTest: request.feedback === "" ? undefined : parseFeedbackFilter(request.feedback),
     during: nowMs === undefined ? undefined : millisecondsOf(parsePeriod(during, nowMs, request.timeZone)),
     token: { ...token, nowMs, after: token.after ?? (beginsAtUntil ? endOfRank(untilNs) : undefined) },
@@ -51,8 +56,11 @@ export function questionOf(request: ListRequest): Question {
 }
 
 /** True if it has a filter that neither the ids nor the columns of the catalog decide. */
-export function needsRows({ user, source, agent, tool, model, error, feedback, words }: Question): boolean {
-  return [user, source, agent, tool, model, error, feedback, words].some(Boolean);
+export function needsRows(question: Question): boolean {
+  const { user, source, agent, tool, model, error, feedback, words, files, prefixes } = question;
+  return (
+    [user, source, agent, tool, model, error, feedback, words, files].some(Boolean) || prefixes.length > 0
+  );
 }
 
 function orderOf({ sort, byId }: ListRequest): ListOrder {

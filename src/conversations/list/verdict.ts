@@ -7,9 +7,11 @@
 import { isWorthListing, summaryOfRows } from "../../catalog/line.ts";
 import { quote } from "../../core/errors.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { isCodingAgent } from "../formats/coding-agents.ts";
 import type { ReadingCall } from "../ledger-port.ts";
 import { ownTimesOf } from "../summary.ts";
 import { hasFailed, hasWantedSteps, isDuring, stepsOfChat } from "./chat-steps.ts";
+import { unknownFilesOf } from "./file-filter.ts";
 import { undecidedText } from "./gaps.ts";
 import { mayHideUser } from "./hidden-user.ts";
 import type { Question } from "./question.ts";
@@ -23,9 +25,13 @@ interface Verdict {
 
 export async function verdictOf(call: ReadingCall, chat: Chat, question: Question): Promise<Verdict> {
   const { listed, halves } = chat;
-  const { source, user, failed, waiting, during, sinceNs, untilNs } = question;
+  const { source, user, failed, waiting, during, sinceNs, untilNs, files, prefixes } = question;
+  if (prefixes.length > 0 && !prefixes.some((prefix) => listed.id.startsWith(prefix))) return {};
+  if (files !== undefined && !halves.some((half) => half.source === undefined || isCodingAgent(half.source)))
+    return {};
   if (source !== "" && !halves.some((half) => (half.source ?? source) === source)) return {};
-  const summary = summaryOfChat(chat);
+  const changedFile = files?.matchIn(chat);
+  const summary = changedFile === undefined ? summaryOfChat(chat) : { ...summaryOfChat(chat), changedFile };
   if (summary.updatedAtNs < sinceNs || (untilNs > 0n && summary.updatedAtNs >= untilNs)) return {};
 
   const undecided = (problem: string | undefined): Verdict =>
@@ -45,6 +51,8 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
     !hasWantedSteps(chat, question)
   )
     return undecided(gaps[0]?.text ?? unread);
+  if (files !== undefined && changedFile === undefined)
+    return undecided(gaps[0]?.text ?? unread ?? unknownFilesOf(chat));
   if (question.feedbackTest?.(summary.feedback) === false) return undecided(gaps[0]?.text);
 
   if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };

@@ -383,6 +383,7 @@ class AsyncLedger:
         model: str | None = None,
         error: str | None = None,
         text: str | None = None,
+        changed_file: str | None = None,
         sort: str | None = None,
         by_id: bool = False,
         limit: int | None = 20,
@@ -401,6 +402,7 @@ class AsyncLedger:
             agent: An application, a service or a named agent.
             tool: With `model` and the `error` of a usage report, what one step within `during` must have.
             text: One message has all these words and "quoted phrases".
+            changed_file: A coding agent changed it, other than by a shell command: an absolute path, or its end.
             sort: The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens`, `cost`.
             by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.
             limit: None lists all.
@@ -410,6 +412,7 @@ class AsyncLedger:
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
             **texts_of(feedback=feedback, agent=agent, tool=tool, model=model, error=error, text=text),
+            "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
             "failed": bool(failed),
             "waiting": bool(waiting),
             "sort": optional_text("sort", sort),
@@ -433,12 +436,14 @@ class AsyncLedger:
         model: str | None = None,
         error: str | None = None,
         text: str | None = None,
+        changed_file: str | None = None,
     ) -> ConversationCounts:
         """Counts what `conversations` lists, for at most 20 seconds. Raises UNIMPLEMENTED up to 0.4.0."""
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
             **texts_of(agent=agent, tool=tool, model=model, error=error, text=text),
+            "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
             "joinTwins": True,
         }
         return await count_conversations(self._transport, filters)

@@ -72,6 +72,8 @@ class ConversationSummary:
     """Its open approvals and interrupts."""
     spend: Spend | None = None
     """Unlike `cost`, it includes estimates."""
+    changed_file: str | None = field(default=None, kw_only=True)
+    """In a list with `changed_file`: the first path that matches."""
     feedback: FeedbackSummary | None = None
     match: ConversationMatch | None = None
 
@@ -219,6 +221,7 @@ def _refuse_ignored(filters: Message) -> None:
     uses = {
         name: filters[name] for name in ("during", "waiting", "agent", "tool", "model", "error", "feedback", "text")
     }
+    uses["changed_file"] = filters["changedFiles"]
     uses["sort"] = filters["sort"] not in ("", "changed")
     for name, is_used in uses.items():
         if is_used:
@@ -257,6 +260,7 @@ def _read_summary(message: Message) -> ConversationSummary:
         last_error=message.get("lastError", ""),
         waits_for=message.get("waitsFor", ""),
         spend=read_spend(message["spend"]) if "spend" in message else None,
+        changed_file=message.get("changedFile"),
         feedback=read_feedback_summary(message["feedback"]) if "feedback" in message else None,
         match=_read_match(message["match"]) if "match" in message else None,
     )

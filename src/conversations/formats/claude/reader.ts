@@ -16,6 +16,7 @@ import { bytesOfAll } from "../history/timeline.ts";
 import { costOf } from "../message-of.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Calls, type LineMessages } from "./calls.ts";
+import { Edits } from "./edits.ts";
 import { isCopy, messagesOf } from "./messages.ts";
 import { LongOutputs } from "./long-outputs.ts";
 import { toolOutputKey } from "./tool-output.ts";
@@ -52,6 +53,7 @@ class ClaudeReader implements FormatReader {
   readonly #started = new Set<string>();
   #isInCopy = false;
   readonly #calls = new Calls();
+  readonly #edits = new Edits();
   readonly #queue = new PromptQueue();
   /** By the type of the line. */
   readonly #titles = new Map<unknown, string>();
@@ -81,6 +83,7 @@ class ClaudeReader implements FormatReader {
     if (this.#lines.has(uuid)) return "read";
     const hasName = this.#noteNames(json);
     this.#noteSubagent(json);
+    this.#edits.add(json);
     const isOfQueue = json["type"] === "queue-operation";
     const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
@@ -109,6 +112,7 @@ class ClaudeReader implements FormatReader {
       messages,
       subagents: [...this.#started].filter((id) => !this.#subagents.has(id)),
       title: this.#title(),
+      changedFiles: this.#edits.files.paths,
       caveats: [...caveatsOf(messages), ...this.#calls.caveats],
     };
   }

@@ -17,6 +17,7 @@ import { withProvider } from "../providers.ts";
 import { tokensOf } from "../usage.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { isEncrypted, messagesOf } from "./messages.ts";
+import { Patches } from "./patches.ts";
 import { Thread } from "./thread.ts";
 import { ToolRuns } from "./tool-runs.ts";
 import { codexEntry, codexKey } from "./words.ts";
@@ -32,6 +33,7 @@ class CodexReader implements FormatReader {
   readonly #messages: StoredMessage[] = [];
   readonly #caveats = new Set<Caveat>();
   readonly #thread = new Thread();
+  readonly #patches = new Patches();
   readonly #tools = new ToolRuns();
   /** The positions of the messages that no rewind has undone. */
   readonly #live: number[] = [];
@@ -59,6 +61,7 @@ class CodexReader implements FormatReader {
     if (!isJsonObject(line)) return "unreadable";
     const payload = asObject(line["payload"]);
     this.#thread.add(line, payload);
+    this.#patches.add(line, payload);
     const messages = this.#read(line, payload, value);
     const isWhole = this.#abridger === undefined && messages.length > 0;
     this.keptBytes += isWhole ? value.payload.length : bookkeepingBytes;
@@ -69,7 +72,12 @@ class CodexReader implements FormatReader {
 
   history(): History {
     const messages = [...this.#messages];
-    return { messages, title: this.#title, caveats: [...caveatsOf(messages), ...this.#caveats] };
+    return {
+      messages,
+      title: this.#title,
+      changedFiles: this.#patches.files.paths,
+      caveats: [...caveatsOf(messages), ...this.#caveats],
+    };
   }
 
   #read({ type, timestamp }: JsonObject, payload: JsonObject, source: Source): Message[] {

@@ -5,6 +5,7 @@
  */
 
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { ChangedFiles } from "../../files/changed-files.ts";
 import { type Part, type Source, type StoredMessage, storedMessage } from "../../message.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { claude } from "../claude/reader.ts";
@@ -15,6 +16,7 @@ import { contentKeyOf, marked } from "../history-order.ts";
 import { bytesOfAll } from "../history/timeline.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
+import { editedPathsOf } from "./edits.ts";
 import { isAcknowledgement, isSynthetic, messagesOf } from "./messages.ts";
 import { geminiEntry, geminiKey } from "./words.ts";
 
@@ -29,6 +31,7 @@ class GeminiReader implements FormatReader {
   /** From a compaction to the next answer: the ids that may be copies. */
   #kept: unknown[] | undefined;
   readonly #subagents = new Set<string>();
+  readonly #files = new ChangedFiles();
   #hasAnswer = false;
   #agent: string | undefined;
   #title: string | undefined;
@@ -72,7 +75,13 @@ class GeminiReader implements FormatReader {
     const messages = [...this.#messages].flatMap(([id, own]) =>
       own.map((message) => marked(message, this.#removed.has(id) ? "removed" : undefined)),
     );
-    return { messages, subagents: [...this.#subagents], title: this.#title, caveats: caveatsOf(messages) };
+    return {
+      messages,
+      subagents: [...this.#subagents],
+      title: this.#title,
+      changedFiles: this.#files.paths,
+      caveats: caveatsOf(messages),
+    };
   }
 
   #addRecord(record: JsonObject, source: Source): void {
@@ -80,6 +89,7 @@ class GeminiReader implements FormatReader {
     if (typeof id !== "string") return;
     for (const { agentId } of objectsIn(record["toolCalls"]))
       if (typeof agentId === "string") this.#subagents.add(agentId);
+    for (const path of editedPathsOf(record)) this.#files.add(path);
     const before = this.#messages.get(id);
     const facts = { agent: this.#agent, timeNs: timeNsOf(timestamp), originId: globalId(id) };
     const followsSummary = isAcknowledgement(record);

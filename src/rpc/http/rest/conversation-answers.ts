@@ -74,6 +74,8 @@ async function listRequestOf({ query, ledger }: Asked): Promise<ListRequest> {
     error: query.text("error") ?? "",
     feedback: query.text("feedback") ?? "",
     text: query.text("text") ?? "",
+    changedFiles: [query.text("changed_file") ?? []].flat(),
+    prefixes: [],
     joinTwins: true,
     byId: query.text("order") === "id",
     limit: query.number("limit") || limits.conversationsDefault,

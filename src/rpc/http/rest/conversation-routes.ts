@@ -39,6 +39,12 @@ const filters: readonly QueryParameter[] = [
     guesses: ["q", "query", "search"],
     description: "only those with a message that has all these words",
   },
+  {
+    name: "changed_file",
+    guesses: ["file", "path", "changed"],
+    description:
+      "only those in which a coding agent changed this file, other than by a shell command: an absolute path, or its end",
+  },
 ];
 
 const parameters: readonly QueryParameter[] = [

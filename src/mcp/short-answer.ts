@@ -1,0 +1,146 @@
+/**
+ * The answer of `recall` about the transcripts of coding agents: a few kilobytes, by conversation, and talk first.
+ *
+ * @module
+ */
+
+import type { SearchHit, SearchOptions, SearchResult } from "../client/index.ts";
+import { limits } from "../core/limits.ts";
+import { contentBytesMax, sentBytes } from "./answer-size.ts";
+import type { HitVersions } from "./hit-versions.ts";
+import { isNote } from "./notes.ts";
+import type { ShortPage } from "./question-page.ts";
+import { shownHit } from "./shown-hit.ts";
+import type { Call } from "./tool.ts";
+import { conversationOf, isOfTranscript, roleOf, shortHit } from "./transcript-hit.ts";
+
+/** The hits of one conversation, the best first; or any other single hit. */
+type Group = readonly [SearchHit, ...SearchHit[]];
+
+interface ShownGroup {
+  readonly entries: object[];
+  readonly others: readonly SearchHit[];
+}
+
+interface Answer {
+  readonly entries: readonly object[];
+  readonly next: ShortPage | undefined;
+  readonly result: SearchResult;
+}
+
+/** Leaves room for `next` within 4 KiB. */
+const entriesBytesMax = 3950;
+/** The factor for the score of a line that is no talk. It still leads if it matches far better. */
+const workWeight = 0.5;
+const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
+const titleLengthMax = 60;
+const laterTextBytes = 200;
+
+/** Notes do not count: they stand beside every kind of conversation. */
+export function isMostlyOfTranscripts(hits: readonly SearchHit[]): boolean {
+  return 2 * hits.filter(isOfTranscript).length > hits.filter((hit) => !isNote(hit)).length;
+}
+
+export class ShortAnswer {
+  readonly #call: Call;
+  readonly #options: SearchOptions;
+  readonly #versions: HitVersions;
+  /** The ids of the entries so far. A correction can be a hit, and the current version of another. */
+  readonly #shownIds = new Set<string>();
+  #room = entriesBytesMax;
+  #entriesLeft: number;
+
+  constructor(call: Call, options: SearchOptions, versions: HitVersions, entriesMax: number) {
+    this.#call = call;
+    this.#options = options;
+    this.#versions = versions;
+    this.#entriesLeft = entriesMax;
+  }
+
+  async read({ token, skip }: ShortPage): Promise<Answer> {
+    const batch = { near: false, limit: limits.searchHitsMax, pageToken: token };
+    const result = await this.#call.client.search({ ...this.#options, groupBy: undefined, ...batch });
+    const groups = this.#groupsOf(result.hits).slice(skip);
+    const shown: ShownGroup[] = [];
+    for (const [best, ...others] of groups) {
+      const entries = await this.#entriesOf(best, await this.#headingOf(best, others.length));
+      if (!this.#take(entries) && shown.length > 0) break;
+      shown.push({ entries, others });
+    }
+    if (this.#options.groupBy === undefined) await this.#addOtherHits(shown);
+    const nextBatch = result.nextPageToken === "" ? undefined : { token: result.nextPageToken, skip: 0 };
+    const next = shown.length < groups.length ? { token, skip: skip + shown.length } : nextBatch;
+    return { entries: shown.flatMap(({ entries }) => entries), next, result };
+  }
+
+  get #isGrouped(): boolean {
+    const { conversation, context, groupBy } = this.#options;
+    return groupBy !== undefined || (conversation ?? context) === undefined;
+  }
+
+  #groupsOf(hits: readonly SearchHit[]): Group[] {
+    const ranked = hits.map((hit) => ({ hit, rank: rankOf(hit) })).sort((a, b) => b.rank - a.rank);
+    const groups = Map.groupBy(
+      ranked.map(({ hit }) => hit),
+      (hit) =>
+        this.#isGrouped && (isOfTranscript(hit) || this.#options.groupBy) ? conversationOf(hit) : hit,
+    );
+    return [...groups.values()].flatMap(([best, ...others]): Group[] => (best ? [[best, ...others]] : []));
+  }
+
+  async #entriesOf(hit: SearchHit, heading: object): Promise<object[]> {
+    const [versions = []] = await this.#versions.of([hit], 0);
+    const entries: object[] = [];
+    for (const version of versions) {
+      if (this.#shownIds.has(version.linked.id)) continue;
+      this.#shownIds.add(version.linked.id);
+      if (isOfTranscript(version.hit))
+        entries.push({ ...version.mark, ...heading, ...shortHit(version.hit, this.#options.text ?? "") });
+      else entries.push(shownHit(version, { textBytes: laterTextBytes }, contentBytesMax / 4));
+    }
+    return entries;
+  }
+
+  async #headingOf(hit: SearchHit, otherCount: number): Promise<object> {
+    if (!this.#isGrouped || !isOfTranscript(hit)) return {};
+    const { client, signal } = this.#call;
+    const id = conversationOf(hit);
+    const { conversations } = await client.conversations({
+      prefix: id,
+      byId: true,
+      limit: 1,
+      pagesMax: 1,
+      signal,
+    });
+    const summary = conversations.find((each) => each.id === id);
+    const title = (summary?.title || summary?.firstQuestion)?.slice(0, titleLengthMax).toWellFormed();
+    return {
+      ...(title && { title }),
+      ...(summary?.user && { user: summary.user.slice(0, 200).toWellFormed() }),
+      ...(otherCount > 0 && { hits: otherCount + 1 }),
+    };
+  }
+
+  /** The conversations share the remaining room in turns. */
+  async #addOtherHits(shown: readonly ShownGroup[]): Promise<void> {
+    for (let at = 0; shown.some(({ others }) => at < others.length); at += 1)
+      for (const { entries, others } of shown) {
+        const hit = others[at];
+        if (hit === undefined) continue;
+        const added = await this.#entriesOf(hit, {});
+        if (!this.#take(added)) return;
+        entries.push(...added);
+      }
+  }
+
+  /** Returns false if the answer is full. */
+  #take(entries: readonly object[]): boolean {
+    this.#room -= sentBytes(entries);
+    this.#entriesLeft -= entries.length;
+    return this.#room >= 0 && this.#entriesLeft >= 0;
+  }
+}
+
+function rankOf(hit: SearchHit): number {
+  return !isOfTranscript(hit) || talkRoles.has(roleOf(hit)) ? hit.score : hit.score * workWeight;
+}
