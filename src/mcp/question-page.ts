@@ -33,10 +33,10 @@ export function digestOf(ref: string): string {
   return crc32(ref).toString(16).padStart(8, "0");
 }
 
-/** The place of a short answer. The hits of one page of the search fill several answers. */
+/** The place of a short answer. One batch of hits fills several answers. */
 export interface ShortPage {
   readonly token: string;
-  /** The number of that page's groups in earlier answers. */
+  /** The number of the batch's groups in earlier answers. */
   readonly skip: number;
 }
 

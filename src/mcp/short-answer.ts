@@ -31,7 +31,9 @@ interface Answer {
 /** Leaves room for `next` within 4 KiB. */
 const entriesBytesMax = 3950;
 /** The factor for the score of a line that is no talk. It still leads if it matches far better. */
-const workWeight = 0.5;
+const workWeight = 0.4;
+const batchPagesMax = 3;
+const preferredHitsMin = 4;
 const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 const titleLengthMax = 60;
 const laterTextBytes = 200;
@@ -58,8 +60,7 @@ export class ShortAnswer {
   }
 
   async read({ token, skip }: ShortPage): Promise<Answer> {
-    const batch = { near: false, limit: limits.searchHitsMax, pageToken: token };
-    const result = await this.#call.client.search({ ...this.#options, groupBy: undefined, ...batch });
+    const result = await this.#searchBatch(token);
     const groups = this.#groupsOf(result.hits).slice(skip);
     const shown: ShownGroup[] = [];
     for (const [best, ...others] of groups) {
@@ -71,6 +72,19 @@ export class ShortAnswer {
     const nextBatch = result.nextPageToken === "" ? undefined : { token: result.nextPageToken, skip: 0 };
     const next = shown.length < groups.length ? { token, skip: skip + shown.length } : nextBatch;
     return { entries: shown.flatMap(({ entries }) => entries), next, result };
+  }
+
+  /** Tool output that repeats a word can fill a whole page of the search, and the talk is then on a later one. */
+  async #searchBatch(pageToken: string): Promise<SearchResult> {
+    const { client } = this.#call;
+    const options = { ...this.#options, groupBy: undefined, near: false, limit: limits.searchHitsMax };
+    let batch = await client.search({ ...options, pageToken });
+    for (let pages = 1; pages < batchPagesMax && batch.nextPageToken !== ""; pages += 1) {
+      if (batch.hits.filter(isPreferred).length >= preferredHitsMin) break;
+      const page = await client.search({ ...options, pageToken: batch.nextPageToken });
+      batch = { ...page, hits: [...batch.hits, ...page.hits] };
+    }
+    return batch;
   }
 
   get #isGrouped(): boolean {
@@ -141,6 +155,10 @@ export class ShortAnswer {
   }
 }
 
+function isPreferred(hit: SearchHit): boolean {
+  return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
+}
+
 function rankOf(hit: SearchHit): number {
-  return !isOfTranscript(hit) || talkRoles.has(roleOf(hit)) ? hit.score : hit.score * workWeight;
+  return isPreferred(hit) ? hit.score : hit.score * workWeight;
 }

@@ -14,8 +14,16 @@ function heredocOf(path: string): string {
   return `apply_patch <<'EOF'\n${patchOf(path)}\nEOF\n`;
 }
 
-async function changedByCodex(name: string, given: string | object, output: string, ...events: JsonObject[]): Promise<readonly string[]> {
-  const call = typeof given === "string" ? { type: "custom_tool_call", input: given } : { type: "function_call", arguments: JSON.stringify(given) };
+async function changedByCodex(
+  name: string,
+  given: string | object,
+  output: string,
+  ...events: JsonObject[]
+): Promise<readonly string[]> {
+  const call =
+    typeof given === "string"
+      ? { type: "custom_tool_call", input: given }
+      : { type: "function_call", arguments: JSON.stringify(given) };
   const { changedFiles = [] } = await readLines("codex-line", [
     { type: "session_meta", payload: { id: "1", cwd: "/shop" } },
     { type: "response_item", payload: { ...call, name, call_id: "c" } },
@@ -32,7 +40,11 @@ test("Claude's edits count once they have succeeded, also those of subagents", a
     ...claudeCall("Read", { file_path: "/shop/read" }),
     ...claudeCall("Edit", { file_path: "/shop/failed" }, { is_error: true }),
     ...claudeCall("Write", { file_path: "/shop/waiting" }).slice(0, 1),
-    ...claudeCall("MultiEdit", { file_path: "progress" }).map((message) => ({ type: "progress", cwd: "/shop", data: { message } })),
+    ...claudeCall("MultiEdit", { file_path: "progress" }).map((message) => ({
+      type: "progress",
+      cwd: "/shop",
+      data: { message },
+    })),
   ];
   const { changedFiles } = await readLines("line", main, claudeCall("Write", { file_path: "/shop/sub" }));
   expect(changedFiles).toEqual(["/shop/edit", "/shop/notebook", "/shop/progress", "/shop/sub"]);
@@ -50,8 +62,18 @@ test.each<[string, string | object, string, string[]]>([
   ["apply_patch", patchOf("a.ts"), "apply_patch verification failed: no", []],
   ["shell", { command: ["apply_patch", patchOf("a.ts")], workdir: "/b" }, success, ["/b/a.ts"]],
   ["shell", { command: ["bash", "-lc", `cd 'b c' && ${heredocOf("a.ts")}`] }, success, ["/shop/b c/a.ts"]],
-  ["exec_command", { cmd: heredocOf("a.ts") + heredocOf("b.ts") }, `Exit code: 1\n${success}`, ["/shop/a.ts"]],
-  ["shell_command", { command: `${heredocOf("a.ts")}true` }, "Exit code: 0\nFailed to find expected lines", []],
+  [
+    "exec_command",
+    { cmd: heredocOf("a.ts") + heredocOf("b.ts") },
+    `Exit code: 1\n${success}`,
+    ["/shop/a.ts"],
+  ],
+  [
+    "shell_command",
+    { command: `${heredocOf("a.ts")}true` },
+    "Exit code: 0\nFailed to find expected lines",
+    [],
+  ],
   ["exec_command", { cmd: `cat <<EOF\n${patchOf("a.ts")}\nEOF` }, "Exit code: 0", []],
   ["exec", `await tools.apply_patch(${JSON.stringify(patchOf("a.ts"))})`, "Script completed", ["/shop/a.ts"]],
 ])("Codex's patch %# in %s", async (name, given, output, expected) => {
@@ -60,9 +82,16 @@ test.each<[string, string | object, string, string[]]>([
 
 test("Codex's events are preferred to the text of a script", async () => {
   const script = `await tools.apply_patch(${JSON.stringify(patchOf("a.ts"))})`;
-  const refused = { type: "patch_apply_end", call_id: "exec-1", success: false, changes: { "/shop/a.ts": {} } };
+  const refused = {
+    type: "patch_apply_end",
+    call_id: "exec-1",
+    success: false,
+    changes: { "/shop/a.ts": {} },
+  };
   const item = { type: "FileChange", id: "exec-2", status: "completed", changes: { "/shop/b.ts": {} } };
-  expect(await changedByCodex("exec", script, "", refused, { type: "item_completed", item })).toEqual(["/shop/b.ts"]);
+  expect(await changedByCodex("exec", script, "", refused, { type: "item_completed", item })).toEqual([
+    "/shop/b.ts",
+  ]);
 });
 
 test("Gemini's edits count if they have succeeded", async () => {
@@ -72,7 +101,9 @@ test("Gemini's edits count if they have succeeded", async () => {
     { name: "write_file", status: "cancelled", args: { file_path: "c" } },
     { name: "read_file", status: "success", args: { file_path: "d" } },
   ];
-  const { changedFiles } = await readLines("gemini-line", [{ id: "1", type: "gemini", content: "", toolCalls }]);
+  const { changedFiles } = await readLines("gemini-line", [
+    { id: "1", type: "gemini", content: "", toolCalls },
+  ]);
   expect(changedFiles).toEqual(["/shop/a", "b"]);
 });
 
@@ -94,10 +125,15 @@ test("any path comes through a patch, a script and the catalog's line", async ()
   const pieces = ["a", "/b", "ü", "😀", "😁", " c", '"', "'", "$(d)", `/${"0f".repeat(16)}`];
   let seed = 64;
   const piece = (): string | undefined => pieces[(seed = (seed * 48_271) % 2_147_483_647) % pieces.length];
-  const changedFiles = Array.from({ length: 60 }, () => `/shop${Array.from({ length: 4 }, piece).join("")}`).sort();
+  const changedFiles = Array.from(
+    { length: 60 },
+    () => `/shop${Array.from({ length: 4 }, piece).join("")}`,
+  ).sort();
   for (const path of changedFiles) {
     expect(await changedByCodex("exec_command", { cmd: heredocOf(path) }, success)).toEqual([path]);
-    expect(await changedByCodex("exec", `tools.apply_patch(${JSON.stringify(patchOf(path))})`, "")).toEqual([path]);
+    expect(await changedByCodex("exec", `tools.apply_patch(${JSON.stringify(patchOf(path))})`, "")).toEqual([
+      path,
+    ]);
   }
   const line = { ...emptyLine("chat"), changedFiles };
   expect(decodeLine("chat", encodeLine(line))).toEqual(line);

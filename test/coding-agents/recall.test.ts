@@ -27,7 +27,9 @@ interface Answer {
 const held = new AsyncDisposableStack();
 afterAll(() => held.disposeAsync());
 const home = realpathSync(held.use(temporaryDirectory()).path);
-const server = held.use(await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), { drainMs: "0" }));
+const server = held.use(
+  await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), { drainMs: "0" }),
+);
 const client = createLedgerClient({ url: server.url });
 const { signal } = new AbortController();
 
@@ -52,7 +54,11 @@ async function store(folder: string, day: number): Promise<string> {
     claudeLine("assistant", "It opens again."),
   ];
   for (const line of lines)
-    await client.append(context, `line:${String(line["type"])}`, JSON.stringify({ ...line, cwd, timestamp: `2026-03-0${day}T00:00:00Z` }));
+    await client.append(
+      context,
+      `line:${String(line["type"])}`,
+      JSON.stringify({ ...line, cwd, timestamp: `2026-03-0${day}T00:00:00Z` }),
+    );
   return context;
 }
 
@@ -80,7 +86,12 @@ test("a project is its repository, from any of its folders", async () => {
 
 test("--recent covers the repository, by the conversations' own time", async () => {
   const output = await recentOutput({ signal, loadClient: async () => client }, "claude", `${home}/fix`, 2);
-  expect([...(output.match(/claude\/[\w/-]+|2026-03-\d+/g) ?? [])]).toEqual([main, "2026-03-09", worktree, "2026-03-08"]);
+  expect([...(output.match(/claude\/[\w/-]+|2026-03-\d+/g) ?? [])]).toEqual([
+    main,
+    "2026-03-09",
+    worktree,
+    "2026-03-08",
+  ]);
 });
 
 test("a changed file is found in all worktrees", async () => {
@@ -88,7 +99,9 @@ test("a changed file is found in all worktrees", async () => {
   expect(await listed({ changed_file: "log" })).toEqual([]);
   expect((await client.countConversations({ changedFile: "api/gate.ts" })).all?.count).toBe(1);
   const answer = await fetch(`${server.url}/v1/conversations?changed_file=shop-2/gate.ts`);
-  expect(await answer.json()).toMatchObject({ conversations: [{ id: foreign, changedFile: `${home}/shop-2/gate.ts` }] });
+  expect(await answer.json()).toMatchObject({
+    conversations: [{ id: foreign, changedFile: `${home}/shop-2/gate.ts` }],
+  });
   expect((await fetch(`${server.url}/v1/conversations?changed_file=`)).status).toBe(400);
 
   const io = memoryIo({ env: { CONVERGE_LEDGER_URL: server.url } });
@@ -99,9 +112,14 @@ test("a changed file is found in all worktrees", async () => {
 
 test("a conversation reads as talk, with tool output on request", async () => {
   const talk = await read({});
-  expect(talk.slice(1)).toMatchObject([{ text: "I will look.\nNow the fix.", calls: 2, skip: 1 }, { text: "It opens again." }]);
+  expect(talk.slice(1)).toMatchObject([
+    { text: "I will look.\nNow the fix.", calls: 2, skip: 1 },
+    { text: "It opens again." },
+  ]);
   expect(await read({ limit: 1 })).toEqual(talk);
-  expect((await read({ detail: "calls", skip: 1, limit: 1 })).map(({ kind }) => kind).join()).toBe("text,call,text,call,text");
+  expect((await read({ detail: "calls", skip: 1, limit: 1 })).map(({ kind }) => kind).join()).toBe(
+    "text,call,text,call,text",
+  );
   expect((await read({ detail: "all", from: `${main}@4` }))[0]?.text).toContain("tide");
 });
 
@@ -123,5 +141,8 @@ test("a note among transcripts keeps its correction", async () => {
   await pages("remember", { text: "The harbour is closed." });
   await pages("remember", { text: "Ships may enter.", replaces: ["memory@1"] });
   const entries = (await pages("recall", { query: "harbour closed" })).flatMap((page) => page.entries);
-  expect(entries.filter(({ context }) => context === "memory")).toMatchObject([{ ref: "memory@2" }, { replaced_by: "memory@2" }]);
+  expect(entries.filter(({ context }) => context === "memory")).toMatchObject([
+    { ref: "memory@2" },
+    { replaced_by: "memory@2" },
+  ]);
 });

@@ -15,7 +15,12 @@ type Reach = Pick<Run, "signal" | "loadClient">;
 const questionLengthMax = 160;
 
 /** Returns the output that adds a project's latest conversations to the agent's context; empty if there are none. */
-export async function recentOutput(run: Reach, agent: string, folder: string, limit: number): Promise<string> {
+export async function recentOutput(
+  run: Reach,
+  agent: string,
+  folder: string,
+  limit: number,
+): Promise<string> {
   const { conversations } = await latestOf(run, agent, folder, limit);
   if (conversations.length === 0) return "";
   const lines = conversations.map(({ id, ended, updated, firstQuestion }) =>
