@@ -80,6 +80,7 @@ const longFiles = [
   "cli/hook/failures",
   "cli/hook/settings",
   "cli/hook/storing",
+  "cli/sync/sync",
   "cli/import/chat-exports",
   "cli/import/erased",
   "cli/tail-contexts",

@@ -11,7 +11,7 @@ import { countText, escapeText } from "../text.ts";
 
 const grammar = {
   description: "append the records of JSON Lines, a JSON array or CSV; safe to run again",
-  arguments: [["[FILE...]", "the files, in order; - or none is standard input"]],
+  arguments: [["[FILE...]", "files or folders, in order; - or none is standard input"]],
   options: {
     "--context <CTX>": { help: "the context of all entries", conflicts: ["contextField"] },
     "--context-field <FIELD>": "take the context from a field or column; a.b is b within a",
@@ -73,7 +73,7 @@ Examples:
   converge-ledger import events.jsonl --context-field agent --prefix agents/ --key-field type
   converge-ledger import orders.csv --context orders --time-field "Order date"
   converge-ledger import tickets.csv --conversation-field Ref --user-role Buyer --dry-run
-  converge-ledger import ~/.claude/projects/*/*.jsonl
+  converge-ledger import ~/.claude/projects
   gunzip -c entries.jsonl.gz | converge-ledger import --prefix copy/
 
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
@@ -85,8 +85,9 @@ Run the same command again after a failure, when the file has grown, or on the n
 export type ImportOptions = OptionsOf<typeof grammar>;
 
 /** `import [FILE...]`: appends the records of JSON Lines, JSON arrays and CSV. */
-export const importCommand = serverCommand(grammar, async (session, files, options) => {
+export const importCommand = serverCommand(grammar, async (session, paths, options) => {
   const { io, json } = session;
+  const files = await (await import("../import/folders.ts")).withFolderContents(session, paths);
   if (files.length === 0 && io.stdin.isTerminal)
     throw new UsageError("missing FILE: name the files, or pipe the records to standard input");
   if (files.length > 1 && options.source !== undefined)
@@ -122,6 +123,8 @@ export const importCommand = serverCommand(grammar, async (session, files, optio
     await appender.tellReplaced(session);
   }
   const { added, present, contexts } = totals;
+  if (io.memory !== undefined && !dryRun)
+    await (await import("../until-searchable.ts")).untilSearchable(session, added > 0);
   const wantsRecords = hasRecordFlags(options) || options.shape === "records";
   const isReported = dryRun || report.made.conversations > 0 || (report.mayHaveChats && !wantsRecords);
   for (const [notice, message] of isReported ? report.notices : [])

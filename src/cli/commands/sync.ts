@@ -24,6 +24,7 @@ Examples:
   converge-ledger sync claude --url http://localhost:8080
 
 It looks in ~/.claude, ~/.codex and ~/.gemini, or where CLAUDE_CONFIG_DIR, CODEX_HOME and GEMINI_CLI_HOME say.
+Folders that the hook excludes in the settings there are excluded too.
 A bad line or file is named, and the rest is stored. The exit code is 1 if a file has failed.`,
 } as const satisfies Grammar;
 

@@ -19,6 +19,8 @@ export interface Compared {
 
 /** Returns a hexadecimal digest that is equal for two exports of one record. It is never stored. */
 export function fingerprintOf(kind: RecordKind, record: Compared): string {
+  const start = kind === "transcript" ? geminiStartOf(record) : undefined;
+  if (start !== undefined) return hash("sha256", start);
   // The hook leaves out secrets, and a session store gives its lines no metadata.
   if (kind === "transcript")
     return hash("sha256", comparedFormOf(withoutFileReferences(compactJson(record.json, Infinity) ?? "")));
@@ -26,6 +28,12 @@ export function fingerprintOf(kind: RecordKind, record: Compared): string {
   // Equal rows under the keys "january" and "february" are two records. Version 0.3.0 kept the spaces before a cell.
   const key = kind === "record" ? record.key.replaceAll(/\s/g, "") : "";
   return hash("sha256", JSON.stringify([record.id?.trim(), key, compared]));
+}
+
+/** Gemini CLI gives the first line other members when it converts an older chat. Returns undefined for any other line. */
+function geminiStartOf({ key, json }: Compared): string | undefined {
+  const line = key === "gemini-line:session" ? new Fields(json) : undefined;
+  return line?.members.has("projectHash") ? `${line.text("sessionId")} ${line.text("startTime")}` : undefined;
 }
 
 /** Tells if an entry has the fields of a conversation, and not a message. */

@@ -36,6 +36,7 @@ import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import type { Source } from "./source.ts";
 import { hasChatFlags } from "./tables/layout.ts";
 import { recognizeTable } from "./tables/recognize-table.ts";
+import { importToolOutputs, isTranscript, transcriptRecords } from "./transcript-source.ts";
 
 /** How far an input is read for a first chat that has messages. */
 const emptyChatsLengthMax = 1024 * 1024;
@@ -80,6 +81,8 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
   session.signal.throwIfAborted();
   for (const [notice, message] of writer.notices) await tell(run, notice, `${source.label}: ${message}`);
   if (sender.failure !== undefined) throw await explainFailure(run, source, sender.failure);
+  for (const contextId of writer.transcripts)
+    await importToolOutputs(run, source, contextId, (notice, message) => tell(run, notice, message));
   if (readFault === undefined) return;
   if (readFault instanceof LineError)
     throw new Error(`${source.label}, line ${readFault.line}: ${readFault.message}`, { cause: readFault });
@@ -89,13 +92,7 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
 
 async function queueEntries(run: ImportRun, source: Source, sender: BatchSender): Promise<void> {
   const { session, options, totals } = run;
-  const input = readRecords(countedBytes(run, source), source.path, options, () =>
-    tell(
-      run,
-      "encoding",
-      `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
-    ),
-  );
+  const input = await recordsOf(run, source);
   const recognized = await recognizeWithTables(run, source, input);
   if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
   const maker = new EntryMaker(recognized.sourceId, options);
@@ -129,6 +126,18 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
     const cause = unreadableTimeText(maker.unreadableTime);
     await tellOnce("time", line, `${cause}. Such records are stored without meta.time`);
   }
+}
+
+async function recordsOf(run: ImportRun, source: Source): Promise<AsyncIterable<SourceRecord>> {
+  if (await isTranscript(run, source))
+    return transcriptRecords(run, source, (notice, message) => tell(run, notice, message));
+  return readRecords(countedBytes(run, source), source.path, run.options, () =>
+    tell(
+      run,
+      "encoding",
+      `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
+    ),
+  );
 }
 
 async function recognizeWithTables(

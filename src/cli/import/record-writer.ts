@@ -31,6 +31,11 @@ export class RecordWriter {
     this.#indexes = indexes;
   }
 
+  /** The contexts of the transcripts that were read from a file, and that the caller may read. */
+  get transcripts(): Iterable<string> {
+    return this.#findings.keys();
+  }
+
   /** Returns how many entries were new. Calls for one context must not overlap. */
   async write(contextId: string, entries: readonly ImportedEntry[], signal: AbortSignal): Promise<number> {
     const kind = entries.find((entry) => entry.kind !== undefined)?.kind;

@@ -24,7 +24,6 @@ export interface Source {
 export async function describeSource(path: string, givenName: string | undefined): Promise<Source> {
   try {
     const stats = path === "-" ? undefined : await stat(path);
-    if (stats?.isDirectory()) throw new Error("it is a folder; name its files, as in FOLDER/*.jsonl");
     const bytes = stats?.isFile() ? stats.size : undefined;
     const realPath = bytes === undefined ? "" : await realpath(path);
     // Codex compresses its older rollouts.

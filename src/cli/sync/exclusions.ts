@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { readdirSync, realpathSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { isWithin } from "../hook/backlog.ts";
 
@@ -17,19 +17,22 @@ export class Exclusions {
     );
   }
 
-  has(folders: readonly string[]): boolean {
-    return isWithin(folders, this.#folders);
+  /** `folders` are those in which the agent is known to have worked. */
+  has(transcript: string, folders: readonly string[], projectHash: string | undefined): boolean {
+    if (folders.length > 0) return isWithin(folders, this.#folders);
+    if (projectHash !== undefined) return this.#hasHash(projectHash);
+    return this.#hasProjectName(basename(dirname(transcript)));
   }
 
   /** For a transcript of Claude Code whose lines name no folder. `name` is that of its folder in `projects`. */
-  hasProjectName(name: string): boolean {
+  #hasProjectName(name: string): boolean {
     return this.#folders.some((folder) =>
       `${name}-`.startsWith(`${folder.replaceAll(/[^a-zA-Z\d]/g, "-")}-`),
     );
   }
 
   /** An older chat of Gemini CLI has only a hash of its folder. It is compared with the folders that exist, the nearest first. */
-  hasHash(projectHash: string): boolean {
+  #hasHash(projectHash: string): boolean {
     this.#hashes ??= new Set(
       withSubfolders(this.#folders)
         .values()

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { basename, dirname, parse } from "node:path";
+import { parse } from "node:path";
 import { asError } from "../../core/errors.ts";
 import { memoryDirectory } from "../../system/memory-directory.ts";
 import type { SyncOptions } from "../commands/sync.ts";
@@ -21,6 +21,7 @@ import { escapeText } from "../text.ts";
 import { changedFiles } from "./changed-files.ts";
 import { Exclusions } from "./exclusions.ts";
 import { type HistoryFile, historyOf } from "./history.ts";
+import { hookExclusions } from "./hook-exclusions.ts";
 
 /** `skipped`: the file is no transcript, or is stored in another form. */
 type Outcome = "read" | "unchanged" | "excluded" | "skipped" | "failed";
@@ -45,14 +46,12 @@ export class HistorySync implements AsyncDisposable {
   readonly #session: Session;
   readonly #options: SyncOptions;
   readonly #notes: Notes;
-  readonly #exclusions: Exclusions;
   readonly #progress: FileProgress;
 
   constructor(session: Session, options: SyncOptions) {
     this.#session = session;
     this.#options = options;
     this.#notes = new Notes(memoryDirectory(), session.io.memory === undefined ? session.url : "local");
-    this.#exclusions = new Exclusions(options.exclude ?? []);
     this.#progress = new FileProgress(session.io.stderr, session.json);
   }
 
@@ -66,11 +65,14 @@ export class HistorySync implements AsyncDisposable {
     counts.transcripts = files.length;
     counts.unchanged = files.length - changed.length;
 
+    const exclusions = new Exclusions([...(this.#options.exclude ?? []), ...hookExclusions(agent, home)]);
     const run = this.#runFor(counts);
     for (const [done, file] of changed.entries()) {
       this.#session.signal.throwIfAborted();
       await this.#progress.tell(agent, done, changed.length);
-      const outcome = await this.#syncFile(run, file).catch((error: unknown) => this.#fail(file.path, error));
+      const outcome = await this.#syncFile(run, exclusions, file).catch((error: unknown) =>
+        this.#fail(file.path, error),
+      );
       counts[outcome] += 1;
       if (outcome === "read") counts.bytes += file.bytes;
     }
@@ -94,12 +96,12 @@ export class HistorySync implements AsyncDisposable {
     };
   }
 
-  async #syncFile(run: Run, { agent, path, main }: HistoryFile): Promise<Outcome> {
+  async #syncFile(run: Run, exclusions: Exclusions, { agent, path, main }: HistoryFile): Promise<Outcome> {
     const head = await readTranscriptHead(path);
     if (head === undefined) return await this.#skip(path, "it does not begin like a transcript");
     const note = await this.#noteOf(agent, main, path === main ? head.folder : await folderIn(main));
     const folders = [...note.folders, ...(head.folder === undefined ? [] : [head.folder])];
-    if (this.#isExcluded(main, folders, head.projectHash)) return "excluded";
+    if (exclusions.has(main, folders, head.projectHash)) return "excluded";
     if (await isStoredWhole(this.#session, path))
       return await this.#skip(path, `an earlier import has stored it as one entry of ${parse(path).name}`);
     if (this.#options.dryRun) return "read";
@@ -131,12 +133,6 @@ export class HistorySync implements AsyncDisposable {
       ...known,
       folders,
     };
-  }
-
-  #isExcluded(main: string, folders: readonly string[], projectHash: string | undefined): boolean {
-    if (folders.length > 0) return this.#exclusions.has(folders);
-    if (projectHash !== undefined) return this.#exclusions.hasHash(projectHash);
-    return this.#exclusions.hasProjectName(basename(dirname(main)));
   }
 
   async #skip(path: string, reason: string): Promise<"skipped"> {

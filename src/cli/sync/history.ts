@@ -40,10 +40,10 @@ export function historyOf(agent: AgentName, home: string, onError: OnError): His
         transcript.test(path.slice(root.length + 1).replaceAll("\\", "/")),
       ),
     );
-  const current = new Set(agent === "gemini" ? withoutFormerCopies(paths) : paths);
+  const current = new Set(withoutFormerCopies(paths));
   const files = [...current].flatMap((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
-    if (!stats?.size || (isPacked(path) && current.has(plainPathOf(path)))) return [];
+    if (!stats?.size) return [];
     const session = path.replace(/[/\\]subagents[/\\].+$/, ".jsonl");
     return {
       agent,
@@ -56,10 +56,17 @@ export function historyOf(agent: AgentName, home: string, onError: OnError): His
   return files.toSorted((a, b) => a.changedAtMs - b.changedAtMs);
 }
 
-/** Gemini CLI has copied the folders that are named by a hash to ones that are named after their projects. */
-function withoutFormerCopies(paths: readonly string[]): string[] {
+/**
+ * An agent unpacks a transcript to go on with it. Gemini CLI has also copied the folders that are named by a hash to ones that are
+ * named after their projects.
+ */
+export function withoutFormerCopies(paths: readonly string[]): string[] {
   const isFormer = (path: string): boolean => /^[\da-f]{64}$/.test(basename(dirname(dirname(path))));
   const nameOf = (path: string): string => basename(plainPathOf(path));
   const copied = new Set(paths.filter((path) => !isFormer(path)).map(nameOf));
-  return paths.filter((path) => !isFormer(path) || !copied.has(nameOf(path)));
+  const all = new Set(paths);
+  return paths.filter(
+    (path) =>
+      !(isFormer(path) && copied.has(nameOf(path))) && !(isPacked(path) && all.has(plainPathOf(path))),
+  );
 }

@@ -105,7 +105,6 @@ describe("records", () => {
     [["--delimiter", "ab"], 2, "use comma, semicolon, tab or one character"],
     [["--encoding", "none"], 2, "use a name such as"],
     [["a", "b", "--source", "s"], 2, "--source names one input"],
-    [["."], 1, "it is a folder"],
   ])("are refused with %j", async (flags, code, cause) => {
     const outcome = await cli(["import", ...flags], linesOf({ a: "x\n" }));
     expect(outcome).toMatchObject({ code, err: expect.stringContaining(cause) });

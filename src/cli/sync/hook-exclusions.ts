@@ -1,0 +1,30 @@
+import { readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, join } from "node:path";
+import { objectsIn } from "../../conversations/formats/words.ts";
+import { asObject, firstText } from "../../core/json-values.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
+import { type AgentName, agents } from "../hook/agents.ts";
+
+const hookCommand = /converge-ledger.* hook\b| hook .*\b(?:claude|codex|gemini) /;
+const excludeFlag = /\s--exclude[= ]\s*((?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+)/g;
+
+/** Returns the folders that the hook in an agent's settings excludes. */
+export function hookExclusions(agent: AgentName, home: string): string[] {
+  const path = join(home, basename(agents[agent].settingsFile));
+  const { hooks } = asObject(unlessThrown(() => Bun.JSONC.parse(readFileSync(path, "utf8"))));
+  const commands = Object.values(asObject(hooks))
+    .flatMap(objectsIn)
+    .flatMap((group) => objectsIn(group["hooks"]))
+    .flatMap(({ command }) => firstText(command) ?? []);
+  return [...new Set(commands.filter((command) => hookCommand.test(command)).flatMap(excludedBy))];
+}
+
+/** Reads the values of `--exclude` as a shell would. */
+export function excludedBy(command: string): string[] {
+  return Array.from(command.matchAll(excludeFlag), ([, word = ""]) =>
+    word
+      .replaceAll(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3")
+      .replace(/^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/, homedir),
+  );
+}
