@@ -45,9 +45,10 @@ test("lines keep their numbers, torn or not, in any number of zstd frames", asyn
   );
 });
 
-test("a compressed transcript that is cut off is refused", async () => {
+test("a compressed transcript that is cut off keeps its whole lines", async () => {
   using folder = temporaryDirectory();
   const path = `${folder.path}/rollout.jsonl.zst`;
-  writeFileSync(path, Bun.zstdCompressSync('{"type":"session_meta"}\n').subarray(0, -4));
-  expect(await TranscriptFile.open(path).catch((error: unknown) => error)).toBeInstanceOf(Error);
+  writeFileSync(path, Bun.zstdCompressSync('{"type":"session_meta"}\n{"a":12345}\n').subarray(0, -4));
+  using file = await TranscriptFile.open(path);
+  expect(await Array.fromAsync(file.records())).toEqual([{ line: 1, json: '{"type":"session_meta"}' }]);
 });
