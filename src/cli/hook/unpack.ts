@@ -44,6 +44,11 @@ function decompressed(path: string): AsyncIterable<Buffer> {
 async function* chatLines(path: string): AsyncGenerator<string, void> {
   for await (const { json } of readJsonRecords(createReadStream(path, "utf8"), false)) {
     const chat = new Fields(json);
+    // Any transcript may have been saved under such a name.
+    if (!chat.members.has("projectHash") || !chat.members.has("messages")) {
+      yield `${json}\n`;
+      continue;
+    }
     const changing = ["summary", "memoryScratchpad"].filter((name) => chat.members.has(name));
     yield `${chat.without("messages", "lastUpdated", ...changing)}\n`;
     for (const message of itemsOf(chat.members.get("messages") ?? "[]", limits.jsonDepthMax))

@@ -46,9 +46,9 @@ function nameOutput(chat: Chat, name: string, folder = chat.path.replace(".jsonl
   return path;
 }
 
-test.each([["sync"], ["import", ".claude"]])(
+test.each(["sync", "import .claude"])(
   "%s stores subagents and outputs, and names bad lines",
-  async (...command) => {
+  async (command) => {
     using home = new AgentHome(server.url);
     const chat = home.chat().say("one");
     appendFileSync(chat.path, '{"type":"us\n');
@@ -59,7 +59,7 @@ test.each([["sync"], ["import", ".claude"]])(
     write(chat.path.replace(".jsonl", "/subagents/agent-a1.jsonl"), chat.lines("task").join(""));
     write(`${home.path}/.claude/settings.json`, "{}");
 
-    const first = await summaryOf(home, ...command);
+    const first = await summaryOf(home, ...command.split(" "));
     expect(first).toMatchObject({ code: 0, added: 8 });
     expect(first["stderr"]).toMatch(/line 2: .*line 6: .*link\.txt is not stored/s);
     expect(await payloadsOf(chat.context)).not.toMatch(/private|ghp_/);
