@@ -83,6 +83,7 @@ const longFiles = [
   "cli/sync/sync",
   "cli/import/chat-exports",
   "cli/import/erased",
+  "cli/import/telemetry",
   "cli/tail-contexts",
   "client/restarts",
   "client/short-path",

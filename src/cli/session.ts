@@ -20,6 +20,7 @@ export interface SessionOptions extends Flags {
 export interface Session {
   readonly io: CliIo;
   readonly url: string;
+  readonly timeoutMs: number;
   readonly json: boolean;
   /** Aborted when the user interrupts. */
   readonly signal: AbortSignal;
@@ -88,7 +89,7 @@ export async function withSession<Result>(
     waitForRateLimits: true,
     onRetry,
   });
-  const session = { io, url, json, signal, client, credentials, schemas, readFailure };
+  const session = { io, url, timeoutMs, json, signal, client, credentials, schemas, readFailure };
   try {
     return await work(session);
   } catch (error) {

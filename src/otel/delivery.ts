@@ -86,8 +86,10 @@ export async function deliver(
         await store(target, runs.slice(0, runs.length >> 1), variant);
         await store(target, runs.slice(runs.length >> 1), variant);
       } else if (run?.key === "log") await store(target, runs, variant + 1);
-      else if (run?.key === "span")
+      else if (run?.key === "span") {
+        outcome.differing += 1;
         outcome.reject(1, `the span ${run.stamp} is already stored with other contents, which stay`);
+      }
     }
   }
 
@@ -97,8 +99,12 @@ export async function deliver(
       await nextTurn();
       if (signal.aborted) throw abortError(signal);
       const receipts = await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
-      for (const [index, { sequence, duplicate }] of receipts.entries())
-        if (!duplicate) written.push({ sequence, idempotencyKey: inputs[index]?.idempotencyKey ?? "" });
+      for (const [index, { sequence, duplicate }] of receipts.entries()) {
+        if (duplicate) continue;
+        const { key, idempotencyKey = "" } = inputs[index] ?? {};
+        written.push({ sequence, idempotencyKey });
+        if (key === "span" || key === "log") outcome.added += 1;
+      }
     };
     try {
       await send();

@@ -65,7 +65,7 @@ export function* layOut(
   request: Message,
   signal: Signal,
   prefix: string,
-  outcome: Outcome,
+  outcome: Pick<Outcome, "reject">,
   storedBytesMax: number,
 ): Steps<Destination[]> {
   const destinations = new Map<string, Destination>();

@@ -1,11 +1,15 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { otlpAnswer } from "../rpc/http/rest/otlp.ts";
+import { countHeaders } from "./count-headers.ts";
 import type { Signal } from "./schema.ts";
 
 const reasonsMax = 3;
 
 /** What an exporter is told about records that it must not send again. */
 export class Outcome {
+  /** As in {@link countHeaders}. */
+  added = 0;
+  differing = 0;
   #rejected = 0;
   readonly #reasons = new Set<string>();
 
@@ -16,7 +20,11 @@ export class Outcome {
   }
 
   answer(request: Request, signal: Signal): Response {
-    if (this.#reasons.size === 0) return otlpAnswer(request, {}, new Uint8Array(0));
+    const headers = {
+      [countHeaders.added]: String(this.added),
+      [countHeaders.differing]: String(this.differing),
+    };
+    if (this.#reasons.size === 0) return otlpAnswer(request, {}, new Uint8Array(0), { headers });
     const errorMessage = [...this.#reasons].join(". ");
     const writer = new BinaryWriter().tag(1, WireType.LengthDelimited).fork();
     writer
@@ -25,6 +33,6 @@ export class Outcome {
       .tag(2, WireType.LengthDelimited)
       .string(errorMessage);
     const partialSuccess = { [signal.rejected]: String(this.#rejected), errorMessage };
-    return otlpAnswer(request, { partialSuccess }, writer.join().finish());
+    return otlpAnswer(request, { partialSuccess }, writer.join().finish(), { headers });
   }
 }

@@ -333,6 +333,13 @@ const rules: Readonly<Record<string, Rule>> = {
       "demo/demo.ts",
       "mcp/local-memory.ts",
       "mcp/stdio.ts",
+      // import reads OTLP as the receiver does, also in a dry run.
+      "otel/bounds.ts",
+      "otel/count-headers.ts",
+      "otel/from-json.ts",
+      "otel/layout.ts",
+      "otel/message.ts",
+      "otel/schema.ts",
       "system/in-lanes.ts",
       "system/memory-directory.ts",
       "tasks/or-aborted.ts",

@@ -42,7 +42,7 @@ const grammar = {
     "--format <FORMAT>": { help: "recognised unless given", choices: ["jsonl", "json", "csv"] },
     "--shape <SHAPE>": {
       help: "the meaning of a record; recognised unless given",
-      choices: ["records", "messages", "conversations", "claude", "agent", "entries"],
+      choices: ["records", "messages", "conversations", "claude", "agent", "otlp", "langfuse", "entries"],
     },
     "--delimiter <NAME>": {
       help: "between the cells of CSV: comma, semicolon, tab or a character",
@@ -77,7 +77,7 @@ Examples:
   gunzip -c entries.jsonl.gz | converge-ledger import --prefix copy/
 
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
-Chat tables, the exports of ChatGPT and Claude (also as zip files), ShareGPT files, transcripts of Claude Code, Codex and Gemini CLI, and the output of dump get contexts and keys of their own.
+Chat tables, the exports of ChatGPT and Claude (also as zip files), those of Open WebUI and Langfuse, OTLP JSON files, ShareGPT files, transcripts of Claude Code, Codex and Gemini CLI, and the output of dump get contexts and keys of their own.
 
 Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`,
 } as const satisfies Grammar;

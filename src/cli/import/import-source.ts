@@ -6,6 +6,7 @@
 
 import { readFailure } from "../../client/failure.ts";
 import { asError, quote } from "../../core/errors.ts";
+import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
 import type { ImportOptions } from "../commands/import.ts";
 import { InputError } from "../errors.ts";
 import { readInput } from "../input.ts";
@@ -29,6 +30,7 @@ import {
   isConversation,
   isExportedChat,
 } from "../../conversations/formats/plain/import.ts";
+import { openWebUiChatOf } from "../../conversations/formats/plain/open-webui-import.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { ImportReport } from "./report.ts";
@@ -37,6 +39,8 @@ import type { Source } from "./source.ts";
 import { hasChatFlags } from "./tables/layout.ts";
 import { recognizeTable } from "./tables/recognize-table.ts";
 import { importToolOutputs, isTranscript, transcriptRecords } from "./transcript-source.ts";
+import { importTelemetry, type Telemetry } from "./telemetry/import-telemetry.ts";
+import { isTelemetryShape, telemetryShapeOf } from "./telemetry/requests.ts";
 
 /** How far an input is read for a first chat that has messages. */
 const emptyChatsLengthMax = 1024 * 1024;
@@ -95,13 +99,14 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
   const input = await recordsOf(run, source);
   const recognized = await recognizeWithTables(run, source, input);
   if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
-  const maker = new EntryMaker(recognized.sourceId, options);
   const told = new Set<string>();
   const tellOnce = async (notice: string, line: number, message: string): Promise<void> => {
     if (told.has(notice)) return;
     told.add(notice);
     await tell(run, notice, `${source.label}, line ${line}: ${message}`);
   };
+  if ("telemetryShape" in recognized) return await importTelemetry(run, recognized, tellOnce);
+  const maker = new EntryMaker(recognized.sourceId, options);
   let keepsSpaces: boolean | undefined;
   for await (const record of recognized.records) {
     keepsSpaces ??= await hasSpacedContexts(run, recognized, record);
@@ -144,10 +149,17 @@ async function recognizeWithTables(
   run: ImportRun,
   source: Source,
   input: AsyncIterable<SourceRecord>,
-): Promise<Recognized | undefined> {
+): Promise<Recognized | Telemetry | undefined> {
   const { session, options } = run;
-  const usual = await recognizeWithChats(run, source, input);
-  if (usual === undefined) return undefined;
+  const {
+    head: [first],
+    all,
+  } = await peek(input, () => true);
+  const usual = await recognizeWithChats(run, source, all);
+  if (first === undefined || usual === undefined) return undefined;
+  const telemetry =
+    usual.name === "records" ? await recognizeTelemetry(run, source, usual, first.json) : undefined;
+  if (telemetry !== undefined) return telemetry;
   if (usual.name === "messages" || (usual.name === "records" && options.shape === undefined))
     return await recognizeTable(
       { session, options, source, tell: (notice, message) => tell(run, notice, message) },
@@ -158,6 +170,51 @@ async function recognizeWithTables(
       `it has the shape ${usual.name}, and the flags for columns and roles are for the shape messages`,
     );
   return usual;
+}
+
+/** Returns undefined for any other input, and `plain` for telemetry that stays plain records, as version 0.4.0 stored it. */
+async function recognizeTelemetry(
+  run: ImportRun,
+  source: Source,
+  plain: Recognized,
+  first: string,
+): Promise<Telemetry | Recognized | undefined> {
+  const { options } = run;
+  const hasEntryFlags = hasPlainFlags(options) || options.keyPrefix !== undefined;
+  if (isTelemetryShape(options.shape)) {
+    if (hasEntryFlags || hasChatFlags(options))
+      throw new Error(
+        `with --shape ${options.shape}, the records decide their contexts and keys; give only --prefix`,
+      );
+    return { telemetryShape: options.shape, records: plain.records };
+  }
+  const telemetryShape =
+    options.shape === undefined && !hasChatFlags(options) ? telemetryShapeOf(first) : undefined;
+  if (telemetryShape === undefined) return undefined;
+  const isAlike = (json: string): boolean => telemetryShapeOf(json) === telemetryShape;
+  const stays =
+    hasEntryFlags || (await hasPlainExport(run, source, isAlike)) || (await staysPlain(run, source, plain));
+  if (!stays) return { telemetryShape, records: plain.records };
+  const notice = `each record is one entry, because of the flags or an earlier import; for conversations give --shape ${telemetryShape}`;
+  await tell(run, "whole-traces", `${source.label}: ${notice}`);
+  return plain;
+}
+
+/** Tells if an export of the same name, from any folder and with any beginning, is stored as plain records. An erased one may have been. */
+async function hasPlainExport(
+  { session, options }: ImportRun,
+  { stem }: Source,
+  isAlike: (json: string) => boolean,
+): Promise<boolean> {
+  if (stem === undefined || options.dryRun === true) return false;
+  return await hasEntries(session, (options.prefix ?? "") + stem, ({ key, payload, erased }) => {
+    const json = key === "record" ? (utf8Of(payload) ?? "") : "";
+    return erased !== undefined || (isJsonText(json) && isAlike(json));
+  });
+}
+
+function isOpenWebUiChat(json: string): boolean {
+  return openWebUiChatOf(new Fields(json)) !== undefined;
 }
 
 /** Version 0.3.0 stored each chat of ChatGPT or ShareGPT, and each line of Codex or Gemini CLI, as a plain record. */
@@ -173,7 +230,12 @@ async function recognizeWithChats(
     hasContext: async (prefix, context) =>
       options.dryRun !== true && (await hasEntries(session, (options.prefix ?? prefix) + context)),
   };
-  const usual = await recognize(input, source, options.shape, earlier);
+  const usual = await recognize(
+    input,
+    source,
+    isTelemetryShape(options.shape) ? "records" : options.shape,
+    earlier,
+  );
   if (usual === undefined || options.shape !== undefined) return usual;
   if (usual.formerShape !== undefined)
     return (await staysPlain(run, source, usual)) ? { ...usual, shape: usual.formerShape } : usual;
@@ -185,7 +247,8 @@ async function recognizeWithChats(
   const [first = "", last = ""] = [head[0]?.json, head.at(-1)?.json];
   if (isConversation(first)) return { ...usual, records: all };
   const [isChat, listName] = [isExportedChat(last) === true, chatListNameOf(first)];
-  if (isChat && !(await staysPlain(run, source, usual)))
+  const wasPlain = isOpenWebUiChat(last) && (await hasPlainExport(run, source, isOpenWebUiChat));
+  if (isChat && !wasPlain && !(await staysPlain(run, source, usual)))
     return await recognize(all, source, "conversations", earlier);
   const notice = isChat
     ? "each chat is one entry, because of the flags or an earlier import; for an entry per message give --shape conversations"
@@ -194,14 +257,18 @@ async function recognizeWithChats(
   return { ...usual, records: all };
 }
 
+function hasPlainFlags({ context, contextField, key, keyField, idField, timeField }: ImportOptions): boolean {
+  return (context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined;
+}
+
 /** Tells if the flags are for plain records, or an earlier import has stored the input as such. */
 async function staysPlain(
   { session, options }: ImportRun,
   { stem }: Source,
   { sourceId }: Recognized,
 ): Promise<boolean> {
-  const { context, contextField, key, keyField, idField, timeField, prefix = "" } = options;
-  if ((context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined) return true;
+  const { prefix = "" } = options;
+  if (hasPlainFlags(options)) return true;
   return (
     stem !== undefined &&
     options.dryRun !== true &&

@@ -17,6 +17,7 @@ import { countText } from "../text.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import { columnFlagsText } from "./tables/layout.ts";
 import { isChatHeader } from "./tables/names.ts";
+import { TraceTally } from "./telemetry/trace-tally.ts";
 
 export interface Made {
   readonly conversations: number;
@@ -31,6 +32,7 @@ const sentence = /\p{L} \p{L}+ \p{L}|\p{L}[?!。？]/u;
 export class ImportReport {
   /** True if plain records have the columns or the sentences of a chat. */
   mayHaveChats = false;
+  readonly traces = new TraceTally();
   /** The first user of each conversation. */
   readonly #conversations = new Map<string, string | undefined>();
   readonly #users = new Set<string>();
@@ -48,8 +50,8 @@ export class ImportReport {
 
   get made(): Made {
     return {
-      conversations: this.#conversations.size,
-      users: this.#users.size,
+      conversations: this.#conversations.size + this.traces.conversations,
+      users: this.#users.union(this.traces.users).size,
       recordsWithoutMessage: this.#withoutMessage,
     };
   }
@@ -68,6 +70,11 @@ export class ImportReport {
       notices.set(
         "no-message",
         `${countText(this.#withoutMessage, "record", "records")} became no message, the first at ${this.#firstWithoutMessage}`,
+      );
+    if (this.traces.tracesWithoutChat > 0)
+      notices.set(
+        "no-chat",
+        `${countText(this.traces.tracesWithoutChat, "trace has", "traces have")} no message and no call of a model; from Langfuse, import the observations too`,
       );
     const { conversations, users } = this.made;
     const hint = this.#hasTable && users === 0 ? "; --user-field names the column of the user" : "";

@@ -7,6 +7,7 @@
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 
 import { treeOf } from "./calls.ts";
+import { encloseInWholeTrace } from "./imported-traces.ts";
 import { withLogs } from "./log-contents.ts";
 import { assignConversations, SpanUsers } from "./ownership.ts";
 import type { SpanContents } from "./span-contents.ts";
@@ -60,6 +61,7 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
     const conversation = record.named ?? own.find(({ named }) => named !== undefined)?.named;
     return [spanOf(record, facts, { conversation, logs: own })];
   });
+  encloseInWholeTrace(parsed);
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
   const prefix = tracePrefixOf(contextId);
   const listed = new Map<string, string>();

@@ -1,0 +1,105 @@
+/**
+ * Imports spans and log records through the server's receiver, so they become the same entries as if they were sent live.
+ *
+ * @module
+ */
+
+import { asError } from "../../../core/errors.ts";
+import { limits } from "../../../core/limits.ts";
+import { encodeUtf8 } from "../../../core/utf8.ts";
+import { checkContextId } from "../../../core/validate.ts";
+import { boundsOf } from "../../../otel/bounds.ts";
+import { fromJson } from "../../../otel/from-json.ts";
+import { type Destination, layOut } from "../../../otel/layout.ts";
+import type { Steps } from "../../../otel/message.ts";
+import type { Signal } from "../../../otel/schema.ts";
+import { isCallError } from "../../session.ts";
+import type { ImportRun } from "../import-source.ts";
+import { LineError, type SourceRecord } from "../read/record.ts";
+import { requestsOf, type TelemetryShape } from "./requests.ts";
+import { type Receipt, sendRequest } from "./send-request.ts";
+
+export interface Telemetry {
+  readonly telemetryShape: TelemetryShape;
+  readonly records: AsyncIterable<SourceRecord>;
+}
+
+/** Tells of the first line with each notice. */
+type TellOnce = (notice: string, line: number, message: string) => Promise<void>;
+type Tell = (notice: string, message: string) => Promise<void>;
+
+interface Decoded {
+  readonly destinations: readonly Destination[];
+  /** One for each span that the server will reject. */
+  readonly problems: readonly string[];
+}
+
+/** Throws {@link LineError}. All records before a bad one are stored. */
+export async function importTelemetry(run: ImportRun, input: Telemetry, tellOnce: TellOnce): Promise<void> {
+  run.report.mayHaveChats = true;
+  for await (const { line, signal, json } of requestsOf(input.telemetryShape, input.records)) {
+    run.session.signal.throwIfAborted();
+    const tell: Tell = (notice, message) => tellOnce(notice, line, message);
+    try {
+      if (signal === "metrics")
+        await tell("metrics", "metrics are left out; the ledger stores traces and logs");
+      else await importRequest(run, signal, encodeUtf8(json), tell);
+    } catch (error) {
+      if (isCallError(error)) throw error;
+      throw new LineError(line, asError(error).message, { cause: error });
+    }
+  }
+}
+
+async function importRequest(run: ImportRun, signal: Signal, body: Uint8Array, tell: Tell): Promise<void> {
+  const { session, options, totals, report } = run;
+  const prefix = (options.prefix || "otel").replace(/\/?$/, "/");
+  checkContextId(prefix);
+  const { destinations, problems } = decode(body, signal, prefix);
+  const items = destinations.flatMap((destination) => destination.items);
+  for (const destination of destinations) {
+    totals.contexts.add(Buffer.from(destination.contextId).toString());
+    report.traces.add(destination);
+  }
+  if (problems.length > 0) await tell("invalid-ids", `spans without valid ids are left out: ${problems[0]}`);
+  if (items.some(({ stamp }) => stamp === ""))
+    await tell(
+      "timeless-logs",
+      "log records without any time cannot be recognised, so each run adds them again",
+    );
+
+  const onRateLimit = (message: string): Promise<void> => tell("rate-limited", `waiting: ${message}`);
+  const receipt: Receipt =
+    options.dryRun === true
+      ? { added: items.length, differing: 0, lost: problems.length, reason: "" }
+      : await sendRequest({ session, prefix, onRateLimit }, signal, body);
+  const refused = receipt.lost - problems.length;
+  const added = receipt.added ?? items.length - refused;
+  totals.added += added;
+  totals.present += items.length - refused - added;
+  if (refused > 0)
+    throw new Error(`the server has refused ${refused} of ${items.length} records: ${receipt.reason}`);
+  if (receipt.differing > 0)
+    await tell("differing", "spans that are already stored with other contents stay as they are");
+  if (receipt.added === undefined)
+    await tell(
+      "uncounted",
+      "the server is too old to tell which records it had; they count as added, but are stored once",
+    );
+}
+
+/** Reads a request as the server will. Throws LedgerError. */
+function decode(body: Uint8Array, signal: Signal, prefix: string): Decoded {
+  const { storedBytesMax } = boundsOf(limits.otlpRequestMibMax);
+  const problems: string[] = [];
+  const outcome = { reject: (_: number, problem: string): unknown => problems.push(problem) };
+  const message = resultOf(fromJson(body, signal.request, storedBytesMax));
+  return { destinations: resultOf(layOut(message, signal, prefix, outcome, storedBytesMax)), problems };
+}
+
+function resultOf<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * Sends an export request to the server's receiver of OpenTelemetry, which keeps out repeated and erased records.
+ *
+ * @module
+ */
+
+import { Code, ConnectError } from "@connectrpc/connect";
+import { describeAnswer } from "../../../client/foreign-answer.ts";
+import { pause } from "../../../client/pause.ts";
+import { asObject, firstText, isJsonObject } from "../../../core/json-values.ts";
+import { jsonIfValid } from "../../../core/unless-thrown.ts";
+import { countHeaders } from "../../../otel/count-headers.ts";
+import type { Signal } from "../../../otel/schema.ts";
+import type { Session } from "../../session.ts";
+
+/** Counts spans or log records. */
+export interface Receipt {
+  /** Undefined if the server does not tell. */
+  readonly added: number | undefined;
+  /** Stored with other contents. */
+  readonly differing: number;
+  /** Rejected for other reasons. */
+  readonly lost: number;
+  readonly reason: string;
+}
+
+export interface Sending {
+  readonly session: Session;
+  readonly prefix: string;
+  readonly onRateLimit: (message: string) => Promise<void>;
+}
+
+const attemptsMax = 3;
+const unavailableStatuses: readonly number[] = [502, 503, 504];
+
+/** Waits for a rate limit as long as it takes. Throws an Error with the server's reason if the request is refused. */
+export async function sendRequest(sending: Sending, signal: Signal, body: Uint8Array): Promise<Receipt> {
+  const { session } = sending;
+  for (let failures = 0; ;) {
+    const [{ ok, status, headers }, answer] = await post(sending, signal, body);
+    if (ok && isJsonObject(answer)) return receiptOf(answer["partialSuccess"], headers, signal);
+    const message = firstText(asObject(answer)["message"]) ?? describeAnswer(status, headers).message;
+    if (status === 401) throw new ConnectError(message, Code.Unauthenticated);
+    if (status === 429) await sending.onRateLimit(message);
+    else if (!unavailableStatuses.includes(status) || (failures += 1) === attemptsMax)
+      throw new Error(message.replace("in the header Ledger-Prefix", "with --prefix"));
+    await pause((Number(headers.get("retry-after")) || 1) * 1000, session.signal);
+  }
+}
+
+async function post(
+  { session, prefix }: Sending,
+  { key }: Signal,
+  body: Uint8Array,
+): Promise<[Response, unknown]> {
+  const url = `${session.url.replace(/\/$/, "")}/v1/${key === "span" ? "traces" : "logs"}`;
+  const headers = {
+    "content-type": "application/json",
+    "ledger-prefix": Buffer.from(prefix).toString("latin1"),
+  };
+  const timeout = AbortSignal.timeout(session.timeoutMs);
+  const signal = AbortSignal.any([session.signal, timeout]);
+  try {
+    const response = await session.credentials.fetch(url, {
+      method: "POST",
+      headers,
+      body,
+      signal,
+      redirect: "manual",
+    });
+    return [response, jsonIfValid(await response.text())];
+  } catch (error) {
+    if (timeout.aborted) throw new ConnectError("no answer came", Code.DeadlineExceeded);
+    throw ConnectError.from(error, Code.Unavailable);
+  }
+}
+
+function receiptOf(partialSuccess: unknown, headers: Headers, signal: Signal): Receipt {
+  const { [signal.rejected]: rejected = 0, errorMessage } = asObject(partialSuccess);
+  const added = headers.get(countHeaders.added);
+  const differing = Number(headers.get(countHeaders.differing));
+  return {
+    added: added === null ? undefined : Number(added),
+    differing,
+    lost: Number(rejected) - differing,
+    reason: firstText(errorMessage) ?? "",
+  };
+}
