@@ -84,6 +84,7 @@ const longFiles = [
   "cli/import/chat-exports",
   "cli/import/erased",
   "cli/import/telemetry",
+  "cli/import/secrets",
   "cli/tail-contexts",
   "client/restarts",
   "client/short-path",

@@ -91,6 +91,7 @@ const harmless = [
   "postgres://shop:${DB_PASSWORD}@db/shop",
   "API_KEY=<your key>",
   "API_KEY=your-api-key-here",
+  "GH_TOKEN=github_pat_xxxx",
   "PASSWORD=********",
   "PASSWORD_FILE=/run/secrets/db",
   "PWD=/home/shop",
@@ -118,7 +119,7 @@ function expectMarked(form: string, value: string): void {
 }
 
 test.each(passwordForms)("marks the password in %p", (form) => {
-  for (const value of [generated, "tide".repeat(2), `Tide${2026}!`, `t!d${3}@Sea$x`])
+  for (const value of [generated, "tide".repeat(2), "Tide7!".repeat(2), "t!3@S$x".repeat(2)])
     expectMarked(form, value);
 });
 

@@ -22,7 +22,7 @@ const references = [
   /^(?:<.*>|<[A-Za-z_-]*|\[.*\]|%\w+%|%\(\w+\)s|%[sv]|__\w+__)$/,
   /^(?:env[(:.]|os\.environ|process\.env|[au]rn:)/,
 ];
-const blank = /\.\.\.|…|\*\*\*|•••|^(.)\1*$|xxxxx|(?:^|[-_])xxx\b/i;
+const blank = /\.\.\.|…|\*\*\*|•••|^(.)\1*$|xxxxx|(?:^|[-_])x{3,4}\b/i;
 const placeholderWord =
   /(?:^|[-_ .])(?:your|example|placeholder|redacted|dummy|fake|mock|sample|todo|replace|change[-_ ]?(?:me|this|it))(?:$|[-_ .])|[-_ ]here$|^your[a-z]*$/i;
 const testValue = /^(?:[a-z]+[-_])?test(?:[-_](?:api|key|token|secret|password))+$/i;
