@@ -52,6 +52,7 @@ export async function ask(call: Call, question: Question): Promise<object> {
   if (shortPage !== undefined) return await answerShortly(call, question, options, shortPage);
   const mayBeShort =
     question.detail !== "all" && question.page === undefined && (isRanked || question.project !== undefined);
+  if (mayBeShort && question.project !== undefined) return await answerShortly(call, question, options);
   let page = parsePage(question.page ?? "");
   /** The current version of the first hit that has no room. */
   let ahead: VersionedHit[] = [];
@@ -60,8 +61,7 @@ export async function ask(call: Call, question: Question): Promise<object> {
     const around = near ? 1 : 0;
     const result = await call.client.search({ ...options, near, around, limit, pageToken: page.token });
     const { hits, nextPageToken } = result;
-    if (mayBeShort && isMostlyOfTranscripts(hits))
-      return await answerShortly(call, question, options, { token: "", skip: 0 });
+    if (mayBeShort && isMostlyOfTranscripts(hits)) return await answerShortly(call, question, options);
     // The notes beside a note are about other things: they would spoil the ranking, and fill the answer.
     if (near && question.page === undefined && 2 * hits.filter(isNote).length > hits.length) {
       page = { ...page, isOfNotes: true };
@@ -99,7 +99,7 @@ async function answerShortly(
   call: Call,
   question: Question,
   options: SearchOptions,
-  page: ShortPage,
+  page: ShortPage = { token: "", skip: 0 },
 ): Promise<object> {
   const versions = new HitVersions(call, options);
   const { entries, next, result } = await new ShortAnswer(call, options, versions, question.limit).read(page);

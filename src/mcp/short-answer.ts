@@ -5,14 +5,13 @@
  */
 
 import type { SearchHit, SearchOptions, SearchResult } from "../client/index.ts";
-import { limits } from "../core/limits.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import type { HitVersions } from "./hit-versions.ts";
 import { isNote } from "./notes.ts";
 import type { ShortPage } from "./question-page.ts";
 import { shownHit } from "./shown-hit.ts";
 import type { Call } from "./tool.ts";
-import { conversationOf, isOfTranscript, roleOf, shortHit } from "./transcript-hit.ts";
+import { conversationOf, hasAllWords, isOfTranscript, roleOf, shortHit } from "./transcript-hit.ts";
 
 /** The hits of one conversation, the best first; or any other single hit. */
 type Group = readonly [SearchHit, ...SearchHit[]];
@@ -30,9 +29,11 @@ interface Answer {
 
 /** Leaves room for `next` within 4 KiB. */
 const entriesBytesMax = 3950;
-/** The factor for the score of a line that is no talk. It still leads if it matches far better. */
+/** The factor for the score of a line that is no talk. */
 const workWeight = 0.4;
-const batchPagesMax = 3;
+/** An answer of the search has room for about so many whole lines. A shortened one does not tell its role. */
+const hitsPerSearch = 40;
+const batchPagesMax = 4;
 const preferredHitsMin = 4;
 const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 const titleLengthMax = 60;
@@ -77,7 +78,7 @@ export class ShortAnswer {
   /** Tool output that repeats a word can fill a whole page of the search, and the talk is then on a later one. */
   async #searchBatch(pageToken: string): Promise<SearchResult> {
     const { client } = this.#call;
-    const options = { ...this.#options, groupBy: undefined, near: false, limit: limits.searchHitsMax };
+    const options = { ...this.#options, groupBy: undefined, near: false, limit: hitsPerSearch };
     let batch = await client.search({ ...options, pageToken });
     for (let pages = 1; pages < batchPagesMax && batch.nextPageToken !== ""; pages += 1) {
       if (batch.hits.filter(isPreferred).length >= preferredHitsMin) break;
@@ -93,11 +94,8 @@ export class ShortAnswer {
   }
 
   #groupsOf(hits: readonly SearchHit[]): Group[] {
-    const ranked = hits.map((hit) => ({ hit, rank: rankOf(hit) })).sort((a, b) => b.rank - a.rank);
-    const groups = Map.groupBy(
-      ranked.map(({ hit }) => hit),
-      (hit) =>
-        this.#isGrouped && (isOfTranscript(hit) || this.#options.groupBy) ? conversationOf(hit) : hit,
+    const groups = Map.groupBy(ranked(hits, this.#options.text ?? ""), (hit) =>
+      this.#isGrouped && (isOfTranscript(hit) || this.#options.groupBy) ? conversationOf(hit) : hit,
     );
     return [...groups.values()].flatMap(([best, ...others]): Group[] => (best ? [[best, ...others]] : []));
   }
@@ -159,6 +157,12 @@ function isPreferred(hit: SearchHit): boolean {
   return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
 }
 
-function rankOf(hit: SearchHit): number {
-  return isPreferred(hit) ? hit.score : hit.score * workWeight;
+/** Talk that has all the words is first, however often a tool's output repeats them. */
+function ranked(hits: readonly SearchHit[], query: string): SearchHit[] {
+  const places = hits.map((hit) =>
+    isPreferred(hit)
+      ? { hit, leads: hasAllWords(hit, query), score: hit.score }
+      : { hit, leads: false, score: hit.score * workWeight },
+  );
+  return places.sort((a, b) => Number(b.leads) - Number(a.leads) || b.score - a.score).map(({ hit }) => hit);
 }

@@ -71,6 +71,15 @@ export function shortHit(hit: SearchHit, query: string): object {
   };
 }
 
+export function hasAllWords({ excerpt }: SearchHit, query: string): boolean {
+  const text = excerpt.toLowerCase();
+  return wordsOf(query).every((word) => text.includes(word));
+}
+
+function wordsOf(query: string): string[] {
+  return query.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+}
+
 function messagesOfLine(key: string, line: JsonObject): Message[] {
   if (key.startsWith("line:")) return claudeMessages(line);
   if (key.startsWith("gemini-line:")) return geminiMessages(line);
@@ -81,7 +90,7 @@ function messagesOfLine(key: string, line: JsonObject): Message[] {
 function densestPart(excerpt: string, query: string): string {
   const text = excerpt.replaceAll(/\s+/g, " ");
   if (text.length <= textLengthMax) return text;
-  const words = query.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  const words = wordsOf(query);
   const starts = Array.from(
     { length: Math.ceil((text.length - textLengthMax) / textStep) + 1 },
     (_, at) => at * textStep,
