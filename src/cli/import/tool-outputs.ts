@@ -20,13 +20,15 @@ import type { Session } from "../session.ts";
 import { ErasedContexts } from "./erased/erased-contexts.ts";
 import { partsOf } from "./erased/stored-sessions.ts";
 import { outputKey } from "./output-keys.ts";
-import { withoutSecrets } from "./secrets.ts";
+import { redact } from "./secrets.ts";
 
 export interface OutputStoring extends Pick<Session, "client" | "signal"> {
   readonly contextId: string;
   /** As from `outputFolderOf`. No file outside it is read. */
   readonly folder: string;
   readonly keepsSecrets: boolean;
+  /** Gets the number of secrets that a new output has lost. */
+  readonly onReplaced?: (count: number) => void;
   readonly onProblem?: ((notice: string, message: string) => Promise<void>) | undefined;
 }
 
@@ -50,12 +52,16 @@ export async function storeToolOutputs(storing: OutputStoring, after = 0n): Prom
   for await (const entry of client.get(contextId, { key: "line:user", after, signal })) {
     const line = entry.erased === undefined ? await readObject(client, contextId, entry) : undefined;
     let number = 0;
-    for (const output of outputsNamedIn(line ?? {}))
-      for (const piece of await readPieces(storing, output)) {
+    for (const output of outputsNamedIn(line ?? {})) {
+      const { pieces, replaced } = await readPieces(storing, output);
+      const addedBefore = added;
+      for (const piece of pieces) {
         number += 1;
         if (await putPiece(storing, piece, outputKey(entry.sequence, number), entry.metadata["time"]))
           added += 1;
       }
+      if (added > addedBefore) storing.onReplaced?.(replaced);
+    }
   }
   return added;
 }
@@ -71,7 +77,10 @@ function outputsNamedIn({ message, toolUseResult }: JsonObject): NamedOutput[] {
   });
 }
 
-async function readPieces(storing: OutputStoring, output: NamedOutput): Promise<OutputPiece[]> {
+async function readPieces(
+  storing: OutputStoring,
+  output: NamedOutput,
+): Promise<{ pieces: OutputPiece[]; replaced: number }> {
   const { toolUseId, file } = output;
   const contents = await readOutput(storing, file).catch(async (error: unknown) => {
     await storing.onProblem?.(
@@ -79,12 +88,19 @@ async function readPieces(storing: OutputStoring, output: NamedOutput): Promise<
       `${join(storing.folder, file)} is not stored: ${asError(error).message}`,
     );
   });
-  if (contents === undefined || (await mayBeErasedElsewhere(storing, output))) return [];
-  const kept = storing.keepsSecrets
-    ? contents
-    : (JSON.parse(withoutSecrets(JSON.stringify(contents))) as string);
+  if (contents === undefined || (await mayBeErasedElsewhere(storing, output)))
+    return { pieces: [], replaced: 0 };
+  const redacted = storing.keepsSecrets ? undefined : redact(JSON.stringify(contents));
+  const kept = redacted === undefined ? contents : (JSON.parse(redacted.json) as string);
   const texts = [...inPieces(kept, pieceLengthMax)];
-  return texts.map((text, index) => ({ toolUseId, file, piece: index + 1, pieces: texts.length, text }));
+  const pieces = texts.map((text, index) => ({
+    toolUseId,
+    file,
+    piece: index + 1,
+    pieces: texts.length,
+    text,
+  }));
+  return { pieces, replaced: redacted?.secrets.length ?? 0 };
 }
 
 /** Returns undefined for a file that is gone, or is no text. */

@@ -50,7 +50,7 @@ export async function* transcriptRecords(
 
 /** Call it once the lines are stored. */
 export async function importToolOutputs(
-  { session, options, totals }: ImportRun,
+  { session, options, totals, appender }: ImportRun,
   source: Source,
   contextId: string,
   tell: Tell,
@@ -58,5 +58,12 @@ export async function importToolOutputs(
   const folder = outputFolderOf(source.realPath);
   if (options.dryRun === true || !existsSync(folder)) return;
   const keepsSecrets = options.keepSecrets === true;
-  totals.added += await storeToolOutputs({ ...session, contextId, folder, keepsSecrets, onProblem: tell });
+  totals.added += await storeToolOutputs({
+    ...session,
+    contextId,
+    folder,
+    keepsSecrets,
+    onReplaced: (count) => appender.countReplaced(count),
+    onProblem: tell,
+  });
 }

@@ -36,6 +36,16 @@ test("import replaces the secrets of new lines, and says how many", async () => 
   expect(await run("secrets", context)).toEqual({ stdout: "", stderr: "found secrets in 0 of 3 entries\n" });
 });
 
+test("the secrets of a long output count too", async () => {
+  const chat = home.chat();
+  const path = chat.path.replace(".jsonl", "/tool-results/a.txt");
+  await Bun.write(path, settings);
+  const result = { type: "tool_result", tool_use_id: "a", content: `<persisted-output> saved to: ${path}` };
+  chat.rewrite(chat.lines("§").map((line) => line.replace('"§"', JSON.stringify([result]))));
+  expect((await run("import", chat.path)).stderr).toContain("replaced 2 secrets");
+  expect((await run("import", chat.path, "--keep-secrets")).stdout).toStartWith("0 entries added");
+});
+
 test.each(["kept", "marked", "former"])("lines with %s secrets are not stored again", async (form) => {
   for (const flags of [[], ["--context", form]]) {
     const chat = chatWithSecrets();

@@ -57,7 +57,8 @@ export class LineFilter {
     this.#erased = erased;
     this.#outline = outline;
     const texts = [...outline.summaries].filter((text) => text !== "");
-    this.#summaries = new Set([...texts, ...(JSON.parse(withoutSecrets(JSON.stringify(texts))) as string[])]);
+    const redacted = texts.map((text) => JSON.parse(withoutSecrets(JSON.stringify(text))) as string);
+    this.#summaries = new Set([...texts, ...redacted]);
     const { firstLine = {}, path } = outline;
     const beginsErased = erased.isInherited && !Bun.deepEquals(this.#filtered(firstLine), firstLine);
     this.#sourceId = beginsErased ? hash("sha256", path).slice(0, 32) : undefined;

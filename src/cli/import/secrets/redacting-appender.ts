@@ -43,6 +43,11 @@ export class RedactingAppender {
     }
   }
 
+  /** Adds the secrets of entries that were stored in another way. */
+  countReplaced(count: number): void {
+    this.#replaced += count;
+  }
+
   /** Says how many secrets the new entries have lost, if any. */
   async tellReplaced(session: Session): Promise<void> {
     const replaced = this.#replaced;
