@@ -1,0 +1,157 @@
+import { afterAll, expect, test } from "bun:test";
+import fc from "fast-check";
+import { runCli } from "../../../src/cli/cli.ts";
+import { RowSorter } from "../../../src/cli/import/tables/row-sorter.ts";
+import { rowTimeOf } from "../../../src/cli/import/tables/row-time.ts";
+import { createLedgerClient } from "../../../src/client/index.ts";
+import { plainFactsOf, messagesIn } from "../../../src/conversations/formats/plain/reader.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { startListeners } from "../../support/ledger-listeners.ts";
+import { memoryIo } from "../../support/memory-io.ts";
+import { clientTools } from "../client-tools.ts";
+
+const held = new AsyncDisposableStack();
+const folder = held.use(temporaryDirectory()).path;
+const url = `http://127.0.0.1:${held.use(await startListeners()).httpPort}`;
+const client = createLedgerClient({ url });
+afterAll(() => held.disposeAsync());
+
+/** A file, and a prefix of its own. */
+class Desk {
+  readonly prefix = `${crypto.randomUUID()}/`;
+
+  /** The rows of `table` are separated by ` / `. Returns all that the command said. */
+  async import(table: string, ...flags: string[]): Promise<string> {
+    const path = `${folder}/${this.prefix}desk.csv`;
+    await Bun.write(path, table.replaceAll(" / ", "\n"));
+    const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
+    await runCli(["import", path, "--prefix", this.prefix, ...flags], io, clientTools);
+    return io.written.err() + io.written.out();
+  }
+
+  /** Returns the users and the messages of each context. */
+  async chats(): Promise<string[]> {
+    const chats: string[] = [];
+    for await (const { contextId } of client.list({ prefix: this.prefix })) {
+      const entries = await Array.fromAsync(client.get(contextId));
+      const users = new Set(entries.flatMap((entry) => plainFactsOf(entry).user ?? []));
+      const said = entries
+        .flatMap(({ payload }) => messagesIn(payload))
+        .map(({ role, parts: [part] }) => `${role}:${part?.kind === "text" ? part.text : ""}`);
+      chats.push([...users, ...said].join(" "));
+    }
+    return chats.toSorted();
+  }
+}
+
+const header = "Ticket ID,Customer Email,Sender,Body";
+const rows = "7,u1,Customer,Hi / 7,u1,Agent,Yes";
+const cell = (value: object): string => `"${JSON.stringify(value).replaceAll('"', '""')}"`;
+
+test.each([
+  [`${header} / ${rows}`, ""],
+  [`Tickets of May,,, /  / ${header} /  / ${rows}`, ""],
+  ["chat_id,User ID,role,content / 7,u1,User,Hi / 7,u1,BOT,Yes", ""],
+  ["THREAD;AUTHOR_ID;DIRECTION;TEXT / 7;u1;inbound;Hi / 7;staff-1;outbound;Yes", ""],
+  ["chat,user_id,is_bot,message / 7,u1,FALSE,Hi / 7,staff-1,TRUE,Yes", ""],
+  ["session,user,question,answer / 7,u1,Hi,Yes", ""],
+  [
+    `id,session_id,user_id,message / 2,7,u1,${cell({ type: "ai", content: "Yes" })} / 1,7,u1,${cell({ type: "human", data: { content: "Hi" } })}`,
+    "",
+  ],
+  [`${header},Date,Time / 7,u1,Agent,Yes,13/05/2026,1:00 PM / 7,u1,Customer,Hi,13/05/2026,9:00 AM`, ""],
+  [
+    "A,B,C,D / 7,u1,K,Hi / 7,u1,M,Yes",
+    "--conversation-field a --user-field B --role-field C --content-field D --user-role k",
+  ],
+])("%s is a conversation, once", async (table, flagText) => {
+  const desk = new Desk();
+  const flags = flagText.split(" ").filter(Boolean);
+  expect(await desk.import(table, ...flags)).toStartWith("1 conversation, 1 user\n2 entries added");
+  expect(await desk.import(table, ...flags)).toStartWith("1 conversation, 1 user\n0 entries added");
+  expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes"]);
+});
+
+test("the next export adds only its new rows, even with the same words", async () => {
+  const desk = new Desk();
+  const old = "7,u1,Agent,Yes,2026-05-01 09:01,open / 7,u1,Customer,Hi,2026-05-01 09:00,open";
+  await desk.import(`${header},Sent,Status / ${old}`);
+  await desk.import(
+    `${header},Sent,Status / 7,u1,Customer,Hi,2026-05-02 09:00,shut / ${old.replaceAll("open", "shut")}`,
+  );
+  await desk.import(`${header},Sent,Status / 7,u1,Customer,Hi,2026-05-03 09:00,shut`);
+  expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes user:Hi user:Hi"]);
+});
+
+test("without a column for conversations, users stay apart", async () => {
+  const desk = new Desk();
+  await desk.import("user_id,role,content / u1,user,Hi / u2,user,Ho / u1,assistant,Yes");
+  expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes", "u2 user:Ho"]);
+});
+
+test("another user in a stored conversation causes a warning", async () => {
+  const desk = new Desk();
+  await desk.import(`${header} / ${rows}`);
+  expect(await desk.import(`${header} / 7,u2,Customer,Ho`)).toContain("another user");
+});
+
+test.each([
+  [`${header} / ${rows} / 7,u2,Customer,Ho`, "several users"],
+  ["Ref,role,content / 1,user,Hi / 2,user,Ho", "all rows become one conversation"],
+  [`${header} / ${rows} / ,,Customer,Ho`, "line 4: the row names no conversation"],
+  [`${header} / ${rows} / 7,u1,Agent,`, "1 record became no message"],
+  [`${header} / ${rows} / 7,u1,Boss,No`, "--assistant-role"],
+  [`${header},Sent / 7,u1,Customer,Hi,04/03/2026`, "--date-order"],
+  [`Exported,today / ${header} / ${rows}`, "--header-line 2"],
+  ["A,B / K,Is it open?", "--role-field"],
+])("a dry run of %s says %s, and stores nothing", async (table, words) => {
+  const desk = new Desk();
+  expect(await desk.import(table, "--dry-run")).toContain(words);
+  expect(await desk.chats()).toEqual([]);
+});
+
+test.each([
+  "Name,Role,Comment / a,User,new / b,Admin,old",
+  "question,answer / Sum,Four",
+  "session_id,source,message / 7,system,started / 7,agent,stopped",
+])("%s stays plain records", async (table) => {
+  expect(await new Desk().import(table)).toEndWith("/desk\n");
+});
+
+test("a table that is stored as records becomes conversations only on request", async () => {
+  const desk = new Desk();
+  const table = `${header} / ${rows}`;
+  await desk.import(table, "--shape", "records");
+  expect(await desk.import(table)).toMatch(/--shape messages.*\n0 entries added/s);
+  expect(await desk.import(table, "--shape", "messages")).toMatch(/remain in.*\n2 entries added/s);
+});
+
+test.each([
+  "Mar 4, 2026 6:30\u202fPM",
+  "Wednesday, 4 March 2026 at 18:30",
+  "04-Mar-26 18:30",
+  "Wed Mar 04 19:30:00 +0100 2026",
+  "2026/3/4 18:30",
+  "46085.7708333",
+])("%s is a time", (text) => {
+  expect(rowTimeOf(text, undefined)).toBe("2026-03-04T18:30:00.000Z");
+});
+
+test("rows that are newest first come in order, whether or not their ties are reversed", () => {
+  const waits = fc.array(fc.tuple(fc.nat(1), fc.nat(1)), { minLength: 1, maxLength: 8 });
+  const property = fc.property(waits, fc.boolean(), (turns, reversesTies) => {
+    let time = 0;
+    const said = [0, 0, 1, 0, ...turns.flat()].map((wait, line) => ({ line, time: (time += wait) }));
+    using sorter = new RowSorter();
+    for (const row of reversesTies ? said.toReversed() : said.toSorted((a, b) => b.time - a.time)) {
+      const role = row.line % 2 === 0 ? "user" : "assistant";
+      sorter.add(
+        { line: row.line, json: "{}" },
+        { conversation: "7", role, times: { dmy: row.time, mdy: row.time }, number: undefined },
+      );
+    }
+    sorter.sort({ dateOrder: "dmy", hasPositions: false, prefersOwnOrder: false });
+    expect(Array.from(sorter.records(), ({ line }) => line)).toEqual(said.map(({ line }) => line));
+  });
+  fc.assert(property, { seed: 1, numRuns: 50 });
+});
