@@ -42,8 +42,10 @@ describe.each([...agentNames])("the transcripts of %s", (name) => {
 
   test("are one conversation of their project, also if they grow between imports", async () => {
     for (const share of [0.17, 0.5, 1])
-      expect(await cli("import", ...(await written(share)))).toMatch(/^\d+ entries added/);
-    expect(await cli("import", ...(await written()))).toStartWith(`0 entries added, ${lineCount} already`);
+      expect(await cli("import", ...(await written(share)))).toMatch(
+        /^1 conversation, 0 users\n\d+ entries added/,
+      );
+    expect(await cli("import", ...(await written()))).toContain(`\n0 entries added, ${lineCount} already`);
     const id = await mainContext(`${name}/-project-shop/`);
     expectConversation(name, await readConversation(clientPort(client), id), modelCalls);
   });

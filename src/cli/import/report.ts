@@ -98,7 +98,7 @@ export class ImportReport {
   addEntry(entry: ImportedEntry, { kind, fields, outer }: Draft, label: string, line: number): void {
     const { contextId } = entry;
     if (kind === "transcript")
-      return this.addConversation(contextId.replace(/\/subagents\/.*/s, ""), undefined);
+      return this.addConversation(contextId.replace(/\/subagents(?:\/|%2F).*/s, ""), undefined);
     if (kind === undefined && this.#addFrameworkEntry(entry)) return;
     const isRow = kind === "table" || (kind === "message" && outer === undefined);
     const tried = this.#conversations.has(contextId) ? 0 : (this.#tried.get(contextId) ?? 0);

@@ -54,6 +54,8 @@ test.each([
   ["chat_id,User ID,role,content / 7,u1,User,Hi / 7,u1,BOT,Yes", ""],
   ["THREAD;AUTHOR_ID;DIRECTION;TEXT / 7;u1;inbound;Hi / 7;staff-1;outbound;Yes", ""],
   ["chat,user_id,is_bot,message / 7,u1,FALSE,Hi / 7,staff-1,TRUE,Yes", ""],
+  ["session,user_id,Role,message,response / 7,u1,student,Hi,Yes", ""],
+  [`${header},Logged / 7,u1,Agent,Yes,2026-05-01 09:01 / 7,u1,Customer,Hi,2026-05-01 09:00`, ""],
   ["session,user,question,answer / 7,u1,Hi,Yes", ""],
   [
     `id,session_id,user_id,message / 2,7,u1,${cell({ type: "ai", content: "Yes" })} / 1,7,u1,${cell({ type: "human", data: { content: "Hi" } })}`,
@@ -112,6 +114,8 @@ test.each([
 
 test.each([
   "Name,Role,Comment / a,User,new / b,Admin,old",
+  "session_id,Role,message / 7,admin,signed in",
+  "user,bot / u1,false",
   "question,answer / Sum,Four",
   "session_id,source,message / 7,system,started / 7,agent,stopped",
 ])("%s stays plain records", async (table) => {

@@ -56,14 +56,18 @@ export class ChatTable {
 
   /** Returns undefined for a row that names no conversation. Ids outlast an erasure, so a user's name is hashed. */
   conversationOf(row: Fields): string | undefined {
-    const { conversation, user } = this.layout;
-    if (this.grouping === "row") return this.#hashedName(JSON.stringify([...row.members.values()]));
+    const { form, conversation, user, times } = this.layout;
+    if (this.grouping === "row" && form.kind === "pair")
+      return hashedName(
+        "row",
+        JSON.stringify([...times, form.question, form.answer].map((column) => row.text(column))),
+      );
     if (this.hasMessages && this.#hasUsualIds()) {
       const id = row.text(conversation ?? "") ?? row.usual(conversationIdNames)[0];
       if (id !== undefined || this.grouping !== "user") return id;
     }
     const name = this.#namesAuthors || this.grouping === "none" ? undefined : cellOf(row, user);
-    return cellOf(row, conversation) ?? (name === undefined ? undefined : this.#hashedName(name));
+    return cellOf(row, conversation) ?? (name === undefined ? undefined : hashedName("user", name));
   }
 
   /** Returns the context below the prefix; undefined if only a flag can give one. */
@@ -120,10 +124,6 @@ export class ChatTable {
     );
   }
 
-  #hashedName(text: string): string {
-    return `${this.#stem ?? "input"}-${hash("sha256", text).slice(0, 16)}`;
-  }
-
   #pairOf(row: Fields, { question, answer }: PairForm): readonly RowMessage[] {
     const messages = Object.entries({ user: question, assistant: answer }).flatMap(([role, column]) => {
       const content = contentOf(row, column);
@@ -175,6 +175,11 @@ export class ChatTable {
       if (!this.hasMessages) for (const name of present) setAside(members, name);
     } else if (row.text(present[0] ?? "user_id") !== user) replace(members, "user_id", JSON.stringify(user));
   }
+}
+
+/** The name lacks that of the file, so that the next export finds its conversations. */
+function hashedName(grouping: Grouping, text: string): string {
+  return `${grouping}-${hash("sha256", text).slice(0, 16)}`;
 }
 
 function cellOf(row: Fields, column: string | undefined): string | undefined {

@@ -11,6 +11,7 @@ import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { ImportOptions } from "../../commands/import.ts";
 import { columnNames, columnsNamed, looseName } from "./names.ts";
+import { isDate } from "./row-time.ts";
 import { Speakers } from "./speakers.ts";
 
 /** A row has a speaker and a text. */
@@ -58,6 +59,11 @@ interface Evidence {
   readonly user: string | undefined;
 }
 
+/** A text with letters that is neither JSON nor a truth value. */
+const wording = /^(?![{[]|(?:true|false)$)\P{L}*\p{L}/iu;
+/** The columns whose times may differ in the next export. */
+const changingTime = /updat|modif|chang|clos|solv|last|export/i;
+
 export const columnFlagsText = "--role-field and --content-field, or --question-field and --answer-field";
 
 /** Tells if a flag says that the input is a chat table. */
@@ -86,7 +92,7 @@ export function layoutOf(rows: readonly Fields[], options: ImportOptions): Layou
   const user =
     givenUser ?? users.find((name) => !taken.includes(name)) ?? (hasNamedUsers ? form.role : undefined);
   const givenTime = table.given(options.timeField, "--time-field");
-  const times = givenTime === undefined ? table.named(columnNames.time) : [givenTime];
+  const times = givenTime === undefined ? timeColumnsOf(table, form) : [givenTime];
   const [position] = table.named(columnNames.position);
   const id = options.idField ?? table.named(columnNames.id)[0];
   const known = new Set([...taken, ...times, conversation, user, position]);
@@ -99,6 +105,19 @@ export function embeddedMessageOf(row: Fields, column: string): { json: string; 
   const json = row.text(column)?.trim() ?? row.members.get(column) ?? "";
   const role = json.startsWith("{") ? unlessThrown(() => messageOf(JSON.parse(json)))?.role : undefined;
   return role === undefined ? undefined : { json, role };
+}
+
+function timeColumnsOf(table: Sample, form: Form): string[] {
+  const { time, messageTime } = columnNames;
+  // Stored messages are recognised by the time that version 0.4.0 gave them.
+  const hasMessages = form.kind === "spoken" && form.content === undefined;
+  const named = hasMessages ? table.named(time, messageTime) : table.named(messageTime, time);
+  if (named.length > 0) return named;
+  const isMoment = (text: string = ""): boolean => text.includes(":") && isDate(text);
+  const found = table.columns.find(
+    (column) => !changingTime.test(column) && table.shareOf((row) => isMoment(row.text(column))) >= 0.8,
+  );
+  return found === undefined ? [] : [found];
 }
 
 function columnsOf(form: Form): string[] {
@@ -123,7 +142,10 @@ function formOf(table: Sample, options: ImportOptions, evidence: Evidence): Form
   const content =
     givenContent ?? table.named(columnNames.content, isLikely ? columnNames.possibleContent : [])[0];
   const spoken = content === undefined ? undefined : spokenFormOf(table, role, content, options, evidence);
-  return spoken ?? ((role ?? givenContent) === undefined ? pairFormOf(table, options, evidence) : undefined);
+  const hasBothSides = spoken !== undefined && spoken.otherRole === undefined;
+  if (hasBothSides || (role ?? givenContent ?? options.userRole ?? options.assistantRole) !== undefined)
+    return spoken;
+  return pairFormOf(table, options, evidence) ?? spoken;
 }
 
 function spokenFormOf(
@@ -146,10 +168,12 @@ function spokenFormOf(
     );
     const missing = ["user", "assistant"].filter((side) => !roles.includes(side));
     const share = roles.filter((each) => each !== undefined).length / roles.length;
+    // An audit log has only the roles of the staff.
+    const mayHaveUser = roles.includes("user") || (roles.includes("assistant") && share < 1);
     const fits = usual.includes(role)
       ? isChat ||
         (missing.length === 0 && share >= 0.5) ||
-        (missing.length < 2 && conversation !== undefined && share >= 0.2)
+        (mayHaveUser && conversation !== undefined && share >= 0.2)
       : (missing.length === 0 && share >= 0.75) || (missing.length < 2 && isChat);
     const otherRole = givenOtherRole(options) ?? (missing.length === 1 ? missing[0] : undefined);
     return fits
@@ -178,14 +202,15 @@ function pairFormOf(
   if (question === undefined || answer === undefined) return undefined;
   // Test sets number their cases, and the logs of tools have inputs and outputs.
   const hasChats = conversation !== undefined && !looseName(conversation).startsWith("case");
-  const hasVisits = user !== undefined && user !== question && table.named(columnNames.time).length > 0;
+  const isDated = user !== question && table.named(columnNames.time).length > 0;
   const namesSpeaker =
-    table.named(columnNames.question).length > 0 && table.named(columnNames.answer).length > 0;
+    table.named(columnNames.question, ["user", "human"]).includes(question) &&
+    table.named(columnNames.answer, ["assistant", "bot", "ai"]).includes(answer);
   const isLog = table.named(["tool", "toolname", "level", "event", "method"]).length > 0;
   const hasWords = [question, answer].every(
-    (column) => table.shareOf((row) => /^[^{[]*\p{L}/u.test(row.text(column) ?? "")) >= 0.5,
+    (column) => table.shareOf((row) => wording.test(row.text(column) ?? "")) >= 0.5,
   );
-  const fits = isChat || namesSpeaker || ((hasChats || hasVisits) && hasWords && !isLog);
+  const fits = isChat || (hasWords && (namesSpeaker || ((hasChats || isDated) && !isLog)));
   return fits ? { kind: "pair", question, answer } : undefined;
 }
 

@@ -57,9 +57,12 @@ export const columnNames = {
     ...combined("user enduser customer requester visitor contact client member guest", personEndings),
     ...words("email emailaddress phone phonenumber authorid senderid authoremail senderemail"),
   ],
+  /** Beside these, a column such as `created` is that of the ticket. */
+  messageTime: words(
+    "sentat sent senton senttime sentdate datesent messagetime messagetimestamp messagedate",
+  ),
   time: words(`time timestamp createdat created createtime ts datetime date starttime startedat starttimestamp startdate
-    eventtime sentat sent senton senttime sentdate datesent messagetime messagetimestamp messagedate createdon createddate
-    createdtime datecreated insertedat receivedat postedat when zeit uhrzeit zeitstempel datum`),
+    eventtime createdon createddate createdtime datecreated insertedat receivedat postedat when zeit uhrzeit datum`),
   position: [
     ...combined("turn message utterance", ["index", "idx", "number", "no", "order"]),
     ...words("turn turnid seq sequence position"),
@@ -68,7 +71,7 @@ export const columnNames = {
 } as const;
 
 const speakers = {
-  user: "user human customer client visitor guest enduser requester contact caller member patient student lead inbound incoming in received kunde cliente usuario",
+  user: "user human you customer client visitor guest enduser requester contact caller member patient student lead inbound incoming in received kunde cliente usuario",
   assistant: `assistant ai bot chatbot gpt chatgpt model llm agent support supportagent humanagent liveagent aiagent virtualagent
     aiassistant operator admin staff rep representative advisor tutor outbound outboundapi outboundreply outgoing out sent`,
   system: "system developer",
@@ -80,7 +83,10 @@ const rolesBySpeaker: ReadonlyMap<string, string> = new Map(
 
 /** Returns a name in lower case, without punctuation and a remark in brackets: `Sent at (UTC)` gives `sentat`. */
 export function looseName(name: string): string {
-  return name.toLowerCase().replaceAll(/(?<=.)\([^()]*\)|[^\p{L}\p{N}]/gu, "");
+  return name
+    .normalize("NFKC")
+    .toLowerCase()
+    .replaceAll(/(?<=.)\([^()]*\)|[^\p{L}\p{N}]/gu, "");
 }
 
 export function usualRoleOf(speaker: string): string | undefined {

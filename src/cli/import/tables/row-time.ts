@@ -26,14 +26,18 @@ export function isClock(text: string): boolean {
   return /^\d\d?:\d\d/.test(text);
 }
 
+export function isDate(text: string): boolean {
+  return (rowTimeOf(text, "dmy") ?? rowTimeOf(text, "mdy")) !== undefined;
+}
+
 /** Joins a date and a time of day that have a column each. Otherwise it prefers the first cell that is a time. */
 export function timeTextOf(row: Fields, columns: readonly string[]): string | undefined {
   const cells = columns.flatMap((column) => row.text(column)?.trim() ?? []);
   if (cells.length < 2) return cells[0];
-  const date = cells.find((cell) => (rowTimeOf(cell, "dmy") ?? rowTimeOf(cell, "mdy")) !== undefined);
+  const date = cells.find(isDate);
   const clock = cells.find(isClock);
   if (date === undefined) return cells[0];
-  return clock === undefined || /:|^[\d]{5}/.test(date) ? date : `${date} ${clock}`;
+  return clock === undefined || /:|^\d{5}/.test(date) ? date : `${date} ${clock}`;
 }
 
 /** Returns a time in ISO 8601; undefined for other text, and for a date that needs an `order`. */
