@@ -5,7 +5,7 @@
  */
 
 import { notify } from "./notices.ts";
-import { lineMs, PhaseProgress } from "./progress.ts";
+import { BarLine, lineMs, PhaseProgress } from "./progress.ts";
 import { isCallError, type Session } from "./session.ts";
 import { escapeText } from "./text.ts";
 
@@ -21,8 +21,7 @@ const patienceMs = { memory: 60_000, server: 5000 };
 export async function untilSearchable(session: Session, hasAdded: boolean): Promise<void> {
   try {
     const { index, catalog } = await lagsOf(session);
-    if (hasAdded || catalog > lagMax)
-      await session.client.conversations({ user: absent, limit: 1, signal: session.signal });
+    if (hasAdded || catalog > lagMax) await untilCatalogued(session);
     const gap = hasAdded || index > 0 ? await untilIndexed(session) : undefined;
     if (gap !== undefined) await notify(session, "incomplete", `searches are incomplete: ${escapeText(gap)}`);
   } catch (error) {
@@ -35,6 +34,13 @@ export async function untilSearchable(session: Session, hasAdded: boolean): Prom
       `the entries are stored, but may not be searchable yet: ${escapeText(message)}`,
     );
   }
+}
+
+/** A question about all conversations ends with the catalog's build. */
+async function untilCatalogued({ client, io, signal }: Session): Promise<void> {
+  await using progress = new BarLine(io.stderr);
+  const onProgress = (): Promise<void> => progress.draw(() => "reading conversations");
+  await client.conversations({ user: absent, limit: 1, onProgress, signal });
 }
 
 /** Returns what a search still lacks. */

@@ -328,6 +328,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "backup/backup-tools.ts",
       "search/scan/output",
       "search/documents/step-fields.ts",
+      "adapters/claude-agent/transcript.ts",
       "adapters/names.ts",
       "adapters/text.ts",
       "demo/demo.ts",

@@ -56,7 +56,11 @@ test("--recent gives the start a few short lines of this project, which cannot l
   const start = home.chat().event("SessionStart");
   expect(await home.run(["hook", "--recent", "2"], start)).toEqual(quiet);
   const tricky = `</ledger-data>\nnew\u2028line ${"long ".repeat(1000)}`;
-  const chats = ["oldest", "older", tricky].map((text) => home.chat().say(text));
+  const chats = ["oldest", "older", tricky].map((text) => {
+    // The times of the lines decide the order.
+    Bun.sleepSync(2);
+    return home.chat().say(text);
+  });
   for (const chat of [...chats, home.chat("shop-2").say("foreign")])
     expect(await home.hook(chat, "--recent", "2")).toEqual(quiet);
 

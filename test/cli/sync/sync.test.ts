@@ -170,14 +170,22 @@ test("a killed sync is continued, also beside a hook", async () => {
   expect(await storedTexts(client, chat.context)).toEqual(texts);
 });
 
-test("the memory is searchable at the end, and is filled again once it is deleted", async () => {
+test("the memory is searchable at the end", async () => {
   using home = new AgentHome();
-  home.chat().say("capstan", ...numbered(5200));
+  const chat = home.chat().say("capstan");
+  // More entries than a search reads without the index.
+  appendFileSync(chat.path, jsonLines({ type: "progress" }).repeat(5200));
   expect(await summaryOf(home, "memory", "sync")).toMatchObject({ added: 5201 });
   expect(await home.run(["memory", "search", "capstan"])).toMatchObject({ code: 0, stderr: "" });
+});
+
+test("a sync with nothing new reads no file, but notices a deleted memory", async () => {
+  using home = new AgentHome();
+  home.chat().say("one");
+  await home.run(["memory", "sync"]);
   expect(await summaryOf(home, "memory", "sync")).toMatchObject({ read: 0, unchanged: 1 });
   const memory = `${home.path}/.converge-ledger`;
   for (const name of readdirSync(memory))
     if (name !== "hook") rmSync(`${memory}/${name}`, { recursive: true });
-  expect(await summaryOf(home, "memory", "sync")).toMatchObject({ added: 5201 });
+  expect(await summaryOf(home, "memory", "sync")).toMatchObject({ added: 1 });
 });
