@@ -141,5 +141,16 @@ function merged(read: readonly MemberContents[]): PlacedMessage[] {
       if (known === undefined || !keysOf(message).some((key) => known.has(key))) timed.push({ at, message });
     }
   }
+  for (const message of onlyRelayedCalls(read)) timed.push({ at: message.timeNs ?? 0n, message });
   return timed.toSorted((a, b) => Number(a.at - b.at)).map(({ message }) => message);
+}
+
+/** Returns the calls of subagents that only the main context tells of. */
+function onlyRelayedCalls(read: readonly MemberContents[]): PlacedMessage[] {
+  const [main] = read;
+  if (main?.relayedCalls === undefined || main.relayedCalls.length === 0) return [];
+  const origins = new Set(read.flatMap(({ messages }) => messages.map(({ originId }) => originId)));
+  return main.relayedCalls
+    .filter(({ originId }) => !origins.has(originId))
+    .map((call) => ({ ...call, contextId: main.member.contextId }));
 }

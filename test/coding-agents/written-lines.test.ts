@@ -87,6 +87,23 @@ describe("Claude Code", () => {
     expect(readings.map(({ title }) => title)).toEqual(["Plan", "Plan", "Old", "Made", "Given", "Given"]);
   });
 
+  test("has a subagent's tokens from lines of progress, unless its transcript has them", async () => {
+    const id = crypto.randomUUID();
+    const call = (output_tokens: number): JsonObject =>
+      answer("", {
+        isSidechain: true,
+        message: { id, content: "Seven", usage: { input_tokens: 9, output_tokens } },
+      });
+    const lines = [
+      user("Count"),
+      ...[1, 2].map((count) => ({ type: "progress", data: { message: call(count) } })),
+    ];
+    const outputs = ({ messages }: Conversation): number[] =>
+      messages.flatMap(({ tokens }) => tokens?.output ?? []);
+    expect(outputs(await read(...lines))).toEqual([2]);
+    expect(outputs(await readLines("line", lines, [call(3)]))).toEqual([3]);
+  });
+
   test("keeps origins in a fork with new uuids, and skips what a subagent inherits", async () => {
     const lines = [user("When?"), answer("At nine")];
     const copies = lines.map((line) => ({

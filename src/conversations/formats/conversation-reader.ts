@@ -33,6 +33,7 @@ export interface Conversation {
   readonly title?: string | undefined;
   readonly changedFiles?: History["changedFiles"];
   readonly subagents?: History["subagents"];
+  readonly relayedCalls?: History["relayedCalls"];
   readonly toolDurations?: History["toolDurations"];
   readonly caveats: readonly Caveat[];
   /** The last sequence that was added. */
@@ -138,6 +139,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       title,
       changedFiles: history.changedFiles,
       subagents: history.subagents,
+      relayedCalls: history.relayedCalls,
       toolDurations: history.toolDurations,
       caveats: distinctCaveats(caveats),
       size: this.#latest,

@@ -32,6 +32,8 @@ export interface History {
   readonly changedFiles?: readonly string[] | undefined;
   /** The ids of the subagents that should have transcripts of their own. */
   readonly subagents?: readonly string[] | undefined;
+  /** Model calls of subagents. Each counts only if no context of the conversation has a message with its `originId`. */
+  readonly relayedCalls?: readonly StoredMessage[] | undefined;
   /** The milliseconds of the tool calls whose messages are in another context of the conversation, by the id of the call. */
   readonly toolDurations?: ReadonlyMap<string, number> | undefined;
 }

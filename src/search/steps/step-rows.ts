@@ -110,12 +110,14 @@ export function keptText<Text extends string | undefined>(text: Text): Text {
 
 /** Steps of one conversation never have the same origin, even if they look alike. */
 function originOf(
-  { kind, tool, tokens, message: { originId } }: Step,
+  { kind, id, tool, tokens, message: { originId } }: Step,
   marks: StepMarks,
   occurrences: Map<string, number>,
 ): number | undefined {
   if (originId === undefined) return undefined;
-  const key = [originId, kind, tool, tokens?.input, tokens?.output, ...marks].join();
+  // The provider's id identifies an answer, of which a copy may have only a part.
+  const contents = kind === "model" && id === originId ? [] : [tool, tokens?.output, ...marks];
+  const key = [originId, kind, tokens?.input, ...contents].join();
   const nth = (occurrences.get(key) ?? 0) + 1;
   occurrences.set(key, nth);
   // An exponent that begins with the bits 01 belongs neither to 0 nor to NaN.

@@ -21,6 +21,7 @@ import { isCopy, messagesOf } from "./messages.ts";
 import { LongOutputs } from "./long-outputs.ts";
 import { toolOutputKey } from "./tool-output.ts";
 import { PromptQueue } from "./prompt-queue.ts";
+import { relayedCallOf } from "./relayed-calls.ts";
 import { claudeEntry, summaryKey } from "./words.ts";
 import { codingAgentGuide } from "../sender-guide.ts";
 
@@ -54,6 +55,8 @@ class ClaudeReader implements FormatReader {
   #isInCopy = false;
   readonly #calls = new Calls();
   readonly #edits = new Edits();
+  /** By the id of the response. */
+  readonly #relayedCalls = new Map<unknown, StoredMessage>();
   readonly #queue = new PromptQueue();
   /** By the type of the line. */
   readonly #titles = new Map<unknown, string>();
@@ -84,6 +87,7 @@ class ClaudeReader implements FormatReader {
     const hasName = this.#noteNames(json);
     this.#noteSubagent(json);
     this.#edits.add(json);
+    this.#noteRelayedCall(json, value);
     const isOfQueue = json["type"] === "queue-operation";
     const line = isOfQueue ? this.#queueLine(json, value) : this.#line(json, value);
     this.#lines.set(uuid, line);
@@ -111,6 +115,7 @@ class ClaudeReader implements FormatReader {
     return {
       messages,
       subagents: [...this.#started].filter((id) => !this.#subagents.has(id)),
+      relayedCalls: [...this.#relayedCalls.values()],
       title: this.#title(),
       changedFiles: this.#edits.files.paths,
       caveats: [...caveatsOf(messages), ...this.#calls.caveats],
@@ -146,6 +151,13 @@ class ClaudeReader implements FormatReader {
     if (json["type"] === "assistant") this.#isInCopy = isCopy(json);
     const id = subagentIdIn(json);
     if (id !== undefined && !this.#isInCopy) this.#started.add(id);
+  }
+
+  #noteRelayedCall(json: JsonObject, source: Source): void {
+    const call = relayedCallOf(json, source);
+    if (call === undefined) return;
+    this.#relayedCalls.set(call.responseId, call);
+    this.#lineBytes += bytesOfAll([call]);
   }
 
   #subagentOf({ agentId, attributionAgent }: JsonObject): Subagent {
