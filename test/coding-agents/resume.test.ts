@@ -93,7 +93,9 @@ test.each(["claude", "codex"])("what %s gets after erasures adds nothing to the 
   const fork = await storeRecording(name, "ferry-fork");
   for (const entry of await Array.fromAsync(client.get(id)))
     if (entry.text().includes("How many boats")) await client.erase(id, Number(entry.sequence));
-  const { written } = await resume(`${id}@1`);
+  const home = newHome();
+  const { written } = await resume(`${id}@1`, home);
+  expect(await cli(home, "sync", "--json")).not.toMatch(/"added":[1-9]/);
   expect(written).toHaveLength(2);
   expect(textOf(written[1])).not.toContain("How many boats");
   const forked = await resume(fork);

@@ -38,8 +38,11 @@ export async function claudePlan(
   ];
   const files: AgentFile[] = [];
   for (const member of members) {
-    const texts = chainedLines(member.lines).map((json) => withOutputFolder(json, outputFolder));
     const pieces = await stored.outputPiecesOf(member.contextId);
+    // The other outputs that a fork names are in the folder of its origin.
+    const texts = chainedLines(member.lines).map((json) =>
+      pieces.some(({ file }) => json.includes(file)) ? withOutputFolder(json, outputFolder) : json,
+    );
     files.push(...outputFiles(outputs, pieces, texts), transcriptFile(member.path, texts));
   }
   return { files, transcript, project, commands: [`claude --resume ${id}`] };
