@@ -43,6 +43,8 @@ export interface ScrubberParts extends Pick<LedgerInside, "clock" | "verificatio
   readonly queued: () => { readonly entries: number };
   /** 0 means never. */
   readonly entriesPerSecond: number;
+  /** The wait before the first walk. */
+  readonly delayMs?: number | undefined;
 }
 
 /** How far scrubbing has come since it was started. */
@@ -118,10 +120,11 @@ export class Scrubber {
   };
 
   async #run(): Promise<void> {
-    const { store, random, clock, damage, entriesPerSecond } = this.#parts;
+    const { store, random, clock, damage, entriesPerSecond, delayMs } = this.#parts;
     // What earlier runs have marked is known and reported even if nothing is scrubbed.
     await this.#untilDone(() => damage.load());
     if (entriesPerSecond === 0) return;
+    if (delayMs !== undefined) await this.#pace.wait(delayMs);
     // Processes that live shorter than a walk would otherwise always see the same contexts.
     // The walk reports a list that cannot be read.
     const start = await this.#untilDone(() => randomStart(store, random).catch(unlessDamage));

@@ -90,6 +90,7 @@ export interface LedgerParts {
   readonly outsiders?: ProofsParts["outsiders"];
   /** Entries verified in the background each second, once that was started; 0 means none. */
   readonly scrubRate: number;
+  readonly scrubDelayMs?: number | undefined;
   readonly screener?: Screener | undefined;
 }
 
@@ -214,6 +215,7 @@ export class Ledger implements LedgerApi {
       queued: () => this.queued,
       screener: parts.screener,
       entriesPerSecond: parts.scrubRate,
+      delayMs: parts.scrubDelayMs,
     };
     this.#newScrubber = () => new Scrubber(scrubberParts);
     this.#scrubber = this.#newScrubber();

@@ -45,6 +45,9 @@ export interface FoundationOptions {
   readonly isLocalMemory?: boolean;
 }
 
+/** The server of the local memory often lives for one command, which should not pay for the scrub and its thread. */
+const memoryScrubDelayMs = 10_000;
+
 /** Links to the rest of the server. The functions are called once the storage is open. */
 export interface ServerLinks extends Pick<ServerInside, "ports" | "changed" | "draining"> {
   readonly clock: Clock;
@@ -119,6 +122,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
     signer,
     outsiders: witnessing?.outsiders,
     scrubRate: config.scrubRate,
+    scrubDelayMs: options.isLocalMemory ? memoryScrubDelayMs : undefined,
     screener: readerThread.reads,
   };
   const extension = plugged[0]?.({

@@ -67,6 +67,18 @@ function visits(world: DamageWorld): string[] {
 }
 
 describe("Scrubber", () => {
+  test("begins after its delay", async () => {
+    const world = damageWorld();
+    await fill(world, "a", 3);
+    const scrubber = scrubberOf(world, { delayMs: 200 });
+    scrubber.start();
+    await pass(world, 150);
+    expect(scrubber.reading.entries).toBe(0);
+    await pass(world, 300);
+    expect(scrubber.reading.entries).toBeGreaterThan(0);
+    await scrubber.stop();
+  });
+
   test("verifies the log of logs and all contexts in order, and begins anew a minute later", async () => {
     const world = damageWorld();
     for (const contextId of ["b", "a", "é", "c"]) await fill(world, contextId, 10);
