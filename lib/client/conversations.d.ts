@@ -27,6 +27,8 @@ export type Readable<Value> = Value extends readonly (infer Item)[] ? Readable<I
 } : Value;
 export interface ConversationsOptions {
     readonly prefix?: string | undefined;
+    /** Only the ids that also begin with one of these. Empty for all. */
+    readonly prefixes?: readonly string[] | undefined;
     readonly user?: string | undefined;
     /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `codex`, `gemini`, `plain` or `otel`. */
     readonly source?: string | undefined;
@@ -51,6 +53,8 @@ export interface ConversationsOptions {
     readonly feedback?: string | undefined;
     /** One message has all these words and "quoted phrases". */
     readonly text?: string | undefined;
+    /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
+    readonly changedFile?: string | readonly string[] | undefined;
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins?: boolean | undefined;
     /** Only conversations with a failure. */

@@ -88,6 +88,8 @@ function listFiltersOf(options) {
         error: options.error ?? "",
         feedback: options.feedback ?? "",
         text: options.text ?? "",
+        changedFiles: [options.changedFile ?? []].flat(),
+        prefixes: [...(options.prefixes ?? [])],
     };
 }
 function refuseIgnored(filters) {
@@ -102,6 +104,8 @@ function refuseIgnored(filters) {
         error,
         feedback,
         text,
+        changedFile: filters.changedFiles.length > 0,
+        prefixes: filters.prefixes.length > 0,
     };
     for (const [name, isUsed] of Object.entries(uses))
         if (isUsed)

@@ -8,6 +8,8 @@ export interface SearchOptions extends SelectionOptions {
     readonly conversation?: string | undefined;
     /** Only the conversations that name this user. */
     readonly user?: string | undefined;
+    /** Only the contexts that begin with one of these. Empty for all. */
+    readonly prefixes?: readonly string[] | undefined;
     /** Only the first hit of each conversation. A context outside conversations has one hit too. */
     readonly groupBy?: "conversation" | undefined;
     /** 1 to 100 hits: 10 unless given. */

@@ -16,6 +16,7 @@ export async function search(options, send) {
         }),
         conversation: checkedId("conversation", options.conversation),
         user: checkedId("user", options.user),
+        prefixes: [...(options.prefixes ?? [])],
         groupBy: options.groupBy ?? "",
         limit,
         around,
@@ -35,6 +36,8 @@ export async function search(options, send) {
         throw tooOld("for the option current");
     if (!answer.namesConversations && (request.conversation || request.user || request.groupBy) !== "")
         throw tooOld("to search by conversation or user");
+    if (!answer.namesConversations && request.prefixes.length > 0)
+        throw tooOld("to search a project or several prefixes");
     return { hits: hits.map(searchHit), complete: gaps.length === 0, gaps, nextPageToken };
 }
 function checkedId(option, id) {

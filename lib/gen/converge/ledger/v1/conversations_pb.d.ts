@@ -126,6 +126,18 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: string text = 20;
      */
     text: string;
+    /**
+     * Only those in which a coding agent's editing tools have changed one of these files. A relative path is the end of a path.
+     *
+     * @generated from field: repeated string changed_files = 21;
+     */
+    changedFiles: string[];
+    /**
+     * Only those whose ids also begin with one of these; empty means all.
+     *
+     * @generated from field: repeated string prefixes = 22;
+     */
+    prefixes: string[];
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.
@@ -452,6 +464,12 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      * @generated from field: converge.ledger.v1.ConversationMatch match = 28;
      */
     match?: ConversationMatch | undefined;
+    /**
+     * In a list with changed_files: the first path that matches.
+     *
+     * @generated from field: optional string changed_file = 29;
+     */
+    changedFile?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationSummary.

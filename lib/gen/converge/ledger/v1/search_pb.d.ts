@@ -192,6 +192,12 @@ export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
      * @generated from field: string group_by = 13;
      */
     groupBy: string;
+    /**
+     * Only the selected contexts whose ids begin with one of these; empty means all.
+     *
+     * @generated from field: repeated string prefixes = 14;
+     */
+    prefixes: string[];
 };
 /**
  * Describes the message converge.ledger.v1.SearchRequest.
@@ -227,7 +233,7 @@ export type SearchResponse = Message<"converge.ledger.v1.SearchResponse"> & {
      */
     current: boolean;
     /**
-     * False from a server up to version 0.4.0, which ignores conversation, user and group_by.
+     * False from a server up to version 0.4.0, which ignores conversation, user, group_by and prefixes.
      *
      * @generated from field: bool names_conversations = 5;
      */
