@@ -26,6 +26,7 @@ import { appendConnect, appendGrpc } from "./rows/append.ts";
 import { appendAgainstOlder } from "./rows/append-against-older.ts";
 import { appendContexts } from "./rows/append-contexts.ts";
 import { appendCosts } from "./rows/append-costs.ts";
+import { dayOne } from "./rows/day-one.ts";
 import { disk } from "./rows/disk.ts";
 import { everydayRows } from "./rows/everyday.ts";
 import { otel } from "./rows/otel.ts";
@@ -81,6 +82,7 @@ const rows: readonly Row[] = [
   appendAgainstOlder,
   importAgainstOlder,
   hook,
+  dayOne,
   appendConnect,
   appendGrpc,
   appendStream,

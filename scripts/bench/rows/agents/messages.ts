@@ -27,7 +27,7 @@ export function agentMessages(count = 4096): readonly AgentMessage[] {
 }
 
 /** Writes words of a made-up language. Short ones are frequent, so the text compresses about as prose does. */
-function proseWriter(): (length: number) => string {
+export function proseWriter(): (length: number) => string {
   const letters = "etaoinshrdlucmfwypgb";
   const random = new SeededRandom(1);
   const letter = (): string => letters.charAt(random.below(letters.length));
