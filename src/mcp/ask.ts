@@ -102,7 +102,10 @@ async function answerShortly(
   page: ShortPage = { token: "", skip: 0 },
 ): Promise<object> {
   const versions = new HitVersions(call, options);
-  const { entries, next, result } = await new ShortAnswer(call, options, versions, question.limit).read(page);
+  // A caller that gives neither argument may rely on every field of version 0.4.0.
+  const form = question.detail === "brief" || question.project !== undefined ? "brief" : "short";
+  const answer = new ShortAnswer(call, options, versions, question.limit, form);
+  const { entries, next, result } = await answer.read(page);
   return {
     entries,
     ...(next && { next: defined({ ...question, page: shortPageText(next) }) }),
@@ -114,8 +117,8 @@ async function optionsOf(call: Call, question: Question): Promise<SearchOptions>
   const { query = "", words = "", context, conversation, user, group_by: groupBy, key } = question;
   if (groupBy !== undefined && groupBy !== "conversation")
     throw wrongArgument("group_by", `is ${quote(groupBy)}`, "give conversation, or leave it empty");
-  if (question.detail !== undefined && question.detail !== "all")
-    throw wrongArgument("detail", `is ${quote(question.detail)}`, "give all, or leave it empty");
+  if (question.detail !== undefined && !["brief", "all"].includes(question.detail))
+    throw wrongArgument("detail", `is ${quote(question.detail)}`, "give brief or all, or leave it empty");
   if (context !== undefined && question.prefix !== undefined)
     throw wrongArgument("prefix", "is given together with context", "leave one of them empty");
   const prefix =

@@ -19,7 +19,7 @@ type Layer = "talk" | "answer" | "call" | "work";
 export interface Item {
   readonly position: number;
   readonly layer: Layer;
-  readonly fields: { readonly ref?: string; readonly time?: Date };
+  readonly fields: { readonly ref?: string };
   readonly text: string;
 }
 
@@ -71,8 +71,11 @@ function foldedRun(run: readonly Item[]): readonly Item[] {
   const [first] = work;
   if (first === undefined) return run;
   const remarks = work.filter(({ layer }) => layer === "answer");
-  const { time: _time, ...ofFirst } = (remarks[0] ?? first).fields;
-  const fields = { ...ofFirst, calls: work.length - remarks.length, skip: first.position };
+  const fields = {
+    ...(remarks[0] ?? first).fields,
+    calls: work.length - remarks.length,
+    skip: first.position,
+  };
   const text = remarks.map((remark) => remark.text.trim()).join("\n");
   return [{ ...first, fields, text }, ...run.slice(work.length)];
 }

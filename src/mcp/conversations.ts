@@ -129,9 +129,8 @@ export const conversationTool = tool(
     const skip = given.from === undefined ? given.skip : positionOf(items, given.from);
     if (skip > items.length)
       throw wrongArgument("skip", `is ${skip}`, `the conversation has ${items.length} items`);
-    const hasSummary = detail === "all" || skip + offset === 0;
     const head = {
-      ...(hasSummary ? shownSummary(summary) : { id: summary.id }),
+      ...shownSummary(summary),
       total_items: items.length,
       ...(detail !== "all" && { detail }),
     };

@@ -9,9 +9,16 @@ import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import type { HitVersions } from "./hit-versions.ts";
 import { isNote } from "./notes.ts";
 import type { ShortPage } from "./question-page.ts";
-import { shownHit } from "./shown-hit.ts";
 import type { Call } from "./tool.ts";
-import { conversationOf, hasAllWords, isOfTranscript, roleOf, shortHit } from "./transcript-hit.ts";
+import {
+  briefHit,
+  conversationOf,
+  hasAllWords,
+  isOfTranscript,
+  roleOf,
+  shortHit,
+  usualHit,
+} from "./transcript-hit.ts";
 
 /** The hits of one conversation, the best first; or any other single hit. */
 type Group = readonly [SearchHit, ...SearchHit[]];
@@ -27,8 +34,15 @@ interface Answer {
   readonly result: SearchResult;
 }
 
-/** Leaves room for `next` within 4 KiB. */
-const entriesBytesMax = 3950;
+/** `bytes` is the room for the entries, and `around` the number of neighbours on each side of a hit. */
+const forms = {
+  short: { show: shortHit, bytes: 6500, around: 1 },
+  brief: { show: briefHit, bytes: 3950, around: 0 },
+};
+type FormName = keyof typeof forms;
+
+/** The room grows in proportion to a higher limit. */
+const usualLimit = 20;
 /** The factor for the score of a line that is no talk. */
 const workWeight = 0.4;
 /** An answer of the search has room for about so many whole lines. A shortened one does not tell its role. */
@@ -37,7 +51,6 @@ const batchPagesMax = 4;
 const preferredHitsMin = 4;
 const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 const titleLengthMax = 60;
-const laterTextBytes = 200;
 
 /** Notes do not count: they stand beside every kind of conversation. */
 export function isMostlyOfTranscripts(hits: readonly SearchHit[]): boolean {
@@ -50,13 +63,16 @@ export class ShortAnswer {
   readonly #versions: HitVersions;
   /** The ids of the entries so far. A correction can be a hit, and the current version of another. */
   readonly #shownIds = new Set<string>();
-  #room = entriesBytesMax;
+  readonly #form: (typeof forms)[FormName];
+  #room: number;
   #entriesLeft: number;
 
-  constructor(call: Call, options: SearchOptions, versions: HitVersions, entriesMax: number) {
+  constructor(call: Call, options: SearchOptions, versions: HitVersions, entriesMax: number, form: FormName) {
     this.#call = call;
     this.#options = options;
     this.#versions = versions;
+    this.#form = forms[form];
+    this.#room = Math.min(this.#form.bytes * Math.max(1, entriesMax / usualLimit), contentBytesMax);
     this.#entriesLeft = entriesMax;
   }
 
@@ -78,7 +94,8 @@ export class ShortAnswer {
   /** Tool output that repeats a word can fill a whole page of the search, and the talk is then on a later one. */
   async #searchBatch(pageToken: string): Promise<SearchResult> {
     const { client } = this.#call;
-    const options = { ...this.#options, groupBy: undefined, near: false, limit: hitsPerSearch };
+    const { around } = this.#form;
+    const options = { ...this.#options, groupBy: undefined, near: false, around, limit: hitsPerSearch };
     let batch = await client.search({ ...options, pageToken });
     for (let pages = 1; pages < batchPagesMax && batch.nextPageToken !== ""; pages += 1) {
       if (batch.hits.filter(isPreferred).length >= preferredHitsMin) break;
@@ -101,14 +118,14 @@ export class ShortAnswer {
   }
 
   async #entriesOf(hit: SearchHit, heading: object): Promise<object[]> {
-    const [versions = []] = await this.#versions.of([hit], 0);
+    const [versions = []] = await this.#versions.of([hit], this.#form.around);
     const entries: object[] = [];
     for (const version of versions) {
       if (this.#shownIds.has(version.linked.id)) continue;
       this.#shownIds.add(version.linked.id);
       if (isOfTranscript(version.hit))
-        entries.push({ ...version.mark, ...heading, ...shortHit(version.hit, this.#options.text ?? "") });
-      else entries.push(shownHit(version, { textBytes: laterTextBytes }, contentBytesMax / 4));
+        entries.push({ ...heading, ...this.#form.show(version, this.#options.text ?? "") });
+      else entries.push(usualHit(version));
     }
     return entries;
   }

@@ -130,7 +130,7 @@ export const recall = tool(
       project: projectParameter,
       detail: {
         type: "string",
-        description: "all: coding agents' matches ungrouped and at length. Empty: short.",
+        description: "For coding agents' matches: brief (no neighbours) or all (ungrouped, at length).",
       },
       conversation: { type: "string", description: "Search only the conversation with this id." },
       user: { type: "string", description: "Search only the conversations of the user with this id." },

@@ -1,18 +1,22 @@
 /**
- * A hit in the transcript of a coding agent, in its short form.
+ * A hit in the transcript of a coding agent, in its short forms.
  *
  * @module
  */
 
-import type { SearchHit } from "../client/index.ts";
+import type { FoundEntry, SearchHit } from "../client/index.ts";
 import { messagesOf as claudeMessages } from "../conversations/formats/claude/messages.ts";
+import { toolOutputKey } from "../conversations/formats/claude/tool-output.ts";
 import { messagesOf as codexMessages } from "../conversations/formats/codex/messages.ts";
 import { messagesOf as geminiMessages } from "../conversations/formats/gemini/messages.ts";
 import { parseJson } from "../conversations/formats/values.ts";
 import type { Message } from "../conversations/message.ts";
 import { defined } from "../core/defined.ts";
 import { asObject, type JsonObject } from "../core/json-values.ts";
+import { contentBytesMax } from "./answer-size.ts";
+import type { VersionedHit } from "./hit-versions.ts";
 import { refField } from "./refs.ts";
+import { shownHit } from "./shown-hit.ts";
 
 const transcriptKey = /^(?:(?:codex|gemini)-line:|line:[a-z_-]+$)/;
 const subagentSuffix = /\/subagents%2F[^/]*$/;
@@ -25,10 +29,12 @@ const rolesOfEvents: ReadonlyMap<unknown, string> = new Map([
   ["task_complete", "assistant"],
 ]);
 const textLengthMax = 280;
+const neighbourLengthMax = 60;
+const laterTextBytes = 200;
 const textStep = 20;
 
 export function isOfTranscript({ entry }: SearchHit): boolean {
-  return transcriptKey.test(entry.key);
+  return transcriptKey.test(entry.key) || entry.key === toolOutputKey;
 }
 
 /** A server of version 0.4.0 names no conversations. */
@@ -39,6 +45,7 @@ export function conversationOf({ conversation, context }: SearchHit): string {
 /** Returns the role of the line's text, or else `reasoning` or `tool`. Undefined for bookkeeping, and for a very large line. */
 export function roleOf({ entry: { key, payload }, context }: SearchHit): string | undefined {
   if (subagentSuffix.test(context)) return "subagent";
+  if (key === toolOutputKey) return "tool";
   const line = asObject(parseJson(payload));
   if (key === "codex-line:event_msg") {
     const event = asObject(line["payload"]);
@@ -53,21 +60,44 @@ export function roleOf({ entry: { key, payload }, context }: SearchHit): string 
   return having("reasoning").length > 0 ? "reasoning" : undefined;
 }
 
-export function shortHit(hit: SearchHit, query: string): object {
+/** Returns a hit with all its usual fields, and shorter texts. */
+export function shortHit(version: VersionedHit, query: string): object {
+  const { hit } = version;
+  const cut = (neighbour: FoundEntry): FoundEntry => ({
+    ...neighbour,
+    excerpt: neighbour.excerpt.slice(0, neighbourLengthMax),
+  });
+  const withCutNeighbours = { ...hit, before: hit.before.map(cut), after: hit.after.map(cut) };
+  return { ...usualHit({ ...version, hit: withCutNeighbours }), ...textFields(hit, query) };
+}
+
+/** Returns a hit without neighbours and causes. Its only metadata is the line's own time. */
+export function briefHit({ hit, mark }: VersionedHit, query: string): object {
   const { context, entry, steps } = hit;
-  const sequence = Number(entry.sequence);
   const ownTime = entry.metadata["time"]?.slice(0, 40);
   return {
+    ...mark,
     context,
     ...(conversationOf(hit) !== context && { conversation: conversationOf(hit) }),
     ...refField(context, entry.sequence),
-    sequence,
+    sequence: Number(entry.sequence),
     time: entry.time.toISOString(),
     key: entry.key,
     ...(ownTime !== undefined && { metadata: { time: ownTime } }),
-    ...defined({ role: roleOf(hit), steps }),
+    ...defined({ steps }),
+    ...textFields(hit, query),
+  };
+}
+
+export function usualHit(version: VersionedHit): object {
+  return shownHit(version, { textBytes: laterTextBytes }, contentBytesMax / 4);
+}
+
+function textFields(hit: SearchHit, query: string): object {
+  return {
+    ...defined({ role: roleOf(hit) }),
     text: densestPart(hit.excerpt, query),
-    read_on: { context, sequence, offset: 0 },
+    read_on: { context: hit.context, sequence: Number(hit.entry.sequence), offset: 0 },
   };
 }
 

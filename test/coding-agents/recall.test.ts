@@ -146,3 +146,32 @@ test("a note among transcripts keeps its correction", async () => {
     { replaced_by: "memory@2" },
   ]);
 });
+
+test("without new arguments, answers have the fields of version 0.4.0", async () => {
+  const context = `claude/-quay/${crypto.randomUUID()}`;
+  for (const id of ["anchor", "bollard", "cleat"])
+    await client.append(context, "line:user", JSON.stringify(claudeLine("user", id)), { metadata: { id } });
+  expect((await pages("recall", { query: "bollard" }))[0]?.entries).toMatchObject([
+    { role: "user", metadata: { id: "bollard" }, before: [{ sequence: 1 }], after: [{ sequence: 3 }] },
+  ]);
+  expect(jsonOf(await pages("recall", { query: "bollard", detail: "brief" }))).not.toContain("before");
+  for (const page of await pages("conversation", { id: main, limit: 1 }))
+    expect(page).toMatchObject({ source: "claude", turns: 1, items: [{ time: expect.any(Date) as Date }] });
+});
+
+test("a long output is a tool's hit within its conversation", async () => {
+  const context = `claude/-quay/${crypto.randomUUID()}`;
+  await client.append(context, "line:user", JSON.stringify(claudeLine("user", "Where is the windlass?")));
+  const piece = { toolUseId: "a", file: "a.txt", piece: 1, pieces: 1, text: "windlass ".repeat(200) };
+  await client.append(context, "tool-output", JSON.stringify(piece));
+  expect((await pages("recall", { query: "windlass" }))[0]?.entries).toMatchObject([
+    { role: "user", hits: 2 },
+    { role: "tool" },
+  ]);
+});
+
+test("a higher limit gives a longer answer", async () => {
+  const countOf = async (limit: number): Promise<number> =>
+    (await pages("recall", { query: "harbour", prefix: "claude/", limit }))[0]?.entries.length ?? 0;
+  expect(await countOf(50)).toBeGreaterThan(await countOf(20));
+});
