@@ -23,6 +23,8 @@ const forms: readonly Form[] = [
     kind: "password",
     hints: ["://"],
     pattern: /:\/\/[\w.%+@${}-]{0,64}:([^\s"\\/[\]]{1,256})(?=@)/g,
+    // A port, and a query with a mail address.
+    accepts: (value) => !/^\d{2,5}\?\w+=/.test(value),
   },
   { kind: "token", hints: ["://"], pattern: /:\/\/([\w-]{20,256})(?=:?@)/g, accepts: isRandom },
   {
@@ -66,6 +68,21 @@ const forms: readonly Form[] = [
       String.raw`(?:sshpass -p ?|(?:(?:docker|podman|az) login|mongosh)[^\n|;&]{0,160}? -p |redis-cli[^\n|;&]{0,160}? -a )${argument}`,
       "g",
     ),
+  },
+  {
+    kind: "password",
+    hints: ["openssl"],
+    pattern: new RegExp(String.raw`-pass(?:in|out|word)? pass:${argument}`, "g"),
+  },
+  {
+    kind: "secret",
+    hints: ["gh secret"],
+    pattern: new RegExp(String.raw`gh secret set [^\n|;&]{1,160}? (?:-b|--body)[ =]${argument}`, "g"),
+  },
+  {
+    kind: "password",
+    hints: ["auth=", "BasicAuth"],
+    pattern: /(?:auth=|BasicAuth)\(["'][^\s"']{1,64}["'], ?["']([^\s"'\\]{4,256})/g,
   },
   { kind: "password", hints: ["IDENTIFIED", "identified"], pattern: /identified by '([^'\s]{3,256})(?=')/gi },
 ];

@@ -33,6 +33,8 @@ const separators = [
   String.raw`(?:${quote})?,?(?:\r?\n${margin})?\s{0,40}(?:${quote})?[Vv]alue(?:${quote})?[:=] ?`,
   // The default of a shell's variable.
   ":-",
+  // The default of a variable in JavaScript.
+  String.raw` (?:\|\||\?\?) (?=${quote})`,
   // A declaration with a type.
   String.raw`: ?&?(?:str|[Ss]tring) ?= ?`,
   String.raw`(?:${quote}\]?|\*\*|\x60)?[ \t]{0,40}(?:=>|[:?]=|=(?![=~])|:\*\*(?= )|:(?!:))[ \t]{0,40}`,
@@ -45,6 +47,8 @@ const lineStart = new RegExp(String.raw`^${margin}[ \t]*(?:[-#] |export )?$`);
 const unindented = new RegExp(`^${margin}$`);
 const lineEnd = /[ \t]*(?:$|[\r\n]|\\+[nr])|[ \t]+#/y;
 const opening = /[bru]?(\\{0,7}(?:"""|["'`]))/y;
+/** Settings of Redis and Gradle, whose value follows after a space. */
+const directive = /^(?:requirepass|storePassword|keyPassword)$/;
 const cookiePair = /[\\"']{0,8}[\w.-]{1,80}=[^\s="']/y;
 const blockStart = new RegExp(String.raw`[|>][+-]?\r?\n${margin}[ \t]+`, "y");
 
@@ -99,7 +103,10 @@ function nameStart(text: string, end: number): number {
 function givesValue(text: string, { name, before, separator, valueStart }: Assignment): boolean {
   if (separator.trim() === "") {
     if (before.endsWith("-")) return text[valueStart] !== "-";
-    const isSql = /(?:with|encrypted|login) $/i.test(before) && text[valueStart] === "'";
+    if (directive.test(name.name)) return separator === " " && lineStart.test(before);
+    const isSql =
+      /(?:with|encrypted|login|(?:create|alter) (?:user|role) \S+) $/i.test(before) &&
+      text[valueStart] === "'";
     const isNetrc = name.name === "password" && /(?:\blogin \S+ +|^\s*)$/.test(before);
     return separator === " " && (isSql || isNetrc || /\b(?:ENV|set|setx|setenv) $/.test(before));
   }
@@ -175,7 +182,7 @@ function placeOf({ name: { name }, before, separator }: Assignment, value: strin
   if (separator.startsWith(" is")) return "inline";
   const isFlag = before.endsWith("--");
   if (separator.trim() === "") {
-    const isCommand = isFlag || isUpperCase(name) || before.includes("machine ");
+    const isCommand = isFlag || isUpperCase(name) || directive.test(name) || before.includes("machine ");
     return isCommand && (endsLine || /\d/.test(value)) ? "setting" : "inline";
   }
   const isFirst = unindented.test(before) && !/^ +$/.test(before);

@@ -13,20 +13,24 @@ export interface SecretName {
 
 /** Every name of a secret has one of these. */
 export const keyword =
-  /pass|pw|secret|token|key|credential|auth|cookie|salt|[pj]sess(?:ion)?id|sig(?:nature)?\b|_pat\b/i;
+  /pass|pw|psk\b|secret|token|key|credential|auth|cookie|salt|[pj]sess(?:ion)?id|sig(?:nature)?\b|_pat\b/i;
 export const nameLengthMax = 80;
 
 /** Words that may follow the telling one, as in API_KEY_PROD. */
 const qualifiers =
-  /(?: (?:\d+|v|b|base|hex|value|data|string|old|new|prod|production|live|dev|staging|test|local|admin|primary|secondary|backup|confirmation))+$/;
+  /(?: (?:\d+|v|b|base|hex|value|data|string|old|new|prod|production|live|dev|staging|test|local|admin|primary|secondary|backup|readonly|ro|rw|replica|qa|uat|sandbox|eu|us|confirmation))+$/;
 const harmless =
-  /\b(?:(?:public|pub|publishable|site|cache|idempotency|partition|primary|foreign|sort|storage|object) ?key|(?:page|next|continuation|pagination|sync|cancellation|progress|max|per|eos|bos|pad|unk) ?token)$|^(?:is|has|use|show|no) /;
+  /\b(?:(?:public|pub|publishable|site|cache|idempotency|partition|primary|foreign|sort|storage|object) ?key|(?:page|next|continuation|pagination|sync|cancellation|progress|max|per|eos|bos|pad|unk) ?token)$|^(?:is|has|use|show|no) |\b(?:existing|pull) secret$/;
 
 /** The first row that matches the words of a name decides. */
 const meanings: readonly (readonly [words: RegExp, kind: string, isVague: boolean])[] = [
   [/(?:secret access key|aws session token)$/, "aws-key", false],
   [/pass(?:word|wd|phrase|code)s?$|sshpass$|. pwd?$|^pwd$/, "password", false],
-  [/(?:db|database|sql|pg|redis|smtp|mail|ftp|admin|root|user|auth|store|key) ?pass$/, "password", false],
+  [
+    /(?:db|database|sql|pg|redis|smtp|mail|ftp|admin|root|user|auth|store|key|require) ?pass$|\bpsk$/,
+    "password",
+    false,
+  ],
   [/secret$/, "secret", false],
   [/(?:api|access|app|application|account|subscription|license|auth|service|role) ?keys?$/, "api-key", false],
   [/(?:secret|private|signing|encryption|master|client|shared|hmac|jwt) ?key$/, "secret", false],

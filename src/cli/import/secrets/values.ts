@@ -30,6 +30,8 @@ const stockWord =
   /^(?:true|false|null|none|nil|undefined|empty|unset|missing|required|optional|hidden|masked|default|enabled|disabled|invalid|unknown|inherit|include|read|write|str|string|text|bytes|number|integer|bool|boolean|object|value|input|test|pass|passwd|password|secret|token|bearer)$/i;
 const location =
   /^(?:[a-z][a-z\d+]*:\/\/|~\/|\.\.?\/|[A-Z]:\\|\/[A-Za-z][a-z._-]{2,}(?:\/|$))|\.(?:pem|key|json|txt|env)$/;
+/** The version of a package whose name is like that of a secret. */
+const version = /^[~^]?\d{1,3}\.\d{1,3}\.\d{1,3}$/;
 const variableName = /^[A-Z][A-Z\d]*_[A-Z_]*[A-Z]{3}$/;
 const sentence = /^\W|[ :]$|\b(?:the|is|not|must|for|to|of|or|password|secret|token|key)\b/i;
 /** The beginning of a call, an index or a generic type; a chain of members; an operator or a tag before a name. */
@@ -63,7 +65,7 @@ export function isSecretValue({ name, kind, isVague }: SecretName, value: string
   if (value.length < (isChosen ? 4 : 6) || !/[\p{L}\d]/u.test(value)) return false;
   // What follows this word has a rule of its own.
   if (value.startsWith("Bearer")) return false;
-  if (isPlaceholder(value) || location.test(value)) return false;
+  if (isPlaceholder(value) || location.test(value) || version.test(value)) return false;
   if (place !== "literal" && isCode(value)) return false;
   if (isRandom(value) || isGibberish(value, place)) return true;
   if (isVague) return kind !== "secret" && place !== "inline" && /^(?=.*\d)(?=.*[a-z])\S{8,}$/i.test(value);
