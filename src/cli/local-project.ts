@@ -19,8 +19,12 @@ export function localProject(given: string): Project {
       ? { roots: [normalPath(folder)], hasSubfolders: false, hasFolderNamed: () => false }
       : distantProject(folder);
   const gitFolder = commonGitFolderOf(checkout);
-  const main = basename(gitFolder) === ".git" ? dirname(gitFolder) : checkout;
-  const folders = [main, checkout, realpathSync(checkout), ...linkedWorktreesOf(gitFolder)];
+  const folders = [
+    mainWorktreeOf(checkout),
+    checkout,
+    realpathSync(checkout),
+    ...linkedWorktreesOf(gitFolder),
+  ];
   const roots = [...new Set(folders.map((root) => normalPath(root)))];
   return {
     roots,
@@ -37,6 +41,17 @@ export function pathsInWorktrees(given: string): string[] {
   const checkout = checkoutAround(dirname(path));
   if (checkout === undefined) return [path];
   return localProject(checkout).roots.map((root) => join(root, relative(checkout, path)));
+}
+
+/** Returns the same path if it is in no linked worktree. */
+export function pathInMainWorktree(folder: string): string {
+  const checkout = checkoutAround(folder);
+  return checkout === undefined ? folder : join(mainWorktreeOf(checkout), relative(checkout, folder));
+}
+
+function mainWorktreeOf(checkout: string): string {
+  const gitFolder = commonGitFolderOf(checkout);
+  return basename(gitFolder) === ".git" ? dirname(gitFolder) : checkout;
 }
 
 /** A repository of dotfiles does not make one project of the whole home folder. */

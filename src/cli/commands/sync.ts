@@ -1,10 +1,15 @@
+import { existsSync } from "node:fs";
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { agentHomes } from "../hook/agent-homes.ts";
 import { type AgentName, agents } from "../hook/agents.ts";
+import { absoluteFolder } from "../hook/excluded.ts";
+import { notify } from "../notices.ts";
 import { collect, serverOptions } from "../options.ts";
 import { type Session, withSession } from "../session.ts";
+import { hookExclusions } from "../sync/hook-exclusions.ts";
 import type { AgentSummary } from "../sync/summary.ts";
+import { escapeText } from "../text.ts";
 
 const agentNames = Object.keys(agents) as AgentName[];
 
@@ -54,10 +59,26 @@ async function syncAgents(
   options: SyncOptions,
 ): Promise<AgentSummary[]> {
   const { HistorySync } = await import("../sync/history-sync.ts");
-  await using sync = new HistorySync(session, options);
+  await using sync = new HistorySync(session, options, await excludedFolders(session, options));
   const homes = agentHomes(session.io.env);
   const summaries: AgentSummary[] = [];
   for (const agent of names)
     summaries.push({ agent, folder: homes[agent], ...(await sync.syncAgent(agent, homes[agent])) });
   return summaries;
+}
+
+/** A folder that is kept from one agent's hook is as private in the history of the others. */
+async function excludedFolders(session: Session, { exclude = [] }: SyncOptions): Promise<string[]> {
+  const given = exclude.map(absoluteFolder);
+  for (const folder of given.filter((each) => !existsSync(each)))
+    await notify(
+      session,
+      "no-folder",
+      `--exclude names ${escapeText(folder)}, which does not exist; check its spelling`,
+    );
+  const homes = agentHomes(session.io.env);
+  return [
+    ...given,
+    ...agentNames.flatMap((agent) => hookExclusions(agent, homes[agent])).map(absoluteFolder),
+  ];
 }

@@ -4,10 +4,9 @@
  * @module
  */
 
-import { existsSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve, sep } from "node:path";
-import { unlessThrown } from "../../core/unless-thrown.ts";
+import { existsSync, statSync } from "node:fs";
 import { agents, type CodingAgent } from "./agents.ts";
+import { isExcluded } from "./excluded.ts";
 import type { Note, Notes } from "./notes.ts";
 import { type Run, storeTranscript, type Storing } from "./store-transcript.ts";
 import { stampOf } from "./transcript-paths.ts";
@@ -29,7 +28,7 @@ export function* backlog(
       if (isGone && Date.now() - note.notedAtMs > absentMsMax) notes.remove(note);
       if (isGone || note.transcript === own?.transcript || !Object.hasOwn(agents, note.agent)) continue;
       const hasWork = state === "due" || transcriptsOf(note).some((path) => hasGrown(note, path));
-      if (hasWork && !isWithin(note.folders, excluded)) yield note;
+      if (hasWork && !isExcluded(note.folders, excluded)) yield note;
     }
 }
 
@@ -78,16 +77,4 @@ function hasGrown({ positions }: Note, path: string): boolean {
   const { complete, offset } = positions[path] ?? {};
   if (complete !== undefined) return complete.stamp !== stampOf(path);
   return statSync(path, { throwIfNoEntry: false })?.size !== offset;
-}
-
-/** Tells if one of the folders is one of the `parents`, or below it. */
-export function isWithin(folders: readonly string[], parents: readonly string[]): boolean {
-  const real = (path: string): string => join(realPathOf(resolve(path)), sep);
-  return parents.some((parent) => folders.some((folder) => real(folder).startsWith(real(parent))));
-}
-
-/** The folder of an old conversation may be gone, while a link above it is still there. */
-function realPathOf(path: string): string {
-  if (dirname(path) === path) return path;
-  return unlessThrown(() => realpathSync(path)) ?? join(realPathOf(dirname(path)), basename(path));
 }

@@ -1,7 +1,7 @@
-import { resolve } from "node:path";
 import { tokenVariable } from "../../config.ts";
 import { hostCommand, quoted } from "../mcp-host-config.ts";
 import { agents, type CodingAgent } from "./agents.ts";
+import { absoluteFolder } from "./excluded.ts";
 import type { Hook } from "./run-hook.ts";
 
 /** Prints the setting that makes an agent run the hook with these options. */
@@ -11,7 +11,7 @@ export async function printHookConfig({ io, agent, options, url }: Hook): Promis
   const all = [
     ...words,
     agent,
-    ...exclude.flatMap((folder) => ["--exclude", resolve(folder)]),
+    ...exclude.flatMap((folder) => ["--exclude", absoluteFolder(folder)]),
     ...(keepSecrets ? ["--keep-secrets"] : []),
     ...(recent === undefined ? [] : ["--recent", String(recent)]),
   ];

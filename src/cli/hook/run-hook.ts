@@ -15,7 +15,8 @@ import { UsageError } from "../errors.ts";
 import { explained, loadTarget, type Target } from "../session.ts";
 import type { Tools } from "../tools.ts";
 import { type AgentName, agents, type CodingAgent } from "./agents.ts";
-import { backlog, isWithin, storeAll } from "./backlog.ts";
+import { backlog, storeAll } from "./backlog.ts";
+import { isExcluded } from "./excluded.ts";
 import { type Note, Notes } from "./notes.ts";
 import type { Run } from "./store-transcript.ts";
 
@@ -46,7 +47,7 @@ export async function runHook(hook: Hook): Promise<void> {
   const folders = [io.env[projectVariable], event["cwd"]].flatMap((folder) => firstText(folder) ?? []);
   const isStart = event["hook_event_name"] === "SessionStart";
   const own = isStart && hasDraftAtStart ? undefined : noteOf(hook, notes, event, folders);
-  if (isWithin(folders, exclude)) return own && notes.remove(own);
+  if (isExcluded(folders, exclude)) return own && notes.remove(own);
   // If anything fails from here on, a later run finds this note.
   if (own !== undefined) notes.save(own);
 

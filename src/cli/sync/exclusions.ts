@@ -1,27 +1,38 @@
 import { hash } from "node:crypto";
 import { readdirSync, realpathSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
-import { isWithin } from "../hook/backlog.ts";
+import { isExcluded } from "../hook/excluded.ts";
+import { TranscriptFile } from "../hook/transcript-file.ts";
 
 const hashedFoldersMax = 50_000;
+const workingFolder = /"cwd": ?("(?:[^"\\]|\\.)*")/;
 
-/** The folders of `--exclude`. */
+/** The absolute folders of `--exclude`. */
 export class Exclusions {
   readonly #folders: readonly string[];
+  readonly #enteredByPath = new Map<string, Promise<boolean>>();
   #hashes: ReadonlySet<string> | undefined;
 
   constructor(folders: readonly string[]) {
     this.#folders = folders.flatMap((folder) =>
-      [resolve(folder), unlessThrown(() => realpathSync(folder)) ?? []].flat(),
+      [folder, unlessThrown(() => realpathSync(folder)) ?? []].flat(),
     );
   }
 
   /** `folders` are those in which the agent is known to have worked. */
   has(transcript: string, folders: readonly string[], projectHash: string | undefined): boolean {
-    if (folders.length > 0) return isWithin(folders, this.#folders);
+    if (folders.length > 0) return isExcluded(folders, this.#folders);
     if (projectHash !== undefined) return this.#hasHash(projectHash);
     return this.#hasProjectName(basename(dirname(transcript)));
+  }
+
+  /** Tells if the agent has changed into an excluded folder at any line of a transcript. */
+  async wasEnteredIn(transcript: string): Promise<boolean> {
+    if (this.#folders.length === 0) return false;
+    return await this.#enteredByPath.getOrInsertComputed(transcript, async () =>
+      isExcluded(await workingFoldersIn(transcript), this.#folders),
+    );
   }
 
   /** For a transcript of Claude Code whose lines name no folder. `name` is that of its folder in `projects`. */
@@ -40,6 +51,12 @@ export class Exclusions {
     );
     return this.#hashes.has(projectHash);
   }
+}
+
+async function workingFoldersIn(transcript: string): Promise<string[]> {
+  using file = await TranscriptFile.open(transcript);
+  const tokens = new Set(file.texts().map((line) => workingFolder.exec(line)?.[1] ?? '""'));
+  return [...tokens].map((token) => unlessThrown(() => JSON.parse(token) as string) ?? "").filter(isAbsolute);
 }
 
 function withSubfolders(parents: readonly string[]): Set<string> {

@@ -21,7 +21,6 @@ import { escapeText } from "../text.ts";
 import { changedFiles } from "./changed-files.ts";
 import { Exclusions } from "./exclusions.ts";
 import { type HistoryFile, historyOf } from "./history.ts";
-import { hookExclusions } from "./hook-exclusions.ts";
 
 /** `skipped`: the file is no transcript, or is stored in another form. */
 type Outcome = "read" | "unchanged" | "excluded" | "skipped" | "failed";
@@ -45,12 +44,14 @@ const ownRefusals = ["INVALID_ARGUMENT", "ALREADY_EXISTS", "PERMISSION_DENIED", 
 export class HistorySync implements AsyncDisposable {
   readonly #session: Session;
   readonly #options: SyncOptions;
+  readonly #exclusions: Exclusions;
   readonly #notes: Notes;
   readonly #progress: FileProgress;
 
-  constructor(session: Session, options: SyncOptions) {
+  constructor(session: Session, options: SyncOptions, excluded: readonly string[]) {
     this.#session = session;
     this.#options = options;
+    this.#exclusions = new Exclusions(excluded);
     this.#notes = new Notes(memoryDirectory(), session.io.memory === undefined ? session.url : "local");
     this.#progress = new FileProgress(session.io.stderr, session.json);
   }
@@ -65,14 +66,11 @@ export class HistorySync implements AsyncDisposable {
     counts.transcripts = files.length;
     counts.unchanged = files.length - changed.length;
 
-    const exclusions = new Exclusions([...(this.#options.exclude ?? []), ...hookExclusions(agent, home)]);
     const run = this.#runFor(counts);
     for (const [done, file] of changed.entries()) {
       this.#session.signal.throwIfAborted();
       await this.#progress.tell(agent, done, changed.length);
-      const outcome = await this.#syncFile(run, exclusions, file).catch((error: unknown) =>
-        this.#fail(file.path, error),
-      );
+      const outcome = await this.#syncFile(run, file).catch((error: unknown) => this.#fail(file.path, error));
       counts[outcome] += 1;
       if (outcome === "read") counts.bytes += file.bytes;
     }
@@ -96,12 +94,14 @@ export class HistorySync implements AsyncDisposable {
     };
   }
 
-  async #syncFile(run: Run, exclusions: Exclusions, { agent, path, main }: HistoryFile): Promise<Outcome> {
+  async #syncFile(run: Run, { agent, path, main }: HistoryFile): Promise<Outcome> {
     const head = await readTranscriptHead(path);
     if (head === undefined) return await this.#skip(path, "it does not begin like a transcript");
     const note = await this.#noteOf(agent, main, path === main ? head.folder : await folderIn(main));
     const folders = [...note.folders, ...(head.folder === undefined ? [] : [head.folder])];
-    if (exclusions.has(main, folders, head.projectHash)) return "excluded";
+    if (this.#exclusions.has(main, folders, head.projectHash)) return "excluded";
+    for (const transcript of [main, path])
+      if (await this.#exclusions.wasEnteredIn(transcript)) return "excluded";
     if (await isStoredWhole(this.#session, path))
       return await this.#skip(path, `an earlier import has stored it as one entry of ${parse(path).name}`);
     if (this.#options.dryRun) return "read";

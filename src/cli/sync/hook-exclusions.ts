@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { basename, join } from "node:path";
 import { objectsIn } from "../../conversations/formats/words.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
@@ -12,7 +11,14 @@ const excludeFlag = /\s--exclude[= ]\s*((?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+)/g;
 /** Returns the folders that the hook in an agent's settings excludes. */
 export function hookExclusions(agent: AgentName, home: string): string[] {
   const path = join(home, basename(agents[agent].settingsFile));
-  const { hooks } = asObject(unlessThrown(() => Bun.JSONC.parse(readFileSync(path, "utf8"))));
+  const text = unlessThrown(() => readFileSync(path, "utf8")) ?? "";
+  if (!text.includes("--exclude")) return [];
+  const settings = unlessThrown(() => Bun.JSONC.parse(text));
+  if (settings === undefined)
+    throw new Error(
+      `nothing is stored: ${path} may exclude folders, but is not valid JSON; correct it first`,
+    );
+  const { hooks } = asObject(settings);
   const commands = Object.values(asObject(hooks))
     .flatMap(objectsIn)
     .flatMap((group) => objectsIn(group["hooks"]))
@@ -23,8 +29,6 @@ export function hookExclusions(agent: AgentName, home: string): string[] {
 /** Reads the values of `--exclude` as a shell would. */
 export function excludedBy(command: string): string[] {
   return Array.from(command.matchAll(excludeFlag), ([, word = ""]) =>
-    word
-      .replaceAll(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3")
-      .replace(/^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/, homedir),
+    word.replaceAll(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3"),
   );
 }

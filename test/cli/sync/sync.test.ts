@@ -158,6 +158,26 @@ test("a dry run stores nothing, and the hook's exclusions hold", async () => {
   expect(await storedTexts(client, chat.context)).toEqual([]);
 });
 
+test("an exclusion covers other agents, worktrees and a later change of folder", async () => {
+  using home = new AgentHome(server.url);
+  write(`${home.path}/clients/a/.git/worktrees/fix/commondir`, "../..");
+  write(`${home.path}/fix/.git`, `gitdir: ${home.path}/clients/a/.git/worktrees/fix`);
+  const inWorktree = home.chat("fix").say("private");
+  await home.hook(inWorktree, "--exclude=~/clients");
+  expect(await storedTexts(client, inWorktree.context)).toEqual([]);
+
+  appendFileSync(home.chat().say("one").path, home.chat("clients/a").lines("private").join(""));
+  home.chat("diary").say("private");
+  const { stdout: setting } = await home.run(["hook", "codex", "--print-config", "--exclude=~/clients"]);
+  write(`${home.path}/.codex/hooks.json`, setting);
+  const summary = await summaryOf(home, "sync", "--exclude=~/diary");
+  expect(summary).toMatchObject({ excluded: 3, added: 0 });
+  expect(summary["stderr"]).toContain("diary, which does not exist");
+
+  write(`${home.path}/.codex/hooks.json`, setting.slice(0, -5));
+  expect((await home.run(["sync"])).stderr).toContain("nothing is stored");
+});
+
 test("a killed sync is continued, also beside a hook", async () => {
   using home = new AgentHome(server.url);
   const texts = numbered(300, 4000);
