@@ -101,7 +101,7 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
   const { ErasureFinder } = await import("../import/erased/erasure-finder.ts");
   const { ImportReport } = await import("../import/report.ts");
   const { hasRecordFlags } = await import("../import/tables/recognize-table.ts");
-  const report = new ImportReport();
+  const report = new ImportReport(options.dryRun);
   const { dryRun = false } = options;
   const { RedactingAppender } = await import("../import/secrets/redacting-appender.ts");
   const appender = new RedactingAppender(session.client, options.keepSecrets === true);

@@ -18,7 +18,7 @@ import { toolOutputKey } from "../../conversations/formats/claude/tool-output.ts
 import { PossiblePieces } from "./output-keys.ts";
 import { isCallError } from "../session.ts";
 import { DigestTable } from "./digest-table.ts";
-import { type Compared, fingerprintOf, isConversationEntry } from "./fingerprint.ts";
+import { type Compared, fingerprintOf, isConversationEntry, writtenTimeName } from "./fingerprint.ts";
 import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 
 export type Reader = Pick<LedgerClient, "get" | "read">;
@@ -49,6 +49,8 @@ export class ContextIndex {
   readonly erasedBeforeWithheld = new Map<number, number[]>();
   /** The group of the first message. */
   firstMessage: number | undefined;
+  /** Without the erased ones. */
+  messageCount = 0;
   /** The first user that a stored row or message names. */
   user: string | undefined;
   readonly #contextId: string;
@@ -170,7 +172,12 @@ export class ContextIndex {
     const isWithheld = this.kind === "transcript" && withheldName in metadata;
     const fingerprint = isWithheld
       ? labelDigest(entry)
-      : fingerprintOf(this.kind, { key, id: metadata["id"], time: metadata["time"], json });
+      : fingerprintOf(this.kind, {
+          key,
+          id: metadata["id"],
+          time: metadata["time"] ?? metadata[writtenTimeName],
+          json,
+        });
     const group = this.#groupsByFingerprint.get(fingerprint) ?? this.#groupSizes.length;
     this.#groupsByFingerprint.set(fingerprint, group);
     this.#groupSizes[group] = this.sizeOf(group) + 1;
@@ -178,7 +185,10 @@ export class ContextIndex {
     else if (this.kind === "transcript") this.#groupsByText.set(hash("sha256", json), group);
     // A loaded entry can have an id that no idempotency key gives.
     if (/^[\da-f]{32}$/.test(entry.id)) this.#groupsByEntryId.set(entry.id, group);
-    if (!isConversationEntry(this.kind, key)) this.firstMessage ??= group;
+    if (!isConversationEntry(this.kind, key)) {
+      this.firstMessage ??= group;
+      this.messageCount += 1;
+    }
     if (metadata["id"] !== undefined) this.#recordIds.set(recordIdDigest(metadata["id"]), 0);
   }
 }

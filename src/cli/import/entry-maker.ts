@@ -20,6 +20,10 @@ export interface ImportedEntry {
   readonly isTranscriptLine?: boolean;
   /** As in `SourceRecord`. */
   readonly formerJson?: string | undefined;
+  /** As in `Draft`. */
+  readonly otherTimes?: readonly string[] | undefined;
+  /** As in `Draft`, unless a flag names one context for all. */
+  readonly mayShareId?: boolean;
 }
 
 export type NewEntry = Pick<ImportedEntry, "key" | "payload" | "metadata" | "idempotencyKey">;
@@ -53,7 +57,7 @@ export class EntryMaker {
   /** Throws an Error if a field is missing, or the server would refuse the entry. */
   make(draft: Draft, formerJson?: string): ImportedEntry {
     const { key: givenKey, keyField, keyPrefix = "" } = this.#options;
-    const contextId = this.#contextOf(draft);
+    const contextId = contextIdOf(draft, this.#options);
     const key =
       keyPrefix +
       (keyField === undefined ? (givenKey ?? draft.key) : fieldOf(draft, keyField, "--key-field"));
@@ -83,7 +87,13 @@ export class EntryMaker {
       recordId,
       isTranscriptLine,
       formerJson,
+      otherTimes: draft.otherTimes,
+      mayShareId: this.#mayShareId(draft),
     };
+  }
+
+  #mayShareId(draft: Draft): boolean {
+    return draft.mayShareId === true && this.#options.context === undefined;
   }
 
   /** Many files count their ids from 1. With `--source`, the user says which files are the same. */
@@ -99,7 +109,7 @@ export class EntryMaker {
     formerJson: string | undefined,
   ): RecordKind | undefined {
     const { kind } = draft;
-    if (kind === "table") return kind;
+    if (kind === "table" || (kind === "message" && this.#mayShareId(draft))) return kind;
     const hasOwnContext = (this.#options.context ?? this.#options.contextField) === undefined;
     if ((kind === "chat" || kind === "transcript") && hasOwnContext) return kind;
     // Version 0.3.0 stored some records with other cells or another time, so the server would refuse them as changed.
@@ -108,15 +118,6 @@ export class EntryMaker {
       (usualTimes(draft, timeNames).some(isDayOrMonthFirst) || usualTimes(draft, startNames).length > 0);
     if (id === undefined && formerJson === undefined && !hasNewTime()) return undefined;
     return kind === "chat" ? "message" : kind === "transcript" ? "record" : kind;
-  }
-
-  #contextOf(draft: Draft): string {
-    const { context, contextField, prefix } = this.#options;
-    const chosen = contextField === undefined ? context : fieldOf(draft, contextField, "--context-field");
-    if (chosen !== undefined) return (prefix ?? "") + chosen;
-    if (draft.context === undefined)
-      throw new Error("the record has no context; give --context CTX or --context-field FIELD");
-    return (prefix ?? draft.prefix) + draft.context;
   }
 
   #metadataOf(draft: Draft): Record<string, string> {
@@ -154,6 +155,15 @@ export class EntryMaker {
   #checkFirst(draft: Draft, path: string, flag: string): void {
     if (this.#counts.size === 0 && !draft.fields.members.has(path)) fieldOf(draft, path, flag);
   }
+}
+
+/** Throws an Error if neither the record nor a flag gives a context. */
+export function contextIdOf(draft: Draft, { context, contextField, prefix }: ImportOptions): string {
+  const chosen = contextField === undefined ? context : fieldOf(draft, contextField, "--context-field");
+  if (chosen !== undefined) return (prefix ?? "") + chosen;
+  if (draft.context === undefined)
+    throw new Error("the record has no context; give --context CTX or --context-field FIELD");
+  return (prefix ?? draft.prefix) + draft.context;
 }
 
 /** Returns the idempotency key of a source's entry, by its number within its context. */

@@ -7,11 +7,14 @@ import type { RecordKind } from "../../conversations/formats/import-shape.ts";
 import { withoutFileReferences } from "../resume/file-references.ts";
 import { comparedFormOf } from "./secrets/comparison.ts";
 
+/** The metadata with a row's date as it is written, if that may have the day or the month first. */
+export const writtenTimeName = "written_time";
+
 /** A record of the input, or a stored entry. */
 export interface Compared {
   readonly key: string;
   readonly id: string | undefined;
-  /** In ISO 8601. Only the rows of a table are compared by it. */
+  /** In ISO 8601, or as it is written. Only the rows of a table are compared by it. */
   readonly time?: string | undefined;
   /** Valid JSON. */
   readonly json: string;
@@ -58,6 +61,6 @@ function comparedParts(kind: RecordKind, record: Compared): string[] {
 function comparedCells({ id = "", time = "", json }: Compared): string[] {
   const { members } = new Fields(json);
   const contents = contentNames.flatMap((name) => members.get(name) ?? []);
-  const timeNs = isLongId(id) ? undefined : fieldTimeNs(time);
-  return contents.length === 0 ? [json] : [`"${timeNs ?? ""}"`, ...contents];
+  const moment = isLongId(id) ? "" : String(fieldTimeNs(time) ?? time);
+  return contents.length === 0 ? [json] : [JSON.stringify(moment), ...contents];
 }

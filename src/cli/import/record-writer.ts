@@ -58,8 +58,8 @@ export class RecordWriter {
         );
       return { ...entry, payload, metadata, idempotencyKey };
     });
-    if (stored !== undefined) this.#checkSamePerson(contextId, stored, entries);
     const added = await this.#appender.append(contextId, values, signal);
+    if (stored !== undefined) this.#checkSamePerson(contextId, stored, entries, added);
     if (
       added > 0 &&
       (kind === "record" || kind === "message") &&
@@ -74,18 +74,29 @@ export class RecordWriter {
   }
 
   /** Two tables may give one id to the chats of different people. */
-  #checkSamePerson(contextId: string, stored: StoredRecords, entries: readonly ImportedEntry[]): void {
+  #checkSamePerson(
+    contextId: string,
+    stored: StoredRecords,
+    entries: readonly ImportedEntry[],
+    added: number,
+  ): void {
     const remedy = "if each file counts its own ids, give each its own --prefix";
-    if (stored.user === undefined) {
-      if (stored.isContinued && entries[0]?.kind === "table")
-        this.#tell(
-          "continued",
-          `rows are added to conversations that have other messages, such as ${quote(contextId)}; ${remedy}`,
-        );
-    } else if (entries.some(({ payload }) => (userIn(parseJson(payload)) ?? stored.user) !== stored.user))
+    const users =
+      stored.user === undefined ? [] : entries.flatMap(({ payload }) => userIn(parseJson(payload)) ?? []);
+    if (users.some((user) => user !== stored.user))
       this.#tell(
         "other-user",
         `warning: ${quote(contextId)} has the messages of another user already; ${remedy}`,
+      );
+    else if (
+      added > 0 &&
+      users.length === 0 &&
+      stored.isContinued &&
+      entries.some(({ mayShareId }) => mayShareId)
+    )
+      this.#tell(
+        "continued",
+        `warning: messages are added to conversations that have others, maybe of other people, such as ${quote(contextId)}; ${remedy}`,
       );
   }
 

@@ -44,9 +44,16 @@ export class ImportReport {
   readonly #tried = new Map<string, number>();
   /** The user in the fields of the chat whose messages follow. */
   #opening: { readonly contextId: string; readonly user: string | undefined } | undefined;
+  /** The first input of each conversation with a short id. Only a dry run has it, as an import compares the stored messages. */
+  readonly #inputs: Map<string, string> | undefined;
+  #inSeveralInputs: string | undefined;
   #withoutMessage = 0;
   #firstWithoutMessage = "";
   #hasTable = false;
+
+  constructor(isDryRun = false) {
+    this.#inputs = isDryRun ? new Map() : undefined;
+  }
 
   get made(): Made {
     return {
@@ -65,6 +72,11 @@ export class ImportReport {
         "several-users",
         `warning: ${countText(this.#shared.size, "conversation has", "conversations have")} the messages of several users, such as ${quote(shared)}; ` +
           "--conversation-field names the column that tells the chats apart, and --prefix keeps files apart",
+      );
+    else if (this.#inSeveralInputs !== undefined)
+      notices.set(
+        "several-files",
+        `warning: several files have messages for one conversation, such as ${quote(this.#inSeveralInputs)}; if each file counts its own ids, give each its own --prefix`,
       );
     if (this.#withoutMessage > 0)
       notices.set(
@@ -100,6 +112,8 @@ export class ImportReport {
     if (kind === "transcript")
       return this.addConversation(contextId.replace(/\/subagents(?:\/|%2F).*/s, ""), undefined);
     if (kind === undefined && this.#addFrameworkEntry(entry)) return;
+    if (entry.mayShareId === true && (this.#inputs?.getOrInsert(copyOf(contextId), label) ?? label) !== label)
+      this.#inSeveralInputs ??= contextId;
     const isRow = kind === "table" || (kind === "message" && outer === undefined);
     const tried = this.#conversations.has(contextId) ? 0 : (this.#tried.get(contextId) ?? 0);
     const facts = kind !== "record" || tried < triedRecordsMax ? plainFactsOf(entry) : undefined;

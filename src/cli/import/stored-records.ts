@@ -10,7 +10,7 @@ import { fieldTimeNs } from "../../core/field-time.ts";
 import { isStandIn } from "../resume/stand-ins.ts";
 import type { ContextIndex } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
-import { isConversationEntry } from "./fingerprint.ts";
+import { isConversationEntry, writtenTimeName } from "./fingerprint.ts";
 import { storedFormsOf } from "./secrets/comparison.ts";
 
 /** `moved` is stored, but not from this place. An erased entry is taken to stand for `erased`. A new record gets its idempotency key. */
@@ -23,7 +23,7 @@ const offsetMaxNs = 14n * 3600n * 1_000_000_000n;
 export class StoredRecords {
   /** True once a record was found that another input has stored, or this one at another place. */
   hasMoved = false;
-  /** True if the input begins with an unknown message, in a conversation that has others. */
+  /** True once a message is new although the input lacks stored ones, so that they may be of another chat. */
   isContinued = false;
   readonly #index: ContextIndex;
   /** By group, how many entries a record has matched. Equal records need one each. */
@@ -35,6 +35,9 @@ export class StoredRecords {
   readonly #skewNs: bigint;
   #hasMessages = false;
   #hasNewMessages = false;
+  #foundMessages = 0;
+  /** True once a message was found with its time of day. Equal words alone may be the greeting of every chat. */
+  #isSameChat = false;
 
   /** `skewMs` is how far the times of the records may be ahead of the ledger's clock. */
   constructor(index: ContextIndex, skewMs = 0) {
@@ -53,6 +56,20 @@ export class StoredRecords {
 
   /** Call it once for each record of the context, in order. */
   judge(entry: ImportedEntry): Verdict {
+    const verdict = this.#verdictOf(entry);
+    if (verdict === "erased" || isConversationEntry(this.#index.kind, entry.key)) return verdict;
+    if (typeof verdict === "string") {
+      this.#foundMessages += 1;
+      this.#isSameChat ||= this.#rowTimeOf(entry)?.includes(":") === true;
+    } else this.isContinued ||= !this.#isSameChat && this.#foundMessages < this.#index.messageCount;
+    return verdict;
+  }
+
+  #rowTimeOf({ metadata }: ImportedEntry): string | undefined {
+    return this.#index.kind === "table" ? (metadata["time"] ?? metadata[writtenTimeName]) : undefined;
+  }
+
+  #verdictOf(entry: ImportedEntry): Verdict {
     const id = entry.recordId;
     const atPlace = this.#index.storedUnder(entry.idempotencyKey);
     const groups = this.#index.hasRecords ? this.#groupsOf(entry) : [];
@@ -67,10 +84,9 @@ export class StoredRecords {
       const isRepeated =
         atPlace !== undefined || this.hasErased || groups.includes(this.#index.firstMessage ?? -1);
       this.#hasNewMessages = ["chat", "table"].includes(this.#index.kind) && !isRepeated;
-      this.isContinued = this.#hasNewMessages && this.#index.hasRecords && groups.length === 0;
     }
     // A second "yes" without an id is a new message, unless all before it were stored too.
-    const isTimed = this.#index.kind === "table" && "time" in entry.metadata;
+    const isTimed = this.#rowTimeOf(entry) !== undefined;
     const mayBeStored = id !== undefined || isTimed || !this.#hasNewMessages;
     const found = mayBeStored ? groups.find((group) => this.#take(group)) : undefined;
     if (found !== undefined) {
@@ -92,14 +108,18 @@ export class StoredRecords {
     return { idempotencyKey, isChanged };
   }
 
-  #groupsOf({ key, metadata: { id, time }, payload, formerJson, isTranscriptLine }: ImportedEntry): number[] {
+  #groupsOf(entry: ImportedEntry): number[] {
+    const { key, payload, formerJson, isTranscriptLine, otherTimes = [] } = entry;
+    const { id, time } = entry.metadata;
     const text = decodeUtf8(payload);
     // Only the fingerprint of a whole transcript disregards secrets.
     const forms = isTranscriptLine && this.#index.kind !== "transcript" ? storedFormsOf(text) : [text];
     const texts = [...forms, ...(formerJson === undefined ? [] : [formerJson])];
     // An earlier import may have read only the date of a row, or no time at all.
     const times =
-      this.#index.kind === "table" ? [...new Set([time, time?.slice(0, 10), undefined])] : [undefined];
+      this.#index.kind === "table"
+        ? [...new Set([time, time?.slice(0, 10), ...otherTimes, undefined])]
+        : [undefined];
     return texts.flatMap((json) =>
       times.flatMap((each) => this.#index.groupOf({ key, id, time: each, json }) ?? []),
     );

@@ -25,6 +25,10 @@ export interface Draft {
   readonly isUnlinked?: boolean;
   /** True if the shape has read the time itself, so that `metadata` has it if there is one. */
   readonly hasOwnTime?: boolean;
+  /** The times under which another import may have stored the row, with more or less knowledge of the order of dates. */
+  readonly otherTimes?: readonly string[];
+  /** True if the id of the conversation is so short that another file may give it to another one. */
+  readonly mayShareId?: boolean;
   /** The payload that version 0.4.0 stored, if that differs. */
   readonly formerJson?: string | undefined;
   /** Of the record or the message. */

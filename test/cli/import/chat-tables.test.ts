@@ -19,10 +19,11 @@ afterAll(() => held.disposeAsync());
 /** A file, and a prefix of its own. */
 class Desk {
   readonly prefix = `${crypto.randomUUID()}/`;
+  file = "desk.csv";
 
   /** The rows of `table` are separated by ` / `. Returns all that the command said. */
   async import(table: string, ...flags: string[]): Promise<string> {
-    const path = `${folder}/${this.prefix}desk.csv`;
+    const path = `${folder}/${this.prefix}${this.file}`;
     await Bun.write(path, table.replaceAll(" / ", "\n"));
     const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url } });
     await runCli(["import", path, "--prefix", this.prefix, ...flags], io, clientTools);
@@ -56,6 +57,14 @@ test.each([
   ["chat,user_id,is_bot,message / 7,u1,FALSE,Hi / 7,staff-1,TRUE,Yes", ""],
   ["session,user_id,Role,message,response / 7,u1,student,Hi,Yes", ""],
   [`${header},Logged / 7,u1,Agent,Yes,2026-05-01 09:01 / 7,u1,Customer,Hi,2026-05-01 09:00`, ""],
+  ["conversation_id,sender_type,sender_id,content / 7,Contact,u1,Hi / 7,User,s1,Yes", ""],
+  [`${header},Sent / 7,u1,Agent,Yes,1/13/26 9:00 / 7,u1,Customer,Hi,1/12/26 9:00`, ""],
+  [
+    ['"user","id":"u1"},"body":"Hi"}', '"admin","id":"s1"},"body":"Yes"}']
+      .map((rest) => `{"chat":7,"author":{"type":${rest}`)
+      .join(" / "),
+    "--format jsonl",
+  ],
   ["session,user,question,answer / 7,u1,Hi,Yes", ""],
   [
     `id,session_id,user_id,message / 2,7,u1,${cell({ type: "ai", content: "Yes" })} / 1,7,u1,${cell({ type: "human", data: { content: "Hi" } })}`,
@@ -83,6 +92,47 @@ test("the next export adds only its new rows, even with the same words", async (
   );
   await desk.import(`${header},Sent,Status / 7,u1,Customer,Hi,2026-05-03 09:00,shut`);
   expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes user:Hi user:Hi"]);
+});
+
+test("a row is stored once, whether or not its export tells the order of dates", async () => {
+  const desk = new Desk();
+  for (const days of [["05", "04"], ["06"], ["05", "07", "13"], ["07", "08"]])
+    await desk.import(
+      [`${header},Sent`, ...days.map((day) => `7,u1,Customer,Hi,${day}/03/2026 09:00`)].join(" / "),
+    );
+  expect(await desk.chats()).toEqual([`u1${" user:Hi".repeat(6)}`]);
+});
+
+test.each([
+  ["csv", "chat_id,sender,message / 1,bot,Welcome / 1,user,WORDS"],
+  ["csv", "chat_id,role,content / 1,user,WORDS"],
+  ["jsonl", '{"chat_id":1,"messages":[{"role":"user","content":"WORDS"}]}'],
+])("two %s files like %s that count from 1 cause a warning", async (extension, table) => {
+  const desk = new Desk();
+  desk.file = `a.${extension}`;
+  expect((await desk.import(table)) + (await desk.import(table))).not.toContain("warning");
+  desk.file = `b.${extension}`;
+  const other = table.replace("WORDS", "Ho");
+  expect(await desk.import(other, `${folder}/${desk.prefix}a.${extension}`, "--dry-run")).toContain(
+    "several files",
+  );
+  expect(await desk.import(other)).toContain("maybe of other people");
+});
+
+test("--context keeps the equal rows of different chats", async () => {
+  const desk = new Desk();
+  for (const chat of [1, 2])
+    await desk.import(`chat_id,role,content,date / ${chat},user,Hi,2026-05-01`, "--context", "all");
+  expect(await desk.chats()).toEqual(["user:Hi user:Hi"]);
+});
+
+test.each([
+  ["chat_id,sender,message / 7,user,Hi / 7,bot,Yes", "--context-field chat_id --key-field sender"],
+  ["ticket,role,content / 7,user,Hi / 8,user,Ho", "--key-field role"],
+])("--shape messages does not double %s as version 0.4.0 stored it", async (table, formerFlags) => {
+  const desk = new Desk();
+  await desk.import(table, "--shape", "records", ...formerFlags.split(" "));
+  expect(await desk.import(table, "--shape", "messages")).toContain("\n0 entries added");
 });
 
 test("without a column for conversations, users stay apart", async () => {
@@ -115,6 +165,8 @@ test.each([
 test.each([
   "Name,Role,Comment / a,User,new / b,Admin,old",
   "session_id,Role,message / 7,admin,signed in",
+  "level,session_id,source,message / INFO,7,client,connected / WARN,7,agent,slow",
+  "actor_type,action,message / user,login,signed in / admin,delete,removed a page",
   "user,bot / u1,false",
   "question,answer / Sum,Four",
   "session_id,source,message / 7,system,started / 7,agent,stopped",

@@ -123,3 +123,28 @@ test("a kept index reads only new entries, and is built again after an erasure o
   await put(contextId, "axxxxxxx".split(""));
   expect(await known()).toBe("ax");
 });
+
+/** The rows of `table` are separated by ` / `. Returns all that the command said. */
+async function importTable(table: string, flags: string, token?: string): Promise<string> {
+  const env = { CONVERGE_LEDGER_URL: url, ...(token && { CONVERGE_LEDGER_TOKEN: token }) };
+  const io = memoryIo({ env, input: table.replaceAll(" / ", "\n") });
+  await runCli(["import", "--format", "csv", ...flags.split(" ")], io, clientTools);
+  return io.written.err() + io.written.out();
+}
+
+test("rows that were erased as records do not come back as messages", async () => {
+  const [header, rows] = ["ticket,sender,body", "T-7,customer,Hi / T-7,agent,Yes"];
+  await importTable(`${header} / ${rows}`, "--source desk --shape records");
+  await client.erase("desk", 1);
+  const flags = "--source desk --shape messages";
+  expect(await importTable(`${header} / T-8,customer,Ho / ${rows}`, flags)).toContain("could bring back");
+  expect(await importTable(`${header} / ${rows}`, flags)).toContain("\n1 entry added");
+});
+
+test.each([
+  ["append:*", "chat_id,role,content,time / T-9,bot,Yes,2026-05-02 / T-9,user,Hi,2026-05-01"],
+  ["append:shop read:shop", "ticket,sender,body / T-9,customer,Hi / T-9,agent,Yes"],
+])("a token with only %s stores the rows of a chat table as they are", async (scopes, table) => {
+  const { token } = await client.access.issue("importer", scopes.split(" "));
+  expect(await importTable(table, "--source shop", token)).toMatch(/as they are.*\n2 entries added/s);
+});

@@ -5,6 +5,7 @@
  */
 
 import { readFailure } from "../../../client/failure.ts";
+import { isMessage, messageKeyOf } from "../../../conversations/formats/plain/import.ts";
 import { Fields } from "../../../conversations/formats/record-fields.ts";
 import { idempotentId } from "../../../core/entry-id.ts";
 import { erasedId } from "../../../core/erasure.ts";
@@ -23,6 +24,8 @@ export class EarlierImport {
   hasSameColumns = false;
   /** True if the first row is stored unchanged, as the first entry of this input. */
   hasFirstRow = false;
+  /** True if `--shape messages` has stored such rows without `role` or `content`. */
+  hasRowsAsMessages = false;
   readonly contextId: string;
   readonly #sourceId: string;
   readonly #erased = new Set<string>();
@@ -36,14 +39,22 @@ export class EarlierImport {
     return this.hasFirstRow || this.hasSameColumns || this.isErased(1);
   }
 
+  /** True if rows were erased that came from another input, whose places say nothing about this one. */
+  get hasUnknownErasures(): boolean {
+    return this.#erased.size > 0 && !this.hasFirstRow && !this.isErased(1);
+  }
+
   async read({ client, signal }: Session, first: SourceRecord): Promise<void> {
-    const [firstId, columns] = [this.#idAt(1), columnsOf(first.json)];
+    const [firstId, columns] = [this.#idAt(1), columnsOf(new Fields(first.json))];
     try {
-      for await (const { id, payload, erased } of client.get(this.contextId, { signal })) {
+      for await (const { id, key, payload, erased } of client.get(this.contextId, { signal })) {
         if (erased !== undefined) this.#erased.add(hex(erased.retryHash));
         const json = utf8Of(payload) ?? "";
         this.hasFirstRow ||= id === firstId && [first.json, first.formerJson].includes(json);
-        this.hasSameColumns ||= isJsonText(json) && columnsOf(json) === columns;
+        const row = new Fields(isJsonText(json) ? json : "");
+        if (columnsOf(row) !== columns) continue;
+        this.hasSameColumns = true;
+        this.hasRowsAsMessages ||= !isMessage(row) && key.endsWith(messageKeyOf(row));
       }
     } catch (error) {
       const { code } = readFailure(error);
@@ -62,6 +73,6 @@ export class EarlierImport {
   }
 }
 
-function columnsOf(json: string): string {
-  return [...new Fields(json).members.keys()].toSorted().join("\0");
+function columnsOf({ members }: Fields): string {
+  return [...members.keys()].toSorted().join("\0");
 }

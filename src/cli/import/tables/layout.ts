@@ -6,7 +6,7 @@
 
 import { messageOf } from "../../../conversations/formats/message-of.ts";
 import { isMessage } from "../../../conversations/formats/plain/import.ts";
-import type { Fields } from "../../../conversations/formats/record-fields.ts";
+import { Fields } from "../../../conversations/formats/record-fields.ts";
 import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { ImportOptions } from "../../commands/import.ts";
@@ -61,6 +61,8 @@ interface Evidence {
 
 /** A text with letters that is neither JSON nor a truth value. */
 const wording = /^(?![{[]|(?:true|false)$)\P{L}*\p{L}/iu;
+/** Logs have users, clients, admins and agents too. */
+const chatSpeaker = /^(?:assistant|ai|bot|chatbot|tutor|human|customer|visitor)$/i;
 /** The columns whose times may differ in the next export. */
 const changingTime = /updat|modif|chang|clos|solv|last|export/i;
 
@@ -161,8 +163,13 @@ function spokenFormOf(
       : [givenRole];
   const hasOwner = isChat || (conversation ?? user) !== undefined;
   const possible = givenRole === undefined && hasOwner ? table.named(columnNames.possibleRole) : [];
+  const mayBeLog =
+    !isChat &&
+    table.named(columnNames.log, conversation === undefined ? columnNames.possibleLog : []).length > 0;
   const candidates = [...usual, ...possible].flatMap((role) => {
-    const speakers = new Speakers(role, options);
+    const cells = table.rows.flatMap((row) => row.text(role) ?? []);
+    if (mayBeLog && !cells.some((cell) => chatSpeaker.test(cell))) return [];
+    const speakers = new Speakers(role, options, cells);
     const roles = table.rows.map((row) =>
       speakers.roleOf(row.text(role) ?? "", user === undefined || user === role ? undefined : row.text(user)),
     );
@@ -221,7 +228,13 @@ class Sample {
 
   constructor(rows: readonly Fields[]) {
     this.rows = rows;
-    this.columns = [...new Set(rows.flatMap(({ members }) => [...members.keys()]))];
+    const outer = [...new Set(rows.flatMap(({ members }) => [...members.keys()]))];
+    const inner = columnsNamed(outer, columnNames.person).flatMap((person) =>
+      rows.flatMap(({ members }) =>
+        Array.from(new Fields(members.get(person) ?? "").members.keys(), (name) => `${person}.${name}`),
+      ),
+    );
+    this.columns = [...new Set([...outer, ...inner])];
   }
 
   get columnsText(): string {

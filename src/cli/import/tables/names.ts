@@ -67,13 +67,19 @@ export const columnNames = {
     ...combined("turn message utterance", ["index", "idx", "number", "no", "order"]),
     ...words("turn turnid seq sequence position"),
   ],
+  /** A log has these, and a chat table hardly. */
+  log: words("level loglevel levelname logger"),
+  /** Tickets have these too. */
+  possibleLog: words("action event eventtype severity"),
+  /** In JSON, these may be objects with a type and an id. */
+  person: words("author sender customer visitor requester"),
   id: words("id messageid"),
 } as const;
 
 const speakers = {
   user: "user human you customer client visitor guest enduser requester contact caller member patient student lead inbound incoming in received kunde cliente usuario",
   assistant: `assistant ai bot chatbot gpt chatgpt model llm agent support supportagent humanagent liveagent aiagent virtualagent
-    aiassistant operator admin staff rep representative advisor tutor outbound outboundapi outboundreply outgoing out sent`,
+    agentbot aiassistant operator admin staff rep representative advisor tutor outbound outboundapi outboundreply outgoing out sent`,
   system: "system developer",
   tool: "tool function",
 };

@@ -15,6 +15,7 @@ import type { Recognized } from "../shapes/recognize.ts";
 import type { Source } from "../source.ts";
 import { ChatTable } from "./chat-table.ts";
 import { EarlierImport } from "./earlier-import.ts";
+import { whyRowsStay } from "./former-command.ts";
 import { hasChatFlags, layoutOf } from "./layout.ts";
 import { isChatHeader } from "./names.ts";
 import { TableReader } from "./table-reader.ts";
@@ -45,18 +46,36 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
   const layout = layoutOf(rows, options);
   if (first === undefined || layout === undefined) return plain;
   const table = new ChatTable(layout, rows, source.stem);
-  if (!table.hasMessages && !isAskedFor(options) && (isLive || hasRecordFlags(options))) {
+  if (!table.hasMessages && !isAskedFor(options, table) && (isLive || hasRecordFlags(options))) {
     await tell(
       "chat-table",
       `${source.label} looks like a chat table, but the flags store its rows as they are; for conversations give --shape messages`,
     );
     return plain;
   }
-  const { earlier, isElsewhere } = await findEarlierImport(job, usual, table, first);
-  if (isElsewhere && !isAskedFor(options)) {
-    await tell("imported-before", `${source.label}: ${staysText(earlier)}`);
+  if (!isAskedFor(options, table) && joinsChats(options, table)) {
+    if (options.context !== undefined && new Set(rows.map((row) => table.conversationOf(row))).size > 1)
+      await tell(
+        "joined",
+        `${source.label}: --context makes one conversation of several chats, whoever wrote them; --prefix keeps them apart`,
+      );
     return plain;
   }
+  const cause = await whyRowsStay(job, usual, table, first);
+  if (cause !== undefined) {
+    await tell("chat-table", `${source.label}: the rows are stored as they are, since ${cause}`);
+    if (table.hasMessages && table.grouping === "none") await tellGrouping(job, table);
+    return plain;
+  }
+  const { earlier, isElsewhere } = await findEarlierImport(job, usual, table, first);
+  if (isElsewhere && !isAskedFor(options, table)) {
+    await tell("imported-before", `${source.label}: ${staysText(earlier, table)}`);
+    return plain;
+  }
+  if (isElsewhere && earlier.hasUnknownErasures)
+    throw new Error(
+      `${quote(earlier.contextId)} has erased rows of another file, which this one could bring back; import the file that was stored there, or remove those rows from this one and give it another name`,
+    );
   if (isElsewhere && earlier.exists)
     await tell(
       "imported-before",
@@ -80,8 +99,15 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
   return { ...usual, shape: (json) => reader.draftsOf(json), records: records(first) };
 }
 
-function isAskedFor(options: ImportOptions): boolean {
-  return hasChatFlags(options) || options.shape === "messages";
+/** For rows with `role` and `content`, `--shape messages` says nothing new. */
+function isAskedFor(options: ImportOptions, { hasMessages }: ChatTable): boolean {
+  return hasChatFlags(options) || (options.shape === "messages" && !hasMessages);
+}
+
+/** Tells if the flags may put several chats into one context, where the equal rows of two would count as one. */
+function joinsChats({ context, contextField }: ImportOptions, { layout }: ChatTable): boolean {
+  if (context !== undefined) return (layout.conversation ?? layout.user) !== undefined;
+  return contextField !== undefined && contextField !== (layout.conversation ?? contextField);
 }
 
 export function hasRecordFlags({ context, contextField, key, keyField }: ImportOptions): boolean {
@@ -127,11 +153,16 @@ async function findEarlierImport(
   return { earlier, isElsewhere: !current.isReadable };
 }
 
-function staysText({ contextId, isReadable }: EarlierImport): string {
+function staysText({ contextId, isReadable }: EarlierImport, { hasMessages, layout }: ChatTable): string {
+  const columnFlag =
+    layout.conversation === undefined
+      ? `--user-field ${quote(layout.user ?? "")}`
+      : `--conversation-field ${quote(layout.conversation)}`;
+  const flag = hasMessages ? columnFlag : "--shape messages";
   const context = quote(contextId);
   return isReadable
-    ? `an earlier import stored this chat table in ${context}, and new rows go there too; for a conversation of each chat, import it with --shape messages, and then erase ${context}`
-    : `all rows of this chat table go to ${context}, since the token may not read whether an earlier import stored them there; for a conversation of each chat give --shape messages`;
+    ? `an earlier import stored this chat table in ${context}, and new rows go there too; for a conversation of each chat, import it with ${flag}, and then erase ${context}`
+    : `all rows of this chat table go to ${context}, since the token may not read whether an earlier import stored them there; for a conversation of each chat give ${flag}`;
 }
 
 async function tellGrouping(

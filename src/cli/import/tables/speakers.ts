@@ -5,10 +5,18 @@ import { columnNames, looseName, usualRoleOf } from "./names.ts";
 export class Speakers {
   readonly #given = new Map<string, string>();
 
-  constructor(column: string, { userRole = [], assistantRole = [] }: ImportOptions) {
+  /** `cells` are the first of the column. */
+  constructor(
+    column: string,
+    { userRole = [], assistantRole = [] }: ImportOptions,
+    cells: readonly string[] = [],
+  ) {
     const name = looseName(column);
     if (columnNames.isUser.includes(name)) this.#addBooleans("user", "assistant");
     if (columnNames.isAssistant.includes(name)) this.#addBooleans("assistant", "user");
+    // Chatwoot calls its customers contacts, and its staff users.
+    const sides = new Set(cells.map(looseName));
+    if (sides.has("contact") && !sides.has("admin") && !sides.has("agent")) this.#add(["user"], "assistant");
     this.#add(userRole, "user");
     this.#add(assistantRole, "assistant");
   }

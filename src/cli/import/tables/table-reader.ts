@@ -5,14 +5,15 @@
  */
 
 import { type Draft, jsonContents, type RecordKind } from "../../../conversations/formats/import-shape.ts";
-import { chatsPrefix } from "../../../conversations/formats/plain/import.ts";
+import { chatsPrefix, isLongId } from "../../../conversations/formats/plain/import.ts";
 import { Fields } from "../../../conversations/formats/record-fields.ts";
 import { asError, quote } from "../../../core/errors.ts";
 import { fieldTimeNs } from "../../../core/field-time.ts";
 import type { ImportOptions } from "../../commands/import.ts";
 import { unreadableTimeText } from "../entry-maker.ts";
+import { writtenTimeName } from "../fingerprint.ts";
 import { LineError, type SourceRecord } from "../read/record.ts";
-import type { DateOrder } from "../source-time.ts";
+import { type DateOrder, isDayOrMonthFirst } from "../source-time.ts";
 import type { ChatTable } from "./chat-table.ts";
 import { type RowKeys, RowSorter } from "./row-sorter.ts";
 import { isClock, rowTimeOf, timeTextOf } from "./row-time.ts";
@@ -25,6 +26,8 @@ export class TableReader {
   readonly #table: ChatTable;
   readonly #options: ImportOptions;
   #kind: RecordKind;
+  /** A piped log is meant to continue its conversations. */
+  #isLive = false;
   #dateOrder: DateOrder | undefined;
   /** The first date that can be read in two ways. */
   #ambiguous: LineError | undefined;
@@ -55,7 +58,7 @@ export class TableReader {
       fault = asError(error);
     }
     if (this.#ambiguous !== undefined && this.#dateOrder === undefined) {
-      if (!this.#table.hasMessages) throw this.#ambiguous;
+      if (this.#options.timeField !== undefined) throw this.#ambiguous;
       this.#tell(
         "time",
         this.#ambiguous.line,
@@ -75,6 +78,7 @@ export class TableReader {
 
   /** Yields each record as it arrives, for a pipe that may never end. */
   async *unsorted(records: AsyncIterable<SourceRecord>): AsyncGenerator<SourceRecord, void> {
+    this.#isLive = true;
     let previous: RowKeys | undefined;
     for await (const record of records) {
       const keys = this.#survey(record);
@@ -96,7 +100,9 @@ export class TableReader {
   draftsOf(rowJson: string): Draft[] {
     const fields = new Fields(rowJson);
     const context = this.#table.contextOf(fields);
-    const time = rowTimeOf(timeTextOf(fields, this.#table.layout.times) ?? "", this.#dateOrder);
+    const { metadata: timeMetadata, otherTimes } = this.#timeOf(fields);
+    const mayShareId = !this.#isLive && !isLongId(this.#table.conversationOf(fields) ?? "");
+    const mayBeStoredAsRow = this.#kind === "message" || this.#options.shape === "messages";
     return this.#table.messagesOf(fields).map(({ key, json }) => {
       const { payload, metadata } = jsonContents(json ?? rowJson);
       return {
@@ -104,13 +110,25 @@ export class TableReader {
         prefix: chatsPrefix,
         key,
         payload,
-        metadata: time === undefined ? metadata : { ...metadata, time },
+        metadata: { ...metadata, ...timeMetadata },
+        otherTimes,
+        mayShareId,
         hasOwnTime: this.#table.layout.times.length > 0,
         kind: this.#kind,
         fields,
-        formerJson: json !== undefined && this.#kind === "message" ? rowJson : undefined,
+        formerJson: json !== undefined && mayBeStoredAsRow ? rowJson : undefined,
       };
     });
+  }
+
+  /** One export may have a date that tells whether the day comes first, and the next may not. */
+  #timeOf(row: Fields): Required<Pick<Draft, "metadata" | "otherTimes">> {
+    const text = timeTextOf(row, this.#table.layout.times) ?? "";
+    const time = rowTimeOf(text, this.#dateOrder);
+    if (time !== undefined) return { metadata: { time }, otherTimes: isDayOrMonthFirst(text) ? [text] : [] };
+    const readings = [rowTimeOf(text, "dmy"), rowTimeOf(text, "mdy")].filter((each) => each !== undefined);
+    if (readings.length === 0) return { metadata: {}, otherTimes: [] };
+    return { metadata: { [writtenTimeName]: text }, otherTimes: [text, ...readings] };
   }
 
   /** Notes what is doubtful about a row, and returns what it is sorted by. */
@@ -157,7 +175,8 @@ export class TableReader {
       if (this.#options.timeField !== undefined) throw new LineError(line, unreadableTimeText(text));
       const cause = isClock(text) ? `${quote(text)} has no date` : unreadableTimeText(text);
       this.#tell("time", line, `${cause}. Such records are stored without meta.time, and are not sorted`);
-    } else if ((dmy !== undefined && mdy !== undefined) || !/\d{4}/.test(text))
+    } else if (dmy !== undefined && (mdy !== undefined || !/\d{4}/.test(text)))
+      // 26/03/04 may have the year first.
       this.#ambiguous ??= new LineError(line, unreadableTimeText(text));
     else this.#dateOrder = dmy === undefined ? "mdy" : "dmy";
     return { dmy, mdy };

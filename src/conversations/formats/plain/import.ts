@@ -117,11 +117,12 @@ export function conversationsShape(folder: string, earlierFolders: ReadonlyMap<s
         fields: outer,
         kind,
       };
+    const mayShareId = uniqueId !== undefined && !isLongId(uniqueId) && listName === "messages";
     const tree = { parent: uniqueId ?? id, [chatUpdatedName]: outer.text("update_time") ?? "0" };
     const opening = system === undefined ? [] : [shareGptJson("system", JSON.stringify(system))];
     for (const message of [opening, messages].values().flatMap((list) => list)) {
       const fields = new Fields(message);
-      const draft = { ...messageDraft(message, fields, context), outer, kind } as const;
+      const draft = { ...messageDraft(message, fields, context), outer, kind, mayShareId } as const;
       const from = shareGptListNames.includes(listName) ? fields.text("from") : undefined;
       if (listName !== "mapping")
         yield from === undefined ? draft : { ...draft, key: roleOfSpeaker(from) ?? from };
