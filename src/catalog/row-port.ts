@@ -22,6 +22,7 @@ export class RowPort extends LedgerPort {
   readonly listed = new Set<string>();
   /** The first damage of each context. */
   readonly damage = new Map<string, LedgerError>();
+  readonly acceptsGaps: boolean;
   readonly #erasures = new Map<string, readonly RecordedErasure[]>();
 
   /** A list that a node has not answered is a failure, unless the call wants to be told of it. */
@@ -31,6 +32,7 @@ export class RowPort extends LedgerPort {
       pause: () => call.pause()?.catch(rethrowAsLedgerError),
       onUnanswered: call.onUnanswered ?? refuseUnanswered,
     });
+    this.acceptsGaps = call.onUnanswered !== undefined;
   }
 
   override async *contexts(prefix: string): AsyncGenerator<string, void> {

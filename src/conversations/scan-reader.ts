@@ -63,7 +63,7 @@ export class ScanReader extends LedgerPort {
     const { id, halves: rows } = await this.chatOf(contextId);
     const reads = this.reads(contextId);
     const read = await readHalves(reads, rows.length === 0 ? [id] : rows.map((row) => row.id), this.options);
-    const halves = await Array.fromAsync(read, (half) => withFeedback(this, half));
+    const halves = await Array.fromAsync(read, (half) => withFeedback(this, half, { acceptsGaps: true }));
     return { halves, keptBytes: reads.keptBytes };
   }
 

@@ -4,13 +4,16 @@
  * @module
  */
 
+import { create } from "@bufbuild/protobuf";
 import { readFailure } from "../client/failure.ts";
 import { rangesOf } from "../conversations/erasure/ranges.ts";
 import type { Range } from "../conversations/erasure/port.ts";
 import type { EraseEntries } from "../conversations/erasure/server-port.ts";
 import { entryOf } from "../core/erasure.ts";
+import { type PendingNode, PendingNodeSchema } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { getDefaults, type LedgerApi } from "../ledger/ledger-api.ts";
 import { feedbackContextsOf } from "./contexts.ts";
+import { lacksNodes } from "./read.ts";
 import { feedbackSequences, hasForeignEntries } from "./stored-entries.ts";
 
 type Reader = Pick<LedgerApi, "describe" | "get">;
@@ -22,7 +25,9 @@ export function withFeedbackErasure(eraseEntries: EraseEntries, ledger: Reader):
     const reachesEnd = input.to === undefined || result.toSequence + 1n === result.recordSequence;
     if (result.fromSequence !== 1n || !reachesEnd) return result;
     for (const contextId of feedbackContextsOf(input.contextId, false, [])) {
-      if (!(await exists(ledger, contextId))) continue;
+      const presence = await presenceOf(ledger, contextId);
+      if (presence === "unknown") noteUnreachableFeedback(result.pending);
+      if (presence !== "present") continue;
       const untilNs = await timeIfReused(ledger, input.contextId, result.recordSequence);
       for (const { from, to } of await rangesToErase(ledger, contextId, untilNs)) {
         const own = { contextId, from, to, reason: input.reason, idempotencyKey: crypto.randomUUID() };
@@ -56,12 +61,21 @@ async function rangesToErase(
   return rangesOf(await feedbackSequences(ledger, contextId, untilNs));
 }
 
-async function exists(ledger: Reader, contextId: string): Promise<boolean> {
+async function presenceOf(ledger: Reader, contextId: string): Promise<"present" | "absent" | "unknown"> {
   try {
     await ledger.describe(contextId);
-    return true;
+    return "present";
   } catch (error) {
-    if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return false;
+    if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return "absent";
+    if (lacksNodes(error)) return "unknown";
     throw error;
   }
+}
+
+/** No record reaches the feedback, so a node that returns does not erase it by itself. */
+function noteUnreachableFeedback(pending: PendingNode[]): void {
+  const why = "any feedback on the context stays until this erasure is repeated while all nodes answer";
+  const [first] = pending;
+  if (first === undefined) pending.push(create(PendingNodeSchema, { why }));
+  else first.why += `; ${why}`;
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { readFailure } from "../client/failure.ts";
 import type { Caveat } from "../conversations/caveat.ts";
 import type { Conversation, ConversationPort } from "../conversations/conversation.ts";
 import { conversationSegmentOf } from "../conversations/formats/otel/pointers.ts";
@@ -25,6 +26,12 @@ const tooMuch: Caveat = {
   affectsSums: false,
 };
 
+const unreachable: Caveat = {
+  kind: "missing",
+  text: "its feedback, if it has any, cannot be read: start the nodes that do not answer",
+  affectsSums: false,
+};
+
 /** Returns the contexts that may have the feedback of one half of a chat. A trace's marker is a foreign entry. */
 function feedbackCandidatesOf({ id, source, members }: Conversation): string[] {
   const ownerIds = members
@@ -33,17 +40,35 @@ function feedbackCandidatesOf({ id, source, members }: Conversation): string[] {
   return feedbackContextsOf(id, source === "otel", ownerIds);
 }
 
-/** Takes one half of a chat. Passes over the contexts that the caller may not read. */
-export async function withFeedback(port: ConversationPort, half: Conversation): Promise<Conversation> {
+/**
+ * Takes one half of a chat. Passes over the contexts that the caller may not read.
+ * In a cluster other nodes may store the feedback. With `acceptsGaps` their absence is a caveat, and otherwise a failure.
+ */
+export async function withFeedback(
+  port: ConversationPort,
+  half: Conversation,
+  { acceptsGaps }: { readonly acceptsGaps: boolean },
+): Promise<Conversation> {
+  const caveats = new Set(half.caveats);
   let all: StoredFeedback[] = [];
-  for (const contextId of feedbackCandidatesOf(half))
-    if (all.length <= limits.feedbackReadMax)
+  for (const contextId of feedbackCandidatesOf(half)) {
+    if (all.length > limits.feedbackReadMax) break;
+    try {
       all = all.concat((await unlessDenied(readFeedback(port, contextId))) ?? []);
+    } catch (error) {
+      if (!acceptsGaps || !lacksNodes(error)) throw error;
+      caveats.add(unreachable);
+    }
+  }
   all = all.concat(half.evaluations ?? []);
-  if (all.length === 0) return half;
-  const feedback = withoutOthers(half, all.slice(0, limits.feedbackReadMax));
-  const caveats = all.length > limits.feedbackReadMax ? [...half.caveats, tooMuch] : half.caveats;
-  return { ...half, feedback, caveats };
+  if (all.length > limits.feedbackReadMax) caveats.add(tooMuch);
+  const feedback = all.length > 0 && withoutOthers(half, all.slice(0, limits.feedbackReadMax));
+  return { ...half, ...(feedback && { feedback }), caveats: [...caveats] };
+}
+
+/** Tells whether a call has failed because the nodes of its context do not answer. */
+export function lacksNodes(error: unknown): boolean {
+  return ["NO_HOME", "HOME_UNREACHABLE", "TOO_FEW_COPIES"].includes(readFailure(error).reason ?? "");
 }
 
 /** Returns the feedback that stands: none that is erased, replaced or taken back. */

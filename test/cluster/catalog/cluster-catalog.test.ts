@@ -66,7 +66,11 @@ test("an entry that all replicas had stored before a question counts once it is 
   const answered = Promise.withResolvers<void>();
   const { peers } = leader.parts;
   const call = peers.call.bind(peers);
-  peers.call = (...asked) => call(...asked).then((answer) => answered.promise.then(() => answer));
+  peers.call = async (nodeId, kind, request, options) => {
+    const answer = await call(nodeId, kind, request, options);
+    if (kind === "replicate") await answered.promise;
+    return answer;
+  };
   const appended = leader.say("chat", "user-2");
   for (const { store } of [second, third])
     await until("it is stored", async () => (await store.head("chat"))?.latest === 2);

@@ -61,7 +61,11 @@ test("a node without a replica keeps nothing that was erased, and no rows outsid
   for (const node of [a, b]) expect(has(node, `customer-${announced}`)).toBe(false);
 
   await b.kill();
-  expect((await a.client.erase(`chats/${missed}`, { from: 1n, to: 2n })).pending).toHaveLength(1);
+  const { pending } = await a.client.erase(`chats/${missed}`, { from: 1n, to: 2n });
+  expect(pending).toMatchObject([{ node: "b", why: expect.stringContaining("any feedback") }]);
+  // The dead node may have feedback on the chat.
+  expect(await a.client.conversation(`chats/${kept}`)).toMatchObject({ user: `customer-${kept}` });
+  expect(String(await listed(a))).toContain(`chats/${kept}`);
   await using returned = await start("b", a);
   await until("the missed erasure is wiped", () => !has(returned, `customer-${missed}`));
   expect(has(returned, `customer-${kept}`)).toBe(true);

@@ -112,7 +112,7 @@ test.each(withRepeats(files.slice(0, 1), files.slice(1)))(
     const moved = (id: string): string => (id.startsWith("traced/") ? id : prefix + id);
     await storeSample(url, new Map(Array.from(sample, ([id, entries]) => [moved(id), entries])));
     const tracedId = `${prefix.replace("stored", "traced")}shop/chat-7`;
-    const { messages, members, ...summary } = await client.conversation(tracedId);
+    const { messages, members, generalFeedback: _, ...summary } = await client.conversation(tracedId);
     expect(summary).toMatchObject({ id: moved(main), twins: [tracedId] });
     expect((await client.conversations({ prefix })).conversations).toEqual([summary]);
     for (const [id, extract] of [
