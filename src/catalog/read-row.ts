@@ -109,7 +109,9 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
     steps: rows,
     agents: tracedAgentsOf(conversation),
     notices,
-    line: copyOfData(lineOf(await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps }), steps)),
+    line: copyOfData(
+      lineOf(await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps }), steps),
+    ),
   };
 }
 

@@ -29,7 +29,9 @@ export async function feedbackPartsOf(
         if (part !== undefined) found.push(part);
       } catch (error) {
         if (!lacksNodes(error)) throw error;
-        port.gaps.add(`any feedback in ${contextId} stays until this erasure is repeated while all nodes answer`);
+        port.gaps.add(
+          `any feedback in ${contextId} stays until this erasure is repeated while all nodes answer`,
+        );
       }
     }
   }
