@@ -56,7 +56,7 @@ export class Erasures {
       await io.stderr.write(`${escapeText(`not finished${node === "" ? "" : ` on ${node}`}: ${why}`)}\n`);
     const flags = `--from ${answer.fromSequence} --to ${answer.toSequence}`;
     await io.stderr.write(
-      `it finishes by itself; to see whether it has, erase the context again with ${flags}\n`,
+      `the erasure of these entries finishes by itself; to see whether it has, erase the context again with ${flags}\n`,
     );
   }
 

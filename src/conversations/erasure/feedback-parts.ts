@@ -7,7 +7,7 @@
 import { onContext } from "../../access/scopes.ts";
 import { erasesMetadataName } from "../../core/erasure.ts";
 import { feedbackContextsOf, feedbackKey, feedbackOwnerOf } from "../../feedback/contexts.ts";
-import { lacksNodes, readAllFeedback } from "../../feedback/read.ts";
+import { readAllFeedback } from "../../feedback/read.ts";
 import type { ConversationPort } from "../conversation.ts";
 import { readTrace } from "../read-context.ts";
 import type { Part } from "./parts.ts";
@@ -24,15 +24,8 @@ export async function feedbackPartsOf(
   for (const owner of parts) {
     if (!["main", "service", "trace"].includes(owner.role)) continue;
     for (const contextId of feedbackContextsOf(owner.contextId, isTraced && owner.role === "main", [])) {
-      try {
-        const part = await partOf(port, contextId, owner);
-        if (part !== undefined) found.push(part);
-      } catch (error) {
-        if (!lacksNodes(error)) throw error;
-        port.gaps.add(
-          `any feedback in ${contextId} stays until this erasure is repeated while all nodes answer`,
-        );
-      }
+      const part = await partOf(port, contextId, owner);
+      if (part !== undefined) found.push(part);
     }
   }
   return found;
