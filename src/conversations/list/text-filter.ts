@@ -11,6 +11,7 @@ import type {
   ConversationSummary,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { matchingMessage } from "./matching-message.ts";
+import { matchingOutput } from "./matching-output.ts";
 import type { Located } from "../../search/index-port.ts";
 import type { AllWords } from "./all-words.ts";
 import { LedgerPort } from "../ledger-port.ts";
@@ -72,7 +73,9 @@ export class TextFilter {
     using port = new LedgerPort(this.#call);
     try {
       const chat = joinedChat(await readHalves(port.reads(id), [id, ...twins], port.options));
-      return await matchingMessage(chat?.messages ?? [], this.words, port.options.pause);
+      if (chat === undefined) return undefined;
+      const match = await matchingMessage(chat.messages, this.words, port.options.pause);
+      return match ?? (await matchingOutput(port, chat, this.words));
     } catch (error) {
       this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));
       return undefined;

@@ -69,6 +69,15 @@ test.each(["sync", "import .claude"])(
   },
 );
 
+test("the list finds a word beyond the shown part of a long output", async () => {
+  using home = new AgentHome(server.url);
+  const chat = home.chat().say("one");
+  write(nameOutput(chat, "log.txt"), `${`${".".repeat(999)}\n`.repeat(4400)}bowsprit`);
+  await home.run(["sync"]);
+  const { conversations } = await client.conversations({ prefix: chat.context, text: "bowsprit" });
+  expect(conversations).toMatchObject([{ id: chat.context, match: { role: "tool" } }]);
+});
+
 test("a stored line gets its output later, and an erased output neither returns nor hides a line", async () => {
   using home = new AgentHome(server.url);
   const chat = home.chat().say("one");
