@@ -120,7 +120,7 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     if (added + present > 0 && !dryRun) await notify(session, "stopped", message, { added, present });
     throw error;
   } finally {
-    await appender.tellReplaced(session);
+    await appender.printNotices(session);
   }
   const { added, present, contexts } = totals;
   if (io.memory !== undefined && !dryRun)

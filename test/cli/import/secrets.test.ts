@@ -60,6 +60,16 @@ test.each(["kept", "marked", "former"])("lines with %s secrets are not stored ag
   }
 });
 
+test("a line with secrets that is known only by its place is not left out in silence", async () => {
+  const chat = chatWithSecrets();
+  await run("import", chat.path, "--keep-secrets");
+  const tokenFile = `${home.path}/importer.token`;
+  await Bun.write(tokenFile, (await run("token", "new", "importer", "--allow", "append:*")).stdout);
+  expect((await run("import", chat.path, "--token-file", tokenFile)).stderr).toContain(
+    "taken for the stored",
+  );
+});
+
 test("secrets lists entries as erase takes them, and they stay erased", async () => {
   const { path, context } = chatWithSecrets();
   await run("import", path, "--keep-secrets");

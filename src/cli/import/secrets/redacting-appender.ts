@@ -1,5 +1,6 @@
 import { readFailure } from "../../../client/failure.ts";
 import type { LedgerClient } from "../../../client/ledger-client.ts";
+import { quote } from "../../../core/errors.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
 import { notify } from "../../notices.ts";
 import { isCallError, type Session } from "../../session.ts";
@@ -18,6 +19,8 @@ export class RedactingAppender {
   readonly #client: Pick<LedgerClient, "putBatch">;
   readonly #keepsSecrets: boolean;
   #replaced = 0;
+  /** The first context with a line that was left out because another entry has its place. */
+  #uncomparedIn: string | undefined;
 
   constructor(client: Pick<LedgerClient, "putBatch">, keepsSecrets: boolean) {
     this.#client = client;
@@ -39,6 +42,7 @@ export class RedactingAppender {
         const refused = batch.find(({ sent }) => sent.idempotencyKey === reusedKey);
         if (refused === undefined || !hasOtherForms(refused.original)) throw error;
         batch.splice(batch.indexOf(refused), 1);
+        this.#uncomparedIn ??= contextId;
       }
     }
   }
@@ -48,8 +52,15 @@ export class RedactingAppender {
     this.#replaced += count;
   }
 
-  /** Says how many secrets the new entries have lost, if any. */
-  async tellReplaced(session: Session): Promise<void> {
+  /** Says how many secrets the new entries have lost, and whether lines could not be compared. */
+  async printNotices(session: Session): Promise<void> {
+    if (this.#uncomparedIn !== undefined)
+      await notify(
+        session,
+        "uncompared",
+        `lines with secrets are taken for the stored entries in their places, as in ${quote(this.#uncomparedIn)}; ` +
+          "if this is another file, give it its own --source NAME",
+      );
     const replaced = this.#replaced;
     if (replaced === 0) return;
     const what = replaced === 1 ? "1 secret with a mark" : `${replaced} secrets with marks`;
