@@ -23,7 +23,7 @@ export async function matchingOutput(
   if (source !== "claude") return undefined;
   const longResults = messages.filter(({ role, alsoIn }) => role === "tool" && alsoIn !== undefined);
   for (const contextId of new Set(longResults.map((message) => message.contextId)))
-    for await (const { key, payload, sequence } of port.entries(contextId, 0n, true)) {
+    for await (const { key, payload, sequence } of port.entries(contextId, 0n)) {
       const piece = key === toolOutputKey ? parseJson(payload) : undefined;
       const excerpt = isOutputPiece(piece)
         ? await words.sentenceIn(piece.text, port.options.pause)
