@@ -78,7 +78,7 @@ def test_an_extract_has_none_of_them(
     path = tmp_path / "chat.html"
     said, contents = prove(server, stored_thread(server.url, prefix, durability), path, "--extract")
     assert [value for value in (KEY, ADDRESS, NOTE) if value in contents] == []
-    assert said["beyondPage"] == {"notes": [], "earlierWordings": [], "unreadable": [], "fields": []}
+    assert said["beyondPage"] == {"notes": [], "earlierWordings": [], "unreadable": [], "fields": [], "evaluations": []}
     report = server.run("verify", str(path), "--key", said["keys"][0])
     assert report.startswith("Verified extract. ")
     assert re.findall(r"\| (.*)", report) == [
