@@ -126,6 +126,6 @@ test("a user's erasure is incomplete while a node is down, also if no list has t
     return (await client.describe("chats/7")).latestSequence > 1n;
   });
   expect(await client.eraseUser("7", { prefix: "chats/" }).catch(String)).toContain(
-    "the node c did not answer",
+    "node c did not answer",
   );
 });
