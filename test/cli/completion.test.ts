@@ -40,7 +40,7 @@ describe("completion", () => {
 
   test.skipIf(Bun.which("bash") === null).each([
     ["converge-ledger sna", ["snapshot"]],
-    ["converge-ledger s", ["serve", "show", "search", "senders", "snapshot", "status"]],
+    ["converge-ledger s", ["serve", "show", "search", "sync", "senders", "secrets", "snapshot", "status"]],
     ["converge-ledger verify --pa", ["--payload"]],
     ["converge-ledger key", ["key", "keygen", "keyring"]],
     ["converge-ledger append --ide", ["--idempotency-key"]],
