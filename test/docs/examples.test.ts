@@ -75,6 +75,7 @@ test("only these examples are not run", () => {
     "docs/cluster-operations.md: needs three machines",
     "docs/contributing.md: these are the project's own builds, tests and benchmarks",
     "docs/first-implementation.md: needs a snapshot of the first implementation",
+    "docs/import-formats.md: needs an export; test/cli/import/telemetry.test.ts imports both tables",
     "docs/install.md: test/install runs the script",
     "docs/install.md: needs the files of a release",
     "docs/install.md: test/package installs the package",

@@ -125,7 +125,5 @@ test("a user's erasure is incomplete while a node is down, also if no list has t
     await client.eraseUser("7", { prefix: "chats/" }).catch(String);
     return (await client.describe("chats/7")).latestSequence > 1n;
   });
-  expect(await client.eraseUser("7", { prefix: "chats/" }).catch(String)).toContain(
-    "node c did not answer",
-  );
+  expect(await client.eraseUser("7", { prefix: "chats/" }).catch(String)).toContain("node c did not answer");
 });
