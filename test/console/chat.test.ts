@@ -66,6 +66,8 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     await client.appendBatch("live", lines(21, 130));
     await message(page, "line 21.").waitFor();
     expect([await page.evaluate("scrollY"), await message(page, "line 1.").count()]).toEqual([0, 1]);
+    // The button floats in sight, however many messages follow.
+    expect((await button(page, "Follow the end").boundingBox())?.y).toBeLessThan(760);
     await button(page, "Follow the end").press("Enter");
     await client.appendBatch("live", [...lines(151, 5), said("assistant", "Done.")]);
     await until(
