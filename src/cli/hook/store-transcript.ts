@@ -114,12 +114,12 @@ export async function storeTranscript(
     },
     async read({ offset, place }) {
       const { records, end } = await file.slice(offset, sliceBytes);
-      for (const { line, notice } of records)
-        if (notice === badLine)
-          await run.onProblem?.(
-            badLine.name,
-            `${path}, line ${file.lineAt(offset) + line - 1}: ${badLine.message}`,
-          );
+      let firstLine: number | undefined;
+      for (const { line, notice } of records) {
+        if (notice !== badLine || run.onProblem === undefined) continue;
+        firstLine ??= file.lineAt(offset);
+        await run.onProblem(badLine.name, `${path}, line ${firstLine + line - 1}: ${badLine.message}`);
+      }
       const maker = new EntryMaker(recognized.sourceId, {}, place);
       const entriesOf = (json: string): ImportedEntry[] =>
         Array.from(recognized.shape(json), (line) => maker.make({ ...line, context: draft.context }));

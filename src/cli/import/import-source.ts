@@ -37,7 +37,7 @@ import type { ImportReport } from "./report.ts";
 import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import type { Source } from "./source.ts";
 import { hasChatFlags } from "./tables/layout.ts";
-import { recognizeTable } from "./tables/recognize-table.ts";
+import { hasRecordFlags, recognizeTable } from "./tables/recognize-table.ts";
 import { importToolOutputs, isTranscript, transcriptRecords } from "./transcript-source.ts";
 import { importTelemetry, type Telemetry } from "./telemetry/import-telemetry.ts";
 import { isTelemetryShape, telemetryShapeOf } from "./telemetry/requests.ts";
@@ -257,8 +257,8 @@ async function recognizeWithChats(
   return { ...usual, records: all };
 }
 
-function hasPlainFlags({ context, contextField, key, keyField, idField, timeField }: ImportOptions): boolean {
-  return (context ?? contextField ?? key ?? keyField ?? idField ?? timeField) !== undefined;
+function hasPlainFlags(options: ImportOptions): boolean {
+  return hasRecordFlags(options) || (options.idField ?? options.timeField) !== undefined;
 }
 
 /** Tells if the flags are for plain records, or an earlier import has stored the input as such. */

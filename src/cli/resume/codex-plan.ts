@@ -8,7 +8,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { quote } from "../../core/errors.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
-import { unlessThrown } from "../../core/unless-thrown.ts";
+import { jsonIfValid } from "../../core/unless-thrown.ts";
 import { partsOf } from "../import/erased/stored-sessions.ts";
 import { type AgentFile, type AgentFolder, transcriptFile } from "./agent-folder.ts";
 import { type Rollout, rolloutOf } from "./codex-rollout.ts";
@@ -106,7 +106,7 @@ function offsetOf(lines: readonly string[], ordinal: number): number | undefined
   let offset = 0;
   for (const line of lines) {
     offset += Buffer.byteLength(line) + 1;
-    if (asObject(unlessThrown((): unknown => JSON.parse(line)))["ordinal"] === ordinal - 1) return offset;
+    if (asObject(jsonIfValid(line))["ordinal"] === ordinal - 1) return offset;
   }
   return undefined;
 }

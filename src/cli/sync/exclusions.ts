@@ -1,6 +1,7 @@
 import { hash } from "node:crypto";
 import { readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
+import { projectNameOf } from "../../conversations/files/paths.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { isExcluded } from "../hook/excluded.ts";
 import { TranscriptFile } from "../hook/transcript-file.ts";
@@ -37,9 +38,7 @@ export class Exclusions {
 
   /** For a transcript of Claude Code whose lines name no folder. `name` is that of its folder in `projects`. */
   #hasProjectName(name: string): boolean {
-    return this.#folders.some((folder) =>
-      `${name}-`.startsWith(`${folder.replaceAll(/[^a-zA-Z\d]/g, "-")}-`),
-    );
+    return this.#folders.some((folder) => `${name}-`.startsWith(`${projectNameOf(folder)}-`));
   }
 
   /** An older chat of Gemini CLI has only a hash of its folder. It is compared with the folders that exist, the nearest first. */
