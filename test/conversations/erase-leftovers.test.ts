@@ -92,3 +92,10 @@ test("the command names the chats that mention the user, or have another spellin
     `2 contexts stay that mention ${user}:\n  desk/capitals\n  desk/other\n`,
   );
 });
+
+test.each(["42", "ab"])("the command says that it has not searched for mentions of %s", async (user) => {
+  await storeChat(`short/${user}`, user);
+  const { code, err } = await erase(user);
+  expect(err).toContain("mentions in other chats were not searched for");
+  expect(code).toBe(0);
+});

@@ -41,7 +41,7 @@ Examples:
 Payload, key, metadata and id are destroyed on every node; sequence, time and hash stay, so proofs stay valid. A new entry records
 who erased what and why. This cannot be undone. Snapshots, evidence and backups that were made before still have the contents.
 On PostgreSQL the bytes stay in the database's files until "converge-ledger compact", and in its logs; the answer lists these places.
-The exit code is 1 if a node has not finished; it will finish by itself. After an interruption, repeat the command.`,
+The exit code is 1 if the erasure is not complete, and the output says why. Then, or after an interruption, repeat the command.`,
 } as const satisfies Grammar;
 
 export type EraseOptions = OptionsOf<typeof grammar>;
