@@ -39,7 +39,9 @@ function MissingPrice({ model }: { readonly model: CallUsage }): JSX.Element {
 }
 
 /** Returns why no price would help. */
-function obstacleOf({ name, tokens }: CallUsage): string | undefined {
+function obstacleOf(model: CallUsage): string | undefined {
+  const { name, tokens, failures } = model;
+  if (unpricedCallsOf(model) <= failures) return "A failed call usually has no tokens.";
   if (name === "") return "The application does not name the model.";
   return Number(tokens ?? 0) === 0 ? "The application does not send the tokens." : undefined;
 }

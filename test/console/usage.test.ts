@@ -114,6 +114,20 @@ describe.skipIf(lacksChromium)("Usage in Chromium", () => {
     await page.getByText(/ -- -0-$/).waitFor();
     await expectAccessible(page, "usage-long");
   });
+
+  test("a refused call is not taken for an application that sends no tokens", async () => {
+    const [call] = spansOf({ day: "2025-11-05", model: "gpt-4o" }, 99);
+    const attributes = {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.request.model": "gpt-4o",
+      "gen_ai.conversation.id": "refused",
+    };
+    await send(server.url, [{ ...call, attributes, status: { code: 2, message: "429" } }]);
+    await using tab = await open(`${server.url}/console/usage?during=2025-11`);
+    expect(await tab.page.getByRole("list", { name: "Models without a price" }).innerText()).toContain(
+      "no price for 1 of 1 call. A failed call usually has no tokens.",
+    );
+  });
 });
 
 test.each([
