@@ -39,12 +39,12 @@ export function graphs(report: Report): Blocks {
   const totals = peerTable(report, "postgresSaver", "CPU with all background work", graphTotals);
   return [
     "## LangGraph",
-    "Agents of LangChain, `langgraph-supervisor` and Deep Agents run in Python with a scripted model. A turn is a question, a tool call and an answer. The figures are the mean CPU time of client and server for a turn. Each graph is one sample, in which the two savers alternate turns.",
+    "Agents of LangChain, `langgraph-supervisor` and Deep Agents run in Python with a scripted model. A turn is a question, a tool call and an answer. The first table has the CPU time of client and server for the median turn. Each graph is one sample, in which the two savers alternate turns.",
     ...(totals === undefined
       ? [missing]
       : [
           peerTable(report, "postgresSaver", "CPU during a turn", turns),
-          "The ledger also indexes the messages for search, and reads them into its catalog of conversations. `PostgresSaver` does neither. The next table adds the servers' work between the turns and after them. It is for back-to-back turns: with pauses, the catalog reads a thread more often, which costs more.",
+          "The ledger also indexes the messages for search, and reads them into its catalog of conversations. `PostgresSaver` does neither. The next table has the mean turn, and adds the servers' work between the turns and after them. It is for back-to-back turns: with pauses, the catalog reads a thread more often, which costs more.",
           totals,
           peerTable(report, "postgresSaver", "disk for a turn, over 550 messages", disk),
         ]),
