@@ -23,7 +23,7 @@ const grammar = {
   options: {
     "--user <ID>": "only those of this user",
     "--source <SOURCE>":
-      "only those of langgraph, openai-agents, claude, pydantic-ai, adk, ai-sdk, codex, gemini, plain or otel",
+      "only those of this source, as the list names it: langgraph, claude, otel, plain and so on",
     "--during <PERIOD>": `only those in which something was said or failed in ${periodForms}`,
     "--time-zone <ZONE>": "of --during, such as Europe/Berlin or +05:30; UTC by default",
     "--since <TIME>": {
