@@ -116,6 +116,31 @@ describe("the command", () => {
     expect(out).not.toContain("\u001b");
   });
 
+  test("cuts the ids from LangGraph's keys, but only in a terminal's text", async () => {
+    const id = "1f204294-c629-691a-bfff-c0c42533821d";
+    const ownKeys = [`id:${id}`, `order:eu:${id}`];
+    const keys = [`checkpoint:billing%3A${id}`, `write::${id}`, `write:billing%3A${id}:${id}`, ...ownKeys];
+    await client.appendBatch(
+      "keys",
+      keys.map((key, at) => ({ key, payload: at === 2 ? "samovar" : "cup" })),
+    );
+    async function lines(isTerminal: boolean, ...flags: string[]): Promise<string[]> {
+      const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url }, isTerminal });
+      await runCli(["search", "samovar", "--context", "keys", "--around", "2", ...flags], io, clientTools);
+      return io.written.out().trimEnd().split("\n");
+    }
+    expect((await lines(true)).map((line) => line.split("\t")[2])).toEqual([
+      "checkpoint:billing…",
+      "write:…",
+      "write:billing…",
+      ...ownKeys,
+    ]);
+    expect((await lines(false)).map((line) => line.split("\t")[2])).toEqual(keys);
+    expect((await lines(true, "--json")).map((line): unknown => JSON.parse(line))).toMatchObject([
+      { key: keys[2] },
+    ]);
+  });
+
   test("reads as many pages as -n needs, and says that there are more", async () => {
     await client.appendBatch(
       "many",

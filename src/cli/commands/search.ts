@@ -90,7 +90,9 @@ export const searchCommand = serverCommand(grammar, async (session, words, flags
   let page: SearchResult | undefined;
   while (left > 0 && page?.nextPageToken !== "") {
     page = await client.search({ ...options, pageToken, limit: Math.min(left, limits.searchHitsMax) });
-    const lines = page.hits.map((hit) => (session.json ? hitJson(hit) : hitLines(hit, options)));
+    const lines = page.hits.map((hit) =>
+      session.json ? hitJson(hit) : hitLines(hit, options, session.io.stdout.isTerminal),
+    );
     await session.io.stdout.write(lines.join(""));
     left -= page.hits.length;
     pageToken = page.nextPageToken;
@@ -116,7 +118,11 @@ function checkedId(id: string): string {
   return id;
 }
 
-function hitLines(hit: SearchHit, { current: showsCorrections = false, groupBy }: SearchOptions): string {
+function hitLines(
+  hit: SearchHit,
+  { current: showsCorrections = false, groupBy }: SearchOptions,
+  isTerminal: boolean,
+): string {
   const { conversation, user = "-", title = "-" } = hit;
   const hasHeading = groupBy !== undefined && conversation !== undefined;
   const heading = hasHeading ? row([conversation, user, title].map((text) => escapeText(text))) : "";
@@ -130,7 +136,7 @@ function hitLines(hit: SearchHit, { current: showsCorrections = false, groupBy }
     row([
       `${margin}${indent}${escapeText(hit.context)}@${entry.sequence}`,
       timeText(entry.appendedAtNs),
-      escapeText(key),
+      escapeText(isTerminal ? briefKey(key) : key),
       escapeText(excerpt),
       ...causesColumn(entry.metadata[causesMetadataName]),
       ...marks,
@@ -146,6 +152,11 @@ function hitLines(hit: SearchHit, { current: showsCorrections = false, groupBy }
   if (!hasHeading && conversation !== undefined && conversation !== hit.context)
     marks.push(`conversation=${escapeText(conversation)}`);
   return `${heading}${beside(hit.before)}${line(hit, "", kinds, marks)}${beside(hit.after)}`;
+}
+
+/** Cuts a key of the LangGraph savers before its first id of a task or a checkpoint. */
+function briefKey(key: string): string {
+  return key.replace(/^((?:checkpoint|id|value|write):[^:]*?)(?:%3A|:)[\da-f]{8}-[\da-f-]{27}.*/, "$1…");
 }
 
 function causesColumn(stored: string | undefined): string[] {
