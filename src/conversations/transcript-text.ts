@@ -44,7 +44,7 @@ function costText({ cost, spend }: Transcript): string {
   const total = spend?.total ?? cost;
   if (total === undefined) return "";
   const note = spendNote(spend);
-  return `cost ${Number(total.toPrecision(6))}${note && ` (${note})`}`;
+  return `cost ${Number(total.toPrecision(6))} USD${note && ` (${note})`}`;
 }
 
 function messageText(message: TranscriptMessage): string {

@@ -55,7 +55,7 @@ test("an own price wins over the list from its day on, and never over a reported
   expect((await client.count({ prefix: "own/", sum: "step.spend" })).sums).toEqual({ "step.spend": 4.3 });
   expect((await client.conversations({ prefix: "own/" })).conversations[0]?.spend?.total).toBe(4.3);
   expect((await run("show own/1")).stdout).toContain(
-    `cost 4.3 (partly estimated with the price list of ${listDate})`,
+    `cost 4.3 USD (partly estimated with the price list of ${listDate})`,
   );
   expect((await run("prices ls gpt-4.1")).stdout).toEndWith(
     "gpt-4.1\t2026-03-01\t1\t1\t1\t5\town\ngpt-4.1\t-\t2\t0.5\t2\t8\tlist\n",

@@ -112,7 +112,7 @@ test.each<[string, object[][]]>([
 ])("Langfuse's %s gives the session with its user, tokens and cost", async (name, files) => {
   for (const rows of files) await importRows(name, rows, "--prefix", name);
   expect(await textsOf(`${name}/langfuse/s`)).toBe(chat);
-  expect(await cli("show", `${name}/langfuse/s`)).toMatch(/user-7.*200.*22.*cost 0\.5\n/);
+  expect(await cli("show", `${name}/langfuse/s`)).toMatch(/user-7.*200.*22.*cost 0\.5 USD\n/);
   expect(await importRows("again.jsonl", withSession, "--prefix", name)).toContain(
     "0 entries added, 2 already",
   );
