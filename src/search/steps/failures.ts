@@ -36,7 +36,7 @@ export async function failuresIn(contextId: string, entry: Entry): Promise<StepF
 export function withErrorFirst(excerpt: string, steps: readonly StepFields[], showsWords: boolean): string {
   const lengthMax = limits.searchExcerptLengthMax;
   const failures = steps.flatMap(({ "step.tool": tool, "step.kind": kind, "step.error": error }) =>
-    error === undefined ? [] : `${tool ?? kind} failed: ${error}`,
+    error === undefined ? [] : `${tool ?? kind} failed: ${error.replace(/^The run failed: /, "")}`,
   );
   if (failures.length === 0) return excerpt;
   const text = failures.join(" · ").replaceAll(/[\s\p{Cc}]+/gu, " ");
