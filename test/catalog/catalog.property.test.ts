@@ -11,6 +11,7 @@ import { loadRecording } from "../recordings/recordings.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
 import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { appendEntries, freshRows, rowsIn, viewOf, wholeLedger } from "./fresh-reading.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
@@ -142,27 +143,31 @@ function unlessKilled(error: unknown): void {
   expect(error).toHaveProperty("message", "killed");
 }
 
-test("the catalog equals a fresh reading", async () => {
-  const rounds = fc.array(round, { minLength: 4, maxLength: 16 });
-  const property = fc.asyncProperty(
-    fc.nat(),
-    fc.nat(recordings.length - 1),
-    rounds,
-    async (seed, recording, all) => {
-      const servers = new Servers(seed, recordings[recording] ?? []);
-      await servers.run({ kind: "append", context: seed, count: 1, server: 0 });
-      for (const { actions, next } of [...all, { actions: [], next: "compare" }]) {
-        await Promise.all(actions.map((each) => servers.run(each)));
-        servers.expectNoErasedSteps();
-        if (next === "lose-writes") servers.loseWrites();
-        if (next !== "compare") continue;
-        const call = servers.at(actions.length % 2).call();
-        const [view, fresh] = [await viewOf(call), await freshRows(call)];
-        expect(await rowsIn(view)).toEqual(fresh);
-        for (const row of fresh)
-          for (const user of row.users) expect(await rowsIn(view, { users: [user] })).toContainEqual(row);
-      }
-    },
-  );
-  await fc.assert(property, { numRuns: process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 60 : 8 });
-}, 120_000);
+test(
+  "the catalog equals a fresh reading",
+  async () => {
+    const rounds = fc.array(round, { minLength: 4, maxLength: 16 });
+    const property = fc.asyncProperty(
+      fc.nat(),
+      fc.nat(recordings.length - 1),
+      rounds,
+      async (seed, recording, all) => {
+        const servers = new Servers(seed, recordings[recording] ?? []);
+        await servers.run({ kind: "append", context: seed, count: 1, server: 0 });
+        for (const { actions, next } of [...all, { actions: [], next: "compare" }]) {
+          await Promise.all(actions.map((each) => servers.run(each)));
+          servers.expectNoErasedSteps();
+          if (next === "lose-writes") servers.loseWrites();
+          if (next !== "compare") continue;
+          const call = servers.at(actions.length % 2).call();
+          const [view, fresh] = [await viewOf(call), await freshRows(call)];
+          expect(await rowsIn(view)).toEqual(fresh);
+          for (const row of fresh)
+            for (const user of row.users) expect(await rowsIn(view, { users: [user] })).toContainEqual(row);
+        }
+      },
+    );
+    await fc.assert(property, { numRuns: sized(8, 60) });
+  },
+  sizedLimitMs(120_000),
+);

@@ -17,7 +17,7 @@ import {
 } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { fakeFetch } from "../support/fake-server.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
-import { sized } from "../support/sized.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
 
 const backoff = { firstMs: 1, maxMs: 2 };
 const names = ["a/1", "a/2", "a/3", "b"];
@@ -55,41 +55,45 @@ async function take(client: LedgerClient, count: number, options: WatchAllOption
 }
 
 describe("watchAll()", () => {
-  test("brings every entry once and in order, wherever connections break and cursors are taken", async () => {
-    const appends = fc.array(fc.constantFrom(...names), { maxLength: 25 });
-    await fc.assert(
-      fc.asyncProperty(
-        appends,
-        appends,
-        fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 6 }),
-        fc.nat(),
-        async (before, later, cuts, at) => {
-          await using server = await startListeners();
-          const writer = createLedgerClient({ url: `http://127.0.0.1:${server.httpPort}` });
-          for (const id of before) await writer.append(id, "k", "x");
-          const expected = new Map<string, string[]>();
-          for (const id of [...before, ...later].filter((one) => one !== "b"))
-            expected.set(id, [...(expected.get(id) ?? []), `${id}:${(expected.get(id)?.length ?? 0) + 1}`]);
-          // With the news that it has caught up.
-          const wanted = [...expected.values()].flat().length + 1;
-          const client = brokenClient(server, cuts);
-          const taking = take(client, wanted, { prefix: "a/" });
-          for (const id of later) await writer.append(id, "k", "x");
-          const items = await taking;
-          const check = (all: readonly string[]): void => {
-            for (const [id, entries] of expected)
-              expect(all.filter((one) => one.startsWith(id))).toEqual(entries);
-          };
-          check(items.map(told));
-          const taken = items.slice(0, (at % items.length) + 1);
-          const missing = wanted - taken.filter(({ kind }) => kind === "entry").length;
-          const rest = await take(client, missing, { prefix: "a/", after: taken.at(-1)?.cursor ?? "" });
-          check([...taken, ...rest].map(told));
-        },
-      ),
-      { numRuns: sized(15, 40) },
-    );
-  }, 120_000);
+  test(
+    "brings every entry once and in order, wherever connections break and cursors are taken",
+    async () => {
+      const appends = fc.array(fc.constantFrom(...names), { maxLength: 25 });
+      await fc.assert(
+        fc.asyncProperty(
+          appends,
+          appends,
+          fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 6 }),
+          fc.nat(),
+          async (before, later, cuts, at) => {
+            await using server = await startListeners();
+            const writer = createLedgerClient({ url: `http://127.0.0.1:${server.httpPort}` });
+            for (const id of before) await writer.append(id, "k", "x");
+            const expected = new Map<string, string[]>();
+            for (const id of [...before, ...later].filter((one) => one !== "b"))
+              expected.set(id, [...(expected.get(id) ?? []), `${id}:${(expected.get(id)?.length ?? 0) + 1}`]);
+            // With the news that it has caught up.
+            const wanted = [...expected.values()].flat().length + 1;
+            const client = brokenClient(server, cuts);
+            const taking = take(client, wanted, { prefix: "a/" });
+            for (const id of later) await writer.append(id, "k", "x");
+            const items = await taking;
+            const check = (all: readonly string[]): void => {
+              for (const [id, entries] of expected)
+                expect(all.filter((one) => one.startsWith(id))).toEqual(entries);
+            };
+            check(items.map(told));
+            const taken = items.slice(0, (at % items.length) + 1);
+            const missing = wanted - taken.filter(({ kind }) => kind === "entry").length;
+            const rest = await take(client, missing, { prefix: "a/", after: taken.at(-1)?.cursor ?? "" });
+            check([...taken, ...rest].map(told));
+          },
+        ),
+        { numRuns: sized(15, 40) },
+      );
+    },
+    sizedLimitMs(120_000),
+  );
 
   test("begins with what is new, and misses nothing while it is away", async () => {
     await using server = await startListeners();

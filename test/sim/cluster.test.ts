@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { timingProfiles } from "../../src/cluster/swim/timing.ts";
 import { isReleaseTier, releaseTest } from "../support/release-tier.ts";
-import { sized } from "../support/sized.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
 import { Cluster, type ClusterOptions, withoutLifeguard } from "./harness/cluster.ts";
 import { afterwards, chaos } from "./scenarios/chaos.ts";
 import { join, leave } from "./scenarios/join-and-leave.ts";
@@ -11,7 +11,7 @@ import { alarmsIn, idleLoad } from "./scenarios/quiet-time.ts";
 import { slowNodes } from "./scenarios/slow-nodes.ts";
 
 /** Real protocol code under a virtual clock: these take as long as computing does, so the limit is generous. */
-const limitMs = 120_000;
+const limitMs = sizedLimitMs(120_000);
 
 function converged(size: number, seed: number, options: Partial<ClusterOptions> = {}): Cluster {
   return new Cluster({ size, seed, isConverged: true, isTraced: false, ...options });

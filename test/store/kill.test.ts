@@ -3,7 +3,7 @@ import { openSqliteStore } from "../../src/store/sqlite-store.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { isReleaseTier } from "../support/release-tier.ts";
-import { sized } from "../support/sized.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
 import { blocksTable } from "./entry-table.ts";
 import { sampleHead, sampleRow, sampleSubtree, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { onDisk, temporaryDirectory } from "./temporary-directory.ts";
@@ -13,14 +13,18 @@ import { join } from "node:path";
 
 const rounds = sized(isReleaseTier ? 4 : 2, 8);
 
-test("a process killed in the middle of commits loses none that it acknowledged, and keeps none in part", async () => {
-  using directory = temporaryDirectory(onDisk);
-  for (let round = 0; round < rounds; round += 1) {
-    const acknowledged = await appendUntilKilled(directory.path, 3 + round * 5);
-    const latest = await checkLedger(directory.path);
-    expect(latest).toBeGreaterThanOrEqual(acknowledged);
-  }
-}, 240_000);
+test(
+  "a process killed in the middle of commits loses none that it acknowledged, and keeps none in part",
+  async () => {
+    using directory = temporaryDirectory(onDisk);
+    for (let round = 0; round < rounds; round += 1) {
+      const acknowledged = await appendUntilKilled(directory.path, 3 + round * 5);
+      const latest = await checkLedger(directory.path);
+      expect(latest).toBeGreaterThanOrEqual(acknowledged);
+    }
+  },
+  sizedLimitMs(240_000),
+);
 
 /** Returns the last length the child acknowledged before it was killed, after `lines` acknowledgements. */
 async function appendUntilKilled(directory: string, lines: number): Promise<number> {

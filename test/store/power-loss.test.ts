@@ -11,14 +11,14 @@ import { sampleHead, sampleRow } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { RecordedDisk } from "../support/power-loss/recorded-disk.ts";
 import { canRecord, type DiskRecord, recordWrites } from "../support/power-loss/recorder.ts";
-import { sized } from "../support/sized.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
 import type { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { withRepeats } from "../support/release-tier.ts";
 
-const timeoutMs = 240_000;
+const timeoutMs = sizedLimitMs(240_000);
 const commits = commitsPerSession * sessions;
 
 describe.skipIf(!canRecord)("after a power failure (needs Linux and gcc)", () => {

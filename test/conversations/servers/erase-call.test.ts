@@ -12,11 +12,11 @@ import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { mcpTypes } from "../../support/mcp-call.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { sized } from "../../support/sized.ts";
+import { sized, sizedLimitMs } from "../../support/sized.ts";
 import { patienceMs } from "../../support/until.ts";
 import { entriesWith, store, traceContext, turnOf } from "../erasing.ts";
 
-setDefaultTimeout(4 * patienceMs);
+setDefaultTimeout(sizedLimitMs(4 * patienceMs));
 const server = await startServerProcess({ flags: ["--cors-origin", "https://page.example"] });
 afterAll(() => server[Symbol.asyncDispose]());
 const client = clientOf(server);
