@@ -40,10 +40,12 @@ function MissingPrice({ model }: { readonly model: CallUsage }): JSX.Element {
 
 /** Returns why no price would help. */
 function obstacleOf(model: CallUsage): string | undefined {
-  const { name, tokens, failures } = model;
-  if (unpricedCallsOf(model) <= failures) return "A failed call usually has no tokens.";
+  const { name, tokens, failures, spend } = model;
+  const hasTokens = Number(tokens ?? 0) > 0;
+  const lacksPrice = hasTokens && spend?.total === undefined;
+  if (!lacksPrice && unpricedCallsOf(model) <= failures) return "A failed call usually has no tokens.";
   if (name === "") return "The application does not name the model.";
-  return Number(tokens ?? 0) === 0 ? "The application does not send the tokens." : undefined;
+  return hasTokens ? undefined : "The application does not send the tokens.";
 }
 
 function unpricedCallsOf({ spend }: CallUsage): number {
