@@ -89,7 +89,7 @@ test("a figure has its spread, a headline has the median, and a missing figure i
   const report = reportOf({ manyWritersRate: rate, indexedRate: rate, spanRate: rate });
   expect(renderPage(report)).toMatch(/\| Converge Ledger \| 7,900\/s \(7,500–8,120\) \| not measured /);
   expect(headlines(report)).toEqual([
-    "7,900 durable appends a second to 100,000 contexts with the search index keeping up",
+    "7,900 durable appends a second to 100,000 contexts with index and catalog keeping up",
   ]);
 });
 

@@ -1,5 +1,5 @@
 /**
- * The one run behind docs/benchmarks.md. At the default sizes, with kept months, it must take at most 25 minutes on two cores.
+ * The one run behind docs/benchmarks.md. At the default sizes, with kept months, it takes about 35 minutes on two cores.
  *
  * @module
  */

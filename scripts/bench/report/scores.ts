@@ -108,7 +108,10 @@ function ownLines(report: Report, system: System): readonly Line[] {
   const lines: Line[] = [];
   const indexedRate = medianOf(report, "indexedRate", system);
   if (indexedRate !== undefined)
-    lines.push({ what: "appends until the search index has them", ours: { value: indexedRate, unit: "/s" } });
+    lines.push({
+      what: "appends until index and catalog have them",
+      ours: { value: indexedRate, unit: "/s" },
+    });
   const idleShare = medianOf(report, "idleShare", system);
   if (idleShare !== undefined) lines.push(idleLine(10 * report.sizes.contexts, idleShare));
   return lines;

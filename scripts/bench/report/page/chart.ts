@@ -55,7 +55,7 @@ function panelsOf(report: Report): readonly Column[] {
       .toSorted(([a], [b]) => a.localeCompare(b, "en"))
       .map(([name, metric]): Column => [`A turn of ${name}, ms of CPU`, metric]),
     ["Spans a second, until questions find them", "spanRate"],
-    ["Appends a second, with the search index keeping up", "indexedRate"],
+    ["Appends a second, with index and catalog keeping up", "indexedRate"],
     [`One user's conversations ${among}, ms of CPU`, "userQuestion"],
     [`Tokens by day ${among} conversations, ms of CPU`, "tokensQuestion"],
     [`Appends a second in a burst, ${loads.callers} writers`, "manyWritersRate"],

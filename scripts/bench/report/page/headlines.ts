@@ -9,7 +9,7 @@ export function headlines(report: Report): readonly string[] {
     phrase`${of("supervisorTotal500")} ms of CPU for a LangGraph supervisor's turn at 500 messages (PostgresSaver: ${of("supervisorTotal500", "postgresSaver")} ms)`,
     phrase`${of("spanRate")} spans a second, ready for search and questions (Phoenix: ${of("spanRate", "phoenix")})`,
     phrase`${of("userInMonth")} ms of CPU to list one user's conversations among ${of("monthConversations")} (Phoenix: ${of("userQuestion", "phoenix")} ms among ${of("tracedConversations")})`,
-    phrase`${of("indexedRate")} durable appends a second to ${count(contexts)} contexts with the search index keeping up`,
+    phrase`${of("indexedRate")} durable appends a second to ${count(contexts)} contexts with index and catalog keeping up`,
     phrase`${of("oneWriterP50")} ms for one durable append`,
     phrase`${of("searchAll")} ms to search ${count(searchEntries)} entries`,
   ].filter((text) => text !== undefined);

@@ -62,12 +62,12 @@ function appends(report: Report): Blocks {
   return [
     "## The load of agents",
     `Agents keep a context for each thread, session or trace. Each call appends one entry to one of ${count(report.sizes.contexts)} existing contexts, chosen at random. It has a new idempotency key and JSON of 0.3 to 8 KB (1.5 KB on average). Every system syncs to disk before it answers, and each writer waits for the answer before its next call.`,
-    "The ledger also hashes and compresses each entry, and adds it to a Merkle tree. Its search index gives way to a full load, so the table's rate with many writers includes little indexing.",
+    "The ledger also hashes and compresses each entry, and adds it to a Merkle tree. Its search index and its catalog give way to a full load, so the table's rate with many writers includes little of their work.",
     sentence(
       report,
       ["indexedRate"],
       ([rate]) =>
-        `Counting the time until the index has caught up, ${many} reach ${rate}. Plan with this rate if search must keep up. No peer here indexes words.`,
+        `Counting the time until index and catalog have caught up, ${many} reach ${rate}. Plan with this rate if they must keep up. No peer here indexes words.`,
     ),
     figureTable(report, "appends", [
       [many, "manyWritersRate"],
@@ -277,8 +277,8 @@ function method({ machine, sizes, versions, settings, repeatedParts }: Report): 
   return [
     "## Method",
     `The machine has ${machine.cores} cores (${machine.processor}) and ${machine.memoryGib} GiB of memory, and runs ${machine.system} with the data on ${machine.fileSystem}. The load generator shares these cores with the server, and calls it over loopback.`,
-    `For appends and reads, one generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's search index may catch up between turns. Each system must end with as many entries as it acknowledged. Two systems are not ranked if their medians are within 5%, or within a factor of 2 while their rounds overlap.`,
-    "For reads of all contexts, many watchers, proofs and appends from Python, the ledger runs without its search index.",
+    `For appends and reads, one generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's index and catalog catch up between turns, except at full load; during a backlog, single calls take several times as long. Each system must end with as many entries as it acknowledged. Two systems are not ranked if their medians are within 5%, or within a factor of 2 while their rounds overlap.`,
+    "For reads of all contexts, many watchers, proofs and appends from Python, the ledger runs without its search index, and its catalog may have a backlog.",
     systems.join("\n"),
     repeatedParts === undefined
       ? undefined

@@ -47,7 +47,7 @@ export async function measureMisses(bench: Bench, recorder: Recorder, directory:
     start("ledger", async () => {
       await fillLedger(directory, contextIds, texts);
       // Indexing these entries would take a quarter of an hour.
-      return await startLedgerStore(bench, directory, ["--index", "none"]);
+      return await startLedgerStore(bench, directory, { skipsIndexes: true });
     }),
     start("postgres", () => startPostgresStore(bench, (url) => fillTable(url, contextIds, texts))),
   ]);

@@ -1,4 +1,5 @@
 import { createLedgerClient } from "../../../../src/client/ledger-client.ts";
+import { waitForCatalog } from "../../measure/catalog-lag.ts";
 import { ledgerFileBytes } from "../../measure/ledger-file-bytes.ts";
 import { indexPageBytes, waitForIndex } from "../../measure/search-index.ts";
 import { startDefaultLedger } from "../../peers/ledger.ts";
@@ -12,34 +13,44 @@ import { newestBody, paths } from "../../run/requests.ts";
 import { loads } from "../data.ts";
 import { type AppendTarget, liveContext, type LiveWriter, type Store } from "./store.ts";
 
+export interface LedgerStoreOptions {
+  /** Turns the search index off, and does not wait for the catalog. */
+  readonly skipsIndexes?: boolean;
+}
+
 /** Starts the ledger with its default settings. `directory` keeps its entries afterwards. */
 export async function startLedgerStore(
   bench: Bench,
   directory: string,
-  flags: readonly string[] = [],
+  { skipsIndexes = false }: LedgerStoreOptions = {},
 ): Promise<Store> {
-  const ledger = await startDefaultLedger(bench, directory, flags);
+  const ledger = await startDefaultLedger(bench, directory, skipsIndexes ? ["--index", "none"] : []);
   const reads = (limit: number, key: string): Promise<Templates> =>
     readTemplates(
       bench,
       { transport: "grpc", method: paths.get },
       envelope(newestBody(contextId, limit, key)),
     );
+  const catchUp = async (): Promise<void> => {
+    if (skipsIndexes) return;
+    await waitForIndex(ledger);
+    await waitForCatalog(ledger);
+  };
   return {
     ...ledgerTarget(bench, ledger.url, ledger.ports.grpc),
     pid: ledger.pid,
     settings: "Default settings, with the search index. Unary `Append` and `Get` over gRPC.",
     settle: async () => {
       await updateLogOfLogs(ledger);
-      await waitForIndex(ledger);
+      await catchUp();
     },
-    catchUp: () => waitForIndex(ledger),
+    catchUp,
     diskBytes: () => Promise.resolve(ledgerFileBytes(directory) - indexPageBytes(directory)),
     newestReads: () => reads(loads.newestEntries, ""),
     keyReads: () => reads(loads.newestOfKey, loads.readKey),
     restartedCopy: async () => {
       await runChild(["cp", "-a", directory, `${directory}-copy`]);
-      return await startLedgerStore(bench, `${directory}-copy`, flags);
+      return await startLedgerStore(bench, `${directory}-copy`, { skipsIndexes });
     },
     follow: (onEntry) => follow(ledger.url, onEntry),
     [Symbol.asyncDispose]: async () => await ledger[Symbol.asyncDispose](),

@@ -22,7 +22,7 @@ export interface Store extends AppendTarget, AsyncDisposable {
   diskBytes(): Promise<number>;
   /** Does the work that a fill has left. */
   readonly settle?: () => Promise<void>;
-  /** Waits for a search index. The ledger would take a suspension during indexing for a long step, and rest as long in its next turn. */
+  /** Waits for index and catalog. The ledger would take a suspension during indexing for a long step, and rest as long in its next turn. */
   readonly catchUp?: () => Promise<unknown>;
   /** Returns the request for the newest entries of a context, if the system has one. */
   readonly newestReads?: () => Promise<Templates>;
