@@ -40,6 +40,8 @@ const passEveryMs = 5000;
 const contextsPerStep = { usual: 64, underFullLoad: 8 } as const;
 /** The job rests to measure the load after this time, if so many entries have arrived. */
 const probeAfter = { ms: 2000, entries: 64 } as const;
+/** Small pages might never reach the end of a long or growing backlog. */
+const smallPagesMax = 64;
 const usualEntryBytes = 2048;
 const retriedGapsMax = 1000;
 const backoff = { firstMs: 1000, maxMs: 60_000 };
@@ -53,6 +55,8 @@ export class CatalogJob {
   #pass: AsyncGenerator<void, void> | undefined;
   #passEndedMs = -Infinity;
   #followedMs = -Infinity;
+  /** The pages since all changes were last marked. */
+  #pagesInRow = 0;
   #probed = { atMs: -Infinity, entries: 0 };
   #hasRetriedGaps = false;
   /** The contexts of the step at which a pass has first failed. */
@@ -151,8 +155,10 @@ export class CatalogJob {
     const { writer, parts } = this.#catalog;
     this.#hasNews = false;
     this.#news = Promise.withResolvers();
-    const followed = this.#parts.isOnDuty() ? await writer.follow() : undefined;
+    const size = this.#pagesInRow < smallPagesMax ? "small" : "large";
+    const followed = this.#parts.isOnDuty() ? await writer.follow(size) : undefined;
     if (followed === undefined) return "idle";
+    this.#pagesInRow = followed.behind > 0 ? this.#pagesInRow + 1 : 0;
     if (followed.behind > 0) return "more";
     if (!this.#hasRetriedGaps) await this.#retryGaps(followed.keys.undecided);
     this.#quiet.observe(followed);

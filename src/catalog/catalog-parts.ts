@@ -14,10 +14,13 @@ export interface FeedPage {
   readonly failure?: Error | undefined;
 }
 
+/** Appends to a file wait while the marks of a page are written, so small pages disturb them less. A feed may ignore the size. */
+export type PageSize = "small" | "large";
+
 /** The contexts that have changed. The empty position is before the first entry. */
 export interface CatalogFeed {
   /** Returns undefined if the position is not of this history, as after a restore. */
-  page(after: string): Promise<FeedPage | undefined>;
+  page(after: string, size?: PageSize): Promise<FeedPage | undefined>;
   /** Like `page`, for a position that the catalog has passed. It waits for no other node, and returns undefined if it would have to. */
   replay(after: string): Promise<FeedPage | undefined>;
   /** Estimates the entries after a position, without reading changes. */

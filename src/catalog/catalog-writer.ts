@@ -7,7 +7,7 @@
 import { isOwnContext } from "../core/own-contexts.ts";
 import { randomId } from "../derived/manifest.ts";
 import { SerialQueue, singleFlight } from "../tasks/serial.ts";
-import type { CatalogParts, FeedPage } from "./catalog-parts.ts";
+import type { CatalogParts, FeedPage, PageSize } from "./catalog-parts.ts";
 import type { CatalogState, CatalogWrite } from "./catalog-store.ts";
 import { Keys, withFeedbackOwners } from "./keys.ts";
 import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
@@ -30,15 +30,22 @@ export interface Edit extends Omit<CatalogWrite, "version" | "manifest"> {
 
 /** Methods reject with StoreError or LedgerError, and resolve with undefined if there is no catalog that this server can use. */
 export class CatalogWriter {
-  /** Marks the next page of changes. It begins a new catalog if the stored one is missing or outdated. */
-  readonly follow: () => Promise<Followed | undefined> = singleFlight(() => this.#follow());
   readonly #parts: CatalogParts;
   readonly #queue = new SerialQueue();
+  readonly #sharedFollow = singleFlight(() => this.#follow());
+  /** The largest size that a caller of the next page has asked for. */
+  #nextPageSize: PageSize = "small";
   /** The seed of the first catalog that this server saw. A later one comes from a server with newer settings. */
   #foundSeed: number | undefined;
 
   constructor(parts: CatalogParts) {
     this.#parts = parts;
+  }
+
+  /** Marks the next page of changes. It begins a new catalog if the stored one is missing or outdated. */
+  follow(size: PageSize = "large"): Promise<Followed | undefined> {
+    if (size === "large") this.#nextPageSize = size;
+    return this.#sharedFollow();
   }
 
   /** A paused catalog is not usable. */
@@ -91,10 +98,12 @@ export class CatalogWriter {
   /** The feed is read outside the queue, so that an erasure waits for no other node. */
   async #follow(): Promise<Followed | undefined> {
     const { feed, wipe, log } = this.#parts;
+    const size = this.#nextPageSize;
+    this.#nextPageSize = "small";
     for (;;) {
       const base = (await this.snapshot()) ?? (await this.#queue.run(() => this.#begin()));
       if (base === undefined) return undefined;
-      const page = await feed.page(base.manifest.position);
+      const page = await feed.page(base.manifest.position, size);
       if (page === undefined) {
         log.info("the catalog is built again", {
           reason: "the ledger was restored, or has lost commits or nodes",

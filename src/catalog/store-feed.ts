@@ -10,7 +10,7 @@ import type { IndexSource } from "../derived/index-parts.ts";
 import { fitsOrder, followsOrder, markAt, type OrderPlace } from "../derived/position-mark.ts";
 import type { CommitOrder, OrderedChange } from "../ledger/store-port.ts";
 import { delay } from "../tasks/delay.ts";
-import type { CatalogFeed, FeedPage } from "./catalog-parts.ts";
+import type { CatalogFeed, FeedPage, PageSize } from "./catalog-parts.ts";
 
 export interface StoreFeedParts extends IndexSource {
   /** As `Ledger.readableSizeOf`. */
@@ -21,7 +21,7 @@ export interface StoredChanges extends Pick<FeedPage, "position" | "behind"> {
   readonly changes: readonly OrderedChange[];
 }
 
-const pageChanges = 512;
+const pageChanges: Readonly<Record<PageSize, number>> = { small: 32, large: 512 };
 /** A page goes on over changes of the same few contexts. */
 const readsPerPageMax = 16;
 const commitEndMsMax = 1000;
@@ -33,8 +33,8 @@ export class StoreFeed implements CatalogFeed {
     this.#parts = parts;
   }
 
-  async page(after: string): Promise<FeedPage | undefined> {
-    const page = await changesAfter(this.#parts, after);
+  async page(after: string, size?: PageSize): Promise<FeedPage | undefined> {
+    const page = await changesAfter(this.#parts, after, this.#parts.others === undefined ? size : "large");
     if (page === undefined) return undefined;
     const latest = new Map(page.changes.map((change) => [change.contextId, change]));
     await this.#untilVisible([...latest.values()]);
@@ -65,7 +65,11 @@ export class StoreFeed implements CatalogFeed {
 }
 
 /** Returns the changes of one page, whether reads see them or not; undefined if the position is not of this history. */
-export async function changesAfter(source: IndexSource, after: string): Promise<StoredChanges | undefined> {
+export async function changesAfter(
+  source: IndexSource,
+  after: string,
+  size: PageSize = "large",
+): Promise<StoredChanges | undefined> {
   const { store, clock } = source;
   const order = await store.order();
   const from = placeOf(after, order);
@@ -75,14 +79,14 @@ export async function changesAfter(source: IndexSource, after: string): Promise<
   const contextIds = new Set<string>();
   let { position } = from;
   for (let reads = 0; position < order.end && reads < readsPerPageMax; reads += 1) {
-    const page = await store.changes({ after: position, prefix: "", limit: pageChanges });
+    const page = await store.changes({ after: position, prefix: "", limit: pageChanges[size] });
     if (page.end < order.end) return undefined;
     for (const change of page.changes) {
       changes.push(partAfter(position, change));
       contextIds.add(change.contextId);
     }
     position = page.searched;
-    if (contextIds.size >= pageChanges / 2) break;
+    if (contextIds.size >= pageChanges[size] / 2) break;
     await clock.yield();
   }
   const place: OrderPlace = { ...from, position, mark: await markAt(source, position) };

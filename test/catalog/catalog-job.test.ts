@@ -1,6 +1,6 @@
 /** When the background job reads, and what it reports. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { CatalogJob, type CatalogJobParts } from "../../src/catalog/catalog-job.ts";
 import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
 import { idleMs, QuietMarks, quietMs } from "../../src/catalog/quiet-marks.ts";
@@ -157,4 +157,25 @@ test("a slow reading is not repeated soon", async () => {
     due.push(quiet.isDue({ id: "large", first: 1, last: 1 }));
   }
   expect(due).toEqual([false, true]);
+});
+
+test("the job marks few contexts in a transaction, until a backlog turns out to be long", async () => {
+  const world = catalogWorld();
+  using write = spyOn(world.catalogStore, "write");
+  await using running = start(world);
+  const marksOfWrites = async (contexts: number): Promise<number[]> => {
+    write.mockClear();
+    await Promise.all(Array.from({ length: contexts }, (_, at) => append(world.ledger, `notes/${at}`)));
+    await running.wait(20);
+    return write.mock.calls.flatMap(([{ marks }]) => marks?.length || []);
+  };
+  expect(await marksOfWrites(2600)).toEqual([...Array<number>(64).fill(32), 512, 40]);
+  expect(await marksOfWrites(70)).toEqual([32, 32, 6]);
+});
+
+test("a question that shares a page with the job gets a large one", async () => {
+  const { catalog, ledger } = catalogWorld();
+  await Promise.all(Array.from({ length: 100 }, (_, at) => append(ledger, `notes/${at}`)));
+  const [asked] = await Promise.all([catalog.writer.follow(), catalog.writer.follow("small")]);
+  expect(asked?.behind).toBe(0);
 });
