@@ -71,7 +71,7 @@ class Servers {
     const { ledger, catalog, call } = this.at(server);
     if (kind === "append") {
       await appendEntries(ledger, contextId, entries.splice(0, count + 1));
-      if (count % 2 === 0) await catalog.writer.follow().catch(unlessKilled);
+      if (count % 2 === 0) await catalog.writer.follow("small").catch(unlessKilled);
     } else if (kind === "ask") await call().catalog.view(call(), wholeLedger);
     else if (kind === "mark") await catalog.writer.follow().catch(unlessKilled);
     else if (kind === "rebuild") await catalog.writer.clear().catch(unlessKilled);
