@@ -67,7 +67,7 @@ function appends(report: Report): Blocks {
       report,
       ["indexedRate"],
       ([rate]) =>
-        `Counting the time until index and catalog have caught up, ${many} reach ${rate}. Plan with this rate if they must keep up. No peer here indexes words.`,
+        `Counting a short burst and the time until index and catalog have caught up, ${many} reach ${rate}. Plan with this rate if they must keep up. No peer here indexes words.`,
     ),
     figureTable(report, "appends", [
       [many, "manyWritersRate"],
@@ -84,7 +84,7 @@ function appends(report: Report): Blocks {
       ["restartedP50"],
       ([p50]) => `After a restart of the ledger, one writer's p50 to contexts from before it is ${p50}.`,
     ),
-    `The next table has the latency at a steady ${count(loads.steadyRate)} appends a second. A call's time begins when it is due, so a stall counts for every call that it delays.`,
+    `The next table has the latency at a steady ${count(loads.steadyRate)} appends a second. A call's time begins when it is due, so a stall counts for every call that it delays. A turn ends before the catalog reads the changed contexts.`,
     figureTable(report, steady, [
       ["p50", "steadyP50"],
       ["p99", "steadyP99"],
@@ -278,7 +278,7 @@ function method({ machine, sizes, versions, settings, repeatedParts }: Report): 
     "## Method",
     `The machine has ${machine.cores} cores (${machine.processor}) and ${machine.memoryGib} GiB of memory, and runs ${machine.system} with the data on ${machine.fileSystem}. The load generator shares these cores with the server, and calls it over loopback.`,
     `For appends and reads, one generator, written in C, sends the same messages to every system in its own protocol. After a warm-up, the systems take turns; a turn at full load lasts ${sizes.turnSeconds} s. A system is suspended between its turns, so its deferred work slows only itself. The ledger's index and catalog catch up between turns, except at full load; during a backlog, single calls take several times as long. Each system must end with as many entries as it acknowledged. Two systems are not ranked if their medians are within 5%, or within a factor of 2 while their rounds overlap.`,
-    "For reads of all contexts, many watchers, proofs and appends from Python, the ledger runs without its search index, and its catalog may have a backlog.",
+    "For reads of all contexts, many watchers, proofs, appends from Python and the three setups, the ledger runs without its search index, and its catalog may have a backlog.",
     systems.join("\n"),
     repeatedParts === undefined
       ? undefined
