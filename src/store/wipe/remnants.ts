@@ -88,7 +88,8 @@ function* readTrees(snapshot: Database, uses: PageUses): Generator<undefined, bo
     }
     return true;
   } catch (error) {
-    if (sqliteCode(error).startsWith("SQLITE_CORRUPT")) return false;
+    // Nothing is written here: SQLITE_FULL is for a reference beyond the highest possible page.
+    if (/^SQLITE_(?:CORRUPT|FULL)/.test(sqliteCode(error))) return false;
     throw error;
   }
 }
