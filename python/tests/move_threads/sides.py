@@ -33,6 +33,7 @@ class Mover:
         output, self.errors = self._capsys.readouterr()
         print(self.errors)
         line = next((each for each in output.splitlines() if each.startswith("threads:")), "")
+        line = re.sub(r"(?<=\d),(?=\d)", "", line)
         counts = {word: int(count) for count, word in re.findall(r"(\d+) (?:the )?(\w+)", line) if count != "0"}
         assert code == (2 if not line else 1 if counts.keys() & {"different", "failed"} else 0)
         return counts
