@@ -56,6 +56,17 @@ def test_old_versions_are_not_fetched(ledger: Ledger, url: str, prefix: str, opt
     assert counting.fetched < 20
 
 
+async def test_items_of_one_millisecond_have_one_order_on_every_path(ledger: Ledger, url: str, prefix: str) -> None:
+    store = LedgerStore(ledger, prefix=prefix)
+    await store.abatch(PutOp(("a", str(n)), str(n), {"text": "tea"}) for n in range(59, 19, -1))
+    expected = keys_of(store, limit=40)
+    assert len(expected) == 40
+    for each in (store, LedgerStore(WithoutLatest(url), prefix=prefix)):
+        for size in (3, 40):
+            pages = [keys_of(each, filter={"text": "tea"}, offset=at, limit=size) for at in range(0, 40, size)]
+            assert [key for page in pages for key in page] == expected
+
+
 def test_the_server_rules_out_no_item_that_a_filter_matches(ledger: Ledger, url: str, prefix: str) -> None:
     values = [0, 1, 2.5, 10, "3", "007", " 4", "x", True, False, None, [1], [0, 9], {"n": 1}, '["a", 0]', 2**60]
     LedgerStore(ledger, prefix=prefix).batch(PutOp(("a",), str(at), {"n": n, "n.n": 1}) for at, n in enumerate(values))

@@ -178,6 +178,21 @@ test("an incomplete index gives the same answer, or an error", async () => {
   );
 });
 
+test("items of one millisecond have one order on every path", async () => {
+  const { store, prefix } = open();
+  const keys = Array.from({ length: 40 }, (_, at) => `${59 - at}`);
+  await store.batch(keys.map((key) => ({ namespace: ["a", key], key, value: { text: "tea" } })));
+  const expected = keysOf(await store.search(["a"], { limit: 40 }));
+  expect(expected).toContainAllValues(keys);
+  for (const each of [store, new LedgerStore({ client: withoutLatest(client), prefix })])
+    for (const limit of [3, 40]) {
+      const paged: Item[] = [];
+      for (let offset = 0; offset < 40; offset += limit)
+        paged.push(...(await each.search(["a"], { filter: { text: "tea" }, offset, limit })));
+      expect(keysOf(paged)).toEqual(expected);
+    }
+});
+
 test("an item that is updated during a search is found", async () => {
   const { store, prefix } = open();
   await store.put(["a"], "k", { text: "bell", n: 0 });

@@ -24,9 +24,16 @@ export function itemNameOf({ context, entry }) {
     return JSON.stringify([context, entry.key]);
 }
 export function bestFirst(a, b) {
-    return ((b.score ?? 0) - (a.score ?? 0) ||
-        b.entry.time.getTime() - a.entry.time.getTime() ||
-        Number(b.context > a.context) - Number(b.context < a.context) ||
+    return (b.score ?? 0) - (a.score ?? 0) || millisecondOf(b) - millisecondOf(a) || lastPlaceFirst(a, b);
+}
+export function newestFirst(a, b) {
+    return Number(b.entry.appendedAtNs - a.entry.appendedAtNs) || lastPlaceFirst(a, b);
+}
+export function millisecondOf({ entry }) {
+    return entry.time.getTime();
+}
+function lastPlaceFirst(a, b) {
+    return (Number(b.context > a.context) - Number(b.context < a.context) ||
         Number(b.entry.sequence - a.entry.sequence));
 }
 export function contextOf(prefix, namespace) {

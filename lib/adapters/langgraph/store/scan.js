@@ -3,7 +3,7 @@ import { firstDefined } from "../../concurrently.js";
 import { erasureKey } from "../../erase.js";
 import { pastDeadline } from "./expiry.js";
 import { currentItem } from "./items.js";
-import { bestFirst, hasKind, itemKinds, itemNameOf, namespaceOf, stateKinds, } from "./layout.js";
+import { hasKind, itemKinds, itemNameOf, namespaceOf, newestFirst, stateKinds, } from "./layout.js";
 const states = { "meta.kind": stateKinds };
 const pageEntriesMax = 1000;
 export async function currentItems(selection, offset = 0, limit = Infinity) {
@@ -30,7 +30,7 @@ async function fromServer(selection, offset, limit) {
         const read = await latest(selection, { offset: skipped, limit: count });
         // An item that is updated between two pages of the server moves to the front.
         const since = skipped === 0 && read.length > pageEntriesMax && read[0]?.entry.appendedAtNs;
-        const items = since ? newestFirst([...read, ...(await latest(selection, { since }))]) : read;
+        const items = since ? distinctItems([...read, ...(await latest(selection, { since }))]) : read;
         const found = await firstDefined(items, wanted, (item) => ifWanted(selection, item));
         if (found.length === wanted || read.length < count)
             return found.slice(offset - skipped);
@@ -55,7 +55,7 @@ async function fromVersions(selection, wanted) {
         current.set(itemNameOf({ context, entry }), { context, entry });
     }
     const erasures = new Map();
-    return await firstDefined(newestFirst([...current.values()]), wanted, async ({ context, entry }) => {
+    return await firstDefined(distinctItems([...current.values()]), wanted, async ({ context, entry }) => {
         if ((await ifWanted(selection, { context, entry })) === undefined)
             return undefined;
         // A deletion can erase a newer version after an older one was read. Its record then follows all that was read of the context.
@@ -72,8 +72,8 @@ export async function ifWanted({ storePrefix, passes }, item) {
     const isItem = hasKind(item.entry, itemKinds) && namespaceOf(storePrefix, item.context) !== undefined;
     return isItem && (await passes(item)) ? item : undefined;
 }
-function newestFirst(items) {
-    return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(bestFirst);
+function distinctItems(items) {
+    return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(newestFirst);
 }
 function onGap(gap) {
     if (!/^node .* did not answer/.test(gap))

@@ -6,7 +6,7 @@ import { concurrently } from "../../concurrently.js";
 import { isExpired, refresh } from "./expiry.js";
 import { matchesFilter, requiredStrings, serverFilters } from "./filter.js";
 import { currentItem, itemOf, valueOf } from "./items.js";
-import { bestFirst, fieldFilters, itemNameOf, kinds, namespaceOf, stateKinds, } from "./layout.js";
+import { bestFirst, fieldFilters, itemNameOf, kinds, millisecondOf, namespaceOf, newestFirst, stateKinds, } from "./layout.js";
 import { areFewer, currentItems, ifWanted } from "./scan.js";
 const rejectedMax = 300;
 const indexHitsMax = 1000;
@@ -48,10 +48,11 @@ class Search {
     }
     async page(offset, limit) {
         const wanted = offset + limit;
-        const asksIndex = (this.#isRanked || Object.keys(this.#fields).length > 0) && wanted <= indexHitsMax;
-        let matches = asksIndex ? await this.#fromIndex(wanted) : undefined;
-        if (matches === undefined && !this.#isRanked)
-            return await currentItems(this.#selection, offset, limit);
+        if (!this.#isRanked) {
+            const newest = Object.keys(this.#fields).length > 0 ? await this.#newestFromIndex(wanted) : undefined;
+            return newest?.slice(offset, wanted) ?? (await currentItems(this.#selection, offset, limit));
+        }
+        let matches = await this.#fromIndex(wanted);
         matches ??= await this.#scored(await currentItems(this.#selection), wanted);
         matches.sort(bestFirst);
         if (this.#ranking.vector !== undefined && matches.length < wanted) {
@@ -62,7 +63,16 @@ class Search {
         }
         return matches.slice(offset, wanted);
     }
+    async #newestFromIndex(wanted) {
+        const matches = (await this.#fromIndex(wanted + 1))?.sort(newestFirst);
+        if (matches === undefined || matches.length <= wanted)
+            return matches;
+        const milliseconds = matches.map(millisecondOf);
+        return milliseconds[wanted - 1] === milliseconds.at(-1) ? undefined : matches;
+    }
     async #fromIndex(wanted) {
+        if (wanted > indexHitsMax)
+            return undefined;
         const where = { "meta.kind": this.#isRanked ? rankedKinds : stateKinds, ...this.#fields };
         const states = new Map();
         const matches = new Map();

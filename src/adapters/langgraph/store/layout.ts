@@ -53,11 +53,23 @@ export function itemNameOf({ context, entry }: Located): string {
   return JSON.stringify([context, entry.key]);
 }
 
-/** The order of the server's search. Context ids differ only in ASCII, so they compare like their bytes. */
+/** The order of the server's search, whose index has times in milliseconds. */
 export function bestFirst(a: Located, b: Located): number {
+  return (b.score ?? 0) - (a.score ?? 0) || millisecondOf(b) - millisecondOf(a) || lastPlaceFirst(a, b);
+}
+
+/** The order of the server's `latest`, and of every search without a query. */
+export function newestFirst(a: Located, b: Located): number {
+  return Number(b.entry.appendedAtNs - a.entry.appendedAtNs) || lastPlaceFirst(a, b);
+}
+
+export function millisecondOf({ entry }: Located): number {
+  return entry.time.getTime();
+}
+
+/** Context ids differ only in ASCII, so they compare like their bytes. */
+function lastPlaceFirst(a: Located, b: Located): number {
   return (
-    (b.score ?? 0) - (a.score ?? 0) ||
-    b.entry.time.getTime() - a.entry.time.getTime() ||
     Number(b.context > a.context) - Number(b.context < a.context) ||
     Number(b.entry.sequence - a.entry.sequence)
   );

@@ -11,12 +11,12 @@ import { erasureKey } from "../../erase.ts";
 import { pastDeadline } from "./expiry.ts";
 import { currentItem } from "./items.ts";
 import {
-  bestFirst,
   hasKind,
   itemKinds,
   itemNameOf,
   type Located,
   namespaceOf,
+  newestFirst,
   stateKinds,
 } from "./layout.ts";
 
@@ -66,7 +66,7 @@ async function fromServer(selection: ItemSelection, offset: number, limit: numbe
     const read = await latest(selection, { offset: skipped, limit: count });
     // An item that is updated between two pages of the server moves to the front.
     const since = skipped === 0 && read.length > pageEntriesMax && read[0]?.entry.appendedAtNs;
-    const items = since ? newestFirst([...read, ...(await latest(selection, { since }))]) : read;
+    const items = since ? distinctItems([...read, ...(await latest(selection, { since }))]) : read;
     const found = await firstDefined(items, wanted, (item) => ifWanted(selection, item));
     if (found.length === wanted || read.length < count) return found.slice(offset - skipped);
   }
@@ -92,7 +92,7 @@ async function fromVersions(selection: ItemSelection, wanted: number): Promise<L
     current.set(itemNameOf({ context, entry }), { context, entry });
   }
   const erasures = new Map<string, ReturnType<LedgerClient["last"]>>();
-  return await firstDefined(newestFirst([...current.values()]), wanted, async ({ context, entry }) => {
+  return await firstDefined(distinctItems([...current.values()]), wanted, async ({ context, entry }) => {
     if ((await ifWanted(selection, { context, entry })) === undefined) return undefined;
     // A deletion can erase a newer version after an older one was read. Its record then follows all that was read of the context.
     const later = { key: erasureKey, after: lastSequences.get(context) ?? 0n, limit: 1 };
@@ -111,9 +111,9 @@ export async function ifWanted(
   return isItem && (await passes(item)) ? item : undefined;
 }
 
-/** Of two versions of an item, the later one in the list counts. */
-function newestFirst(items: readonly Located[]): Located[] {
-  return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(bestFirst);
+/** Returns the newest first. Of two versions of an item, the later one in the list counts. */
+function distinctItems(items: readonly Located[]): Located[] {
+  return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(newestFirst);
 }
 
 /** Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion. */

@@ -26,7 +26,9 @@ import {
   itemNameOf,
   kinds,
   type Located,
+  millisecondOf,
   namespaceOf,
+  newestFirst,
   stateKinds,
 } from "./layout.ts";
 import { areFewer, currentItems, ifWanted, type ItemSelection } from "./scan.ts";
@@ -94,9 +96,11 @@ class Search {
 
   async page(offset: number, limit: number): Promise<Located[]> {
     const wanted = offset + limit;
-    const asksIndex = (this.#isRanked || Object.keys(this.#fields).length > 0) && wanted <= indexHitsMax;
-    let matches = asksIndex ? await this.#fromIndex(wanted) : undefined;
-    if (matches === undefined && !this.#isRanked) return await currentItems(this.#selection, offset, limit);
+    if (!this.#isRanked) {
+      const newest = Object.keys(this.#fields).length > 0 ? await this.#newestFromIndex(wanted) : undefined;
+      return newest?.slice(offset, wanted) ?? (await currentItems(this.#selection, offset, limit));
+    }
+    let matches = await this.#fromIndex(wanted);
     matches ??= await this.#scored(await currentItems(this.#selection), wanted);
     matches.sort(bestFirst);
     if (this.#ranking.vector !== undefined && matches.length < wanted) {
@@ -108,8 +112,17 @@ class Search {
     return matches.slice(offset, wanted);
   }
 
+  /** Returns undefined if the page may end within a millisecond: there the index is not in the order of time. */
+  async #newestFromIndex(wanted: number): Promise<Located[] | undefined> {
+    const matches = (await this.#fromIndex(wanted + 1))?.sort(newestFirst);
+    if (matches === undefined || matches.length <= wanted) return matches;
+    const milliseconds = matches.map(millisecondOf);
+    return milliseconds[wanted - 1] === milliseconds.at(-1) ? undefined : matches;
+  }
+
   /** Returns undefined if the index does not lead to the answer. */
   async #fromIndex(wanted: number): Promise<Located[] | undefined> {
+    if (wanted > indexHitsMax) return undefined;
     const where = { "meta.kind": this.#isRanked ? rankedKinds : stateKinds, ...this.#fields };
     const states = new Map<string, Promise<LedgerEntry | undefined>>();
     const matches = new Map<string, Located>();

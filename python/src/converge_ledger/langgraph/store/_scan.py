@@ -106,8 +106,8 @@ class ItemSelection:
 
 
 def recency_of(entry: Entry) -> tuple[int, str, int]:
-    """The server's search has the greatest first."""
-    return entry.appended_at_ns // 1_000_000, entry.context, entry.sequence
+    """The server's `latest`, and every search without a query, has the greatest first."""
+    return entry.appended_at_ns, entry.context, entry.sequence
 
 
 def _newest_first(items: Mapping[tuple[str, str], Entry]) -> list[Entry]:

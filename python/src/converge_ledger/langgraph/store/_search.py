@@ -100,11 +100,12 @@ class _Search:
 
     async def page(self, offset: int, limit: int) -> list[_Match]:
         wanted = offset + limit
-        asks_index = (self._is_ranked or self._fields) and wanted <= _INDEX_HITS_MAX
-        matches = await self._from_index(wanted) if asks_index else None
+        if not self._is_ranked:
+            items = await self._newest_from_index(wanted) if self._fields else None
+            items = await self._selection.read(offset, limit) if items is None else items[offset:wanted]
+            return [_Match(item, None) for item in items]
+        matches = await self._from_index(wanted)
         if matches is None:
-            if not self._is_ranked:
-                return [_Match(item, None) for item in await self._selection.read(offset, limit)]
             matches = await self._scored(await self._selection.read(), wanted)
         matches.sort(key=_rank_of, reverse=True)
         if self._ranking.vector is not None and len(matches) < wanted:
@@ -114,8 +115,19 @@ class _Search:
             matches += [match for match in newest if _name_of(match.entry) not in scored]
         return matches[offset:wanted]
 
+    async def _newest_from_index(self, wanted: int) -> list[Entry] | None:
+        """Returns None if the page may end within a millisecond: there the index is not in the order of time."""
+        matches = await self._from_index(wanted + 1)
+        if matches is None:
+            return None
+        items = sorted((match.entry for match in matches), key=recency_of, reverse=True)
+        may_be_cut = len(items) > wanted and _millisecond_of(items[wanted - 1]) == _millisecond_of(items[-1])
+        return None if may_be_cut else items
+
     async def _from_index(self, wanted: int) -> list[_Match] | None:
         """Returns None if the index does not lead to the answer."""
+        if wanted > _INDEX_HITS_MAX:
+            return None
         where = {"meta.kind": _RANKED_KINDS if self._is_ranked else STATE_KINDS, **self._fields}
         matches: dict[_ItemName, _Match] = {}
         updated: dict[_ItemName, _Match] = {}
@@ -227,4 +239,9 @@ def _name_of(entry: Entry) -> _ItemName:
 
 
 def _rank_of(match: _Match) -> tuple[float, int, str, int]:
-    return match.score or 0, *recency_of(match.entry)
+    """The server's search has the greatest first."""
+    return match.score or 0, _millisecond_of(match.entry), match.entry.context, match.entry.sequence
+
+
+def _millisecond_of(entry: Entry) -> int:
+    return entry.appended_at_ns // 1_000_000
