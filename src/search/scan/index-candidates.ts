@@ -1,5 +1,5 @@
 /**
- * Asks the search index for the entries that may pass a selection's filters with `=`.
+ * Asks the search index for the entries that may pass a selection's words and its filters with `=`.
  *
  * @module
  */
@@ -10,16 +10,19 @@ import { partListType } from "../../core/split-values.ts";
 import { equalityTerms } from "../documents/terms.ts";
 import type { CallerIndex, Located } from "../index-port.ts";
 import type { FieldFilter, Selection } from "../selection.ts";
+import { parseQueryText, queryLimits } from "../text/query-text.ts";
 
 const typeField = `meta.${typeName}`;
+/** The index has a split value only as its list of parts, so that list may have any words, payload and type. */
+const partListTerms = equalityTerms({ field: typeField, values: [partListType] }) ?? [];
 
 /** Returns undefined if all entries must be read. A failure of the index is none of the scan. */
 export async function indexCandidates(
   index: CallerIndex,
-  { contexts, filters, timeField, sinceNs, untilNs }: Selection,
+  { contexts, text, filters, timeField, sinceNs, untilNs }: Selection,
   signal: AbortSignal,
 ): Promise<Located | undefined> {
-  const required = filters.map(termsOf).filter((terms) => terms !== undefined);
+  const required = [...wordGroups(text), ...filters.map(termsOf).filter((terms) => terms !== undefined)];
   if (required.length === 0) return undefined;
   const appendMs = (timeNs: bigint | undefined): number | undefined =>
     timeField === "" && timeNs !== undefined ? Number(timeNs / 1_000_000n) : undefined;
@@ -32,10 +35,16 @@ export async function indexCandidates(
   }
 }
 
-/** The index has a split value only as its list of parts, so that list may have any payload and type. */
+/** Returns groups of terms. A match has all words of the phrases, or any word of a text without phrases. */
+function wordGroups(text: string): (readonly string[])[] {
+  const { words, phraseWords } = parseQueryText(text);
+  if (phraseWords.length > 0) return phraseWords.map((word) => [word, ...partListTerms]);
+  // At the limit, the list may lack the terms of ids.
+  return words.length === 0 || words.length >= queryLimits.termsMax ? [] : [[...words, ...partListTerms]];
+}
+
 function termsOf(filter: FieldFilter): readonly string[] | undefined {
   const terms = equalityTerms(filter);
   const isOfValue = filter.field === typeField || /^(?:json|span)\./.test(filter.field);
-  if (terms === undefined || !isOfValue) return terms;
-  return [...terms, ...(equalityTerms({ field: typeField, values: [partListType] }) ?? [])];
+  return terms === undefined || !isOfValue ? terms : [...terms, ...partListTerms];
 }

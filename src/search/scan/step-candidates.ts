@@ -43,7 +43,8 @@ export function stepLookUp(
         { prefix, by: "member", waitMs: catalogWaitMs },
       );
       const located = view?.kind === "view" ? await stepCandidates(view, filter, prefix, slot) : undefined;
-      return located ?? (index && (await indexCandidates(index, entries, slot.signal)));
+      // A step's words may be in another entry: that of its call, or of its twin.
+      return located ?? (index && (await indexCandidates(index, { ...entries, text: "" }, slot.signal)));
     },
   };
 }

@@ -144,6 +144,27 @@ const anyPayload = fc.constantFrom(
   JSON.stringify({ v: '{"w":"rare"}' }),
   JSON.stringify({ many: Array.from({ length: 300 }, (_, at) => at), v: "rare" }),
   "rare",
+  '{"userId":"Customer-42","said":"the other one"}',
+  "commit 8187117c0ffee1234567 of customer 42 in C++ for ABC-1234",
+  "ÉCOLES 東京都 running",
+);
+const anyText = fc.constantFrom(
+  ...[
+    "rare",
+    "rare other",
+    "k1",
+    "v",
+    "the",
+    "???",
+    "*",
+    "user",
+    "runs école",
+    "c++",
+    "東京",
+    "8187117c",
+    "ABC1234",
+  ],
+  ...['"customer-42"', '"other one" rare', '"user id"', '"東京都"', '"one other"', '"rare" "k2"'],
 );
 const anyChange = fc.record({
   kind: fc.constantFrom("append", "append", "append", "append", "append", "fill", "index", "erase"),
@@ -165,7 +186,8 @@ const anyFilter = fc.constantFrom<FieldFilter>(
   { field: "key", values: ["k1", "k2"] },
 );
 const anyQuestion = fc.record({
-  filters: fc.array(anyFilter, { minLength: 1, maxLength: 2 }),
+  text: fc.oneof(fc.constant(""), anyText),
+  filters: fc.array(anyFilter, { maxLength: 2 }),
   contexts: fc.constantFrom(
     { id: "", isPrefix: true },
     { id: "a/", isPrefix: true },
@@ -234,6 +256,29 @@ test("among many contexts, a rare value costs one page of the list and its own c
   ]);
 });
 
+test.each([
+  ['"customer-42"', 1],
+  ['"anna@example.org"', 1],
+  ["kettles refund", 2],
+  ["8187117c", 1],
+  ["ABC1234", 1],
+])("a count of the words %s reads only the entries that have them", async (text, count) => {
+  const server = new IndexWorld().start();
+  await appendMany(server.ledger, "other", 200);
+  const texts = [
+    "Customer-42 has a kettle",
+    "refund anna@example.org",
+    "commit 8187117c0ffee12345",
+    "ABC-1234",
+  ];
+  for (const [at, payload] of texts.entries()) await append(server.ledger, `c/${at}`, { payload });
+  await server.catchUp();
+  expect(await withReads(indexedCall(server), (call) => counted([call], selection({ text })))).toMatchObject({
+    answer: count,
+    entries: count,
+  });
+});
+
 test("in a long context only candidates are read, and the newest entry of their keys decides", async () => {
   const server = new IndexWorld().start();
   for (const key of ["replaced", "current"]) {
@@ -271,7 +316,7 @@ test("a small selection does not ask the index, and a common value gets no candi
   expect(await Promise.all(ranges.mock.results.map(({ value }) => value))).toEqual([undefined]);
 });
 
-test("a split value matches by its fields and its type", async () => {
+test("a split value matches by its fields, its type and its words", async () => {
   const server = new IndexWorld().start();
   await appendSplit(
     server.ledger,
@@ -283,6 +328,8 @@ test("a split value matches by its fields and its type", async () => {
   await server.catchUp();
   const filters = [...rare.filters, { field: "meta.content-type", values: ["application/json"] }];
   expect(await dumped(indexedCall(server), selection({ filters }))).toEqual(["c@6"]);
+  for (const text of ["rare", '"rare"'])
+    expect(await dumped(indexedCall(server), selection({ text }))).toEqual(["c@6"]);
 });
 
 test("an entry that was damaged when it was indexed is a gap, and is found after its repair", async () => {
