@@ -115,7 +115,7 @@ export class ClusterIndex implements EntryIndex {
     };
   }
 
-  /** Needs every node: one that is silent is a gap, which the scan then reports, and one of an older version may have other fields. */
+  /** Needs every node: one that is silent is a gap, which the scan then reports, and one of an older version may have other terms. */
   async locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined> {
     const { view } = this.#parts;
     const search: Search = { signal, failed: new Map() };

@@ -36,7 +36,7 @@ export async function locateInStore(
   const { patterns } = definition;
   const isCovered = ({ id, isPrefix }: ContextPart): boolean =>
     isPrefix ? overlapsPrefix(patterns, id) : coversContext(patterns, id);
-  if (!query.contexts.some(isCovered) || !hasAllFields(manifest)) return undefined;
+  if (!query.contexts.some(isCovered) || !hasAllTerms(manifest)) return undefined;
   // A scan reports a damaged entry, whether it would match or not.
   if ((await parts.store.damaged(1)).length > 0) return undefined;
   const set = { index: parts.name, seed, segments };
@@ -46,8 +46,8 @@ export async function locateInStore(
   return appended && { ranges: [...indexed, ...appended], patterns };
 }
 
-/** An earlier revision may have read other fields from the same entry. */
-function hasAllFields({ segments, lacksDamaged = false }: Manifest): boolean {
+/** An earlier revision may have read other words or fields from the same entry. */
+function hasAllTerms({ segments, lacksDamaged = false }: Manifest): boolean {
   return !lacksDamaged && segments.every(({ revision }) => revision === wordsRevision);
 }
 

@@ -13,7 +13,7 @@ import type { FieldFilter, Selection } from "../selection.ts";
 import { parseQueryText, queryLimits } from "../text/query-text.ts";
 
 const typeField = `meta.${typeName}`;
-/** The index has a split value only as its list of parts, so that list may have any words, payload and type. */
+/** The list of parts stands for a split value, but is indexed without the words, payload and type of that value. */
 const partListTerms = equalityTerms({ field: typeField, values: [partListType] }) ?? [];
 
 /** Returns undefined if all entries must be read. A failure of the index is none of the scan. */

@@ -1,7 +1,8 @@
 """One search of a store.
 
 For a query or a filter on strings, the index names candidates, and each is checked against the current version of its
-item. Otherwise, or if the index is incomplete or most candidates fail, the items are read. So an answer is never short.
+item. Otherwise, or if the index is incomplete, most candidates fail or their order is in doubt, the items are read. So
+an answer is never short.
 """
 
 import re
