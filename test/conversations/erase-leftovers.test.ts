@@ -89,7 +89,7 @@ test("the command names the chats that mention the user, or have another spellin
   });
   await client.append("desk/other", "message", { role: "user", content: `Ask ${user}`, user_id: "other" });
   expect((await erase(user)).err).toContain(
-    `2 contexts stay that mention ${user}:\n  desk/capitals\n  desk/other\n`,
+    `2 contexts stay that mention ${user}:\n  desk/capitals\n  desk/other\nthis list compares words`,
   );
 });
 

@@ -33,6 +33,7 @@ export async function tellMentions(
     `${countText(contexts.length, "context stays that mentions", "contexts stay that mention")} ${user}:`,
     ...named.map((contextId) => `  ${contextId}`),
     ...(contexts.length > namedMax ? [`  and ${contexts.length - namedMax} more`] : []),
+    "this list compares words: it may have similar ids, and lack escaped or encoded mentions; read each before you erase it",
     '"converge-ledger search WORDS" shows the entries; "converge-ledger erase CTX@SEQ" erases one, and "converge-ledger erase --conversation CTX" a chat',
   ];
   await notify(session, "mentions", lines.map((line) => escapeText(line)).join("\n"), { contexts: named });
