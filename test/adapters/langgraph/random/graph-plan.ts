@@ -83,6 +83,17 @@ export function usesDeltaChannel({ snapshotFrequency, stages }: GraphPlan): bool
   return snapshotFrequency > 0 || nodes.some((node) => "subgraph" in node && usesDeltaChannel(node.subgraph));
 }
 
+/** Tells if a subgraph of a subgraph hands over to its parent. */
+export function hasNestedHandOver({ stages }: GraphPlan, depth = 0): boolean {
+  return stages
+    .flatMap(({ nodes }) => nodes)
+    .some((node) =>
+      "subgraph" in node
+        ? hasNestedHandOver(node.subgraph, depth + 1)
+        : depth > 1 && node.action === "handOver",
+    );
+}
+
 function countTasks({ stages }: GraphPlan): number {
   let count = 0;
   for (const { nodes, sends } of stages)
