@@ -45,7 +45,9 @@ export function randomGraph(random: SeededRandom, hasDeltaChannels: boolean): Gr
   function graphAt(position: Position): GraphPlan {
     const { name, depth, isParallel } = position;
     const length = depth === 0 ? random.integer(1, 3) : random.integer(1, 2);
-    const stages = Array.from({ length }, (_, at) => stageAt({ ...position, name: `${name}${at}` }));
+    const stages: StagePlan[] = [];
+    for (let at = 0; at < length; at += 1)
+      stages.push(stageAt({ ...position, name: `${name}${at}` }, stages));
     const isLoneSubgraph = depth > 0 && !isParallel;
     if (isLoneSubgraph && random.chance(0.3))
       stages.push({ nodes: [{ name: `${name}${length}`, action: "handOver" }], sends: 0 });
@@ -56,10 +58,12 @@ export function randomGraph(random: SeededRandom, hasDeltaChannels: boolean): Gr
     };
   }
 
-  function stageAt({ name, depth, isParallel }: Position): StagePlan {
+  function stageAt({ name, depth, isParallel }: Position, earlier: readonly StagePlan[]): StagePlan {
     const names = random.chance(0.25) ? [`${name}a`, `${name}b`] : [`${name}a`];
     const sends = random.chance(0.25) ? random.integer(1, 2) : 0;
-    const inner = { depth, isParallel: isParallel || names.length > 1 || sends > 1 };
+    // Each task of the stage before sends packets of its own.
+    const senders = earlier.reduce((tasks, stage) => Math.max(tasks * stage.sends, 1), 1);
+    const inner = { depth, isParallel: isParallel || names.length > 1 || senders * sends > 1 };
     return { nodes: names.map((each) => nodeAt({ ...inner, name: each })), sends };
   }
 
