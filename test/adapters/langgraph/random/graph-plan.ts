@@ -87,6 +87,15 @@ export function usesDeltaChannel({ snapshotFrequency, stages }: GraphPlan): bool
   return snapshotFrequency > 0 || nodes.some((node) => "subgraph" in node && usesDeltaChannel(node.subgraph));
 }
 
+/** Tells if a node of the graph or of a subgraph waits for several others. */
+export function hasJoin({ stages }: GraphPlan): boolean {
+  return stages.some(
+    ({ nodes, sends }, at) =>
+      (sends === 0 && (stages[at - 1]?.nodes.length ?? 0) > 1) ||
+      nodes.some((node) => "subgraph" in node && hasJoin(node.subgraph)),
+  );
+}
+
 /** Tells if a subgraph of a subgraph hands over to its parent. */
 export function hasNestedHandOver({ stages }: GraphPlan, depth = 0): boolean {
   return stages
