@@ -20,13 +20,18 @@ const deltaAroundList: GraphPlan = {
   keepsState: false,
 };
 
+const saverRefusal = new RegExp(RegExp.escape(sharedType));
+/** If a checkpoint names pieces before a shared value, the old command joins them all, which gives no valid JSON. */
+const moveRefusal =
+  /of another serializer|:(?:__start__|__pregel_tasks):\w+ of \S+ cannot be loaded: Expecting/;
+
 /** Returns false if the old saver has refused a shared value. Wrong results and other errors fail the test. */
-async function unlessRefused(comparison: Promise<unknown>, refusal = sharedType): Promise<boolean> {
+async function unlessRefused(comparison: Promise<unknown>, refusal = saverRefusal): Promise<boolean> {
   try {
     await comparison;
     return true;
   } catch (error) {
-    if (error instanceof SaverError && error.message.includes(refusal)) return false;
+    if (error instanceof SaverError && refusal.test(error.message)) return false;
     throw error;
   }
 }
@@ -82,7 +87,7 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
       if (language === "python") {
         const target = await world().postgres.newDatabase();
         const move = { kind: "move", target } as const;
-        const isMoved = await unlessRefused(threads.ask(old, move), "of another serializer");
+        const isMoved = await unlessRefused(threads.ask(old, move), moveRefusal);
         if (!isMoved) await threads.ask(current, move);
         await threads.expectSameHistory(threads.newSaver({ url: target }));
         await threads.copy(old);
