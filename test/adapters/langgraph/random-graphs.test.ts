@@ -1,5 +1,6 @@
 // Random graphs with subgraphs have the same states and histories on a ledger as on PostgresSaver.
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { withoutKeptState } from "./random/graph-plan.ts";
 import { TwinThreads } from "./random/twin-threads.ts";
 import { describeLanguages, seeds } from "./random/world.ts";
 
@@ -8,7 +9,7 @@ setDefaultTimeout(300_000);
 const changes = 6;
 const victims = [["server", "application"], ["server"], ["application"]];
 
-describeLanguages((world) => {
+describeLanguages((world, language) => {
   test.each(seeds(1, 12, 100))("two savers take turns, seed %d", async (seed) => {
     const threads = new TwinThreads(world(), seed);
     const [first, second] = [threads.newSaver({ name: "first" }), threads.newSaver({ name: "second" })];
@@ -22,7 +23,10 @@ describeLanguages((world) => {
   });
 
   test.each(seeds(1, 6, 30))("a turn continues after kill -9, seed %d", async (seed) => {
-    const threads = new TwinThreads(world(), seed);
+    const drawn = new TwinThreads(world(), seed);
+    // On any saver, LangGraph.js skips a subgraph that keeps its state if the crash came before that subgraph's first checkpoint.
+    const threads =
+      language === "javascript" ? new TwinThreads(world(), seed, withoutKeptState(drawn.graph)) : drawn;
     const saver = threads.newSaver();
     const sync = { kind: "invoke", durability: "sync", fails: false } as const;
     await threads.wholeTurn(saver, sync);

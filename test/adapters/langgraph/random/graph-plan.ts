@@ -82,6 +82,13 @@ export function randomGraph(random: SeededRandom, hasDeltaChannels: boolean): Gr
   }
 }
 
+export function withoutKeptState(graph: GraphPlan): GraphPlan {
+  const stateless = (node: NodePlan): NodePlan =>
+    "subgraph" in node ? { ...node, subgraph: withoutKeptState(node.subgraph) } : node;
+  const stages = graph.stages.map((stage) => ({ ...stage, nodes: stage.nodes.map(stateless) }));
+  return { ...graph, stages, keepsState: false };
+}
+
 export function usesDeltaChannel({ snapshotFrequency, stages }: GraphPlan): boolean {
   const nodes = stages.flatMap((stage) => stage.nodes);
   return snapshotFrequency > 0 || nodes.some((node) => "subgraph" in node && usesDeltaChannel(node.subgraph));
