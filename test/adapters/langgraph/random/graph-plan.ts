@@ -89,29 +89,38 @@ export function withoutKeptState(graph: GraphPlan): GraphPlan {
   return { ...graph, stages, keepsState: false };
 }
 
-export function usesDeltaChannel({ snapshotFrequency, stages }: GraphPlan): boolean {
-  const nodes = stages.flatMap((stage) => stage.nodes);
-  return snapshotFrequency > 0 || nodes.some((node) => "subgraph" in node && usesDeltaChannel(node.subgraph));
+export function usesDeltaChannel(graph: GraphPlan): boolean {
+  return graphsIn(graph).some(({ snapshotFrequency }) => snapshotFrequency > 0);
+}
+
+export function hasKeptState(graph: GraphPlan): boolean {
+  return graphsIn(graph).some(({ keepsState }) => keepsState);
 }
 
 /** Tells if a node of the graph or of a subgraph waits for several others. */
-export function hasJoin({ stages }: GraphPlan): boolean {
-  return stages.some(
-    ({ nodes, sends }, at) =>
-      (sends === 0 && (stages[at - 1]?.nodes.length ?? 0) > 1) ||
-      nodes.some((node) => "subgraph" in node && hasJoin(node.subgraph)),
+export function hasJoin(graph: GraphPlan): boolean {
+  return graphsIn(graph).some(({ stages }) =>
+    stages.some(({ sends }, at) => sends === 0 && (stages[at - 1]?.nodes.length ?? 0) > 1),
   );
 }
 
 /** Tells if a subgraph of a subgraph hands over to its parent. */
-export function hasNestedHandOver({ stages }: GraphPlan, depth = 0): boolean {
-  return stages
-    .flatMap(({ nodes }) => nodes)
-    .some((node) =>
-      "subgraph" in node
-        ? hasNestedHandOver(node.subgraph, depth + 1)
-        : depth > 1 && node.action === "handOver",
-    );
+export function hasNestedHandOver(graph: GraphPlan): boolean {
+  const nested = subgraphsOf(graph).flatMap(subgraphsOf).flatMap(graphsIn);
+  return nested.flatMap(nodesOf).some((node) => "action" in node && node.action === "handOver");
+}
+
+/** Returns the graph, and its subgraphs of any depth. */
+function graphsIn(graph: GraphPlan): GraphPlan[] {
+  return [graph, ...subgraphsOf(graph).flatMap(graphsIn)];
+}
+
+function subgraphsOf(graph: GraphPlan): GraphPlan[] {
+  return nodesOf(graph).flatMap((node) => ("subgraph" in node ? [node.subgraph] : []));
+}
+
+function nodesOf({ stages }: GraphPlan): NodePlan[] {
+  return stages.flatMap(({ nodes }) => nodes);
 }
 
 function countTasks({ stages }: GraphPlan): number {

@@ -10,7 +10,7 @@ import { createLedgerClient } from "../../../../src/client/index.ts";
 import { SeededRandom } from "../../../../src/demo/random.ts";
 import type { ApplicationProcess } from "./application-process.ts";
 import { linesOf, subtract, withoutIds } from "./comparable.ts";
-import { type GraphPlan, hasJoin, randomGraph, usesDeltaChannel } from "./graph-plan.ts";
+import { type GraphPlan, hasJoin, hasKeptState, randomGraph, usesDeltaChannel } from "./graph-plan.ts";
 import type { Answer, Invocation, Operation, Results, SaverPlan, State } from "./protocol.ts";
 import type { World } from "./world.ts";
 
@@ -142,9 +142,11 @@ export class TwinThreads {
     const { tasks } = await this.ask(this.reference, { kind: "state" });
     const usual = tasks.length > 0 ? "finish" : "say";
     const copy = saver.application.language === "python" ? "copy" : usual;
-    await this[
-      this.random.pick([usual, usual, usual, usual, "say", "update", "fork", "prune", copy] as const)
-    ](saver);
+    // A fork gives such a subgraph an earlier state, which only the reference may still have.
+    const fork = this.#pruned.lines.length > 0 && hasKeptState(this.graph) ? usual : "fork";
+    await this[this.random.pick([usual, usual, usual, usual, "say", "update", fork, "prune", copy] as const)](
+      saver,
+    );
     await this.expectSameState(saver);
   }
 
