@@ -9,7 +9,7 @@ setDefaultTimeout(300_000);
 const changes = 6;
 const victims = [["server", "application"], ["server"], ["application"]];
 
-describeLanguages((world, language) => {
+describeLanguages((world) => {
   test.each(seeds(1, 12, 100))("two savers take turns, seed %d", async (seed) => {
     const threads = new TwinThreads(world(), seed);
     const [first, second] = [threads.newSaver({ name: "first" }), threads.newSaver({ name: "second" })];
@@ -23,10 +23,9 @@ describeLanguages((world, language) => {
   });
 
   test.each(seeds(1, 6, 30))("a turn continues after kill -9, seed %d", async (seed) => {
-    const drawn = new TwinThreads(world(), seed);
-    // On any saver, LangGraph.js skips a subgraph that keeps its state if the crash came before that subgraph's first checkpoint.
-    const threads =
-      language === "javascript" ? new TwinThreads(world(), seed, withoutKeptState(drawn.graph)) : drawn;
+    // On any saver, LangGraph skips a subgraph that keeps its state if the crash came before its first checkpoint of the turn.
+    const graph = withoutKeptState(new TwinThreads(world(), seed).graph);
+    const threads = new TwinThreads(world(), seed, graph);
     const saver = threads.newSaver();
     const sync = { kind: "invoke", durability: "sync", fails: false } as const;
     await threads.wholeTurn(saver, sync);
