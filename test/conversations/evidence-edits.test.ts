@@ -50,6 +50,14 @@ function inReading(
     withMessages(file, key, (all) => edit(all, one % all.length, other % all.length));
 }
 
+/** Two messages may have the same words. Quoting them from the other entry forges nothing. */
+function unlessSamePage(edit: Edit): Edit {
+  return async (file, one, other) => {
+    const edited = await edit(file, one, other);
+    return parseConversationFile(edited).page === parseConversationFile(file).page ? file : edited;
+  };
+}
+
 function swapped<Item>(items: readonly Item[], one: number, other: number): Item[] {
   return items.with(one, items[other] as Item).with(other, items[one] as Item);
 }
@@ -89,8 +97,8 @@ const edits: Readonly<Record<string, Edit>> = {
       parts: parts.map((part) => ({ ...part, text: { words: "940 EUR" } })),
     })),
   ),
-  "another message's words in the reading": inReading((all, at, other) =>
-    changed(all, at, () => ({ parts: all[other]?.parts ?? [] })),
+  "another message's words in the reading": unlessSamePage(
+    inReading((all, at, other) => changed(all, at, () => ({ parts: all[other]?.parts ?? [] }))),
   ),
   "an author in the reading": inReading((all, at) =>
     changed(all, at, ({ role }) => ({ role: role === "user" ? "assistant" : "user" })),
