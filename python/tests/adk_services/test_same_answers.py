@@ -7,6 +7,8 @@ from collections import Counter
 
 import pytest
 from google.adk.agents.run_config import RunConfig, StreamingMode
+from google.adk.errors import StaleSessionError
+from google.adk.errors.session_not_found_error import SessionNotFoundError
 from google.adk.memory import InMemoryMemoryService
 from google.adk.platform import time as platform_time
 from google.adk.runners import Runner
@@ -103,7 +105,13 @@ class Client:
             return await self.service.get_user_state(app_name=key[0], user_id=key[1])
         if kind == "delete":
             return await self.service.delete_session(**ids)
-        return await self.append(self.held[key])
+        session = self.held[key]
+        try:
+            return await self.append(session)
+        except (SessionNotFoundError, StaleSessionError):
+            # The database service leaves the temporary values of a refused event in the caller's object.
+            session.state = {name: value for name, value in session.state.items() if not name.startswith("temp:")}
+            raise
 
     async def append(self, session):
         earlier = session.model_copy(update={"events": [], "state": {}})
@@ -145,9 +153,11 @@ async def test_memory(memory, seed):
         session = rng.choice(histories)
         user = {"app_name": "app", "user_id": session.user_id}
         turn = [event(" ".join(rng.sample(words, 2)), invocation_id=f"i{step}") for _ in range(2)]
-        if session.events and rng.random() < 0.15:
+        # No rewind is rewound: that would bring back memories, which the ledger has erased.
+        targets = [each for each in session.events[-2:] if each.content]
+        if targets and rng.random() < 0.15:
             turn = [event(invocation_id=f"i{step}", content=None)]
-            turn[0].actions.rewind_before_invocation_id = rng.choice(session.events[-2:]).invocation_id
+            turn[0].actions.rewind_before_invocation_id = rng.choice(targets).invocation_id
         session.events += turn
         is_whole, deleted, query = rng.random() < 0.5, rng.choice(session.events[1::2] or turn), rng.choice(words)
         answers = []
