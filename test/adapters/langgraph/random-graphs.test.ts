@@ -1,6 +1,6 @@
 // Random graphs with subgraphs have the same states and histories on a ledger as on PostgresSaver.
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { withoutKeptState } from "./random/graph-plan.ts";
+import { crashSafe } from "./random/graph-plan.ts";
 import { TwinThreads } from "./random/twin-threads.ts";
 import { describeLanguages, seeds } from "./random/world.ts";
 
@@ -23,8 +23,7 @@ describeLanguages((world) => {
   });
 
   test.each(seeds(1, 6, 30))("a turn continues after kill -9, seed %d", async (seed) => {
-    // On any saver, LangGraph skips a subgraph that keeps its state if the crash came before its first checkpoint of the turn.
-    const graph = withoutKeptState(new TwinThreads(world(), seed).graph);
+    const graph = crashSafe(new TwinThreads(world(), seed).graph);
     const threads = new TwinThreads(world(), seed, graph);
     const saver = threads.newSaver();
     const sync = { kind: "invoke", durability: "sync", fails: false } as const;

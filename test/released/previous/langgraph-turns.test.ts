@@ -1,7 +1,11 @@
 // A rolling upgrade: the LangGraph savers of 0.4.0 and of this checkout take turns on random graphs.
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { ApplicationProcess } from "../../adapters/langgraph/random/application-process.ts";
-import type { GraphPlan } from "../../adapters/langgraph/random/graph-plan.ts";
+import {
+  type GraphPlan,
+  hasKeptState,
+  hasNestedHandOver,
+} from "../../adapters/langgraph/random/graph-plan.ts";
 import { SaverError, sharedType, TwinThreads } from "../../adapters/langgraph/random/twin-threads.ts";
 import { describeLanguages, seeds } from "../../adapters/langgraph/random/world.ts";
 import { beforeCatalog } from "./before-catalog.ts";
@@ -69,7 +73,10 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
           await unlessRefused(threads.expectSameState(threads.newSaver({}, released)));
           await threads.finish(current, options);
           await threads.expectSameState(old);
-          await threads.wholeTurn(old);
+          // A nested hand-over may leave a subgraph that keeps its state in the middle of its run, as a pause does.
+          const mayBePaused = hasKeptState(threads.graph) && hasNestedHandOver(threads.graph);
+          if (!mayBePaused) await threads.wholeTurn(old);
+          else if (!(await unlessRefused(threads.wholeTurn(old)))) return;
         }
         await unlessRefused(threads.expectSameHistory(old));
         await unlessRefused(threads.expectSameCheckpoints(old));

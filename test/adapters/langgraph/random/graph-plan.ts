@@ -82,10 +82,17 @@ export function randomGraph(random: SeededRandom, hasDeltaChannels: boolean): Gr
   }
 }
 
-export function withoutKeptState(graph: GraphPlan): GraphPlan {
-  const stateless = (node: NodePlan): NodePlan =>
-    "subgraph" in node ? { ...node, subgraph: withoutKeptState(node.subgraph) } : node;
-  const stages = graph.stages.map((stage) => ({ ...stage, nodes: stage.nodes.map(stateless) }));
+/**
+ * Removes two features whose results a crash changes, on any saver. LangGraph skips a subgraph that keeps its state if the crash came
+ * before its first checkpoint of the turn. An edit in place inside a wrapped subgraph reaches the parent through memory alone.
+ */
+export function crashSafe(graph: GraphPlan, isWrapped = false): GraphPlan {
+  function safeNode(node: NodePlan): NodePlan {
+    if ("subgraph" in node)
+      return { ...node, subgraph: crashSafe(node.subgraph, isWrapped || node.isWrapped) };
+    return isWrapped && node.action === "edit" ? { ...node, action: "say" } : node;
+  }
+  const stages = graph.stages.map((stage) => ({ ...stage, nodes: stage.nodes.map(safeNode) }));
   return { ...graph, stages, keepsState: false };
 }
 
