@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { type Phrase, PhraseFinder, phraseOf } from "../../../src/search/text/phrase.ts";
 import { parseQueryText } from "../../../src/search/text/query-text.ts";
+import { shortIdTerm } from "../../../src/search/text/word-forms.ts";
 import { visitWords, wordsOf } from "../../../src/search/text/words.ts";
 import { sized } from "../../support/sized.ts";
 
@@ -59,12 +60,13 @@ test("no text is an error, and a text with all phrases has the terms that the in
   );
   fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), (text) => {
-      const { words, phrases, phraseWords } = parseQueryText(text);
+      const { words, phrases, phraseWords, beginnings } = parseQueryText(text);
       expect(words.length > 0).toBe(wordsOf(text).length > 0);
-      expect(wordsOf(text)).toEqual(expect.arrayContaining([...words, ...phraseWords]));
+      const terms = [...wordsOf(text), ...beginnings.map(shortIdTerm)];
+      expect(terms).toEqual(expect.arrayContaining([...words, ...phraseWords]));
       expect(phrases.filter((phrase) => phraseStart(text, phrase) < 0)).toEqual([]);
       if (phrases.length > 0) expect(phraseWords.some((word) => words.includes(word))).toBe(true);
     }),
-    { numRuns: sized(400, 1000) },
+    { numRuns: sized(400, 1000), examples: [["1aBaBaB"]] },
   );
 });
