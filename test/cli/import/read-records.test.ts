@@ -120,7 +120,8 @@ describe("CSV", () => {
           const written = (text: string): string =>
             text.includes(delimiter) || /["\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
           const lines = [["a", "b"], ...table].map((row) => row.map(written).join(delimiter));
-          expect(await Array.fromAsync(reader(bytesOf(lines.join(end)), {}, size))).toEqual(
+          // A record may also have a notice, as for a decimal comma or for text above numbers.
+          expect(await Array.fromAsync(reader(bytesOf(lines.join(end)), {}, size))).toMatchObject(
             table.map(([a, b], at) => ({
               isRow: true,
               line:
