@@ -29,6 +29,18 @@ async def test_a_session_that_is_added_again_adds_only_its_new_events(memory, as
     assert (await async_ledger.describe(memory.context_of(**USER))).latest_sequence == 8
 
 
+async def test_rewinding_a_rewind_brings_no_erased_memory_back(memory):
+    session = session_of()
+    session.events.append(event("a red kite", invocation_id="turn"))
+    await memory.add_session_to_memory(session)
+    assert await found(memory, "red") == ["a red kite"]
+    for invocation, target in ("rewind", "turn"), ("undo", "rewind"):
+        session.events.append(event(invocation_id=invocation, content=None))
+        session.events[-1].actions.rewind_before_invocation_id = target
+        await memory.add_session_to_memory(session)
+        assert await found(memory, "red") == []
+
+
 async def test_memories_are_found_only_for_their_user(memory):
     users = ["a", "ab", "a/", "a*", "a/memory", "", "*"]
     for user in users:

@@ -106,11 +106,13 @@ class Client:
         if kind == "delete":
             return await self.service.delete_session(**ids)
         session = self.held[key]
+        state, last_events = dict(session.state), session.events[-1:]
         try:
             return await self.append(session)
         except (SessionNotFoundError, StaleSessionError):
-            # The database service leaves the temporary values of a refused event in the caller's object.
-            session.state = {name: value for name, value in session.state.items() if not name.startswith("temp:")}
+            if isinstance(self.service, DatabaseSessionService) and session.events[-1:] == last_events:
+                # This service leaves the temporary values of a refused event in the caller's object.
+                session.state = state
             raise
 
     async def append(self, session):

@@ -75,8 +75,11 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
           await threads.expectSameState(old);
           // A nested hand-over may leave a subgraph that keeps its state in the middle of its run, as a pause does.
           const mayBePaused = hasKeptState(threads.graph) && hasNestedHandOver(threads.graph);
-          if (!mayBePaused) await threads.wholeTurn(old);
-          else if (!(await unlessRefused(threads.wholeTurn(old)))) return;
+          if (mayBePaused) {
+            await threads.expectSameCheckpoints(current);
+            await threads.expectSharing();
+            if (!(await unlessRefused(threads.wholeTurn(old)))) return;
+          } else await threads.wholeTurn(old);
         }
         await unlessRefused(threads.expectSameHistory(old));
         await unlessRefused(threads.expectSameCheckpoints(old));
