@@ -9,6 +9,8 @@ import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts
 import { erasedBy } from "../conversations/erasure-events.ts";
 import { fileContents, patternsIn } from "../support/file-contents.ts";
 import { withRepeats } from "../support/release-tier.ts";
+import { scrape } from "../support/scrape.ts";
+import { patienceMs, until } from "../support/until.ts";
 import { type Copy, copyOf, wordOf } from "./copies.ts";
 import { type RecordingFile, recordingFiles } from "./recordings.ts";
 import { storeSample } from "./samples.ts";
@@ -49,6 +51,12 @@ export async function forgetRecordings(
     return scenes.filter(({ person }) => found.includes(person.word)).map(({ name }) => name);
   };
   expect(await namesInFiles()).not.toEqual([]);
+  // A thread that is deleted before its comparison is matched by times, and a copy has other times.
+  await until(
+    "the catalog has caught up",
+    async () => (await scrape(url)).value("converge_ledger_catalog_lag") === 0,
+    20 * patienceMs,
+  );
   for (const scene of scenes) await forget(client, scene);
   expect(await namesInFiles()).toEqual([]);
 }

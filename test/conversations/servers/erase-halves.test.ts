@@ -2,6 +2,7 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import * as rows from "../../../src/catalog/read-row.ts";
+import { RelatedRows } from "../../../src/catalog/related-rows.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { NoteStore } from "../../../src/conversations/erasure/halves/note-store.ts";
 import { ServerErasurePort } from "../../../src/conversations/erasure/server-port.ts";
@@ -214,6 +215,23 @@ test("a token that may erase only one half leaves the link, and learns nothing f
     expect([await visit.left(), await visit.notes()]).toEqual([0, 0]);
   }
   await expect(client.append(halvesContextId, "name:forged", "{}")).rejects.toThrow("reserved");
+});
+
+test("threads that are deleted while the catalog is behind still lead from their users to the traces", async () => {
+  // One more than can be compared at once.
+  const visits = await Array.fromAsync({ length: 5 }, () => new Visit("stored").talk());
+  const others = await Array.fromAsync(visits, ({ name }) => new Visit("stored", name, "globex/").talk());
+  {
+    const caughtUp = Promise.withResolvers<never>();
+    using _ = spyOn(RelatedRows.prototype, "namesakesOf").mockReturnValue(caughtUp.promise);
+    await Promise.all(visits.map((visit) => visit.deleteThread()));
+    caughtUp.reject(new Error("the call has ended"));
+  }
+  for (const visit of visits) {
+    expect(await erasedBy(client, { user: visit.user })).toMatchObject({ complete: true });
+    expect([await visit.left(), await visit.notes()]).toEqual([0, 0]);
+  }
+  for (const other of others) expect(await other.left()).toBe(5);
 });
 
 test("without a note, the times of the tombstones decide", async () => {

@@ -73,8 +73,15 @@ export class NoteTaker {
     }
     const idleMs = this.#nowMs() - Number((await ledger.describe(id)).head.appendedAtNs) / 1e6;
     if (namesakes !== undefined && idleMs > lateSpansMs) return;
-    const { row: lone } = await readRow(call, id);
-    if (!isTraced(lone) && lone.users.length > 0) await this.#add(lone, namesakes);
+    await this.#addLone(call, id, namesakes);
+  }
+
+  /** Notes a stored half's users without a look at its namesakes, which a later erasure then compares with the note. */
+  async noteContextAlone(id: string): Promise<void> {
+    const { ledger, scans } = this.#parts;
+    using slot = scans.open(this.#holder, this.#signal);
+    const call = { ...slot.reading, ledger };
+    if (await isMainContext(call, id)) await this.#addLone(call, id, undefined);
   }
 
   /** For the erasure of a conversation. `visible` gives the caller's namesakes, in case that the server's cost too much. */
@@ -85,6 +92,11 @@ export class NoteTaker {
     const row = namesakes.find((each) => each.id === id);
     if (row === undefined || row.twins.length + oppositesOf(row, namesakes).length === 0) return undefined;
     return await this.#add(row, namesakes);
+  }
+
+  async #addLone(call: ReadingCall, id: string, namesakes: readonly Row[] | undefined): Promise<void> {
+    const { row } = await readRow(call, id);
+    if (!isTraced(row) && row.users.length > 0) await this.#add(row, namesakes);
   }
 
   async #add(row: Row, namesakes: readonly Row[] | undefined): Promise<StoredNote> {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Pass } from "../../../access/pass.ts";
 import { readFailure } from "../../../client/failure.ts";
 import type { Log } from "../../../core/log.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
@@ -12,24 +13,37 @@ import { checkErase, type EraseInput } from "../../../erasure/erasures.ts";
 import type { LedgerApi } from "../../../ledger/ledger-api.ts";
 import { FairQueue } from "../../../tasks/fair-queue.ts";
 import type { EraseEntries } from "../server-port.ts";
-import type { NoteParts } from "./note-taker.ts";
+import type { NoteParts, NoteTaker } from "./note-taker.ts";
 
-/** The longest delay of an erasure. */
+/** The limit of each of the two attempts at a note. */
 const notingMsMax = 8000;
+const queueOptions = { runningMax: 4, waitingMax: 4096, calls: "notes of chats" };
 
 /** A note that fails, as on a full disk, does not fail the erasure. */
 export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: Log): EraseEntries {
-  const queue = new FairQueue({ runningMax: 4, waitingMax: 4096, calls: "notes of chats" });
+  // Comparisons can fill their queue while they wait for the catalog.
+  const [comparisons, loneNotes] = [new FairQueue(queueOptions), new FairQueue(queueOptions)];
+
+  async function note({ caller }: Pass, contextId: string, signal: AbortSignal): Promise<void> {
+    const notes = await import("./note-taker.ts");
+    const attempt = (queue: FairQueue, work: (taker: NoteTaker) => Promise<void>): Promise<void> => {
+      const ended = AbortSignal.any([signal, AbortSignal.timeout(notingMsMax)]);
+      return queue.run(caller, ended, () => work(new notes.NoteTaker(parts, caller, ended)));
+    };
+    try {
+      await attempt(comparisons, (taker) => taker.noteContext(contextId));
+    } catch {
+      // The thread may be the only place that names its user.
+      await attempt(loneNotes, (taker) => taker.noteContextAlone(contextId));
+    }
+  }
+
   return async (pass, input, signal) => {
     const { contextId } = input;
     checkErase({ ...input, by: "" });
-    if (await mayEndConversation(parts.ledger, input)) {
-      const { NoteTaker } = await import("./note-taker.ts");
-      const ended = AbortSignal.any([signal, AbortSignal.timeout(notingMsMax)]);
+    if (await mayEndConversation(parts.ledger, input))
       try {
-        await queue.run(pass.caller, ended, () =>
-          new NoteTaker(parts, pass.caller, ended).noteContext(contextId),
-        );
+        await note(pass, contextId, signal);
       } catch (error) {
         // A caller that has given up may be writing to the context again.
         signal.throwIfAborted();
@@ -38,7 +52,6 @@ export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: 
           why: readFailure(error).message,
         });
       }
-    }
     return await eraseEntries(pass, input, signal);
   };
 }
