@@ -7,6 +7,7 @@
  */
 
 import { erasureIn, type RecordedErasure, tombstone } from "../core/erasure.ts";
+import { LedgerError } from "../core/errors.ts";
 import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgePage, type RawPage, readRawPage } from "../damage/verification-page.ts";
 import type { ContextState } from "../ledger/context-state.ts";
@@ -35,6 +36,8 @@ export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "re
 interface CarryOutOptions {
   readonly log?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** A record that meets a damaged entry stays pending, and is no failure. */
+  readonly ignoresDamage?: boolean;
 }
 
 /** A record whose entries were overwritten. */
@@ -76,7 +79,8 @@ export class Eraser {
    * Carries out the committed records of one log, or of all. One that fails does not hold up the others. When `signal` fires, this
    * rejects at once, and unfinished records stay pending.
    */
-  async carryOut({ log: only, signal = new AbortController().signal }: CarryOutOptions = {}): Promise<void> {
+  async carryOut(options: CarryOutOptions = {}): Promise<void> {
+    const { log: only, signal = new AbortController().signal, ignoresDamage = false } = options;
     const { store, contexts, clock } = this.#parts;
     const failures: unknown[] = [];
     for (let after = { log: only ?? 0, sequence: 0 }; ;) {
@@ -99,7 +103,8 @@ export class Eraser {
           const pass = await orAborted(this.#once(state, pending, signal), signal);
           if (pass !== undefined) passes.push(pass);
         } catch (error) {
-          failures[0] ??= error;
+          const isDamage = error instanceof LedgerError && error.code === "DATA_LOSS";
+          if (!(ignoresDamage && isDamage)) failures[0] ??= error;
         }
       };
       await inTurns(clock, page, smallLanes, (pending) => carryOutOne(pending, true));

@@ -115,6 +115,10 @@ export class LocalErasures implements Erasures {
     if (await this.leads()) await this.#eraser.carryOut({ signal }).catch(rethrowForClient);
   }
 
+  async finishEarlier(signal: AbortSignal): Promise<void> {
+    await this.#eraser.carryOut({ signal, ignoresDamage: true }).catch(rethrowForClient);
+  }
+
   /** Puts contexts back on the lists that are hidden although they have entries. */
   async relistHidden(signal: AbortSignal, saved?: SavedSchedules): Promise<void> {
     this.#relisting ??= new ContextSchedule(

@@ -3,7 +3,10 @@ import { createLedgerClient } from "../../src/client/index.ts";
 import { NoteStore } from "../../src/conversations/erasure/halves/note-store.ts";
 import { halvesContextId } from "../../src/core/own-contexts.ts";
 import { LocalErasures } from "../../src/erasure/local-erasures.ts";
+import { StoreError } from "../../src/ledger/store-port.ts";
+import { StoreAccess } from "../../src/store/store-access.ts";
 import { send } from "../console/recorded-traces.ts";
+import { filesWith } from "../support/file-contents.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { cli, turnOf } from "./erasing.ts";
@@ -51,6 +54,21 @@ test("a user's repeated erasure is incomplete until the pending node has confirm
   expect((await erase("user-1")).code).toBe(0);
   const notes = await Array.fromAsync(client.get(halvesContextId));
   expect(notes.filter(({ key }) => key.startsWith("unconfirmed:"))).toEqual([]);
+});
+
+test("a user's erasure finishes an attempt that broke off before the wipe", async () => {
+  await client.append("broken/1", "message", { role: "user", content: "brokenword", user_id: "user-6" });
+  using _ = spyOn(LocalErasures.prototype, "finishPending").mockResolvedValue();
+  {
+    using _wipe = spyOn(StoreAccess.prototype, "wipe").mockRejectedValue(new StoreError("io", "no wipe"));
+    using _note = spyOn(NoteStore.prototype, "addUnconfirmed").mockResolvedValue();
+    await erase("user-6");
+    expect((await client.conversations({ prefix: "broken/" })).conversations).toEqual([]);
+    expect(filesWith(server.data, "brokenword")).not.toEqual([]);
+    expect(await erase("user-6")).toMatchObject({ code: 1, err: expect.stringContaining("no wipe") });
+  }
+  expect((await erase("user-6")).code).toBe(0);
+  expect(filesWith(server.data, "brokenword")).toEqual([]);
 });
 
 test("a pending erasure is noted although one beside it fails", async () => {

@@ -6,7 +6,7 @@ import { Eraser } from "../../src/erasure/eraser.ts";
 import { Recorder } from "../../src/erasure/recorder.ts";
 import type { ContextState } from "../../src/ledger/context-state.ts";
 import { appendMany, factsOf, get, type LedgerWorld } from "../support/ledger-world.ts";
-import { changePayload, erase, request, shape, worldOf } from "./erasing.ts";
+import { changePayload, erase, never, request, shape, worldOf } from "./erasing.ts";
 
 type State = { -readonly [Name in "id" | "head" | "cuts" | "shared" | "pin"]: ContextState[Name] };
 
@@ -94,6 +94,13 @@ test("a missing row fails the erasure", async () => {
   store.editPage = (page) => page.filter(({ sequence }) => sequence !== 1);
   expect(await factsOf(eraser.carryOut())).toMatchObject({ reason: "ENTRY_DAMAGED", sequence: 1 });
   expect(eraser.erased).toBe(0);
+});
+
+test("a damaged entry does not fail the finish of earlier erasures, and its record stays pending", async () => {
+  const { ledger, store, pendingCount } = await eraserWorld();
+  store.editPage = (page) => page.filter(({ sequence }) => sequence !== 1);
+  await ledger.erasures.finishEarlier(never);
+  expect(await pendingCount()).toBe(1);
 });
 
 test("the time of a damaged entry does not go into a record", async () => {

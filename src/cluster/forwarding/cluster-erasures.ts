@@ -122,6 +122,10 @@ export class ClusterErasures implements Erasures {
     return all.map(([nodeId, why]) => ({ node: view.nameOf(nodeId), why }));
   }
 
+  finishEarlier(signal: AbortSignal): Promise<void> {
+    return this.#local.erasures.finishEarlier(signal);
+  }
+
   async record(input: EraseInput, signal: AbortSignal): Promise<Recorded> {
     checkErase(input);
     // The leader may be of a version that cannot erase.

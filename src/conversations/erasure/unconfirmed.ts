@@ -43,6 +43,8 @@ export class ServerUnconfirmedErasures implements UnconfirmedErasures {
 
   async confirm(user: string, prefix: string): Promise<void> {
     try {
+      // An attempt that broke off has no note. Its chats may be off the lists, and still in an index or a file.
+      await this.#parts.erasures.finishEarlier(this.#signal);
       const notes = await this.#notes.unconfirmedOf(user);
       const own = notes.filter(
         ({ record }) => mayCover(prefix, record) && this.#pass.may(onContext("erase", record.contextId)),
