@@ -83,6 +83,7 @@ export class Eraser {
     const { log: only, signal = new AbortController().signal, ignoresDamage = false } = options;
     const { store, contexts, clock } = this.#parts;
     const failures: unknown[] = [];
+    const damage: LedgerError[] = [];
     for (let after = { log: only ?? 0, sequence: 0 }; ;) {
       const page = (await store.pendingErasures(after, pendingPage)).filter(
         ({ log }) => log === (only ?? log),
@@ -103,8 +104,8 @@ export class Eraser {
           const pass = await orAborted(this.#once(state, pending, signal), signal);
           if (pass !== undefined) passes.push(pass);
         } catch (error) {
-          const isDamage = error instanceof LedgerError && error.code === "DATA_LOSS";
-          if (!(ignoresDamage && isDamage)) failures[0] ??= error;
+          if (error instanceof LedgerError && error.code === "DATA_LOSS") damage[0] ??= error;
+          else failures[0] ??= error;
         }
       };
       await inTurns(clock, page, smallLanes, (pending) => carryOutOne(pending, true));
@@ -112,12 +113,13 @@ export class Eraser {
       signal.throwIfAborted();
       const isForgotten = passes.length > 0 && (await orAborted(this.#forget(passes, failures), signal));
       // A wipe can take minutes; closing the store ends it.
-      if (passes.length > 0 || failures.length > 0 || only !== undefined)
+      if (passes.length + failures.length + damage.length > 0 || only !== undefined)
         await orAborted(store.wipe(), signal);
       if (isForgotten) await this.#finish(passes);
       after = page.at(-1) ?? after;
       if (page.length < pendingPage) break;
     }
+    if (!ignoresDamage) failures.push(...damage);
     if (failures.length > 0) throw failures[0];
   }
 

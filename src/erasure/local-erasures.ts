@@ -6,6 +6,8 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { SequenceWaits } from "../ledger/sequence-waits.ts";
 import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store } from "../ledger/store-port.ts";
+import { orAborted } from "../tasks/or-aborted.ts";
+import { singleFlight } from "../tasks/serial.ts";
 import { createListCheck, type ListCheck } from "./complete-lists.ts";
 import { ContextSchedule, type Examine, type SavedSchedules } from "./context-schedule.ts";
 import type { DerivedData } from "./derived-data.ts";
@@ -33,6 +35,8 @@ export class LocalErasures implements Erasures {
   readonly #expiry: RetentionParts;
   readonly #retentions = new Map<RetentionRule, Retention>();
   readonly #derived: DerivedData[] = [];
+  /** Callers share the work, so no caller's signal may end it. */
+  readonly #finishAll = singleFlight(() => this.#eraser.carryOut({ ignoresDamage: true }));
   #relisting: ContextSchedule | undefined;
 
   constructor(parts: ErasureParts) {
@@ -116,7 +120,7 @@ export class LocalErasures implements Erasures {
   }
 
   async finishEarlier(signal: AbortSignal): Promise<void> {
-    await this.#eraser.carryOut({ signal, ignoresDamage: true }).catch(rethrowForClient);
+    await orAborted(this.#finishAll().catch(rethrowForClient), signal);
   }
 
   /** Puts contexts back on the lists that are hidden although they have entries. */

@@ -71,8 +71,8 @@ export function startRelisting({
   return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
 }
 
-/** The message of an error about a context has its id, which does not belong in a notice. */
-function causeOf(error: unknown): string {
+/** The message of an error about a context has its id, which belongs neither in a notice nor in an answer to another caller. */
+export function causeOf(error: unknown): string {
   return error instanceof LedgerError && error.facts.field === "context_id"
     ? error.facts.reason
     : asError(error).message;

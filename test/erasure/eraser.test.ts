@@ -99,8 +99,24 @@ test("a missing row fails the erasure", async () => {
 test("a damaged entry does not fail the finish of earlier erasures, and its record stays pending", async () => {
   const { ledger, store, pendingCount } = await eraserWorld();
   store.editPage = (page) => page.filter(({ sequence }) => sequence !== 1);
+  const wipe = spyOn(store, "wipe");
   await ledger.erasures.finishEarlier(never);
   expect(await pendingCount()).toBe(1);
+  expect(wipe).toHaveBeenCalledTimes(1);
+});
+
+test("a caller that gives up does not end the earlier erasures for another", async () => {
+  const { ledger, store, pendingCount } = await eraserWorld();
+  const impatient = new AbortController();
+  store.editPage = (page) => {
+    impatient.abort();
+    return page;
+  };
+  const results = await Promise.allSettled(
+    [impatient.signal, never].map((signal) => ledger.erasures.finishEarlier(signal)),
+  );
+  expect(results.map(({ status }) => status)).toEqual(["rejected", "fulfilled"]);
+  expect([await shape(ledger, "c"), await pendingCount()]).toEqual(["- p2 R", 0]);
 });
 
 test("the time of a damaged entry does not go into a record", async () => {

@@ -7,8 +7,8 @@
 
 import type { Pass } from "../../access/pass.ts";
 import { onContext } from "../../access/scopes.ts";
-import { readFailure } from "../../client/failure.ts";
 import type { EntryReference } from "../../core/causes.ts";
+import { causeOf } from "../../erasure/upkeep.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { NoteStore } from "./halves/note-store.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
@@ -60,9 +60,7 @@ export class ServerUnconfirmedErasures implements UnconfirmedErasures {
       await this.#notes.eraseUnconfirmed(confirmed, this.#signal);
     } catch (error) {
       this.#signal.throwIfAborted();
-      this.#gaps.add(
-        `earlier attempts could not be checked (${readFailure(error).message}); repeat the erasure`,
-      );
+      this.#gaps.add(`earlier attempts could not be checked (${causeOf(error)}); repeat the erasure`);
     }
   }
 
