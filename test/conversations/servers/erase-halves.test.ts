@@ -121,6 +121,12 @@ function withoutNotes(): Disposable {
   );
 }
 
+function withoutComparison(): Disposable {
+  return spyOn(RelatedRows.prototype, "namesakesOf").mockImplementation(() =>
+    Promise.reject(new Error("the catalog is behind")),
+  );
+}
+
 const requests = [
   ...sides.map((side) => ({
     name: `the ${side} id`,
@@ -179,13 +185,22 @@ test.each(requests)(
   },
 );
 
-test.each(["stored", "traced", "both"] as const)(
-  "a reused id keeps the other user's chat, with the user in %s",
-  async (userIn) => {
+test.each([
+  ["stored", "compared"],
+  ["traced", "compared"],
+  ["both", "compared"],
+  ["stored", "not compared"],
+  ["both", "not compared"],
+] as const)(
+  "a reused id keeps the other user's chat, with the user in %s, and halves that were %s",
+  async (userIn, halves) => {
     for (const isSecondDeleted of withRepeats([false], [true]))
       for (const isFirstErased of [true, false]) {
         const first = await new Visit(userIn).talk();
-        await first.deleteThread();
+        {
+          using _ = halves === "compared" ? undefined : withoutComparison();
+          await first.deleteThread();
+        }
         const second = await new Visit(userIn, first.name).talk();
         if (isSecondDeleted) await second.deleteThread();
         const [gone, kept] = isFirstErased ? [first, second] : [second, first];
@@ -198,6 +213,15 @@ test.each(["stored", "traced", "both"] as const)(
       }
   },
 );
+
+test("a deleted thread without traces does not lead to those of the next user of its id", async () => {
+  const first = await new Visit("stored").store();
+  await first.deleteThread();
+  await Bun.sleep(2);
+  const second = await new Visit("stored", first.name).talk();
+  expect((await erasedBy(client, { user: first.user })).stays[first.ids.traced] ?? "").not.toContain("half");
+  expect(await second.left()).toBe(5);
+});
 
 test("a token that may erase only one half leaves the link, and learns nothing from it", async () => {
   const ofTraces = await clientWith("read:otel/*", "erase:otel/*");
@@ -222,10 +246,10 @@ test("threads that are deleted while the catalog is behind still lead from their
   const visits = await Array.fromAsync({ length: 5 }, () => new Visit("stored").talk());
   const others = await Array.fromAsync(visits, ({ name }) => new Visit("stored", name, "globex/").talk());
   {
-    const caughtUp = Promise.withResolvers<never>();
+    const caughtUp = Promise.withResolvers<never[]>();
     using _ = spyOn(RelatedRows.prototype, "namesakesOf").mockReturnValue(caughtUp.promise);
     await Promise.all(visits.map((visit) => visit.deleteThread()));
-    caughtUp.reject(new Error("the call has ended"));
+    caughtUp.resolve([]);
   }
   for (const visit of visits) {
     expect(await erasedBy(client, { user: visit.user })).toMatchObject({ complete: true });

@@ -7,7 +7,7 @@
 import { readFailure } from "../../../client/failure.ts";
 import type { Chat } from "../chats.ts";
 import type { Erasure } from "../request.ts";
-import { isStored, type StoredNote } from "./note.ts";
+import { hasHalf, isStored, type Note, type StoredNote } from "./note.ts";
 
 /** Returns the added notes. A note that fails, as on a full disk, does not stop the erasure. */
 export async function noteChats({ port, notices }: Erasure, chats: readonly Chat[]): Promise<StoredNote[]> {
@@ -15,6 +15,7 @@ export async function noteChats({ port, notices }: Erasure, chats: readonly Chat
   try {
     for (const chat of chats) {
       for (const note of chat.notes) if (!isStored(note)) notes.push(await port.links?.add(note));
+      for (const note of notesOnKeptTraces(chat)) if (!isStored(note)) await port.links?.add(note);
       if (chat.currentId !== undefined) notes.push(await port.links?.noteChat(chat.currentId));
     }
   } catch (error) {
@@ -22,6 +23,12 @@ export async function noteChats({ port, notices }: Erasure, chats: readonly Chat
     notices.add(`a half of a chat that stays can be found only by its own id: ${readFailure(error).message}`);
   }
   return notes.filter((note) => note !== undefined);
+}
+
+/** They lead an earlier user of the id to the traces that stay, and must outlast the stored half. */
+function notesOnKeptTraces({ plans, otherNotes }: Chat): Note[] {
+  const keeping = plans.filter(({ keepsTraces }) => keepsTraces === true);
+  return otherNotes.filter((note) => keeping.some(({ id }) => hasHalf(note, id)));
 }
 
 /** Adds a gap, without an id, if a chat has a half that the caller may not read. */

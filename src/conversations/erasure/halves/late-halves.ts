@@ -79,9 +79,15 @@ export async function withLateHalves(
 
 /** True for a traced conversation that is not known to be of this chat or of another. */
 function isFree(row: Row, note: Note, rivals: readonly Note[]): boolean {
-  if (!isTraced(row) || row.twins.length > 0 || note.unrelated?.includes(row.id) === true) return false;
+  if (!isTraced(row) || note.unrelated?.includes(row.id) === true) return false;
+  if (row.twins.length > 0 && !isReused(row, note)) return false;
   if ([note, ...rivals].some((each) => hasHalf(each, row.id))) return false;
   return !areOtherUsers(usersOfNote(note), row.users.map(digestOf));
+}
+
+/** True if it began before the note, and has been joined to a later thread with the noted id. */
+function isReused({ twins, steps }: Row, note: Note): boolean {
+  return twins.some((id) => hasHalf(note, id)) && steps.some(({ timeMs }) => timeMs <= note.atMs);
 }
 
 /** True if it may as well belong to another stored conversation. */

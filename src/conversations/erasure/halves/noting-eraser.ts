@@ -32,7 +32,12 @@ export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: 
     };
     try {
       await attempt(comparisons, (taker) => taker.noteContext(contextId));
-    } catch {
+    } catch (error) {
+      signal.throwIfAborted();
+      log.warn("a context is erased without a search for its other halves", {
+        contextId,
+        why: readFailure(error).message,
+      });
       // The thread may be the only place that names its user.
       await attempt(loneNotes, (taker) => taker.noteContextAlone(contextId));
     }
