@@ -60,8 +60,9 @@ test("a user's erasure finishes an attempt that broke off before the wipe", asyn
   await client.append("broken/1", "message", { role: "user", content: "brokenword", user_id: "user-6" });
   using _ = spyOn(LocalErasures.prototype, "finishPending").mockResolvedValue();
   {
-    using _wipe = spyOn(StoreAccess.prototype, "wipe").mockRejectedValue(new StoreError("io", "no wipe"));
-    using _note = spyOn(NoteStore.prototype, "addUnconfirmed").mockResolvedValue();
+    using crash = new DisposableStack();
+    crash.use(spyOn(StoreAccess.prototype, "wipe").mockRejectedValue(new StoreError("io", "no wipe")));
+    crash.use(spyOn(NoteStore.prototype, "addUnconfirmed").mockResolvedValue());
     await erase("user-6");
     expect((await client.conversations({ prefix: "broken/" })).conversations).toEqual([]);
     expect(filesWith(server.data, "brokenword")).not.toEqual([]);
