@@ -223,6 +223,29 @@ test("a deleted thread without traces does not lead to those of the next user of
   expect(await second.left()).toBe(5);
 });
 
+test.each([
+  ["is free", false],
+  ["has a third user", true],
+])(
+  "an uncompared thread does not take the traces of an earlier user if its id %s",
+  async (_name, isTaken) => {
+    const first = await new Visit("stored").talk();
+    {
+      using _ = withoutNotes();
+      await first.deleteThread();
+    }
+    const second = await new Visit("stored", first.name).talk();
+    {
+      using _ = withoutComparison();
+      await second.deleteThread();
+    }
+    if (isTaken) await new Visit("stored", first.name).talk();
+    const { stays } = await erasedBy(client, { user: second.user });
+    expect(await first.left()).toBe(2);
+    expect(stays[first.ids.traced]).toContain("may be the other half");
+  },
+);
+
 test("a token that may erase only one half leaves the link, and learns nothing from it", async () => {
   const ofTraces = await clientWith("read:otel/*", "erase:otel/*");
   for (const read of ["read:chats/*", "read:*"]) {

@@ -15,6 +15,7 @@ import { areOtherUsers, haveOneTenant, oppositesOf } from "./namesakes.ts";
 import {
   digestOf,
   hasHalf,
+  isStored,
   isTraced,
   type Note,
   type NotedHalf,
@@ -28,6 +29,8 @@ interface Lifetime {
   readonly lastMs: number;
   readonly erasedMs: number;
   readonly size: number;
+  /** True if an entry was appended after all before it had been erased. */
+  readonly hasEarlierUse: boolean;
 }
 
 /** Some frameworks store a turn only at its end. */
@@ -65,15 +68,17 @@ export async function withLateHalves(
   const near = oppositesOf(stored, free).filter(({ id }) => !note.doubtful.includes(id));
   const certain = free.filter((row) => randomIdMarksOf(row).some((mark) => marks.includes(mark)));
   const fitting = near.filter((row) => fits(note, stored, lifetime, row) && !isContested(row, rivals));
-  const late = [certain, fitting].find(({ length }) => length === 1) ?? [];
-  if (late.length + near.length === 0) return undefined;
+  const matched = [certain, fitting].find(({ length }) => length === 1) ?? [];
+  const late = matched.filter((row) => !mayHaveEarlierTraces(row, note, lifetime));
+  const named = new Set([...near, ...matched].map(({ id }) => id)).difference(new Set(note.doubtful));
+  if (late.length + named.size === 0) return undefined;
   const halfOf = ({ id, source, users }: Row): NotedHalf => ({
     id,
     source,
     size: 0,
     users: users.length === 1 ? users.map(digestOf) : [],
   });
-  const doubtful = [...note.doubtful, ...near.map(({ id }) => id)].filter((id) => id !== late[0]?.id);
+  const doubtful = [...note.doubtful, ...named].filter((id) => id !== late[0]?.id);
   return { atMs, halves: [...halves, ...late.map(halfOf)], doubtful, unrelated, marks };
 }
 
@@ -88,6 +93,11 @@ function isFree(row: Row, note: Note, rivals: readonly Note[]): boolean {
 /** True if it began before the note, and has been joined to a later thread with the noted id. */
 function isReused({ twins, steps }: Row, note: Note): boolean {
   return twins.some((id) => hasHalf(note, id)) && steps.some(({ timeMs }) => timeMs <= note.atMs);
+}
+
+/** A note takes all traces before its time, so a guess must not give it those of the id's earlier users. */
+function mayHaveEarlierTraces({ twins }: Row, note: Note, { hasEarlierUse }: Lifetime): boolean {
+  return hasEarlierUse && (twins.length > 0 || (isStored(note) && note.unrelated === undefined));
 }
 
 /** True if it may as well belong to another stored conversation. */
@@ -118,12 +128,16 @@ function mayBeSiblings({ id, source }: NotedHalf, traced: Row): boolean {
 async function lifetimeOf(port: ErasurePort, id: string, through: number): Promise<Lifetime | undefined> {
   return await port.read(async (outlines) => {
     let lifetime: Lifetime | undefined;
+    let allErasedMs = 0;
     for await (const { sequence, appendedAtNs, erased, metadata } of outlines.entries(id, 0n, true)) {
       if (sequence > through) break;
       if (erasesMetadataName in metadata) continue;
       if (erased === undefined) return undefined;
       const [lastMs, erasedMs] = [Number(appendedAtNs) / 1e6, Number(erased.erasedAtNs) / 1e6];
-      lifetime = { firstMs: lifetime?.firstMs ?? lastMs, lastMs, erasedMs, size: Number(sequence) };
+      const hasEarlierUse = lifetime !== undefined && (lifetime.hasEarlierUse || allErasedMs <= lastMs);
+      allErasedMs = Math.max(allErasedMs, erasedMs);
+      const firstMs = lifetime?.firstMs ?? lastMs;
+      lifetime = { firstMs, lastMs, erasedMs, size: Number(sequence), hasEarlierUse };
     }
     return lifetime;
   });
