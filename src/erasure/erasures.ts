@@ -5,7 +5,7 @@
  */
 
 import type { EntryReference } from "../core/causes.ts";
-import { type LedgerError, quote } from "../core/errors.ts";
+import { asError, LedgerError, quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
 import { isNeverErased } from "../core/own-contexts.ts";
 import { patternHint } from "../core/context-pattern.ts";
@@ -98,4 +98,11 @@ export function nothingToErase(contextId: string): LedgerError {
     value: contextId,
     remedy,
   });
+}
+
+/** The message of an error about a context has its id, which belongs neither in a notice nor in an answer to another caller. */
+export function causeOf(error: unknown): string {
+  return error instanceof LedgerError && error.facts.field === "context_id"
+    ? error.facts.reason
+    : asError(error).message;
 }

@@ -4,12 +4,12 @@
  * @module
  */
 
-import { asError, LedgerError } from "../core/errors.ts";
 import type { Log, Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import { type RetentionRule, roundMs } from "../core/retention.ts";
 import { allJobs, type BackgroundJob, type JobSpec, startJob } from "../tasks/background-job.ts";
 import { reportingDelays } from "./delayed-contexts.ts";
+import { causeOf } from "./erasures.ts";
 import { relistingMs } from "./hidden-contexts.ts";
 import type { LocalErasures } from "./local-erasures.ts";
 import type { RetentionPeers } from "./retention.ts";
@@ -69,11 +69,4 @@ export function startRelisting({
   const run = (signal: AbortSignal): Promise<number> =>
     local.relistHidden(signal, peers.saved).then(() => relistingMs);
   return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
-}
-
-/** The message of an error about a context has its id, which belongs neither in a notice nor in an answer to another caller. */
-export function causeOf(error: unknown): string {
-  return error instanceof LedgerError && error.facts.field === "context_id"
-    ? error.facts.reason
-    : asError(error).message;
 }

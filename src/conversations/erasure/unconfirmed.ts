@@ -8,7 +8,7 @@
 import type { Pass } from "../../access/pass.ts";
 import { onContext } from "../../access/scopes.ts";
 import type { EntryReference } from "../../core/causes.ts";
-import { causeOf } from "../../erasure/upkeep.ts";
+import { causeOf } from "../../erasure/erasures.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { NoteStore } from "./halves/note-store.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
