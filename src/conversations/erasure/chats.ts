@@ -158,6 +158,7 @@ async function erasOf(
       note,
       stored: await storedStateOf(port, note),
       isNamed: user === undefined ? isAbout(note, ids) : namesUser(note, user),
+      sinceMs: user === undefined ? 0 : (note.sinceMs ?? 0),
     }),
   );
 }

@@ -1,6 +1,6 @@
 /** The halves of a chat stay linked when one of them is erased. */
 
-import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { afterAll, describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import * as rows from "../../../src/catalog/read-row.ts";
 import { RelatedRows } from "../../../src/catalog/related-rows.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
@@ -223,28 +223,51 @@ test("a deleted thread without traces does not lead to those of the next user of
   expect(await second.left()).toBe(5);
 });
 
-test.each([
-  ["is free", false],
-  ["has a third user", true],
-])(
-  "an uncompared thread does not take the traces of an earlier user if its id %s",
-  async (_name, isTaken) => {
-    const first = await new Visit("stored").talk();
-    {
-      using _ = withoutNotes();
-      await first.deleteThread();
-    }
-    const second = await new Visit("stored", first.name).talk();
-    {
-      using _ = withoutComparison();
-      await second.deleteThread();
-    }
-    if (isTaken) await new Visit("stored", first.name).talk();
-    const { stays } = await erasedBy(client, { user: second.user });
-    expect(await first.left()).toBe(2);
-    expect(stays[first.ids.traced]).toContain("may be the other half");
-  },
-);
+/** Returns the two users of an id, whose threads are deleted: the first under `firstFault`, the second without a comparison. */
+async function deletedTwice(firstFault: (() => Disposable) | undefined): Promise<[Visit, Visit]> {
+  const first = await new Visit("stored").talk();
+  {
+    using _ = firstFault?.();
+    await first.deleteThread();
+  }
+  const second = await new Visit("stored", first.name).talk();
+  using _ = withoutComparison();
+  await second.deleteThread();
+  return [first, second];
+}
+
+describe.each([
+  ["no note", withoutNotes],
+  ["a note of the thread alone", withoutComparison],
+  ["a note of both halves", undefined],
+])("an id whose first user has %s, and whose second user's thread was not compared", (_note, firstFault) => {
+  test.each([
+    ["is free", false, {}],
+    ["is free, with the traced prefix", false, { prefix: "otel/" }],
+    ["has a third user", true, {}],
+  ])("loses only the second user's traces if it %s", async (_name, isTaken, options) => {
+    const [first, second] = await deletedTwice(firstFault);
+    const third = isTaken ? await new Visit("stored", first.name).talk() : undefined;
+    const { stays } = await erasedBy(client, { user: second.user, ...options });
+    expect([await first.left(), await second.left(), await third?.left()]).toEqual([2, 0, third && 5]);
+    expect(stays[first.ids.traced]).toContain("another use of this id");
+  });
+
+  test("keeps the traces of both when a third user is erased", async () => {
+    const [first, second] = await deletedTwice(firstFault);
+    const third = await new Visit("stored", first.name).talk();
+    await erasedBy(client, { user: third.user });
+    expect([await first.left(), await second.left(), await third.left()]).toEqual([2, 2, 0]);
+    await erasedBy(client, { user: second.user });
+    expect([await first.left(), await second.left()]).toEqual([2, 0]);
+  });
+
+  test("loses all traces when it is erased itself", async () => {
+    const [first, second] = await deletedTwice(firstFault);
+    await erasedBy(client, { conversationId: second.ids.stored });
+    expect([await first.left(), await second.left()]).toEqual([0, 0]);
+  });
+});
 
 test("a token that may erase only one half leaves the link, and learns nothing from it", async () => {
   const ofTraces = await clientWith("read:otel/*", "erase:otel/*");

@@ -17,6 +17,8 @@ export interface Era {
   readonly stored: "intact" | "erased" | "reused";
   /** True if the request names this chat. */
   readonly isNamed: boolean;
+  /** The request takes only traces that arrived after this time. */
+  readonly sinceMs: number;
 }
 
 /** A turn that runs while its thread is deleted goes on for a while. */
@@ -41,7 +43,7 @@ export function isInNamedEra(trace: TraceFacts, eras: readonly Era[], isCurrent:
   const later = eras.filter((era) => isBeforeEnd(trace, era));
   const [own] = later;
   if (own !== undefined && isAnothers(own)) return false;
-  return isCurrent || later.some(({ isNamed }) => isNamed);
+  return isCurrent || later.some(({ isNamed, sinceMs }) => isNamed && sinceMs < trace.arrivalMs);
 }
 
 function isBeforeEnd({ arrivalMs, startMs, users }: TraceFacts, { note, stored }: Era): boolean {

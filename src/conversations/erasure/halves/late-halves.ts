@@ -29,8 +29,8 @@ interface Lifetime {
   readonly lastMs: number;
   readonly erasedMs: number;
   readonly size: number;
-  /** True if an entry was appended after all before it had been erased. */
-  readonly hasEarlierUse: boolean;
+  /** The last time at which all entries were erased and more followed. Missing if the id was used only once. */
+  readonly earlierUseEndMs: number | undefined;
 }
 
 /** Some frameworks store a turn only at its end. */
@@ -68,18 +68,18 @@ export async function withLateHalves(
   const near = oppositesOf(stored, free).filter(({ id }) => !note.doubtful.includes(id));
   const certain = free.filter((row) => randomIdMarksOf(row).some((mark) => marks.includes(mark)));
   const fitting = near.filter((row) => fits(note, stored, lifetime, row) && !isContested(row, rivals));
-  const matched = [certain, fitting].find(({ length }) => length === 1) ?? [];
-  const late = matched.filter((row) => !mayHaveEarlierTraces(row, note, lifetime));
-  const named = new Set([...near, ...matched].map(({ id }) => id)).difference(new Set(note.doubtful));
-  if (late.length + named.size === 0) return undefined;
+  const late = [certain, fitting].find(({ length }) => length === 1) ?? [];
+  if (late.length + near.length === 0) return undefined;
   const halfOf = ({ id, source, users }: Row): NotedHalf => ({
     id,
     source,
     size: 0,
     users: users.length === 1 ? users.map(digestOf) : [],
   });
-  const doubtful = [...note.doubtful, ...named].filter((id) => id !== late[0]?.id);
-  return { atMs, halves: [...halves, ...late.map(halfOf)], doubtful, unrelated, marks };
+  const doubtful = [...note.doubtful, ...near.map(({ id }) => id)].filter((id) => id !== late[0]?.id);
+  // The tombstones stand for all uses of the id, a stored note only for the last.
+  const sinceMs = late.length > 0 && isStored(note) ? lifetime.earlierUseEndMs : note.sinceMs;
+  return { atMs, sinceMs, halves: [...halves, ...late.map(halfOf)], doubtful, unrelated, marks };
 }
 
 /** True for a traced conversation that is not known to be of this chat or of another. */
@@ -93,11 +93,6 @@ function isFree(row: Row, note: Note, rivals: readonly Note[]): boolean {
 /** True if it began before the note, and has been joined to a later thread with the noted id. */
 function isReused({ twins, steps }: Row, note: Note): boolean {
   return twins.some((id) => hasHalf(note, id)) && steps.some(({ timeMs }) => timeMs <= note.atMs);
-}
-
-/** A note takes all traces before its time, so a guess must not give it those of the id's earlier users. */
-function mayHaveEarlierTraces({ twins }: Row, note: Note, { hasEarlierUse }: Lifetime): boolean {
-  return hasEarlierUse && (twins.length > 0 || (isStored(note) && note.unrelated === undefined));
 }
 
 /** True if it may as well belong to another stored conversation. */
@@ -134,10 +129,11 @@ async function lifetimeOf(port: ErasurePort, id: string, through: number): Promi
       if (erasesMetadataName in metadata) continue;
       if (erased === undefined) return undefined;
       const [lastMs, erasedMs] = [Number(appendedAtNs) / 1e6, Number(erased.erasedAtNs) / 1e6];
-      const hasEarlierUse = lifetime !== undefined && (lifetime.hasEarlierUse || allErasedMs <= lastMs);
+      const beginsUse = lifetime !== undefined && allErasedMs <= lastMs;
+      const earlierUseEndMs = beginsUse ? allErasedMs : lifetime?.earlierUseEndMs;
       allErasedMs = Math.max(allErasedMs, erasedMs);
       const firstMs = lifetime?.firstMs ?? lastMs;
-      lifetime = { firstMs, lastMs, erasedMs, size: Number(sequence), hasEarlierUse };
+      lifetime = { firstMs, lastMs, erasedMs, size: Number(sequence), earlierUseEndMs };
     }
     return lifetime;
   });

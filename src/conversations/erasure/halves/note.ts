@@ -22,6 +22,8 @@ export interface NotedHalf {
 /** A chat just before the erasure of a half. */
 export interface Note {
   readonly atMs: number;
+  /** Traces that had arrived by then are those of an earlier use of the id. Set only with a half that was matched later. */
+  readonly sinceMs?: number | undefined;
   readonly halves: readonly NotedHalf[];
   /** The namesakes that may be halves too. */
   readonly doubtful: readonly string[];
