@@ -248,9 +248,11 @@ describe.each([
   ])("loses only the second user's traces if it %s", async (_name, isTaken, options) => {
     const [first, second] = await deletedTwice(firstFault);
     const third = isTaken ? await new Visit("stored", first.name).talk() : undefined;
-    const { stays } = await erasedBy(client, { user: second.user, ...options });
-    expect([await first.left(), await second.left(), await third?.left()]).toEqual([2, 0, third && 5]);
-    expect(stays[first.ids.traced]).toContain("another use of this id");
+    for (let round = 0; round < 2; round += 1) {
+      const { stays } = await erasedBy(client, { user: second.user, ...options });
+      expect([await first.left(), await second.left(), await third?.left()]).toEqual([2, 0, third && 5]);
+      expect(stays[first.ids.traced]).toContain("another use of this id");
+    }
   });
 
   test("keeps the traces of both when a third user is erased", async () => {
@@ -262,10 +264,13 @@ describe.each([
     expect([await first.left(), await second.left()]).toEqual([2, 0]);
   });
 
-  test("loses all traces when it is erased itself", async () => {
-    const [first, second] = await deletedTwice(firstFault);
-    await erasedBy(client, { conversationId: second.ids.stored });
-    expect([await first.left(), await second.left()]).toEqual([0, 0]);
+  test("loses all traces and notes when it is erased itself", async () => {
+    for (const isUserErased of [false, true]) {
+      const [first, second] = await deletedTwice(firstFault);
+      if (isUserErased) await erasedBy(client, { user: second.user });
+      await erasedBy(client, { conversationId: second.ids.stored });
+      expect([await first.left(), await second.left(), await second.notes()]).toEqual([0, 0, 0]);
+    }
   });
 });
 

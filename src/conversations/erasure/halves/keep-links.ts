@@ -45,6 +45,12 @@ export async function reportHiddenHalves(
       );
 }
 
+/** The traces before a note's `sinceMs` may be the same user's, so the note stays and names them in each repetition. */
+function settledIdsOf({ plans, notes }: Chat): string[] {
+  const isBounded = notes.some(({ sinceMs }) => sinceMs !== undefined);
+  return plans.filter(({ keepsTraces }) => !(isBounded && keepsTraces === true)).map(({ id }) => id);
+}
+
 /** After a gap, only the notes go whose conversations are all erased. */
 export async function releaseNotes(
   { port }: Erasure,
@@ -52,7 +58,7 @@ export async function releaseNotes(
   added: readonly StoredNote[],
 ): Promise<void> {
   const notes = [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added];
-  const settled = port.gaps.size > 0 ? [] : chats.flatMap(({ plans }) => plans.map(({ id }) => id));
+  const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
   try {
     await port.links?.release(notes, new Set(settled));
     await port.links?.release(
