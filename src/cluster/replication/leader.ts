@@ -283,5 +283,5 @@ function isLong(lead: Lead | undefined): boolean {
 
 /** What is left to say of copies when answers to what was committed are still on their way. */
 function lastCounts({ holders, committed, required }: Lead): CopyCounts {
-  return { holders, copiesOf: (sequence) => (sequence <= committed ? required : 1) };
+  return { holders, required, copiesOf: (sequence) => (sequence <= committed ? required : 1) };
 }

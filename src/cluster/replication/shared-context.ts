@@ -1,6 +1,7 @@
 import { sameEpoch } from "../rules/epoch.ts";
 import { ofContext } from "../rules/failures.ts";
 import { assignsAlike } from "../rules/search-share.ts";
+import { sameHolders } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
@@ -17,6 +18,8 @@ const freshBytesMax = 8 * 1024 * 1024;
 /** Knows which holders have which entries. */
 export interface CopyCounts {
   readonly holders: readonly string[];
+  /** The number of holders that have an entry once it is committed. */
+  readonly required: number;
   copiesOf(sequence: number): number;
 }
 
@@ -110,9 +113,14 @@ export class SharedContext implements SharedState {
     this.#held.push({ unit, through });
   }
 
-  /** Returns how many holders are known to have an entry: who is not the leader knows of itself. */
+  /** Returns how many holders are known to have an entry, also if a later leader has committed it. A node that never led counts itself. */
   copiesOf(sequence: number): number {
-    return this.counts?.copiesOf(sequence) ?? 1;
+    const { counts } = this;
+    if (counts === undefined) return 1;
+    const copies = counts.copiesOf(sequence);
+    if (copies >= counts.required || sequence > (this.#state.head?.latest ?? 0)) return copies;
+    // Other holders may have committed it with fewer copies.
+    return sameHolders(counts.holders, this.#replica.holders) ? counts.required : copies;
   }
 
   /** How many nodes are meant to have each entry: of those that {@link copiesOf} counts. */

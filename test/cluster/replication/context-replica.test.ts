@@ -33,6 +33,20 @@ test("what a home has on its way to the disk when another follows it is not take
   await appended;
 });
 
+test("a former leader counts the required copies for a retry of an entry that the next leader has committed", async () => {
+  using node = new OneNode();
+  const { replication, ledger } = node;
+  await replication.lead(contextId);
+  const keyed = { idempotencyKey: "once" };
+  const first = factsOf(append(ledger, contextId, keyed));
+  const replica = await replication.open(contextId);
+  while (replica.latest === 0) await nextTurn();
+  const target = await replica.position();
+  await replication.answers.adopt({ contextId, epoch, holders, target, committed: 1 }, second);
+  expect(await first).toMatchObject({ code: "UNAVAILABLE" });
+  expect(await append(ledger, contextId, keyed)).toMatchObject({ duplicate: true, copies: 2, holders: 3 });
+});
+
 test("rows of an earlier writer that come while a history is adopted are not taken for part of it", async () => {
   using node = new OneNode();
   const { replication, store, fake } = node;
