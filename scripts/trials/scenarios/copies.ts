@@ -1,7 +1,8 @@
 /** Stories about data directories of which there are two. */
 
-import { cp, rename, rm } from "node:fs/promises";
+import { cp, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { type Lineage, passed, type Run } from "../../../src/cluster/rules/runs.ts";
 import { until } from "../../../test/support/until.ts";
 import { call, type Json, methods, mustCall } from "../world/call.ts";
 import { TrialNode } from "../world/node.ts";
@@ -10,6 +11,8 @@ import type { Scenario, Trial } from "./scenario.ts";
 
 interface Story {
   readonly what: string;
+  /** True if the copy lacks entries of the original, and must be refused. */
+  readonly isCopyOutdated?: boolean;
   readonly run: (pair: Pair) => Promise<void>;
 }
 
@@ -44,12 +47,13 @@ const stories: readonly Story[] = [
   },
   {
     what: "the directory is copied as the node runs, which then goes on, and is killed before the copy starts",
-    run: async ({ original, makeCopy, load }) => {
+    isCopyOutdated: true,
+    run: async ({ original, others, makeCopy, load }) => {
       // As a snapshot of its disk has it, at one moment.
       original.stop();
       const copy = await makeCopy();
       original.resume();
-      await load();
+      await knownAsOutdated(copy, others);
       await original.kill();
       await copy.start();
       await load();
@@ -60,12 +64,21 @@ const stories: readonly Story[] = [
 
 interface Pair {
   readonly original: TrialNode;
+  /** The other nodes of the cluster. */
+  readonly others: readonly TrialNode[];
   /** Copies the directory of the original as it is. */
   readonly makeCopy: () => Promise<TrialNode>;
   readonly load: () => Promise<void>;
 }
 
+/** The content of `runs.json`. */
+interface Runs {
+  readonly own: Lineage;
+  readonly others: Readonly<Record<string, Run>>;
+}
+
 const decidedMsMax = 30_000;
+const reportedMsMax = 30_000;
 const keptMsMax = 30_000;
 
 export const copiedDirectory: Scenario = {
@@ -84,7 +97,8 @@ export const copiedDirectory: Scenario = {
   },
 };
 
-async function runTwice(trial: Trial, { what, run }: Story, entries: Kept[]): Promise<readonly string[]> {
+async function runTwice(trial: Trial, story: Story, entries: Kept[]): Promise<readonly string[]> {
+  const { what, isCopyOutdated = false, run } = story;
   const { cluster, random, load } = trial;
   const original = random.pick(cluster.nodes);
   const { settings } = original;
@@ -95,7 +109,7 @@ async function runTwice(trial: Trial, { what, run }: Story, entries: Kept[]): Pr
     await cp(settings.data, data, { recursive: true });
     return copy;
   };
-  await run({ original, makeCopy, load });
+  await run({ original, others: cluster.nodes.filter((node) => node !== original), makeCopy, load });
   const ready = async (): Promise<readonly TrialNode[]> => {
     const pair = [original, copy];
     const answers = await Promise.all(pair.map(isReady));
@@ -120,7 +134,21 @@ async function runTwice(trial: Trial, { what, run }: Story, entries: Kept[]): Pr
     await original.start();
   } else await rm(data, { recursive: true });
   await cluster.formed();
-  return winners.length > 1 ? ["both are ready"] : [];
+  if (winners.length > 1) return ["both are ready"];
+  return isCopyOutdated && winners.includes(copy) ? ["the outdated copy is ready"] : [];
+}
+
+/** A node reports its progress only once a second, and a copy that was made since the last report cannot be recognised. */
+async function knownAsOutdated(copy: TrialNode, others: readonly TrialNode[]): Promise<void> {
+  const { own } = await runsOf(copy);
+  const isAhead = (known: Run): boolean => known.run === own.at(-1)?.run && passed(own, known) === undefined;
+  const allKnow = async (): Promise<boolean> =>
+    (await Promise.all(others.map(runsOf))).every((runs) => Object.values(runs.others).some(isAhead));
+  await until("the other nodes know that the original is ahead of its copy", allKnow, reportedMsMax);
+}
+
+async function runsOf({ settings }: TrialNode): Promise<Runs> {
+  return JSON.parse(await readFile(join(settings.data, "runs.json"), "utf8")) as Runs;
 }
 
 /** Returns what `/readyz` says, or why it says nothing. */
