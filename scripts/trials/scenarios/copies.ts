@@ -2,7 +2,8 @@
 
 import { cp, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Lineage, passed, type Run } from "../../../src/cluster/rules/runs.ts";
+import type { RunFileContent } from "../../../src/cluster/peers/run-file.ts";
+import { passed, type Run } from "../../../src/cluster/rules/runs.ts";
 import { until } from "../../../test/support/until.ts";
 import { call, type Json, methods, mustCall } from "../world/call.ts";
 import { TrialNode } from "../world/node.ts";
@@ -69,12 +70,6 @@ interface Pair {
   /** Copies the directory of the original as it is. */
   readonly makeCopy: () => Promise<TrialNode>;
   readonly load: () => Promise<void>;
-}
-
-/** The content of `runs.json`. */
-interface Runs {
-  readonly own: Lineage;
-  readonly others: Readonly<Record<string, Run>>;
 }
 
 const decidedMsMax = 30_000;
@@ -147,8 +142,8 @@ async function knownAsOutdated(copy: TrialNode, others: readonly TrialNode[]): P
   await until("the other nodes know that the original is ahead of its copy", allKnow, reportedMsMax);
 }
 
-async function runsOf({ settings }: TrialNode): Promise<Runs> {
-  return JSON.parse(await readFile(join(settings.data, "runs.json"), "utf8")) as Runs;
+async function runsOf({ settings }: TrialNode): Promise<RunFileContent> {
+  return JSON.parse(await readFile(join(settings.data, "runs.json"), "utf8")) as RunFileContent;
 }
 
 /** Returns what `/readyz` says, or why it says nothing. */

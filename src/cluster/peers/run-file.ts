@@ -16,12 +16,12 @@ const fileName = "runs.json";
 /** The file takes whole blocks, so that there is room in it when there is none on the disk. */
 const blockBytes = 4096;
 
-interface Content {
+export interface RunFileContent {
   readonly own: Lineage;
   readonly others: Readonly<Record<string, PlacedRun>>;
 }
 
-const nothing: Content = { own: [], others: {} };
+const nothing: RunFileContent = { own: [], others: {} };
 
 /**
  * The runs that a data directory knows, in a file of it: its own, which a copy of the directory has as well, and the last of
@@ -97,7 +97,7 @@ export class RunFile {
   async #write(): Promise<void> {
     const { register } = this;
     while (register.known.size > limits.membersMax) register.forgetOldest();
-    const content: Content = { own: this.#own, others: Object.fromEntries(register.known) };
+    const content: RunFileContent = { own: this.#own, others: Object.fromEntries(register.known) };
     const json = JSON.stringify(content);
     const text = json.padEnd(Math.ceil(json.length / blockBytes) * blockBytes);
     if (text === this.#written) return;
@@ -115,10 +115,10 @@ export class RunFile {
 }
 
 /** Returns what a file says, or nothing and why if it is no such file. */
-function contentOf(text: string | undefined): Content & { readonly damage?: string } {
+function contentOf(text: string | undefined): RunFileContent & { readonly damage?: string } {
   if (text === undefined) return nothing;
   try {
-    const { own, others } = JSON.parse(text) as Content;
+    const { own, others } = JSON.parse(text) as RunFileContent;
     const runs: readonly Run[] = [...own, ...Object.values(others)];
     if (!runs.every(({ run, step }) => /^[0-9a-f]{16}$/.test(run) && Number.isSafeInteger(step)))
       throw new TypeError("it names something that is no run");
