@@ -33,19 +33,25 @@ test("what a home has on its way to the disk when another follows it is not take
   await appended;
 });
 
-test("a former leader counts the required copies for a retry of an entry that the next leader has committed", async () => {
-  using node = new OneNode();
-  const { replication, ledger } = node;
-  await replication.lead(contextId);
-  const keyed = { idempotencyKey: "once" };
-  const first = factsOf(append(ledger, contextId, keyed));
-  const replica = await replication.open(contextId);
-  while (replica.latest === 0) await nextTurn();
-  const target = await replica.position();
-  await replication.answers.adopt({ contextId, epoch, holders, target, committed: 1 }, second);
-  expect(await first).toMatchObject({ code: "UNAVAILABLE" });
-  expect(await append(ledger, contextId, keyed)).toMatchObject({ duplicate: true, copies: 2, holders: 3 });
-});
+test.each([
+  ["the required copies", "the same holders", holders, 2],
+  ["only itself", "other holders", holders.slice(0, 2), 1],
+])(
+  "a former leader counts %s for a retried entry that %s have committed",
+  async (_count, _by, next, copies) => {
+    using node = new OneNode();
+    const { replication, ledger } = node;
+    await replication.lead(contextId);
+    const keyed = { idempotencyKey: "once" };
+    const first = factsOf(append(ledger, contextId, keyed));
+    const replica = await replication.open(contextId);
+    while (replica.latest === 0) await nextTurn();
+    const target = await replica.position();
+    await replication.answers.adopt({ contextId, epoch, holders: next, target, committed: 1 }, second);
+    expect(await first).toMatchObject({ code: "UNAVAILABLE" });
+    expect(await append(ledger, contextId, keyed)).toMatchObject({ duplicate: true, copies, holders: 3 });
+  },
+);
 
 test("rows of an earlier writer that come while a history is adopted are not taken for part of it", async () => {
   using node = new OneNode();
