@@ -10,7 +10,7 @@ import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { identify, noConversation } from "../members.ts";
-import { type Era, isAnothers, isInNamedEra, storedStateOf } from "./halves/eras.ts";
+import { type Era, isAnothers, isInNamedEra, ownMarksOf, storedStateOf } from "./halves/eras.ts";
 import { type Kin, kinOf, notedChatsOf } from "./halves/find-notes.ts";
 import { digestOf, hasHalf, isTraced, namesUser, type Note, usersOfNote } from "./halves/note.ts";
 import type { Stay } from "./parts.ts";
@@ -144,7 +144,7 @@ function usersOfEras(eras: readonly Era[]): Set<string> {
 /** Returns the eras of the halves, and of the halves that their notes name. */
 async function erasOf(
   { port, request: { user } }: Erasure,
-  { notes }: Kin,
+  { notes, namesakes }: Kin,
   ids: readonly string[],
 ): Promise<Era[]> {
   const isAbout = (note: Note, halfIds: readonly string[]): boolean =>
@@ -152,15 +152,15 @@ async function erasOf(
   const linked = notes
     .filter((note) => isAbout(note, ids))
     .flatMap(({ halves }) => halves.map(({ id }) => id));
-  return await Array.fromAsync(
-    notes.filter((note) => isAbout(note, linked)),
-    async (note) => ({
-      note,
-      stored: await storedStateOf(port, note),
-      isNamed: user === undefined ? isAbout(note, ids) : namesUser(note, user),
-      sinceMs: user === undefined ? 0 : (note.sinceMs ?? 0),
-    }),
-  );
+  const related = notes.filter((note) => isAbout(note, linked));
+  const ownMarks = ownMarksOf(related, namesakes);
+  return await Array.fromAsync(related, async (note) => ({
+    note,
+    stored: await storedStateOf(port, note),
+    isNamed: user === undefined ? isAbout(note, ids) : namesUser(note, user),
+    sinceMs: user === undefined ? 0 : (note.sinceMs ?? 0),
+    marks: ownMarks.get(note) ?? [],
+  }));
 }
 
 function traceFilterOf(id: string, eras: readonly Era[], isCurrent: boolean): TraceFilter {

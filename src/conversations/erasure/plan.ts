@@ -9,7 +9,7 @@ import { usersOf } from "../conversation-users.ts";
 import type { ConversationPort, ConversationSource } from "../conversation.ts";
 import { spansOfConversation } from "../formats/otel/messages.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
-import { type Trace, usersOfSpans } from "../formats/otel/trace.ts";
+import { type Span, type Trace, usersOfSpans } from "../formats/otel/trace.ts";
 import { identify, membersOfKnown, sampleOf, unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import { childRunsOf } from "./child-runs.ts";
@@ -25,6 +25,7 @@ export interface TraceFacts {
   readonly arrivalMs: number;
   readonly startMs: number;
   readonly users: readonly string[];
+  readonly responseIds: readonly string[];
 }
 
 export type TraceFilter = (trace: TraceFacts) => boolean;
@@ -140,7 +141,11 @@ async function factsOf(
   const spans = spansOfConversation(id, [await readTrace(outlines, traceId)]);
   const arrivalMs = Number(first.appendedAtNs) / 1e6;
   const startMs = spans.reduce((least, { startNs }) => Math.min(least, Number(startNs) / 1e6), arrivalMs);
-  return { arrivalMs, startMs, users: usersOfSpans(spans) };
+  return { arrivalMs, startMs, users: usersOfSpans(spans), responseIds: responseIdsOf(spans) };
+}
+
+function responseIdsOf(spans: readonly Span[]): string[] {
+  return spans.filter(({ kind }) => kind === "llm").flatMap(({ callId }) => callId ?? []);
 }
 
 /** Also finds the traces whose pointers are erased, or were never written, and its spans below the turns of others. */
@@ -161,7 +166,7 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
     const spans = spansOfConversation(id, [found]);
     const users = usersOfSpans(spans);
     facts.set(found.contextId, {
-      responseIds: spans.filter(({ kind }) => kind === "llm").flatMap(({ callId }) => callId ?? []),
+      responseIds: responseIdsOf(spans),
       ...(users.some((each) => each === user) && { userAt: own }),
       ...(own.length < found.conversations.length && !wholeTraces && ownRecords(found, segment)),
     });

@@ -56,7 +56,7 @@ export function looksRandom(id: string): boolean {
   return id.length >= 8 && runs.reduce((changes, count) => changes + count - 1, 0) >= 4;
 }
 
-function idMarkOf(kind: Step["kind"], id = ""): number | undefined {
+export function idMarkOf(kind: Step["kind"], id = ""): number | undefined {
   return id === "" ? undefined : markOf(kind, id, looksRandom(id));
 }
 

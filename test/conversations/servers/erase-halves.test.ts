@@ -31,6 +31,8 @@ class Visit {
   readonly user = `pet${(chats += 1)}x`;
   readonly ids: Record<Side, string>;
   readonly name: string;
+  /** Gives the id of each response, which both halves then have. */
+  nextResponseId: (() => string) | undefined;
   readonly #userIn: Side | "both";
   readonly #tenant: string;
   readonly #traces: string[] = [];
@@ -58,7 +60,10 @@ class Visit {
   async turn(question: string, answer: string, startMs = Date.now()): Promise<void> {
     const user = this.#userIn === "traced" ? {} : { user_id: this.user };
     await client.append(this.ids.stored, "message", { role: "user", content: question, ...user });
-    await client.append(this.ids.stored, "message", { role: "assistant", content: answer });
+    const id = this.nextResponseId?.();
+    const message = { role: "assistant", content: answer };
+    const response = id === undefined ? message : { id, object: "chat.completion", choices: [{ message }] };
+    await client.append(this.ids.stored, "message", response);
     await Bun.sleep(2);
     const attributes = pairsOf({
       "openinference.span.kind": "LLM",
@@ -68,6 +73,7 @@ class Visit {
       "llm.output_messages.0.message.role": "assistant",
       "llm.output_messages.0.message.content": answer,
       ...(this.#userIn !== "stored" && { "user.id": this.user }),
+      ...(id !== undefined && { "gen_ai.response.id": id }),
     });
     const traceId = crypto.randomUUID().replaceAll("-", "");
     const times = { startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: `${startMs}000001` };
@@ -105,6 +111,10 @@ class Visit {
     const entries = await Array.fromAsync(client.get(halvesContextId));
     return entries.filter((entry) => entry.text().includes(`"${this.ids.stored}"`)).length;
   }
+}
+
+function randomResponseId(): string {
+  return `chatcmpl-a1b2c3${crypto.randomUUID().slice(-12)}`;
 }
 
 function pairsOf(values: Record<string, string>): object[] {
@@ -211,6 +221,59 @@ test.each([
         await erasedBy(client, { user: kept.user });
         expect([await kept.left(), await kept.notes()]).toEqual([0, 0]);
       }
+  },
+);
+
+describe.each([
+  ["its user", "both", undefined],
+  ["one of its response ids", "stored", randomResponseId],
+] as const)(
+  "a trace that arrives after its thread's deletion, and has %s",
+  (_sign, userIn, nextResponseId) => {
+    test.each([
+      ["some", "earlier"],
+      ["some", "next"],
+      ["all", "earlier"],
+      ["all", "next"],
+    ])(
+      "stays that thread's if %s traces are late, and the %s user of the id is erased",
+      async (late, erased) => {
+        const first = await Object.assign(new Visit(userIn), { nextResponseId }).store();
+        if (late === "some") await first.flush();
+        await first.turn(`Will the ${first.user} recover?`, "Within a week.");
+        await first.deleteThread();
+        await first.flush();
+        await Bun.sleep(2);
+        const second = await Object.assign(new Visit(userIn, first.name), { nextResponseId }).talk();
+        const [gone, kept] = erased === "earlier" ? [first, second] : [second, first];
+        const before = await kept.left();
+        await erasedBy(client, { user: gone.user });
+        expect([await gone.left(), await kept.left()]).toEqual([0, before]);
+        await erasedBy(client, { user: kept.user });
+        expect(await kept.left()).toBe(0);
+      },
+    );
+  },
+);
+
+test.each([
+  ["kept", false],
+  ["deleted", true],
+])(
+  "a cached response and a slow clock leave a trace with the next user, whose thread is %s",
+  async (_state, isDeleted) => {
+    const cached = randomResponseId();
+    const first = Object.assign(new Visit("stored"), { nextResponseId: () => cached });
+    await first.talk();
+    await first.deleteThread();
+    const second = Object.assign(new Visit("stored", first.name), { nextResponseId: () => cached });
+    await second.turn(`When may a ${second.user} come?`, "At nine.", Date.now() - 60_000);
+    second.nextResponseId = randomResponseId;
+    await second.talk();
+    if (isDeleted) await second.deleteThread();
+    const before = await second.left();
+    await erasedBy(client, { user: first.user });
+    expect([await first.left(), await second.left()]).toEqual([0, before]);
   },
 );
 
