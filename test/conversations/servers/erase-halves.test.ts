@@ -455,6 +455,23 @@ test("an erasure is incomplete while a half stays that the token cannot see", as
   expect(await visit.left()).toBe(0);
 });
 
+test("keepDeniedHalves tells that a half stays that the token cannot see", async () => {
+  const narrow = await clientWith("read:chats/*", "erase:chats/*");
+  const outcomeOf = async ({ user }: Visit) => {
+    const events = await Array.fromAsync(narrow.erasureEvents({ user, keepDeniedHalves: true }));
+    return events.find((event) => event.case === "outcome")?.value;
+  };
+  const traced = await new Visit("stored").talk();
+  for (const _ of ["first", "repeated"]) {
+    const outcome = await outcomeOf(traced);
+    expect(outcome?.gaps).toEqual([]);
+    expect(outcome?.notices.join()).toContain("both stored and traced");
+  }
+  expect((await outcomeOf(await new Visit("stored").store()))?.notices.join()).not.toContain(
+    "both stored and traced",
+  );
+});
+
 test("another tenant's token is refused", async () => {
   const other = await clientWith("read:north/*", "erase:north/*");
   await expect(erasedBy(other, { user: "7", prefix: "south/" })).rejects.toThrow("read:south/*");

@@ -31,16 +31,16 @@ function notesOnKeptTraces({ plans, otherNotes }: Chat): Note[] {
   return otherNotes.filter((note) => keeping.some(({ id }) => hasHalf(note, id)));
 }
 
-/** Adds a gap, without an id, if a chat has a half that the caller may not read. */
+/** Tells, without an id, if a chat has a half that the caller may not read: as a gap, or with `keepDeniedHalves` as a notice. */
 export async function reportHiddenHalves(
-  { port, request }: Erasure,
+  { port, request, notices }: Erasure,
   chats: readonly Chat[],
   added: readonly StoredNote[],
 ): Promise<void> {
-  if (request.keepDeniedHalves === true) return;
+  const texts = request.keepDeniedHalves === true ? notices : port.gaps;
   for (const note of [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added])
     if (await port.links?.hasHiddenHalf(note))
-      port.gaps.add(
+      texts.add(
         "a chat is both stored and traced, and the half that this token may not read stays; repeat the erasure with the scopes for both",
       );
 }
