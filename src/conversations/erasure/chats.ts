@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Row } from "../../catalog/row.ts";
 import { readFailure } from "../../client/failure.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
@@ -31,6 +32,8 @@ export interface Chat {
   readonly notes: readonly Note[];
   /** The notes on other chats that name a half of this one. */
   readonly otherNotes: readonly Note[];
+  /** The halves that go whole, and that the list has as chats without a user, as after the deletion of the other half. */
+  readonly idsWithoutUser: readonly string[];
 }
 
 interface PlannedHalf {
@@ -230,7 +233,15 @@ async function chatOf(
     currentId: current.length > 0 && tracePrefixOf(id) === undefined ? id : undefined,
     notes,
     otherNotes: kin.notes.filter((note) => !notes.includes(note) && namesPlanned(note)),
+    idsWithoutUser: kin.namesakes
+      .filter((row) => plans.has(row.id) && plans.get(row.id)?.keepsTraces !== true && isLoneWithoutUser(row))
+      .map((row) => row.id),
   };
+}
+
+/** A conversation without talk may be missing from the list. */
+function isLoneWithoutUser({ twins, users, steps }: Row): boolean {
+  return twins.length === 0 && users.length === 0 && steps.some(({ kind }) => kind === "user");
 }
 
 async function planOfGiven(erasure: Erasure, id: string, isNoted: boolean): Promise<Plan> {

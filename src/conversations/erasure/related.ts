@@ -51,8 +51,17 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   return {
     parts,
     stays: [...ofChats, ...stays.all].filter(({ contextId }) => !alsoErased.has(contextId)),
-    conversationsWithoutUser: user === undefined ? undefined : await erasure.port.countWithoutUser(prefix),
+    conversationsWithoutUser: user === undefined ? undefined : await countStayingWithoutUser(erasure, chats),
   };
+}
+
+async function countStayingWithoutUser(
+  { port, request: { prefix = "" } }: Erasure,
+  chats: readonly Chat[],
+): Promise<number | undefined> {
+  const listed = await port.countWithoutUser(prefix);
+  const erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter((id) => id.startsWith(prefix)));
+  return listed === undefined ? undefined : Math.max(0, listed - erased.size);
 }
 
 async function partsOfUser(

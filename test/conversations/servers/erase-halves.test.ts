@@ -472,6 +472,19 @@ test("keepDeniedHalves tells that a half stays that the token cannot see", async
   );
 });
 
+test("the count of conversations without a user leaves out the half that is erased", async () => {
+  const visit = await new Visit("stored", "counted", "west/").talk();
+  const other = await new Visit("stored", "other", "west/").talk();
+  for (const each of [visit, other]) await each.deleteThread();
+  const countOf = async (user: string, prefix: string, dryRun: boolean) =>
+    (await client.eraseUser(user, { prefix, dryRun })).conversationsWithoutUser;
+  expect(await countOf("nobody", "west/", true)).toBe(2);
+  expect(await countOf(visit.user, "west/chats/", true)).toBe(0);
+  expect(await countOf(visit.user, "west/", true)).toBe(1);
+  expect(await countOf(visit.user, "west/", false)).toBe(1);
+  expect(await countOf("nobody", "west/", true)).toBe(1);
+});
+
 test("another tenant's token is refused", async () => {
   const other = await clientWith("read:north/*", "erase:north/*");
   await expect(erasedBy(other, { user: "7", prefix: "south/" })).rejects.toThrow("read:south/*");
