@@ -55,7 +55,11 @@ test.skipIf(!canMount)(
       const snapshot = await answerOf(client, `${service}/Snapshot`, { contextId });
       expect(snapshot["sequence"]).toBe(String(acknowledged));
       expect((await fetch(`${server.url}/healthz`)).status).toBe(200);
-      expect(await isReadOnly(client)).toBe(true);
+      // A leaf of the log of logs may still fit, and the node is then writable until the next refusal.
+      await until("a refusal makes the node read-only", async () => {
+        expect((await errorOf(client, `${service}/Append`, append)).code).toBe("RESOURCE_EXHAUSTED");
+        return await isReadOnly(client);
+      });
 
       rmSync(ballast);
       await until(
