@@ -277,6 +277,17 @@ test.each([
   },
 );
 
+test("a user who returns to a reused id shares the new thread, whose erasure takes that user's new trace", async () => {
+  const first = await new Visit("both").talk();
+  await first.deleteThread();
+  await Bun.sleep(2);
+  const second = await new Visit("both", first.name).talk();
+  await first.turn(`My ${first.user} has met the ${second.user}.`, "Keep them apart.");
+  await first.flush();
+  await erasedBy(client, { user: second.user });
+  expect([await first.left(), await second.left()]).toEqual([2, 0]);
+});
+
 test("a deleted thread without traces does not lead to those of the next user of its id", async () => {
   const first = await new Visit("stored").store();
   await first.deleteThread();
@@ -484,6 +495,22 @@ test("the count of conversations without a user leaves out the half that is eras
   expect(await countOf(visit.user, "west/", false)).toBe(1);
   expect(await countOf("nobody", "west/", true)).toBe(1);
 });
+
+test.each([
+  ["names the user", "named/", "both", "", false, 1],
+  ["lacks the prefix", "outside/", "stored", "chats/", false, 1],
+  ["keeps the traces of another user", "reused/", "stored", "", true, 2],
+] as const)(
+  "the count of conversations without a user is not lowered by a half that %s",
+  async (_name, tenant, userIn, folder, isReused, count) => {
+    await client.append(`${tenant}chats/guest`, "message", { role: "user", content: "Are you open today?" });
+    const visit = await new Visit(userIn, "desk", tenant).talk();
+    await visit.deleteThread();
+    if (isReused) await (await new Visit(userIn, visit.name, tenant).talk()).deleteThread();
+    const report = await client.eraseUser(visit.user, { prefix: tenant + folder });
+    expect([report.conversationsWithoutUser, await visit.left()]).toEqual([count, 0]);
+  },
+);
 
 test("another tenant's token is refused", async () => {
   const other = await clientWith("read:north/*", "erase:north/*");
