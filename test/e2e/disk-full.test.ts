@@ -56,10 +56,12 @@ test.skipIf(!canMount)(
       expect(snapshot["sequence"]).toBe(String(acknowledged));
       expect((await fetch(`${server.url}/healthz`)).status).toBe(200);
       // A leaf of the log of logs may still fit, and the node is then writable until the next refusal.
+      const codes = new Set<string | undefined>();
       await until("a refusal makes the node read-only", async () => {
-        expect((await errorOf(client, `${service}/Append`, append)).code).toBe("RESOURCE_EXHAUSTED");
+        codes.add((await client.call(`${service}/Append`, append)).error?.code);
         return await isReadOnly(client);
       });
+      expect(codes).toEqual(new Set(["RESOURCE_EXHAUSTED"]));
 
       rmSync(ballast);
       await until(
