@@ -257,11 +257,12 @@ describe.each([
 );
 
 test.each([
-  ["kept", false],
-  ["deleted", true],
+  ["kept", false, 1],
+  ["deleted", true, 1],
+  ["deleted after more responses than a note keeps", true, 9],
 ])(
   "a cached response and a slow clock leave a trace with the next user, whose thread is %s",
-  async (_state, isDeleted) => {
+  async (_state, isDeleted, talks) => {
     const cached = randomResponseId();
     const first = Object.assign(new Visit("stored"), { nextResponseId: () => cached });
     await first.talk();
@@ -269,11 +270,13 @@ test.each([
     const second = Object.assign(new Visit("stored", first.name), { nextResponseId: () => cached });
     await second.turn(`When may a ${second.user} come?`, "At nine.", Date.now() - 60_000);
     second.nextResponseId = randomResponseId;
-    await second.talk();
+    for (let talk = 0; talk < talks; talk += 1) await second.talk();
     if (isDeleted) await second.deleteThread();
     const before = await second.left();
     await erasedBy(client, { user: first.user });
     expect([await first.left(), await second.left()]).toEqual([0, before]);
+    await erasedBy(client, { user: second.user });
+    expect(await second.left()).toBe(0);
   },
 );
 

@@ -42,7 +42,8 @@ export async function storedStateOf(port: ErasurePort, { halves }: Note): Promis
 export function ownMarksOf(notes: readonly Note[], namesakes: readonly Row[]): Map<Note, number[]> {
   const current = namesakes.filter((row) => !isTraced(row) && notes.some((note) => hasHalf(note, row.id)));
   const lastUseMs = new Map<number, number>();
-  for (const { atMs, marks } of notes) for (const mark of marks) lastUseMs.set(mark, atMs);
+  for (const { atMs, marks, cachedMarks = [] } of notes)
+    for (const mark of [...cachedMarks, ...marks]) lastUseMs.set(mark, atMs);
   for (const mark of current.flatMap(randomIdMarksOf)) lastUseMs.delete(mark);
   return new Map(notes.map((note) => [note, note.marks.filter((mark) => lastUseMs.get(mark) === note.atMs)]));
 }

@@ -57,7 +57,7 @@ export async function withLateHalves(
   namesakes: readonly Row[],
   all: readonly Note[],
 ): Promise<Note | undefined> {
-  const { atMs, halves, unrelated, marks } = note;
+  const { atMs, halves, unrelated, marks, cachedMarks } = note;
   const stored = halves.find((half) => !isTraced(half));
   if (stored === undefined) return undefined;
   const rivals = all.filter((other) => !hasHalf(other, stored.id));
@@ -79,7 +79,7 @@ export async function withLateHalves(
   const doubtful = [...note.doubtful, ...near.map(({ id }) => id)].filter((id) => id !== late[0]?.id);
   // The tombstones stand for all uses of the id, a stored note only for the last.
   const sinceMs = late.length > 0 && isStored(note) ? lifetime.earlierUseEndMs : note.sinceMs;
-  return { atMs, sinceMs, halves: [...halves, ...late.map(halfOf)], doubtful, unrelated, marks };
+  return { atMs, sinceMs, halves: [...halves, ...late.map(halfOf)], doubtful, unrelated, marks, cachedMarks };
 }
 
 /** True for a traced conversation that is not known to be of this chat or of another. */

@@ -29,8 +29,8 @@ export class NoteStore {
     this.#erasures = erasures;
   }
 
-  async add({ atMs, sinceMs, halves, doubtful, unrelated, marks }: Note): Promise<StoredNote> {
-    const note = { atMs, sinceMs, halves, doubtful, unrelated, marks };
+  async add({ atMs, sinceMs, halves, doubtful, unrelated, marks, cachedMarks }: Note): Promise<StoredNote> {
+    const note = { atMs, sinceMs, halves, doubtful, unrelated, marks, cachedMarks };
     return { ...note, sequence: await this.#append(keysOf(note), note) };
   }
 

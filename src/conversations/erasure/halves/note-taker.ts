@@ -24,6 +24,8 @@ import {
   digestOf,
   hasHalf,
   isTraced,
+  namesUser,
+  type Note,
   type NotedHalf,
   randomIdMarksOf,
   type StoredNote,
@@ -107,33 +109,23 @@ export class NoteTaker {
     const unrelated = oppositesOf(stored ?? row, all).filter(
       (other) => !rows.includes(other) && !doubtful.has(other),
     );
+    const atMs = this.#nowMs();
+    const halves = await Promise.all(rows.map((half) => this.#halfOf(half)));
+    const earlier = (await this.store.named(row.id)).filter((note) =>
+      halves.some((half) => hasHalf(note, half.id)),
+    );
     return await this.store.add({
-      atMs: this.#nowMs(),
-      halves: await this.#withoutFormerUsers(
-        row.id,
-        await Promise.all(rows.map((half) => this.#halfOf(half))),
-      ),
+      atMs,
+      halves: withoutFormerUsers(halves, earlier),
       doubtful: Array.from(doubtful, ({ id }) => id),
       unrelated: namesakes && unrelated.map(({ id }) => id),
-      marks: stored === undefined ? [] : randomIdMarksOf(stored).slice(-marksMax),
+      ...(stored === undefined ? { marks: [] } : marksOf(stored, earlier)),
     });
   }
 
   async #halfOf({ id, source, users }: Row): Promise<NotedHalf> {
     const { head } = await this.#parts.ledger.describe(id);
     return { id, source, size: head.latest, users: users.map(digestOf) };
-  }
-
-  /** If an id has passed to another user, its traced half still names the earlier one. */
-  async #withoutFormerUsers(id: string, halves: readonly NotedHalf[]): Promise<readonly NotedHalf[]> {
-    const earlier = (await this.store.named(id)).filter((note) =>
-      halves.some((half) => hasHalf(note, half.id)),
-    );
-    const former = new Set(earlier.flatMap((note) => [...usersOfNote(note)]));
-    const current = halves.map((half) =>
-      isTraced(half) ? { ...half, users: half.users.filter((user) => !former.has(user)) } : half,
-    );
-    return current.some(({ users }) => users.length > 0) ? current : halves;
   }
 
   /** Returns undefined if there is no catalog, and the ledger is large. */
@@ -150,6 +142,26 @@ export class NoteTaker {
   #nowMs(): number {
     return Number(this.#parts.clock.nowNs()) / 1e6;
   }
+}
+
+/** If an id has passed to another user, its traced half still names the earlier one. */
+function withoutFormerUsers(halves: readonly NotedHalf[], earlier: readonly Note[]): readonly NotedHalf[] {
+  const former = new Set(earlier.flatMap((note) => [...usersOfNote(note)]));
+  const current = halves.map((half) =>
+    isTraced(half) ? { ...half, users: half.users.filter((user) => !former.has(user)) } : half,
+  );
+  return current.some(({ users }) => users.length > 0) ? current : halves;
+}
+
+function marksOf(stored: Row, earlier: readonly Note[]): Pick<Note, "marks" | "cachedMarks"> {
+  const { users } = stored;
+  const ofOthers = earlier.filter(
+    (note) => users.length === 0 || users.some((user) => !namesUser(note, user)),
+  );
+  const noted = new Set(ofOthers.flatMap(({ marks }) => marks));
+  const marks = randomIdMarksOf(stored);
+  const cached = [...noted.intersection(new Set(marks.slice(0, -marksMax)))];
+  return { marks: marks.slice(-marksMax), cachedMarks: cached.length > 0 ? cached : undefined };
 }
 
 async function isMainContext(call: ReadingCall, id: string): Promise<boolean> {

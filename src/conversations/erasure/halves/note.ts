@@ -31,6 +31,8 @@ export interface Note {
   readonly unrelated?: readonly string[] | undefined;
   /** As `randomIdMarksOf` returns them, for the last steps of the stored half. Late spans have them too. */
   readonly marks: readonly number[];
+  /** The marks of older steps that an earlier note on another user has too, as cached responses do. Missing if there are none. */
+  readonly cachedMarks?: readonly number[] | undefined;
 }
 
 export interface StoredNote extends Note {

@@ -94,7 +94,7 @@ export class ServerHalfLinks implements HalfLinks {
       if (!(await this.#areGone(unrelated, settled)) && !halves.every(isTraced)) {
         if (halves.length === 1 && usersOfNote(note).size === 0) continue;
         const stored = halves.filter((half) => !isTraced(half)).map((half) => ({ ...half, users: [] }));
-        await store.add({ ...note, halves: stored, doubtful: [], marks: [] });
+        await store.add({ ...note, halves: stored, doubtful: [], marks: [], cachedMarks: undefined });
       }
       spent.push(note);
       this.#whole.delete(note.sequence);
