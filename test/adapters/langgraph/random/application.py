@@ -16,6 +16,7 @@ from typing import Any
 
 from graph import Json, PlannedError, Run, build_graph, digest, question
 from langchain_core.messages import BaseMessage
+from langgraph.channels import NamedBarrierValue, NamedBarrierValueAfterFinish
 from langgraph.checkpoint.postgres import PostgresSaver
 from langgraph.types import Command, Interrupt, Send, StateSnapshot
 
@@ -209,6 +210,13 @@ def perform(request: Json) -> Any:
     return None
 
 
+def copy_joins_into_checkpoints() -> None:
+    """LangGraph adds to a join's set while earlier checkpoints wait, so timing would decide what a saver stores."""
+    NamedBarrierValue.checkpoint = lambda join: join.seen.copy()
+    NamedBarrierValueAfterFinish.checkpoint = lambda join: (join.seen.copy(), join.finished)
+
+
+copy_joins_into_checkpoints()
 # The frameworks' lasting objects need no scans.
 gc.freeze()
 for line in sys.stdin:

@@ -104,13 +104,6 @@ export function hasKeptState(graph: GraphPlan): boolean {
   return graphsIn(graph).some(({ keepsState }) => keepsState);
 }
 
-/** Tells if a node of the graph or of a subgraph waits for several others. */
-export function hasJoin(graph: GraphPlan): boolean {
-  return graphsIn(graph).some(({ stages }) =>
-    stages.some(({ sends }, at) => sends === 0 && (stages[at - 1]?.nodes.length ?? 0) > 1),
-  );
-}
-
 /** Tells if a subgraph of a subgraph hands over to its parent. */
 export function hasNestedHandOver(graph: GraphPlan): boolean {
   const nested = subgraphsOf(graph).flatMap(subgraphsOf).flatMap(graphsIn);

@@ -10,7 +10,7 @@ import { createLedgerClient } from "../../../../src/client/index.ts";
 import { SeededRandom } from "../../../../src/demo/random.ts";
 import type { ApplicationProcess } from "./application-process.ts";
 import { linesOf, subtract, withoutIds } from "./comparable.ts";
-import { type GraphPlan, hasJoin, hasKeptState, randomGraph, usesDeltaChannel } from "./graph-plan.ts";
+import { type GraphPlan, hasKeptState, randomGraph, usesDeltaChannel } from "./graph-plan.ts";
 import type { Answer, Invocation, Operation, Results, SaverPlan, State } from "./protocol.ts";
 import type { World } from "./world.ts";
 
@@ -75,13 +75,13 @@ export class TwinThreads {
 
   /** Runs a turn up to its end, an interrupt or a failure. */
   async say(saver: Saver, options: Partial<Invocation> = {}): Promise<void> {
-    const invocation = { ...this.#randomInvocation(saver), say: this.newMessages(), ...options };
+    const invocation = { ...this.#randomInvocation(), say: this.newMessages(), ...options };
     await this.#onBoth(saver, (each) => this.ask(each, invocation));
   }
 
   /** Answers the interrupts and repeats the failed nodes, up to the end of the turn. */
   async finish(saver: Saver, options: Partial<Invocation> = {}): Promise<void> {
-    const invocation = { ...this.#randomInvocation(saver), fails: false, ...options };
+    const invocation = { ...this.#randomInvocation(), fails: false, ...options };
     await this.#onBoth(saver, async (each) => {
       const states: State[] = [];
       while (states.length < resumptionsMax) {
@@ -113,7 +113,7 @@ export class TwinThreads {
   /** Runs the graph from an earlier checkpoint, with or without a new message. */
   async fork(saver: Saver): Promise<void> {
     const input = this.random.chance(0.5) ? { say: this.newMessages() } : {};
-    const invocation = { ...this.#randomInvocation(saver), ...input };
+    const invocation = { ...this.#randomInvocation(), ...input };
     const back = await this.#randomAge();
     await this.#onBoth(saver, async (each) =>
       this.ask(each, { ...invocation, checkpointId: await this.#checkpointId(each, back) }),
@@ -192,11 +192,8 @@ export class TwinThreads {
     return `user${this.#messageCount++}`;
   }
 
-  #randomInvocation({ application }: Saver): Invocation {
-    const drawn = this.random.pick(["sync", "sync", "async", "async", "exit"] as const);
-    // Unless each step waits for it, the Python saver of 0.4.0 may store a join as the next step has changed it.
-    const isOldPython = application !== this.#world.application && application.language === "python";
-    const durability = drawn === "async" && isOldPython && hasJoin(this.graph) ? "sync" : drawn;
+  #randomInvocation(): Invocation {
+    const durability = this.random.pick(["sync", "sync", "async", "async", "exit"] as const);
     return { kind: "invoke", durability, fails: this.random.chance(0.5), isAsync: this.random.chance(0.5) };
   }
 
