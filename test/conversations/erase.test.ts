@@ -197,6 +197,57 @@ test.each(withRepeats(["--user"], ["--conversation"]))(
   },
 );
 
+test.each([
+  ["otel/shop/", "folder"],
+  ["otel/shop/part", "partial"],
+])("--user with the prefix %s can be repeated after an interruption at any step", async (prefix, name) => {
+  await sendChat(url, name, "prefixword", name);
+  const args = ["erase", "--user", name, "--prefix", prefix];
+  const onOutput = (_: number, text: string): void => {
+    if (text.startsWith("erased")) throw new ClosedPipeError("gone");
+  };
+  let [runs, code] = [0, 1];
+  for (; code !== 0; runs += 1) {
+    ({ code } = await cli(url, args, { onOutput }));
+    expect(runs).toBeLessThan(30);
+  }
+  expect(runs).toBeGreaterThan(2);
+  expect(await left("prefixword")).toBe(0);
+});
+
+test("a trace without pointers goes with its user, if its conversation has the prefix", async () => {
+  for (const [service, user, word] of [
+    ["shop", "unpointed", "goneword"],
+    ["shop", "neighbour", "staysword"],
+    ["bank", "unpointed", "staysword"],
+  ] as const) {
+    await send(url, turnOf({ trace: service + user, conversation: user, word, user, service }));
+    await client.erase(`otel/${service}/${user}`, "all");
+  }
+  const before = await left("staysword");
+  expect(await client.eraseUser("unpointed", { prefix: "otel/shop/" })).toMatchObject({ complete: true });
+  expect([await left("goneword"), await left("staysword")]).toEqual([0, before]);
+});
+
+test.each(["bank", "shop"])(
+  "a shared trace without a bank's pointers is no gap for a user of the %s",
+  async (usersService) => {
+    const user = `batch-${usersService}`;
+    for (const service of ["bank", "shop"]) {
+      const [word, named] = [`${user}-${service}word`, service === usersService ? user : "somebody"];
+      await send(
+        url,
+        turnOf({ trace: user, conversation: `${user}-${service}`, word, user: named, service }),
+      );
+    }
+    await client.erase(`otel/bank/${user}-bank`, "all");
+    const [inBank, inShop] = [await left(`${user}-bankword`), await left(`${user}-shopword`)];
+    expect(await client.eraseUser(user, { prefix: "otel/shop/" })).toMatchObject({ complete: true });
+    expect(await left(`${user}-bankword`)).toBe(inBank);
+    expect(await left(`${user}-shopword`)).toBe(usersService === "shop" ? 0 : inShop);
+  },
+);
+
 test("records that arrive after the plan are erased, unless they are a neighbour's", async () => {
   await send(url, turnOf({ trace: "late 1", conversation: "late", word: "lateword" }));
   let kept = 0;

@@ -29,6 +29,7 @@ import {
 import { requireReadablePrefix, requireScopes } from "./scopes.ts";
 import { withoutErasedStays } from "./chat-stays.ts";
 import { withStrayTraces } from "./stray-traces.ts";
+import { tracesWithoutPointers } from "./traces-without-pointers.ts";
 
 /** It may be ended after any event, and a repetition erases the rest. */
 export async function* eraseConversations(
@@ -106,17 +107,15 @@ async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]
   return chats;
 }
 
-async function* listChats(
-  { port, request }: Erasure,
-  user: string,
-): AsyncGenerator<ErasureEvent, ListedChat[]> {
+async function* listChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, ListedChat[]> {
+  const { port, request } = erasure;
   const chats: ListedChat[] = [];
   let [pageToken, examined] = ["", 0];
   for (;;) {
     const page = await port.chatsOf({ user, prefix: request.prefix ?? "", pageToken });
     chats.push(...page.chats.map(({ id, twins }) => ({ id, twins })));
     pageToken = page.nextPageToken;
-    if (pageToken === "") return chats;
+    if (pageToken === "") return [...chats, ...(await tracesWithoutPointers(erasure, user, chats))];
     examined += page.examined;
     yield { case: "examined", value: examined };
   }
