@@ -102,7 +102,21 @@ export async function startGoPeer(options: GoPeerOptions): Promise<GoPeer> {
     if (answer.error !== undefined) throw new Error(`The Go node ${name} cannot ${op}: ${answer.error}`);
     return answer;
   };
-  const memberList = async () => (await ask("members")).members ?? [];
+  // memberlist forgets a member 30 s after its death or leave. A node that has missed the rumour may need longer to agree.
+  const lastSeen = new Map<string, GoMember & MemberSeen>();
+  const memberList = async () => {
+    const members = (await ask("members")).members ?? [];
+    const forgotten = lastSeen
+      .values()
+      .filter(
+        (seen) =>
+          (seen.state === "dead" || seen.state === "left") &&
+          !members.some((member) => member.name === seen.name),
+      )
+      .toArray();
+    for (const member of members) lastSeen.set(member.name, member);
+    return [...members, ...forgotten];
+  };
   const address = await until(`the Go node ${name} starts`, () => {
     if (child.exitCode !== null) throw new Error(`The Go node ${name} has ended:\n${log}`);
     return events.find(({ event }) => event === "started")?.member?.address;
