@@ -22,6 +22,7 @@ import { findStored, marksIn, pageRows, rowOf } from "./stored-rows.ts";
 
 /** The marks and the rows of one name that a look-up of relatives considers. */
 const namesakesMax = 2048;
+const tracesFolder = /(?:^|\/)traces\/$/;
 
 export function scopeOfView(
   { store, clock }: CatalogParts,
@@ -36,7 +37,8 @@ export function scopeOfView(
       yield marks;
       await clock.yield();
     }
-    if (!rights.readsAll || (by === "member" && prefix !== "")) {
+    // A trace becomes a conversation of its own once the pointers of its owner are gone.
+    if (!rights.readsAll || (by === "member" && prefix !== "") || tracesFolder.test(prefix)) {
       const parts = rights.partsIn(prefix);
       yield* marksOfOwners(
         store,
