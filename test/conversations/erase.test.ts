@@ -248,6 +248,71 @@ test.each(["bank", "shop"])(
   },
 );
 
+test.each([
+  ["sharer-1", { prefix: "otel/shop/" }],
+  ["sharer-2", { allApplications: true }],
+] as const)(
+  "a shared trace without pointers loses the conversation of %s, and no other: %j",
+  async (user, options) => {
+    for (const [name, word] of [
+      [`beside-${user}`, "besidesharer"],
+      [user, "sharerword"],
+    ] as const) {
+      await send(url, turnOf({ trace: user, conversation: name, word, user: name }));
+      await client.erase(`otel/shop/${name}`, "all");
+    }
+    const before = await left("besidesharer");
+    expect(await client.eraseUser(user, options)).toMatchObject({ complete: true });
+    expect([await left("sharerword"), await left("besidesharer")]).toEqual([0, before]);
+  },
+);
+
+test.each([
+  ["first-1", { prefix: "otel/shop/" }],
+  ["first-2", { allApplications: true }],
+] as const)(
+  "the erased traces of %s without a user are not counted as staying: %j",
+  async (user, options) => {
+    await send(url, turnOf({ trace: `beside ${user}`, conversation: "", word: "userless" }));
+    const noticesOf = async (name: string) =>
+      (await client.eraseUser(name, options)).notices.filter((notice) => /stay: \d/.test(notice));
+    const before = await noticesOf("nobody");
+    expect(before).not.toBeEmpty();
+    for (const named of [user, undefined])
+      await send(
+        url,
+        turnOf({ trace: `${user} ${named}`, conversation: user, word: "firstword", user: named }),
+      );
+    await client.erase(`otel/shop/${user}`, "all");
+    expect(await noticesOf(user)).toEqual(before);
+    expect(await left("firstword")).toBe(0);
+  },
+);
+
+test("several conversations of a user in a shared trace without pointers are named, and no other", async () => {
+  for (const [conversation, user] of [
+    ["twice-a", "twice"],
+    ["twice-b", "between"],
+    ["twice-c", "twice"],
+  ] as const)
+    await send(url, turnOf({ trace: "twice", conversation, word: `${user}word`, user }));
+  for (const id of ["twice-a", "twice-c"]) await client.erase(`otel/shop/${id}`, "all");
+  const args = ["erase", "--user", "twice", "--prefix", "otel/shop/"];
+  expect(await cli(url, args)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("has records of otel/shop/twice-a, otel/shop/twice-c;"),
+  });
+  expect((await erase("otel/shop/twice-a")).code).toBe(0);
+  expect(await cli(url, args)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("has records of otel/shop/twice-c;"),
+  });
+  const before = await left("betweenword");
+  expect((await erase("otel/shop/twice-c")).code).toBe(0);
+  expect((await cli(url, args)).code).toBe(0);
+  expect([await left("twiceword"), await left("betweenword")]).toEqual([0, before]);
+});
+
 test("records that arrive after the plan are erased, unless they are a neighbour's", async () => {
   await send(url, turnOf({ trace: "late 1", conversation: "late", word: "lateword" }));
   let kept = 0;

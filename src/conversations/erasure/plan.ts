@@ -19,6 +19,7 @@ import { nameIn } from "./names.ts";
 import { ownRecords, type Part, type Stay } from "./parts.ts";
 import type { ErasurePort } from "./port.ts";
 import type { Erasure } from "./request.ts";
+import { conversationsOfUser, sharedTraceGap } from "./traces-without-pointers.ts";
 
 export interface TraceFacts {
   /** By the server's clock. */
@@ -54,14 +55,9 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const { port } = erasure;
   const { id } = start;
   // The list also has a trace as a conversation if the pointers to it are gone.
-  const named =
-    tracePrefixOf(id) === undefined
-      ? []
-      : (await port.read((outlines) => readTrace(outlines, id))).conversations;
+  const named = tracePrefixOf(id) === undefined ? [] : await conversationsToErase(erasure, id);
   if (new Set(named.map(conversationSegmentOf)).size > 1) {
-    port.gaps.add(
-      `${id} has records of ${named.join(", ")}; give one of these to --conversation, or to the call`,
-    );
+    port.gaps.add(sharedTraceGap(id, named));
     return { id, parts: [] };
   }
   if (named[0] !== undefined) {
@@ -102,6 +98,15 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced);
   const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
   return { ...start, source, parts, stayingDelegates: delegates.stays };
+}
+
+/** Returns the conversations that a trace names. If they differ, and some are the user's, it returns only those. */
+async function conversationsToErase({ port, request }: Erasure, traceId: string): Promise<readonly string[]> {
+  const trace = await port.read((outlines) => readTrace(outlines, traceId));
+  const { conversations } = trace;
+  if (new Set(conversations.map(conversationSegmentOf)).size < 2) return conversations;
+  const own = conversationsOfUser(trace, request);
+  return own.length > 0 ? own : conversations;
 }
 
 export async function usersIn(port: ErasurePort, { id, source }: Plan): Promise<string[]> {

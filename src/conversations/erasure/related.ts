@@ -15,6 +15,7 @@ import { nameIn } from "./names.ts";
 import { planOutsideEvaluations } from "./outside-evaluations.ts";
 import type { Part, Stay } from "./parts.ts";
 import type { Plan } from "./plan.ts";
+import type { ErasurePort } from "./port.ts";
 import { contextsQuoting } from "./quotes.ts";
 import type { Erasure } from "./request.ts";
 import { Stays } from "./stays.ts";
@@ -28,6 +29,9 @@ export interface Related {
   readonly stays: readonly Stay[];
   readonly conversationsWithoutUser?: number | undefined;
 }
+
+/** Each is a question to the catalog. Further traces count as staying. */
+const loneTraceLookUpsMax = 64;
 
 export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Promise<Related> {
   const { user, prefix = "" } = erasure.request;
@@ -45,7 +49,7 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   for await (const contextId of contextsQuoting(erasure, erased))
     await stays.add("copy", contextId, "may quote its entries");
 
-  if (user !== undefined) await noteLoneTraces(erasure, prefix);
+  if (user !== undefined) await noteLoneTraces(erasure, prefix, plans);
 
   const alsoErased = wholeContextsOf(parts);
   return {
@@ -61,7 +65,32 @@ async function countStayingWithoutUser(
 ): Promise<number | undefined> {
   const listed = await port.countWithoutUser(prefix);
   const erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter((id) => id.startsWith(prefix)));
-  return listed === undefined ? undefined : Math.max(0, listed - erased.size);
+  if (listed === undefined || listed === 0) return listed;
+  const traces = await countErasedLoneTraces(
+    port,
+    prefix,
+    chats.flatMap((chat) => chat.plans),
+  );
+  return Math.max(0, listed - erased.size - traces);
+}
+
+/** Counts the planned traces with the prefix that the list has as chats without a user, because their pointers are gone. */
+async function countErasedLoneTraces(
+  port: ErasurePort,
+  prefix: string,
+  plans: readonly Plan[],
+): Promise<number> {
+  const traces = plans
+    .filter(({ trace }) => trace !== undefined)
+    .flatMap(({ parts }) => parts)
+    .filter(
+      ({ role, userAt, contextId }) =>
+        role === "trace" && userAt === undefined && contextId.startsWith(prefix),
+    );
+  let count = 0;
+  for (const contextId of wholeContextsOf(traces).values().take(loneTraceLookUpsMax))
+    count += (await port.countWithoutUser(contextId)) ?? 0;
+  return count;
 }
 
 async function partsOfUser(
@@ -86,10 +115,15 @@ async function partsOfUser(
 }
 
 /** A trace whose pointers have expired leads to no stored chat, and is listed outside the application's prefix. */
-async function noteLoneTraces({ port, notices }: Erasure, prefix: string): Promise<void> {
+async function noteLoneTraces(
+  { port, notices }: Erasure,
+  prefix: string,
+  plans: readonly Plan[],
+): Promise<void> {
   for (const traces of foldersOf(prefix).map((folder) => `${folder}otel/traces/`)) {
     if (traces.startsWith(prefix) || !port.mayReadWithin(traces)) continue;
-    const count = (await port.countWithoutUser(traces)) ?? 0;
+    const listed = (await port.countWithoutUser(traces)) ?? 0;
+    const count = listed === 0 ? 0 : listed - (await countErasedLoneTraces(port, traces, plans));
     if (count > 0)
       notices.add(
         `traces in ${traces} that have neither a user nor a conversation stay: ${count}; search for the person`,

@@ -16,6 +16,7 @@ import { readTrace } from "../read-context.ts";
 import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
+import { reportUnlistedConversations } from "./traces-without-pointers.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
 export async function planUserRecords(search: UserSearch): Promise<Part[]> {
@@ -87,9 +88,11 @@ async function partOfTrace(search: UserSearch, contextId: string): Promise<Part 
   const own = recordsOfUser(trace, user, namesUser);
   const ownSequences = new Set(own.map(({ sequence }) => sequence));
   const rest = [...spans, ...logs].filter(({ sequence }) => !ownSequences.has(sequence));
-  if (!search.planned.has(contextId) && rest.some(namesUser))
+  if (!search.planned.has(contextId) && rest.some(namesUser)) {
+    await reportUnlistedConversations(search, trace);
     for (const id of conversations)
       await stays.add("doubtful", id, "shares a trace with records of the user, which stay");
+  }
   if (own.length === 0) return undefined;
   // As in the list, a trace whose spans name this user and nobody else is the user's.
   const isUsers =
