@@ -16,6 +16,7 @@ import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import type { Part } from "./parts.ts";
+import { leadsNowhere } from "./plan.ts";
 import { type ErasurePort, type ListedChat, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
 import { applicationsOf, limitsOf, plannedConversations, plannedPart } from "./report.ts";
@@ -99,7 +100,8 @@ async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]
   const planned = new Set<string>();
   for await (const found of chatsOfUser(erasure, yield* listChats(erasure, user), user)) {
     // The list has each trace of a conversation whose pointers are gone.
-    const chat = { ...found, plans: found.plans.filter(({ id }) => !planned.has(id)) };
+    const plans = found.plans.filter((plan) => !planned.has(plan.id) && !leadsNowhere(plan));
+    const chat = { ...found, plans };
     for (const { id } of chat.plans) planned.add(id);
     chats.push(chat);
     yield* plannedConversations(chat);

@@ -19,7 +19,7 @@ import { nameIn } from "./names.ts";
 import { ownRecords, type Part, type Stay } from "./parts.ts";
 import type { ErasurePort } from "./port.ts";
 import type { Erasure } from "./request.ts";
-import { conversationsOfUser, sharedTraceGap } from "./traces-without-pointers.ts";
+import { conversationsToErase, sharedTraceGap } from "./traces-without-pointers.ts";
 
 export interface TraceFacts {
   /** By the server's clock. */
@@ -55,16 +55,9 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const { port } = erasure;
   const { id } = start;
   // The list also has a trace as a conversation if the pointers to it are gone.
-  const named = tracePrefixOf(id) === undefined ? [] : await conversationsToErase(erasure, id);
-  if (new Set(named.map(conversationSegmentOf)).size > 1) {
-    port.gaps.add(sharedTraceGap(id, named));
-    return { id, parts: [] };
-  }
-  if (named[0] !== undefined) {
-    // The list does not join these traces, and the id may have passed from one user to another.
-    const takes: TraceFilter = ({ users }) => erasure.request.user === undefined || users.length === 0;
-    return await planOf(erasure, { id: named[0], source: "otel", trace: id, takes });
-  }
+  const trace =
+    tracePrefixOf(id) === undefined ? undefined : await port.read((outlines) => readTrace(outlines, id));
+  if (trace !== undefined && trace.conversations.length > 0) return await planFromTrace(erasure, trace);
 
   const source = start.source ?? (await port.read((outlines) => identify(outlines, id)))?.source;
   const members = await membersOf(erasure, { ...start, source });
@@ -100,13 +93,22 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   return { ...start, source, parts, stayingDelegates: delegates.stays };
 }
 
-/** Returns the conversations that a trace names. If they differ, and some are the user's, it returns only those. */
-async function conversationsToErase({ port, request }: Erasure, traceId: string): Promise<readonly string[]> {
-  const trace = await port.read((outlines) => readTrace(outlines, traceId));
-  const { conversations } = trace;
-  if (new Set(conversations.map(conversationSegmentOf)).size < 2) return conversations;
-  const own = conversationsOfUser(trace, request);
-  return own.length > 0 ? own : conversations;
+/** The plan is empty unless the trace leads to exactly one conversation. */
+async function planFromTrace(erasure: Erasure, trace: Trace): Promise<Plan> {
+  const { port, request } = erasure;
+  const { contextId } = trace;
+  const named = conversationsToErase(trace, request);
+  const isAmbiguous = new Set(named.map(conversationSegmentOf)).size > 1;
+  if (isAmbiguous) port.gaps.add(sharedTraceGap(contextId, named));
+  if (isAmbiguous || named[0] === undefined) return { id: contextId, parts: [] };
+  // The list does not join these traces, and the id may have passed from one user to another.
+  const takes: TraceFilter = ({ users }) => request.user === undefined || users.length === 0;
+  return await planOf(erasure, { id: named[0], source: "otel", trace: contextId, takes });
+}
+
+/** True for the empty plan of a trace. */
+export function leadsNowhere({ id, parts }: Plan): boolean {
+  return parts.length === 0 && tracePrefixOf(id) !== undefined;
 }
 
 export async function usersIn(port: ErasurePort, { id, source }: Plan): Promise<string[]> {

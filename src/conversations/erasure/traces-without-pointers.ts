@@ -7,8 +7,8 @@
 
 import { foldersOf } from "../../catalog/keys.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import { spansOfConversation } from "../formats/otel/messages.ts";
-import { type Trace, usersOfSpans } from "../formats/otel/trace.ts";
+import { conversationSegmentOf } from "../formats/otel/pointers.ts";
+import { type Span, type Trace, usersOfSpans } from "../formats/otel/trace.ts";
 import { unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import type { ListedChat } from "./port.ts";
@@ -31,29 +31,58 @@ export async function tracesWithoutPointers(
     for await (const id of listedIds(erasure, user, traces)) {
       if (tracePrefixOf(id) !== root) continue;
       const trace = await port.read((outlines) => readTrace(outlines, id));
-      if (conversationsOfUser(trace, erasure.request).some((each) => !known.has(each)))
+      if (conversationsOfUser(trace, erasure.request).some((each) => !known.has(each.id)))
         found.push({ id, twins: [] });
     }
   }
   return found;
 }
 
+interface ConversationInTrace {
+  readonly id: string;
+  readonly spans: readonly Span[];
+  readonly users: readonly string[];
+}
+
+function conversationsIn(trace: Trace): ConversationInTrace[] {
+  const bySegment = Map.groupBy(trace.spans, ({ conversation }) => conversation);
+  return trace.conversations.map((id) => {
+    const spans = bySegment.get(conversationSegmentOf(id)) ?? [];
+    return { id, spans, users: usersOfSpans(spans) };
+  });
+}
+
 /** Returns the conversations of a trace that have the request's prefix, and whose own spans name its user. */
-export function conversationsOfUser(trace: Trace, { user, prefix = "" }: ErasureRequest): string[] {
-  return trace.conversations.filter(
-    (id) =>
-      id.startsWith(prefix) && usersOfSpans(spansOfConversation(id, [trace])).some((each) => each === user),
+function conversationsOfUser(trace: Trace, { user, prefix = "" }: ErasureRequest): ConversationInTrace[] {
+  return conversationsIn(trace).filter(
+    ({ id, users }) => id.startsWith(prefix) && users.some((each) => each === user),
   );
+}
+
+/** Returns the conversations to which a trace leads. The list also has a trace for the user of a root above others' conversations. */
+export function conversationsToErase(trace: Trace, { user, prefix = "" }: ErasureRequest): readonly string[] {
+  if (user === undefined) return trace.conversations;
+  const isShared = new Set(trace.conversations.map(conversationSegmentOf)).size > 1;
+  const own = conversationsIn(trace)
+    .filter(({ users }) => users.includes(user) || (users.length === 0 && !isShared))
+    .map(({ id }) => id);
+  const withPrefix = own.filter((id) => id.startsWith(prefix));
+  return isShared && withPrefix.length > 0 ? withPrefix : own;
 }
 
 export function sharedTraceGap(traceId: string, conversations: readonly string[]): string {
   return `${traceId} has records of ${conversations.join(", ")}; give one of these to --conversation, or to the call`;
 }
 
-/** Takes a trace that no plan has. The list leaves out its conversations without pointers while its first one has a pointer. */
-export async function reportUnlistedConversations({ port, request }: Erasure, trace: Trace): Promise<void> {
+/** The list leaves out a trace's conversations without pointers while its first one has a pointer. */
+export async function reportUnlistedConversations(
+  { port, request }: Erasure,
+  trace: Trace,
+  isPlanned: (span: Span) => boolean,
+): Promise<void> {
   const unlisted: string[] = [];
-  for (const id of conversationsOfUser(trace, request))
-    if ((await unlessDenied(port.stateOf(id)))?.isErased === true) unlisted.push(id);
+  for (const { id, spans } of conversationsOfUser(trace, request))
+    if (!spans.some(isPlanned) && (await unlessDenied(port.stateOf(id)))?.isErased === true)
+      unlisted.push(id);
   if (unlisted.length > 0) port.gaps.add(sharedTraceGap(trace.contextId, unlisted));
 }

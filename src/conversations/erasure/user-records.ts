@@ -88,10 +88,13 @@ async function partOfTrace(search: UserSearch, contextId: string): Promise<Part 
   const own = recordsOfUser(trace, user, namesUser);
   const ownSequences = new Set(own.map(({ sequence }) => sequence));
   const rest = [...spans, ...logs].filter(({ sequence }) => !ownSequences.has(sequence));
-  if (!search.planned.has(contextId) && rest.some(namesUser)) {
-    await reportUnlistedConversations(search, trace);
-    for (const id of conversations)
-      await stays.add("doubtful", id, "shares a trace with records of the user, which stay");
+  if (rest.some(namesUser)) {
+    await reportUnlistedConversations(search, trace, ({ sequence }) =>
+      isPlanned(search, contextId, sequence),
+    );
+    if (!search.planned.has(contextId))
+      for (const id of conversations)
+        await stays.add("doubtful", id, "shares a trace with records of the user, which stay");
   }
   if (own.length === 0) return undefined;
   // As in the list, a trace whose spans name this user and nobody else is the user's.

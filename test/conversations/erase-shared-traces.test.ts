@@ -1,0 +1,102 @@
+import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { createLedgerClient, IncompleteErasureError } from "../../src/client/index.ts";
+import { send } from "../console/recorded-traces.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { withRepeats } from "../support/release-tier.ts";
+import { patienceMs } from "../support/until.ts";
+import { entriesWith, turnOf } from "./erasing.ts";
+
+setDefaultTimeout(4 * patienceMs);
+
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+
+/** One letter for each conversation of a trace: `U` is the user's and `O` another's. A small letter has lost its pointer. */
+const letters = ["U", "u", "O", "o"];
+const pairs = letters.flatMap((first) => letters.map((second) => first + second));
+const triples = pairs.flatMap((pair) => letters.map((third) => pair + third));
+const usualLayouts = ["Uu", "UOu", "OuU", "uou"];
+const layouts = withRepeats(
+  usualLayouts,
+  [...pairs, ...triples].filter((layout) => /u/i.test(layout) && !usualLayouts.includes(layout)),
+);
+
+const scopes = { prefix: { prefix: "otel/shop/" }, all: { allApplications: true } } as const;
+
+/** Erases the conversations that the gaps name, and repeats the erasure once. */
+async function eraseAsAdvised(user: string, scope: keyof typeof scopes): Promise<void> {
+  try {
+    await client.eraseUser(user, scopes[scope]);
+  } catch (error) {
+    if (!(error instanceof IncompleteErasureError)) throw error;
+    for (const id of new Set(error.report.gaps.join(" ").match(/otel\/shop\/[\w-]+/g)))
+      await client.eraseConversation(id);
+    await client.eraseUser(user, scopes[scope]);
+  }
+}
+
+describe.each(["prefix", "all"] as const)("with the scope %s", (scope) => {
+  test.each(layouts)("the shared trace %s loses the user's conversations, and no other", async (layout) => {
+    const name = `${scope}${layouts.indexOf(layout)}x`;
+    const [ownWord, otherWord] = [`${name}own`, `${name}other`];
+    for (const [index, letter] of layout.split("").entries()) {
+      const [user, word] = /u/i.test(letter) ? [name, ownWord] : [`beside-${name}`, otherWord];
+      const conversation = `${name}-${index}`;
+      await send(url, turnOf({ trace: name, conversation, word, user }));
+      if (/[uo]/.test(letter)) await client.erase(`otel/shop/${conversation}`, "all");
+    }
+    const ofOthers = await entriesWith(client, otherWord);
+    await eraseAsAdvised(name, scope);
+    expect([await entriesWith(client, ownWord), await entriesWith(client, otherWord)]).toEqual([0, ofOthers]);
+  });
+
+  test.each(["o", "oo", "ou", "uo"])(
+    "the user's root above the conversations %s takes no turn of another user",
+    async (layout) => {
+      const name = `${scope}root${layout}x`;
+      const [ownWord, otherWord, rootId] = [`${name}own`, `${name}other`, "00000000000000aa"];
+      for (const [index, letter] of layout.split("").entries()) {
+        const [user, word] = letter === "u" ? [undefined, ownWord] : [`beside-${name}`, otherWord];
+        const conversation = `${name}-${index}`;
+        const records = turnOf({ trace: name, conversation, word, user });
+        const turn = records.find((record) => record["name"] === "turn");
+        const root = { ...turn, name: "batch", spanId: rootId, attributes: { "user.id": name } };
+        await send(url, [
+          ...(index === 0 ? [root] : []),
+          ...records.map((record) => (record === turn ? { ...turn, parentSpanId: rootId } : record)),
+        ]);
+        await send(url, turnOf({ trace: `${conversation} again`, conversation, word }));
+        await client.erase(`otel/shop/${conversation}`, "all");
+      }
+      const ofOthers = await entriesWith(client, otherWord);
+      const { stays } = await client.eraseUser(name, { ...scopes[scope], dryRun: true });
+      expect(stays.map(({ why }) => why)).not.toContain("has the same id");
+      await eraseAsAdvised(name, scope);
+      expect([await entriesWith(client, ownWord), await entriesWith(client, otherWord)]).toEqual([
+        0,
+        ofOthers,
+      ]);
+    },
+  );
+
+  test("a conversation without a user stays beside the user's span in a shared trace", async () => {
+    const name = `${scope}besidex`;
+    const [turn] = turnOf({ trace: name, conversation: "", word: "", user: name }).filter(
+      (record) => record["name"] === "turn",
+    );
+    for (const user of [undefined, `beside-${name}`]) {
+      const conversation = `${name}-${user}`;
+      await send(url, turnOf({ trace: name, conversation, word: `${name}other`, user }));
+      await client.erase(`otel/shop/${conversation}`, "all");
+    }
+    await send(url, [{ ...turn, name: `${name}own` }]);
+    const ofOthers = await entriesWith(client, `${name}other`);
+    await eraseAsAdvised(name, scope);
+    expect([await entriesWith(client, `${name}own`), await entriesWith(client, `${name}other`)]).toEqual([
+      0,
+      ofOthers,
+    ]);
+  });
+});
