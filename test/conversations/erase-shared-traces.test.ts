@@ -99,4 +99,19 @@ describe.each(["prefix", "all"] as const)("with the scope %s", (scope) => {
       ofOthers,
     ]);
   });
+
+  test("an unlisted conversation with a newer pointer is named, although its trace is planned in part", async () => {
+    const name = `${scope}newerx`;
+    for (const user of [`beside-${name}`, name])
+      await send(url, turnOf({ trace: name, conversation: `of-${user}`, word: "planned", user }));
+    const unlisted = { conversation: `unlisted-${scope}`, word: "unlisted" };
+    const records = turnOf({ trace: name, ...unlisted });
+    const turn = records.find((record) => record["name"] === "turn");
+    const child = { name: "child", spanId: "00000000000000bb", parentSpanId: turn?.["spanId"] ?? "" };
+    await send(url, [...records, { ...turn, ...child, attributes: { "user.id": name } }]);
+    await client.erase(`otel/shop/${unlisted.conversation}`, "all");
+    await send(url, turnOf({ trace: `${name} again`, ...unlisted }));
+    const { stays } = await client.eraseUser(name, scopes[scope]);
+    expect(stays.map(({ context }) => context)).toEqual([`otel/shop/${unlisted.conversation}`]);
+  });
 });

@@ -13,7 +13,9 @@ import { unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import type { ListedChat } from "./port.ts";
 import type { Erasure, ErasureRequest } from "./request.ts";
-import { listedIds } from "./user-search.ts";
+import { listedIds, type UserSearch } from "./user-search.ts";
+
+export const sharesTrace = "shares a trace with records of the user, which stay";
 
 /** Returns the listed traces outside the request's prefix that have a conversation of the user within it, other than the `listed` ones. */
 export async function tracesWithoutPointers(
@@ -76,13 +78,15 @@ export function sharedTraceGap(traceId: string, conversations: readonly string[]
 
 /** The list leaves out a trace's conversations without pointers while its first one has a pointer. */
 export async function reportUnlistedConversations(
-  { port, request }: Erasure,
+  { port, request, stays }: UserSearch,
   trace: Trace,
   isPlanned: (span: Span) => boolean,
 ): Promise<void> {
   const unlisted: string[] = [];
-  for (const { id, spans } of conversationsOfUser(trace, request))
-    if (!spans.some(isPlanned) && (await unlessDenied(port.stateOf(id)))?.isErased === true)
-      unlisted.push(id);
+  for (const { id, spans } of conversationsOfUser(trace, request)) {
+    if (spans.some(isPlanned)) continue;
+    if ((await unlessDenied(port.stateOf(id)))?.isErased === true) unlisted.push(id);
+    else await stays.add("doubtful", id, sharesTrace);
+  }
   if (unlisted.length > 0) port.gaps.add(sharedTraceGap(trace.contextId, unlisted));
 }

@@ -16,7 +16,7 @@ import { readTrace } from "../read-context.ts";
 import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
-import { reportUnlistedConversations } from "./traces-without-pointers.ts";
+import { reportUnlistedConversations, sharesTrace } from "./traces-without-pointers.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
 export async function planUserRecords(search: UserSearch): Promise<Part[]> {
@@ -93,8 +93,7 @@ async function partOfTrace(search: UserSearch, contextId: string): Promise<Part 
       isPlanned(search, contextId, sequence),
     );
     if (!search.planned.has(contextId))
-      for (const id of conversations)
-        await stays.add("doubtful", id, "shares a trace with records of the user, which stay");
+      for (const id of conversations) await stays.add("doubtful", id, sharesTrace);
   }
   if (own.length === 0) return undefined;
   // As in the list, a trace whose spans name this user and nobody else is the user's.
