@@ -7,6 +7,8 @@ import { clientTools } from "../cli/client-tools.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";
+import { scrape } from "../support/scrape.ts";
+import { until } from "../support/until.ts";
 import { AllWords } from "../../src/conversations/list/all-words.ts";
 import { expectFilters, fillLedger } from "./listed-ledger.ts";
 
@@ -37,6 +39,11 @@ test("HTTP and the command give the match, and count the other entries", async (
   expect(await cli("--text", "kettle refund")).toContain("match (user): Refund my [2Jred kettle!\n");
   expect(await cli("--count", "--agent", "chats")).toStartWith("all\t1\nfailed\t0\n");
   expect(await cli("--feedback", "good")).toContain("is no filter");
+  // The count of other entries is a lower bound until a new ledger has stored its first index segment.
+  await until("the index is stored", async () => {
+    const metrics = await scrape(url);
+    return metrics.value("converge_ledger_search_index_segments") > 0;
+  });
   expect(await (await fetch(`${url}/v1/conversation-counts?text=kettle+refund`)).json()).toMatchObject({
     all: { count: 1, atLeast: false },
     otherEntries: { count: 1, atLeast: false },
