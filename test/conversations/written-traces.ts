@@ -27,6 +27,7 @@ export interface WrittenSpan {
   readonly error?: string;
   readonly events?: readonly object[];
   readonly attributes?: Record<string, unknown>;
+  readonly droppedAttributesCount?: number;
 }
 
 const hex = (number: number, digits: number): string => number.toString(16).padStart(digits, "0");
@@ -47,6 +48,7 @@ export async function storedSpans(
       error,
       events,
       attributes,
+      droppedAttributesCount,
       resource,
     }) => {
       const span = {
@@ -59,6 +61,7 @@ export async function storedSpans(
         status: error && { code: 2, message: error },
         events,
         attributes,
+        droppedAttributesCount,
       };
       return {
         resource: { attributes: { "service.name": service, ...resource } },

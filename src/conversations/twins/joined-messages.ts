@@ -10,7 +10,7 @@ import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Message, Part } from "../message.ts";
 import { type Step, stepsOf } from "../steps.ts";
 import { marksOf } from "./step-marks.ts";
-import { type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
+import { hasWholeTokens, type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
 export type PairedStep = Step & MarkedStep;
@@ -63,7 +63,7 @@ class MessageJoin {
     const pieces = messagesOf(step);
     this.#changedFacts.set(pieces.find(({ tokens }) => tokens !== undefined) ?? step.message, {
       model: copy.model ?? step.model,
-      tokens: (copy.tokens?.input ?? 0) > 0 ? copy.tokens : (step.tokens ?? copy.tokens),
+      tokens: hasWholeTokens(copy, step) ? copy.tokens : (step.tokens ?? copy.tokens),
       cost: copy.cost ?? step.cost,
       durationMs: copy.durationMs ?? step.durationMs,
     });

@@ -60,8 +60,9 @@ export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Sp
     for (const key of keys) byKey.set(key, [...(byKey.get(key) ?? []).slice(1 - candidatesMax), call]);
     calls.push(call);
   }
-  // A layer may lack the usage, or may not have seen the failure.
-  const weight = ({ tokens, isError }: Span): number => (tokens === undefined ? Number(isError) : 2);
+  // A layer may lack the usage or a part of it, or may not have seen the failure.
+  const weight = ({ tokens, isError }: Span): number =>
+    tokens === undefined ? Number(isError) : 2 + Number(tokens.input > 0 && tokens.output > 0);
   return calls.map((call) => call.sort((one, other) => weight(other) - weight(one)));
 }
 

@@ -9,6 +9,7 @@ import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Conversation } from "../../conversation.ts";
 import { conversationSegmentOf } from "./pointers.ts";
 import { caveatsOfProjects } from "./projects.ts";
+import { droppedAttributes } from "./span-caveats.ts";
 import type { Side, SpanContents } from "./span-contents.ts";
 import type { Span, Trace } from "./trace.ts";
 import { Narrator } from "./turns/narrator.ts";
@@ -24,6 +25,12 @@ const guessedChat: Caveat = {
 const untracedSummary: Caveat = {
   kind: "missing",
   text: "the history has a summary whose model call is not traced: trace the model's SDK too",
+  affectsSums: true,
+};
+
+const droppedSummary: Caveat = {
+  kind: "cut",
+  text: "the history has a summary whose span may have lost its answer with the dropped attributes: raise OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT in the application",
   affectsSums: true,
 };
 
@@ -65,8 +72,16 @@ export function* tellSpans(
   if (!caveats.some(({ affectsSums }) => affectsSums) && lacksTokens(outline)) caveats.push(unrecordedTokens);
   if (narrator.lacksResults) caveats.push(unrecordedResult);
   if (outline.isGuess) caveats.push(guessedChat);
-  if (narrator.hasUntracedSummary) caveats.push(untracedSummary);
+  if (narrator.hasUntracedSummary) caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
   return { messages: narrator.messages, caveats };
+}
+
+function hasDroppedAnswer({ purposes }: Outline): boolean {
+  return purposes.some(
+    ({ call: { span, answer, error } }) =>
+      (answer ?? error) === undefined &&
+      span.contents.caveats.some(({ text }) => text === droppedAttributes.text),
+  );
 }
 
 function lacksModelCalls({ purposes }: Outline): boolean {

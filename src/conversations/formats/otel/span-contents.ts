@@ -31,7 +31,7 @@ import {
 import { type Direction, eventOf, eventsOf, messageEventsOf, type SpanEvent } from "./span-events.ts";
 import { spanKindOf } from "./span-kind.ts";
 import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
-import { tokensOfSpan } from "./span-usage.ts";
+import { usageOf } from "./span-usage.ts";
 import { asksForApproval, isRedaction, isRefusal } from "./stock-texts.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 import { isUnknownModelCall } from "./unknown-dialect.ts";
@@ -184,8 +184,7 @@ function instructionsOf(holders: readonly { readonly attributes: JsonObject }[])
 /** Returns the limit of the SDK that a model's span has met, where its messages do not show it. */
 function limitCaveatOf(span: TelemetryRecord): Caveat | undefined {
   const { record, attributes } = span;
-  if (Number(record["droppedAttributesCount"]) > 0 && tokensOfSpan(span) === undefined)
-    return droppedAttributes;
+  if (Number(record["droppedAttributesCount"]) > 0 && lacksCount(span)) return droppedAttributes;
   if (Number(record["droppedEventsCount"]) > 0) return droppedEvents;
   // A body that was cut tells the limit, and a message of the same length has met it too.
   const limit = [attributes["input.value"], attributes["output.value"]]
@@ -195,6 +194,11 @@ function limitCaveatOf(span: TelemetryRecord): Caveat | undefined {
   const isCut = ([name, value]: [string, unknown]): boolean =>
     name.includes("_messages.") && firstText(value)?.length === limit;
   return Object.entries(attributes).some(isCut) ? cutValue : undefined;
+}
+
+function lacksCount(span: TelemetryRecord): boolean {
+  const { input, output } = usageOf(span);
+  return input === undefined || output === undefined;
 }
 
 function lacksContents({ messages, value }: ReadSide): boolean {
