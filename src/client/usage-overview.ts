@@ -4,6 +4,7 @@
  * @module
  */
 
+import { priceRemedy, providerNoticeStart, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { UsageOptions, UsageReport } from "./usage.ts";
 
@@ -18,8 +19,6 @@ export interface UsageOverview {
 export const allTime = "all";
 const defaultPeriod = "7d";
 const hintsMax = 5;
-/** Stored text gets into a command only if no shell reads anything into it. */
-const plainWord = /^\w[\w./:@-]{0,199}$/;
 
 /** Without `during`, it reports the last 7 days, or all time if those have nothing. */
 export async function usageOverview(
@@ -51,23 +50,25 @@ export function isEmptyReport({ totals, tools, models }: UsageReport): boolean {
   return totals.conversations + tools.length + models.length === 0;
 }
 
-/** Names the models whose calls have no price, each with its remedy. */
-export function priceHints({ models }: UsageReport): string[] {
+/** Names the models whose calls have no price, each with its remedy. It leaves out those that a notice of the report explains. */
+export function priceHints({ models, notices }: UsageReport): string[] {
   // A failed call has no tokens, whatever the price of its model.
   const lacking = models
     .filter(({ spend, failures }) => spend !== undefined && spend.unpricedCalls > failures)
+    .filter(({ name }) => !notices.some((notice) => notice.startsWith(providerNoticeStart(name))))
     .toSorted((a, b) => (b.tokens ?? 0) - (a.tokens ?? 0));
   const unpriced = lacking.filter(
     ({ name, tokens = 0, spend }) => name !== "" && tokens > 0 && spend?.estimatedCalls === 0,
   );
-  const hints = unpriced.slice(0, hintsMax).map(({ name }) => {
-    const command = `converge-ledger prices set ${plainWord.test(name) ? name : "MODEL"} --input N --output N`;
-    return `${name.slice(0, 200).toWellFormed()} has no price; set one, in dollars per million tokens: ${command}`;
-  });
+  const hints = unpriced
+    .slice(0, hintsMax)
+    .map(({ name }) => `${shortModelName(name)} has no price; ${priceRemedy(name)}`);
   if (unpriced.length > hintsMax) hints.push(`further models without a price: ${unpriced.length - hintsMax}`);
   if (lacking.length > unpriced.length)
     hints.push(
       'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them',
     );
+  if (models.some(({ spend, failures }) => failures > 0 && (spend?.unpricedCalls ?? 0) > 0))
+    hints.push("a failed call usually reports no tokens, and then has no price");
   return hints;
 }

@@ -7,11 +7,15 @@ import { CallGroups } from "./call-groups.ts";
 import { FailureGroups } from "./failure-groups.ts";
 import { ModelDays } from "./model-days.ts";
 import { Spenders } from "./spenders.ts";
+import { UnpricedProviders } from "./unpriced-providers.ts";
 
 export type UsageLists = Pick<
   UsageReport,
   "days" | "failures" | "tools" | "models" | "conversations" | "users"
 >;
+
+const sharedCallsNotice =
+  'a call that forks or copies share counts once, for the first of them by id; "show" and the list give each of them all its calls';
 
 /** The lists of a report. The period before has none. */
 export class Breakdown {
@@ -20,12 +24,15 @@ export class Breakdown {
   readonly #tools: CallGroups;
   readonly #models: CallGroups;
   readonly #days: ModelDays;
+  readonly #providers: UnpricedProviders;
+  #hasSharedCalls = false;
 
   constructor(pricer: Pricer, timeZone: string, memory: DistributionMemory) {
     this.spenders = new Spenders(pricer);
     this.#tools = new CallGroups("tools", memory);
     this.#models = new CallGroups("models", memory);
     this.#days = new ModelDays(pricer, timeZone);
+    this.#providers = new UnpricedProviders(pricer);
   }
 
   /** An estimate of its memory, without that of durations. */
@@ -43,13 +50,24 @@ export class Breakdown {
     );
   }
 
+  /** The notices that explain costs. */
+  get costNotices(): string[] {
+    return this.#providers.notices.concat(this.#hasSharedCalls ? sharedCallsNotice : []);
+  }
+
   addStep(step: StepRow): void {
     if (step.status === "error") this.#failures.add(step);
     if (step.kind === "tool") this.#tools.add(step.tool ?? "", step);
     else if (isCall(step)) {
       const { model = "" } = step;
       if (this.#models.add(model, step)) this.#days.add(model, step);
+      this.#providers.add(step);
     }
+  }
+
+  /** Takes a step that has been counted in a fork. */
+  addCopy(step: StepRow): void {
+    this.#hasSharedCalls ||= isCall(step);
   }
 
   async toLists(slot: ScanSlot): Promise<UsageLists> {

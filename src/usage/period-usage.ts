@@ -98,6 +98,7 @@ export class PeriodUsage implements ChatObserver {
 
   addCopy(step: StepRow): void {
     this.#noteActivity(step);
+    this.#parts.breakdown?.addCopy(step);
   }
 
   #noteActivity({ kind, status, isRoutine, tokens }: StepRow): void {

@@ -131,7 +131,12 @@ class UsageCount {
       ...(await this.#breakdown.toLists(slot)),
       gaps: [...this.#gaps],
       // Those about approximate figures come first, because MCP cuts a long list.
-      notices: [...this.#breakdown.notices, ...(isExact ? [] : [roundedNotice]), ...this.#notices],
+      notices: [
+        ...this.#breakdown.notices,
+        ...(isExact ? [] : [roundedNotice]),
+        ...this.#notices,
+        ...this.#breakdown.costNotices,
+      ],
     });
   }
 }

@@ -22,7 +22,7 @@ export class SumCaveats {
   constructor(summed: readonly string[], measured: readonly string[], pricer: Pricer) {
     const hasEstimates = [...summed, ...measured].includes("step.spend");
     this.#open = [...new Set(summed)]
-      .flatMap((field) => lackOf(field, pricer) ?? [])
+      .flatMap((field) => lackOf(field, pricer))
       .concat(hasEstimates ? estimateCaveats(pricer) : []);
   }
 
@@ -36,7 +36,7 @@ export class SumCaveats {
   }
 }
 
-function lackOf(field: string, pricer: Pricer): Caveat | undefined {
+function lackOf(field: string, pricer: Pricer): Caveat | Caveat[] {
   const caveat = (cause: string, appliesTo: Caveat["appliesTo"]): Caveat => ({
     text: `${partialSumNotice(field)}${cause}`,
     appliesTo,
@@ -46,13 +46,25 @@ function lackOf(field: string, pricer: Pricer): Caveat | undefined {
       "report no cost: step.spend includes estimates from their tokens",
       (step) => isCall(step) && reportedCostOf(step) === undefined,
     );
-  if (field === "step.spend")
-    return caveat(
-      'have no price: "converge-ledger usage" counts them, and "converge-ledger prices set" gives a model one',
-      (step) => isCall(step) && pricer.costOf(step) === undefined,
-    );
+  if (field === "step.spend") {
+    const lacksPrice = (step: StepRow): boolean => isCall(step) && pricer.costOf(step) === undefined;
+    return [
+      caveat(
+        'have no price: "converge-ledger usage" counts them, and "converge-ledger prices set" gives a model one',
+        (step) => !hasFailedWithoutTokens(step) && lacksPrice(step),
+      ),
+      caveat(
+        "have failed without tokens, and so have no price",
+        (step) => hasFailedWithoutTokens(step) && lacksPrice(step),
+      ),
+    ];
+  }
   if (field === "step.duration_ms") return caveat("report no duration", lacksDuration);
-  return /^step\.\w+_tokens$/.test(field) ? caveat("report no tokens", lacksTokens) : undefined;
+  return /^step\.\w+_tokens$/.test(field) ? caveat("report no tokens", lacksTokens) : [];
+}
+
+function hasFailedWithoutTokens({ status, tokens }: StepRow): boolean {
+  return status === "error" && (tokens?.input ?? 0) + (tokens?.output ?? 0) === 0;
 }
 
 /** A failed call has usually used none. */
