@@ -11,6 +11,7 @@ import type { Session } from "./session.ts";
 import { countText, escapeText } from "./text.ts";
 
 const namesShown = 200;
+const listWidth = 100;
 
 /** `prove --conversation`. The notes say what the reader of the file gets and needs. */
 export async function conversationProof(
@@ -80,8 +81,23 @@ function contentNotes({ reading, beyondPage }: MadeConversation): string[] {
       ? ["beyond its page, nothing was found in this file but ids, times, types and counts"]
       : [
           "beyond its page, this file holds ids, times, types and counts, and:",
-          ...lines.map((line) => `  - ${line}`),
+          ...lines.flatMap(listItemLines),
           remedy,
         ]),
   ];
+}
+
+/** Breaks a long item after its commas. */
+function listItemLines(item: string): string[] {
+  const [first, ...others] = item.split(/(?<=,) /);
+  const lines: string[] = [];
+  let line = `  - ${first}`;
+  for (const piece of others) {
+    if (line.length + 1 + piece.length <= listWidth) line += ` ${piece}`;
+    else {
+      lines.push(line);
+      line = `    ${piece}`;
+    }
+  }
+  return [...lines, line];
 }

@@ -15,7 +15,15 @@ import { frameworkFormatOf } from "../formats/formats.ts";
 import { pointedTrace } from "../formats/otel/pointers.ts";
 import type { Citation } from "./citation.ts";
 import { entriesWithWordings } from "./earlier-wordings.ts";
-import { bookkeepingOf, type FieldPath, fieldNameOf, masked, maySuggestSecret } from "./field-names.ts";
+import {
+  type Bookkeeping,
+  bookkeepingOf,
+  type FieldPath,
+  fieldNameOf,
+  isBookkeeping,
+  masked,
+  maySuggestSecret,
+} from "./field-names.ts";
 import type { Disclosed } from "./open.ts";
 import type { ReadDisclosed } from "./read-disclosed.ts";
 import { type Place, placeText, type Reading, textsOf } from "./reading.ts";
@@ -157,7 +165,7 @@ function shownValuesOf({
 interface Field {
   readonly name: string;
   /** Which of its values are the framework's. */
-  readonly bookkeeping: "all" | "words" | "numbers" | undefined;
+  readonly bookkeeping: "all" | Bookkeeping | undefined;
 }
 
 class FieldNamer {
@@ -180,9 +188,7 @@ class FieldNamer {
       const { name, bookkeeping } = this.#fieldAt(path);
       // Without a value, only the name can give something away.
       if ((value === null || value === "") && !name.endsWith("*")) return;
-      const isWord = typeof value === "string" && !/[\s@\0]/.test(value);
-      const isNumber = typeof value !== "string";
-      if (bookkeeping === "all" || (bookkeeping && isNumber) || (bookkeeping === "words" && isWord)) return;
+      if (bookkeeping === "all" || (bookkeeping && isBookkeeping(value, bookkeeping))) return;
       names.add(name || "payload");
     };
     if (/[\s@]/.test(entry.key) && !isShown(entry.key, [])) names.add("the key of the entry");

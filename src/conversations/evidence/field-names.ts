@@ -8,6 +8,9 @@
 /** The names of the members that lead to a value. Those of OpenTelemetry's attributes have dots. */
 export type FieldPath = readonly string[];
 
+/** Which values of a field are bookkeeping: `numbers`; those and `counts` written as text; those and `words` without a space or an @. */
+export type Bookkeeping = "numbers" | "counts" | "words";
+
 const secretName =
   /(?:key|secret|passw|passphrase|pwd|credential|authoriz|bearer|cookie|jwt|dsn|connection_?string|(?:db|database)_?ur[il])[^.]*$|tokens?$|(?:^|\.)o?auth[._]/i;
 /** Names of ids, times and types. */
@@ -17,6 +20,9 @@ const bookkeepingName =
 const frameworkObject =
   /^(?:entry|kwargs|attributes|messages?|message_content|contents?|parts|tool_calls?|function(?:_call|_response)?|choices|generations|events|payload|item|checkpoint|response_metadata|gen_ai|response|call|span|tool|input|output|llm|scope|sdk|tools|parameters|exception|generation_info|llm_output|toolCalls|functionCall|functionResponse)$/;
 const tokenCount = /(?:^|[._])(?:usage|usage_metadata|token_usage|token_count|usage_details)\.|tokens$/i;
+/** Narrower than `tokenCount`, because a secret may be a text of digits too. */
+const modelTokenCount =
+  /(?:^|[._])(?:input|output|prompt|completion|total|reasoning|cached|cache_?(?:read|write|creation)|max)[ _-]?tokens$/i;
 const instrumentation = /^(?:scope\.name|resource\.attributes\.telemetry\.sdk\.\w+)$/;
 const wrappers = new Set(["kwargs", "attributes"]);
 
@@ -25,14 +31,20 @@ export function maySuggestSecret(name: string): boolean {
   return !name.includes(" ") && secretName.test(name);
 }
 
-/** Returns which values of a field are bookkeeping: `numbers`, or `words` without a space or an @, and numbers too. */
-export function bookkeepingOf(path: FieldPath): "numbers" | "words" | undefined {
+/** Returns undefined if no value of the field is bookkeeping. */
+export function bookkeepingOf(path: FieldPath): Bookkeeping | undefined {
   const dotted = path.map(withoutIndexes).join(".");
+  if (modelTokenCount.test(dotted)) return "counts";
   if (tokenCount.test(dotted)) return "numbers";
   if (maySuggestSecret(dotted)) return undefined;
   const [last = "", holder] = dotted.split(".").toReversed();
   const isOwn = bookkeepingName.test(last) && (holder === undefined || frameworkObject.test(holder));
   return isOwn || instrumentation.test(dotted) ? "words" : undefined;
+}
+
+export function isBookkeeping(value: unknown, kind: Bookkeeping): boolean {
+  if (typeof value !== "string") return true;
+  return kind === "counts" ? /^\d{1,9}(?:\.0+)?$/.test(value) : kind === "words" && !/[\s@\0]/.test(value);
 }
 
 /** Returns the last two names of a path, masked. */

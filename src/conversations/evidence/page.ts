@@ -18,6 +18,12 @@ export interface ProvenConversation {
   readonly contexts: readonly ProvenContext[];
 }
 
+/** What an extract leaves to the operator's word: in its verdict, and in the list of what it does not prove. */
+export interface ExtractWords {
+  readonly caveat: string;
+  readonly limits: readonly string[];
+}
+
 /**
  * Raise it when a reading may say something new, or the same reading gets another page. The page of each released version must
  * stay the same to the byte, so draw the change only for readings of the new version. A mend of a reader needs no new version.
@@ -47,6 +53,11 @@ section { margin: 0.7em 0; padding: 0.4em 0.9em; overflow: clip; border: 1px sol
 @page { margin: 2cm; @bottom-right { content: "Page " counter(page) " of " counter(pages); font: 9pt system-ui, sans-serif } }
 @media print { html { font-size: 10.5pt } body { max-width: none; margin: 0; padding: 0 } }
 `;
+
+const sealedCaveat =
+  "The operator also vouches alone for the order and the times of the messages, and for the user's id.";
+const sealedLimit =
+  "the order of the messages, how often each was said, their agents and models, whether the application removed or rewrote them, and the user's id. These too are the operator's word";
 
 const roleWords = new Map(
   Object.entries({
@@ -124,14 +135,13 @@ export function entryCountsOf({
 }
 
 /** Returns a paragraph for each way in which the messages are not all that was stored. */
-export function caveatsOf(proven: ProvenConversation): Markup[] {
-  const { members, lacksBeginning, caveats, missing, extract } = proven.reading;
-  const { all, withheld, erased } = entryCountsOf(proven);
+export function caveatsOf(proven: ProvenConversation, extractWords = extractWordsOf(proven)): Markup[] {
+  const { members, lacksBeginning, caveats, missing } = proven.reading;
+  const { erased } = entryCountsOf(proven);
   const unreadable = members.reduce((sum, member) => sum + member.unreadable, 0);
   const gaps = withheldMessagesOf(proven.reading);
   return [
-    extract !== undefined &&
-      `${withheld} of ${counted(all, "record")} ${withheld === 1 ? "is" : "are"} withheld. That they hold no further message${gaps > 0 ? ", besides the marked gaps," : ""} is the operator's signed word. The operator also vouches alone for the order and the times of the messages, and for the user's id.`,
+    extractWords !== undefined && extractWords.caveat,
     gaps > 0 &&
       `${counted(gaps, "message")} ${gaps === 1 ? "is" : "are"} withheld on request, in whole or in part. Each gap is marked.`,
     missing.length > 0 &&
@@ -146,14 +156,18 @@ export function caveatsOf(proven: ProvenConversation): Markup[] {
 }
 
 /** Returns all that the page and a check both show. `unproven` are further phrases for that list. */
-export function recordOf(proven: ProvenConversation, unproven: readonly string[] = []): Markup[] {
+export function recordOf(
+  proven: ProvenConversation,
+  unproven: readonly string[] = [],
+  extractWords = extractWordsOf(proven),
+): Markup[] {
   const { user, members, missing, messages, extract } = proven.reading;
   const byId = new Map(proven.contexts.map((context) => [context.contextId, context]));
   const contexts = members.map(({ contextId }) => byId.get(contextId) as ProvenContext);
   const { all, withheld } = entryCountsOf(proven);
   const newestNs = contexts.map(lastTimeOf).reduce((newest, ns) => (ns > newest ? ns : newest));
   const limits = [
-    ...(extract === undefined ? [] : extractLimits),
+    ...(extractWords?.limits ?? []),
     "that what was said is true, who was at the keyboard, or that the application stored everything",
     "that nothing was added later: each part ends with the record that is named below. A part with an older signature looks the same, and may lack messages from the middle of the conversation",
     "that there is no further part, such as the work of a subordinate agent, which no record here names",
@@ -185,11 +199,36 @@ export function recordOf(proven: ProvenConversation, unproven: readonly string[]
   ];
 }
 
-const extractLimits = [
-  "that the withheld records hold no message besides those that are shown or marked here. Only the operator has signed that, and no witness. A complete file would test it",
-  "what else the withheld records hold, such as notes, or the earlier wording of a message that is marked as rewritten",
-  "the order of the messages, how often each was said, their agents and models, whether the application removed or rewrote them, and the user's id. These too are the operator's word",
-];
+/** Returns undefined for a complete file. */
+function extractWordsOf(proven: ProvenConversation): ExtractWords | undefined {
+  if (proven.reading.extract === undefined) return undefined;
+  const { all, withheld } = entryCountsOf(proven);
+  const gaps = withheldMessagesOf(proven.reading);
+  return {
+    caveat: `${withheld} of ${counted(all, "record")} ${withheld === 1 ? "is" : "are"} withheld. That they hold no further message${gaps > 0 ? ", besides the marked gaps," : ""} is the operator's signed word. ${sealedCaveat}`,
+    limits: [
+      "that the withheld records hold no message besides those that are shown or marked here. Only the operator has signed that, and no witness. A complete file would test it",
+      "what else the withheld records hold, such as notes, or the earlier wording of a message that is marked as rewritten",
+      sealedLimit,
+    ],
+  };
+}
+
+/** Returns the words of a check. Unlike a page, whose bytes are fixed, it speaks of withheld records only if there are any. */
+export function checkedExtractWordsOf(proven: ProvenConversation): ExtractWords | undefined {
+  const { reading } = proven;
+  const withholdsNothing =
+    reading.extract?.omittedContexts === 0 &&
+    entryCountsOf(proven).withheld + withheldMessagesOf(reading) === 0;
+  if (!withholdsNothing) return extractWordsOf(proven);
+  return {
+    caveat: `No record is withheld from the parts in this file. That no further part is withheld is the operator's signed word. ${sealedCaveat}`,
+    limits: [
+      "that no whole part is withheld. Only the operator has signed that, and no witness. A complete file would test it",
+      sealedLimit,
+    ],
+  };
+}
 
 function partOf(context: ProvenContext, number: number, { role, sharedWith }: ReadingMember): Markup {
   const { contextId, entries, withheld, root, signatures, proven } = context;

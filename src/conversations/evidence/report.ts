@@ -7,7 +7,7 @@
 import { commonWords } from "../../proofs/tlog/in-words.ts";
 import { signerName } from "../../proofs/tlog/verifier-key.ts";
 import { type Child, element, type Markup } from "./markup.ts";
-import { caveatsOf, recordOf } from "./page.ts";
+import { caveatsOf, checkedExtractWordsOf, recordOf } from "./page.ts";
 import { withheldMessagesOf } from "./reading.ts";
 import { type Acceptance, isDisputed, type VerifiedConversation } from "./verify.ts";
 
@@ -44,6 +44,7 @@ export function reportOf(
   for (const name of evidence.flatMap(({ unknown }) => unknown))
     notShown.add(`the signature of ${name}, whose key was not given`);
   const signers = new Set([...evidence.flatMap((each) => each.signers), ...sealers].map(signerName));
+  const extractWords = checkedExtractWordsOf(verified);
   const verdict = element(
     "section.verdict",
     element(
@@ -52,10 +53,10 @@ export function reportOf(
       `Each record below was signed with your key (${[...signers].join(", ")}).`,
     ),
     comparisonOf(verified),
-    caveatsOf(verified),
+    caveatsOf(verified, extractWords),
     words.shown.map((sentence) => element("p", `Also checked: ${sentence}.`)),
   );
-  return { verdict, record: element("div", recordOf(verified, [...notShown])) };
+  return { verdict, record: element("div", recordOf(verified, [...notShown], extractWords)) };
 }
 
 function headingOf(verified: VerifiedConversation, { complete }: Acceptance): string {

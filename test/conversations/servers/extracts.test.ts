@@ -142,6 +142,37 @@ test("fields are named, also in JSON within strings, but not names that may be v
   expect(err).not.toMatch(/sk-0123|example\.org|4711|gold/);
 });
 
+test("token counts that are text, as from a table, are no secrets, but tokens of digits are", async () => {
+  const counts = {
+    input_tokens: "120",
+    output_tokens: "35",
+    cache_read_input_tokens: "0",
+    totalTokens: "155",
+  };
+  const secrets = {
+    access_token: "123456",
+    refresh_tokens: ["123456"],
+    prompt_tokens: "sk-0123",
+    usage: { api_key: "123456" },
+  };
+  await say("counts", "user", "Hello", { ...counts, ...secrets });
+  const { fields } = (await proveConversation(client, "counts", { hasher, extract: true })).beyondPage;
+  expect(fields.map(({ name }) => name)).toEqual([
+    "access_token",
+    "prompt_tokens",
+    "refresh_tokens",
+    "usage.api_key",
+  ]);
+});
+
+test("a long list of fields has short lines, and every name", async () => {
+  const names = Array.from({ length: 75 }, (_, at) => `column_${at + 10}`);
+  await say("wide", "user", "Hello", Object.fromEntries(names.map((name) => [name, "some text"])));
+  const lines = (await prove("wide", "--extract")).err.split("\n").filter((line) => line.includes("column_"));
+  expect(lines.filter((line) => line.length > 100)).toEqual([]);
+  expect(lines.map((line) => line.trim()).join(" ")).toBe(`- fields: ${names.join(", ")}`);
+});
+
 test("the application's ids and types are named, as are bytes, keys of entries and parts of an aborted value", async () => {
   const own = {
     oauth_tokens: ["sk-0123"],
@@ -195,6 +226,17 @@ test("the command says that the page shows removed messages, and that an extract
   expect((await prove("stores/plain-ui-messages", "--extract")).err).toContain(
     "this extract withholds nothing",
   );
+});
+
+test("the check of an extract that withholds nothing names only what still rests on the operator's word", async () => {
+  await say("whole", "user", "Hello");
+  await say("whole", "assistant", "Welcome back");
+  const { code, out } = await check((await prove("whole", "--extract")).out);
+  expect(code).toBe(0);
+  expect(out).toMatch(/^Verified extract\. [^]*No record is withheld from the parts in this file/);
+  expect(out).not.toMatch(/withheld records|0 of 2/);
+  expect(out).toContain("vouches alone for the order and the times");
+  expect(out).toMatch(/does not prove\n- that no whole part is withheld.*\n- the order of the messages/);
 });
 
 describe("--withhold", () => {
