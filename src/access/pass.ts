@@ -4,6 +4,7 @@ import { anonymous, type Caller } from "./caller.ts";
 import { decide, type Need } from "./decide.ts";
 import { GuardedLedger, type Writes } from "./guarded-ledger.ts";
 import type { ReservedContexts } from "./reserved-contexts.ts";
+import { onAll } from "./scopes.ts";
 
 export interface PassParts {
   /** Unguarded. */
@@ -42,6 +43,11 @@ export class Pass {
     if (refusal === undefined) return;
     this.#parts.onRefusal?.(this.caller, refusal);
     throw refusal;
+  }
+
+  /** Returns a pass of the same caller that may read everything, and do nothing else. For checks whose answers disclose no content. */
+  readingAll(): Pass {
+    return new Pass({ ...this.caller, scopes: [onAll("read")] }, this.#parts);
   }
 
   /** Calls `end` once when the caller is revoked or expires, unless the returned function is called before. */

@@ -4,7 +4,7 @@ import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { withRepeats } from "../support/release-tier.ts";
 import { patienceMs } from "../support/until.ts";
-import { entriesWith, turnOf } from "./erasing.ts";
+import { cli, entriesWith, turnOf } from "./erasing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 
@@ -114,4 +114,76 @@ describe.each(["prefix", "all"] as const)("with the scope %s", (scope) => {
     const { stays } = await client.eraseUser(name, scopes[scope]);
     expect(stays.map(({ context }) => context)).toEqual([`otel/shop/${unlisted.conversation}`]);
   });
+});
+
+test("another user's conversation is not named as one that stays", async () => {
+  await send(
+    url,
+    turnOf({ trace: "named", conversation: "named-other", word: "named", user: "named-other" }),
+  );
+  const own = { trace: "named", conversation: "named-own", word: "named", user: "named" };
+  await send(url, turnOf(own));
+  await client.erase("otel/shop/named-own", "all");
+  await send(url, turnOf({ ...own, trace: "named again", user: undefined }));
+  const { stays } = await client.eraseUser("named", { ...scopes.prefix, dryRun: true });
+  expect(stays.map(({ context }) => context)).toEqual(["otel/shop/named-own"]);
+});
+
+test("a plan for whole traces names the other users in them", async () => {
+  for (const user of ["whole", "whole-other"])
+    await send(url, turnOf({ trace: "whole", conversation: user, word: "whole", user }));
+  const otherUsersOf = async (wholeTraces: boolean): Promise<unknown> =>
+    (await client.eraseUser("whole", { ...scopes.prefix, wholeTraces, dryRun: true })).conversations.map(
+      ({ otherUsers }) => otherUsers,
+    );
+  expect([await otherUsersOf(false), await otherUsersOf(true)]).toEqual([[[]], [["whole-other"]]]);
+  const { out } = await cli(url, [
+    "erase",
+    "--conversation",
+    "otel/shop/whole",
+    "--whole-traces",
+    "--dry-run",
+  ]);
+  expect(out).toStartWith("conversation otel/shop/whole\n");
+  expect(out).toContain("also erased: the records of the user whole-other in these traces\n");
+});
+
+test("a conversation without a user stays beside the user's own in a trace without pointers", async () => {
+  for (const [conversation, user] of [
+    ["mixedown", "mixed"],
+    ["mixednobody", undefined],
+  ] as const) {
+    await send(url, turnOf({ trace: "mixed", conversation, word: `${conversation}word`, user }));
+    await client.erase(`otel/shop/${conversation}`, "all");
+  }
+  const ofNobody = await entriesWith(client, "mixednobodyword");
+  await client.eraseUser("mixed", scopes.prefix);
+  expect([await entriesWith(client, "mixedownword"), await entriesWith(client, "mixednobodyword")]).toEqual([
+    0,
+    ofNobody,
+  ]);
+});
+
+test("a prefix chooses among the user's conversations in a trace without pointers", async () => {
+  for (const service of ["bank", "shop"]) {
+    const conversation = `chosen${service}`;
+    await send(
+      url,
+      turnOf({ trace: "chosen", conversation, word: `${conversation}word`, user: "chosen", service }),
+    );
+    await client.erase(`otel/${service}/${conversation}`, "all");
+  }
+  const ofBank = await entriesWith(client, "chosenbankword");
+  await client.eraseUser("chosen", scopes.prefix);
+  expect([await entriesWith(client, "chosenshopword"), await entriesWith(client, "chosenbankword")]).toEqual([
+    0,
+    ofBank,
+  ]);
+});
+
+test("an erasure of many traces ends with their number", async () => {
+  for (let turn = 0; turn < 11; turn++)
+    await send(url, turnOf({ trace: `many ${turn}`, conversation: "many", word: "many" }));
+  const { err } = await cli(url, ["erase", "--conversation", "otel/shop/many"]);
+  expect(err).toContain("in all: entries of 12 contexts\n");
 });

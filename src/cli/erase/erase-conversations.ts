@@ -41,6 +41,7 @@ export async function eraseConversations(session: Session, options: EraseOptions
   );
   const subject = subjectOf(answer);
   if (asksFirst && subject !== "") {
+    await tellGaps(session, answer);
     await erasures.confirm(subject);
     answer = await run(session, erasures, request, false);
   }
@@ -146,9 +147,14 @@ function contextsIn({ conversations, plan }: Answer): Set<string> {
   return new Set(named.map(({ contextId }) => contextId));
 }
 
-async function tellLimits(session: Session, { plan, outcome }: Answer): Promise<void> {
+async function tellLimits(session: Session, answer: Answer): Promise<void> {
+  const { plan, outcome } = answer;
   for (const notice of outcome.notices) await notify(session, "limited", escapeText(notice));
   if (plan.stays.length > 0)
     await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);
+  await tellGaps(session, answer);
+}
+
+async function tellGaps(session: Session, { outcome }: Answer): Promise<void> {
   for (const gap of outcome.gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
 }

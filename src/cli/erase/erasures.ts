@@ -6,10 +6,14 @@ import { Ended } from "../errors.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
+/** More lines than these get a total. */
+const linesWithoutTotalMax = 10;
+
 /** The erasures of one command. */
 export class Erasures {
   readonly #session: Session;
   readonly #options: EraseOptions;
+  readonly #contextIds = new Set<string>();
   #isFinished = true;
   #remnants: EraseResponse["remnants"] = [];
 
@@ -49,6 +53,7 @@ export class Erasures {
     const named = (this.#options.conversation ?? this.#options.user) !== undefined && { contextId };
     const line = withoutControls(JSON.stringify({ ...named, ...schemas.jsonOf(answer) }));
     await io.stdout.write(json ? `${line}\n` : answerText(contextId, answer));
+    this.#contextIds.add(contextId);
     this.#remnants = answer.remnants;
     if (answer.pending.length === 0) return;
     this.#isFinished = false;
@@ -67,6 +72,8 @@ export class Erasures {
   /** Names the places where bytes can stay. Ends the command with 1 if a node has not finished. */
   async finish(): Promise<void> {
     const { io, json } = this.#session;
+    const { size } = this.#contextIds;
+    if (!json && size > linesWithoutTotalMax) await io.stderr.write(`in all: entries of ${size} contexts\n`);
     if (!json)
       for (const { place, remedy } of this.#remnants)
         await io.stderr.write(`${escapeText(`the bytes can stay in ${place}: ${remedy}`)}\n`);

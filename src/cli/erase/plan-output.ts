@@ -17,15 +17,20 @@ export function planJson(conversations: readonly PlannedConversation[], plan: Er
 
 export function planText(
   conversations: readonly PlannedConversation[],
-  { otherParts, stays }: ErasurePlan,
+  { otherParts, otherUsers: usersBeside, stays, gaps }: ErasurePlan,
 ): string {
+  const none =
+    gaps.length === 0 ? "no conversation names this user" : "no conversation of this user was found so far";
   const lines = [
-    ...(conversations.length === 0 ? ["no conversation names this user"] : []),
+    ...(conversations.length === 0 ? [none] : []),
     ...conversations.flatMap(({ id, otherUsers, parts }) => [
-      [`conversation ${id}`, ...otherUsers].join(", also of the user "),
+      [`conversation ${id}`, ...otherUsers.filter((user) => !usersBeside.includes(user))].join(
+        ", also of the user ",
+      ),
       ...parts.map(partLine),
     ]),
     ...(otherParts.length === 0 ? [] : ["outside conversations", ...otherParts.map(partLine)]),
+    ...usersBeside.map((user) => `also erased: the records of the user ${user} in these traces`),
     ...stays.map(({ contextId, why }) => `stays: ${contextId} (${why})`),
   ];
   return lines.map((line) => `${escapeText(line)}\n`).join("");

@@ -15,11 +15,18 @@ import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
+import { reportHiddenTraces } from "./hidden-traces.ts";
 import type { Part } from "./parts.ts";
 import { leadsNowhere } from "./plan.ts";
 import { type ErasurePort, type ListedChat, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
-import { applicationsOf, limitsOf, plannedConversations, plannedPart } from "./report.ts";
+import {
+  applicationsOf,
+  limitsOf,
+  plannedConversations,
+  plannedPart,
+  usersOfSharedTraces,
+} from "./report.ts";
 import {
   checkRequest,
   type Erasure,
@@ -52,19 +59,23 @@ export async function* eraseConversations(
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
   const related = await findRelated(erasure, chats);
   const chosen = await ChosenStays.plan(erasure, chats, related);
+  await reportHiddenTraces(erasure, [...chosen.chats, ...chats]);
   yield* chosen.chats.flatMap(plannedConversations);
   const plans = [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
+  const ownParts = plans.flatMap(({ parts }) => parts);
   const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
   const plan = create(ErasurePlanSchema, {
     otherParts: otherParts.map(plannedPart),
     stays: chosen.stays,
-    otherUsers: chosen.otherUsers,
+    otherUsers: [...new Set([...chosen.otherUsers, ...usersOfSharedTraces(ownParts)])].filter(
+      (other) => other !== user,
+    ),
     gaps: [...port.gaps],
     applications: user === undefined ? [] : applicationsOf(chats),
     conversationsWithoutUser: related.conversationsWithoutUser,
   });
   yield { case: "plan", value: plan };
-  requireScopes(port, [...otherParts, ...plans.flatMap(({ parts }) => parts)]);
+  requireScopes(port, [...otherParts, ...ownParts]);
 
   let isFinished = request.dryRun !== true;
   if (request.dryRun !== true) {

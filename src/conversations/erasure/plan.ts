@@ -86,11 +86,14 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
     .toSorted((a, b) => rank(a) - rank(b))
     .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
   const delegates = await childRunsOf(port, id, [...copies, ...members]);
-  // An erased conversation has no source.
-  const mayBeTraced = (source ?? "otel") === "otel";
-  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced);
+  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced(source));
   const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
   return { ...start, source, parts, stayingDelegates: delegates.stays };
+}
+
+/** An erased conversation has no source. */
+export function mayBeTraced(source: ConversationSource | undefined): boolean {
+  return (source ?? "otel") === "otel";
 }
 
 /** The plan is empty unless the trace leads to exactly one conversation. */
@@ -99,7 +102,7 @@ async function planFromTrace(erasure: Erasure, trace: Trace): Promise<Plan> {
   const { contextId } = trace;
   const named = conversationsToErase(trace, request);
   const isAmbiguous = new Set(named.map(conversationSegmentOf)).size > 1;
-  if (isAmbiguous) port.gaps.add(sharedTraceGap(contextId, named));
+  if (isAmbiguous) port.gaps.add(sharedTraceGap(contextId, named, request));
   if (isAmbiguous || named[0] === undefined) return { id: contextId, parts: [] };
   // The list does not join these traces, and the id may have passed from one user to another.
   const takes: TraceFilter = ({ users }) => request.user === undefined || users.length === 0;
@@ -175,7 +178,8 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
     facts.set(found.contextId, {
       responseIds: responseIdsOf(spans),
       ...(users.some((each) => each === user) && { userAt: own }),
-      ...(own.length < found.conversations.length && !wholeTraces && ownRecords(found, segment)),
+      ...(own.length < found.conversations.length &&
+        (wholeTraces ? { otherUsers: usersBeside(found, user, users) } : ownRecords(found, segment))),
     });
   };
   const members = new Map<string, Part>();
@@ -193,13 +197,19 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
   return [...members.values()].filter(({ size, isWithheld }) => size !== undefined || isWithheld);
 }
 
+/** Returns the users of a trace, except the request's and those of the conversation. */
+function usersBeside({ spans }: Trace, user: string | undefined, own: readonly string[]): string[] {
+  const named = spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => record.user ?? []);
+  return [...new Set(named)].filter((each) => each !== user && !own.includes(each));
+}
+
 /** A message that somebody has appended among the pointers to traces must not hide them. */
 function layoutsOf(source: ConversationSource | undefined): ConversationSource[] {
   return source === undefined ? ["claude", "pydantic-ai", "otel"] : [source === "plain" ? "otel" : source];
 }
 
 /** Returns the traces in which a span names the conversation of the context `PREFIX + SERVICE/CONVERSATION`. */
-async function tracesNaming(port: ErasurePort, contextId: string): Promise<string[]> {
+export async function tracesNaming(port: ErasurePort, contextId: string): Promise<string[]> {
   const prefix = /^(.*?)[^/]+\/[^/]+$/s.exec(contextId)?.[1];
   if (prefix === undefined || tracePrefixOf(contextId) !== undefined) return [];
   const selection = { prefix: `${prefix}traces/`, where: { "span.conversation": nameIn(contextId) } };

@@ -81,6 +81,14 @@ export interface UnconfirmedErasures {
   confirm(user: string, prefix: string): Promise<void>;
 }
 
+/** Reads beyond the rights of a caller, who must learn no id or content from them. */
+export interface UnrestrictedReads {
+  /** It may not erase, and has gaps of its own. */
+  readonly port: ErasurePort;
+  /** The ids and prefixes that the caller may read. */
+  readonly callersPrefixes: readonly string[];
+}
+
 /** Methods reject with the failure of the ledger or of the client, which `readFailure` reads. */
 export interface ErasurePort {
   readonly signal: AbortSignal;
@@ -112,6 +120,8 @@ export interface ErasurePort {
   questionsOf?(id: string): Promise<Question[]>;
   /** Answers for any context, whatever the caller's scopes. Only a server has it. */
   hasFeedback?(contextId: string): Promise<boolean>;
+  /** Only a server has it. */
+  unrestricted?(): UnrestrictedReads;
   /** Returns the nodes of a cluster that do not answer, dead ones too. Only a server has it. */
   silentNodes?(): Promise<readonly string[]>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;

@@ -18,7 +18,9 @@ export async function* contextsQuoting(
     const reference = new RegExp(String.raw`(?<![\w/-])${RegExp.escape(id)}@\d`);
     for (const { contextId, text } of found?.hits ?? []) if (reference.test(text)) yield contextId;
     if (found?.isComplete === true) continue;
-    notices.add('the search for quotes is incomplete; "dump --text WORDS" finds all');
+    notices.add(
+      'the search for quotes is incomplete: other chats may have recalled this text; "dump --text WORDS" finds all',
+    );
     return;
   }
 }

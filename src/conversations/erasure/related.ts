@@ -126,7 +126,7 @@ async function noteLoneTraces(
     const count = listed === 0 ? 0 : listed - (await countErasedLoneTraces(port, traces, plans));
     if (count > 0)
       notices.add(
-        `traces in ${traces} that have neither a user nor a conversation stay: ${count}; search for the person`,
+        `traces in ${traces} that name no user and are in no listed conversation stay: ${count}; search for the person`,
       );
   }
 }

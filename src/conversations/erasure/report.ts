@@ -21,6 +21,8 @@ import type { Erasure, ErasureEvent } from "./request.ts";
 
 const loneTraceText =
   'a trace that names no conversation is erased alone, and the other traces of its chat may repeat its text: find them with "converge-ledger search WORDS", and set gen_ai.conversation.id from now on';
+const traceScopesText =
+  "a traced conversation needs the scopes read and erase for three places, such as otel/shop/*, otel/shop and otel/traces/*";
 
 export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] {
   return plans.map(({ id, otherUsers = [], parts }) => ({
@@ -28,7 +30,7 @@ export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] 
     value: create(PlannedConversationSchema, {
       id,
       chat,
-      otherUsers: [...otherUsers],
+      otherUsers: [...new Set([...otherUsers, ...usersOfSharedTraces(parts)])],
       parts: parts.map(plannedPart),
     }),
   }));
@@ -45,6 +47,10 @@ export function plannedPart(part: Part): PlannedPart {
     sharedWith: [...sharedWith],
     commonSpans,
   });
+}
+
+export function usersOfSharedTraces(parts: readonly Part[]): string[] {
+  return parts.flatMap(({ otherUsers = [] }) => otherUsers);
 }
 
 /** Returns the folders of the chats. That of a traced half belongs to the application of its stored half. */
@@ -66,7 +72,10 @@ export function limitsOf(
     const count = conversationsWithoutUser === undefined ? "" : `: ${conversationsWithoutUser}`;
     limits.push(`conversations that name no user stay${count}; search for the person`);
   }
-  if (!port.may(onAll("read"))) limits.push("contexts that this token may not read stay");
+  if (!port.may(onAll("read"))) {
+    limits.push("contexts that this token may not read stay");
+    if (port.gaps.size > 0) limits.push(traceScopesText);
+  }
   if (plans.some(({ parts }) => parts.length > 0 && parts.every(({ isErased }) => isErased)))
     limits.push("forks and other copies of a conversation that was erased before cannot be found any more");
   if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))

@@ -45,6 +45,7 @@ import {
   type ReadOptions,
   type SearchScope,
   unansweredGap,
+  type UnrestrictedReads,
 } from "./port.ts";
 import { readsWithin } from "./scopes.ts";
 import { ServerUnconfirmedErasures } from "./unconfirmed.ts";
@@ -234,6 +235,13 @@ export class ServerErasurePort implements ErasurePort {
 
   async hasFeedback(contextId: string): Promise<boolean> {
     return (await feedbackSequences(this.#parts.notes.ledger, contextId)).length > 0;
+  }
+
+  unrestricted(): UnrestrictedReads {
+    return {
+      port: new ServerErasurePort(this.#parts, this.#pass.readingAll(), this.signal),
+      callersPrefixes: this.#pass.caller.scopes.filter(({ verb }) => verb === "read").map(({ id }) => id),
+    };
   }
 
   async silentNodes(): Promise<readonly string[]> {

@@ -15,7 +15,7 @@ import type { ListedChat } from "./port.ts";
 import type { Erasure, ErasureRequest } from "./request.ts";
 import { listedIds, type UserSearch } from "./user-search.ts";
 
-export const sharesTrace = "shares a trace with records of the user, which stay";
+const sharesTrace = "shares a trace with records of the user, which stay";
 
 /** Returns the listed traces outside the request's prefix that have a conversation of the user within it, other than the `listed` ones. */
 export async function tracesWithoutPointers(
@@ -55,7 +55,10 @@ function conversationsIn(trace: Trace): ConversationInTrace[] {
 }
 
 /** Returns the conversations of a trace that have the request's prefix, and whose own spans name its user. */
-function conversationsOfUser(trace: Trace, { user, prefix = "" }: ErasureRequest): ConversationInTrace[] {
+export function conversationsOfUser(
+  trace: Trace,
+  { user, prefix = "" }: ErasureRequest,
+): ConversationInTrace[] {
   return conversationsIn(trace).filter(
     ({ id, users }) => id.startsWith(prefix) && users.some((each) => each === user),
   );
@@ -72,21 +75,40 @@ export function conversationsToErase(trace: Trace, { user, prefix = "" }: Erasur
   return isShared && withPrefix.length > 0 ? withPrefix : own;
 }
 
-export function sharedTraceGap(traceId: string, conversations: readonly string[]): string {
-  return `${traceId} has records of ${conversations.join(", ")}; give one of these to --conversation, or to the call`;
+export function sharedTraceGap(
+  traceId: string,
+  conversations: readonly string[],
+  { user }: ErasureRequest,
+): string {
+  const remedy =
+    user === undefined
+      ? "give one of these to --conversation, or to the call"
+      : 'these are the user\'s: erase each with "converge-ledger erase --conversation CTX", or with the call, and then repeat this erasure';
+  return `${traceId} has records of ${conversations.join(", ")}; ${remedy}`;
+}
+
+/** Names the conversations of a trace in which records of the user stay. Those of other users are left out, so that nobody erases them. */
+export async function nameConversationsBeside({ user, stays }: UserSearch, trace: Trace): Promise<void> {
+  const candidates = conversationsIn(trace).filter(({ users }) => users.length === 0 || users.includes(user));
+  for (const { id, users } of candidates) await stays.add("doubtful", id, stayText(users, user));
+}
+
+function stayText(users: readonly string[], user: string): string {
+  const others = users.filter((each) => each !== user);
+  return [sharesTrace, ...others].join("; it is also of the user ");
 }
 
 /** The list leaves out a trace's conversations without pointers while its first one has a pointer. */
 export async function reportUnlistedConversations(
-  { port, request, stays }: UserSearch,
+  { port, request, user, stays }: UserSearch,
   trace: Trace,
   isPlanned: (span: Span) => boolean,
 ): Promise<void> {
   const unlisted: string[] = [];
-  for (const { id, spans } of conversationsOfUser(trace, request)) {
+  for (const { id, spans, users } of conversationsOfUser(trace, request)) {
     if (spans.some(isPlanned)) continue;
     if ((await unlessDenied(port.stateOf(id)))?.isErased === true) unlisted.push(id);
-    else await stays.add("doubtful", id, sharesTrace);
+    else await stays.add("doubtful", id, stayText(users, user));
   }
-  if (unlisted.length > 0) port.gaps.add(sharedTraceGap(trace.contextId, unlisted));
+  if (unlisted.length > 0) port.gaps.add(sharedTraceGap(trace.contextId, unlisted, request));
 }

@@ -16,7 +16,7 @@ import { readTrace } from "../read-context.ts";
 import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
-import { reportUnlistedConversations, sharesTrace } from "./traces-without-pointers.ts";
+import { nameConversationsBeside, reportUnlistedConversations } from "./traces-without-pointers.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
 export async function planUserRecords(search: UserSearch): Promise<Part[]> {
@@ -77,7 +77,7 @@ async function loneTraces(search: UserSearch): Promise<string[]> {
 }
 
 async function partOfTrace(search: UserSearch, contextId: string): Promise<Part | undefined> {
-  const { port, user, application, stays, request } = search;
+  const { port, user, application, request } = search;
   const state = await port.stateOf(contextId);
   const trace = await port.read((outlines) => readTrace(outlines, contextId));
   const { spans, logs, conversations } = trace;
@@ -92,8 +92,7 @@ async function partOfTrace(search: UserSearch, contextId: string): Promise<Part 
     await reportUnlistedConversations(search, trace, ({ sequence }) =>
       isPlanned(search, contextId, sequence),
     );
-    if (!search.planned.has(contextId))
-      for (const id of conversations) await stays.add("doubtful", id, sharesTrace);
+    if (!search.planned.has(contextId)) await nameConversationsBeside(search, trace);
   }
   if (own.length === 0) return undefined;
   // As in the list, a trace whose spans name this user and nobody else is the user's.
