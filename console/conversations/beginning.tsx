@@ -105,6 +105,7 @@ function otelVariables(needsToken: boolean): string {
     OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",
     OTEL_METRICS_EXPORTER: "none",
     OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true",
+    OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT: "10000",
   }).map(([name, value]) => commandLine(["export", `${name}=${value}`]));
   if (needsToken)
     lines.push('export OTEL_EXPORTER_OTLP_HEADERS="Authorization=Bearer%20$CONVERGE_LEDGER_TOKEN"');

@@ -34,6 +34,7 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     await page
       .getByText(`OTEL_SERVICE_NAME=my-agent export OTEL_EXPORTER_OTLP_ENDPOINT=${server.url}`)
       .waitFor();
+    await page.getByText("export OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT=10000").waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await page.getByRole("button", { name: "Copy the command" }).press("Enter");
     await page.getByText("Copied").waitFor();

@@ -6,6 +6,8 @@ import type { Conversation, PlacedMessage } from "../../src/conversations/conver
 import { droppedAttributes } from "../../src/conversations/formats/otel/span-caveats.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import { responsesOf } from "../../src/conversations/transcript.ts";
+import { stepsOfHalves } from "../../src/conversations/twins/chat.ts";
+import { joinedSteps } from "../../src/conversations/twins/step-pairs.ts";
 import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 
 const call = { "openinference.span.kind": "LLM", "session.id": "chat", "llm.model_name": "gpt-4o-mini" };
@@ -49,6 +51,10 @@ test.each([
   const chat = readableTranscript([...(responsesOf([stored, trace]) ?? [])]);
   expect(chat).toMatchObject({ inputTokens: 100, outputTokens: 20 });
   expect(chat.messages.map(({ outputTokens }) => outputTokens)).toEqual([0, 20]);
+  const calls = joinedSteps(stepsOfHalves([stored, trace])).filter(({ kind }) => kind === "model");
+  expect(calls).toMatchObject([
+    { model: "gpt-4o-mini", durationMs: expect.any(Number), tokens: { output: 20 } },
+  ]);
 });
 
 test.each([inputCount, outputCount])("a span with only %j makes the sums incomplete", async (count) => {

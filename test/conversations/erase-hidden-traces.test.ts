@@ -34,7 +34,9 @@ test.each([
   await sendWithoutPointer(name, "shop");
   const { code, out, err } = await eraseIn(["otel/shop/*"], args);
   expect(code).toBe(1);
-  expect(err).toContain(`incomplete: otel/shop/${name} has spans in traces that this token may not read`);
+  const subject = name === "byid" ? "otel/shop/byid" : "the user";
+  expect(err).toContain(`incomplete: ${subject} has spans in traces that this token may not read`);
+  expect(err.includes(`otel/shop/${name}`)).toBe(name === "byid");
   expect(err).toContain("read:otel/traces/* erase:otel/traces/* read:otel/shop erase:otel/shop\n");
   expect(out).not.toContain("no conversation names this user");
   expect(out + err).not.toContain(traceContext(name));
@@ -78,4 +80,36 @@ test("a terminal shows the missing scope before it asks", async () => {
   const options = { env: { CONVERGE_LEDGER_TOKEN: token }, isTerminal: true, input: "n\n" };
   const { err } = await cli(url, ["erase", "--conversation", "otel/shop/asked"], options);
   expect(err).toMatch(/incomplete: no scope to read otel\/shop,.*\[y\/N\] nothing was erased/s);
+});
+
+test("a user's conversation behind another service's in a shared trace is noticed", async () => {
+  for (const service of ["first", "second"])
+    await send(
+      url,
+      turnOf({ trace: "behind", conversation: service, word: "behind", user: service, service }),
+    );
+  await client.erase("otel/second/second", "all");
+  expect(await eraseIn(["otel/second/*"], "--user second --prefix otel/second/")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("the user has spans in traces"),
+  });
+});
+
+test("a message in place of the pointers does not hide the traces", async () => {
+  await sendWithoutPointer("plain", "desk");
+  await client.append("otel/desk/plain", "message", { role: "user", content: "Hello" });
+  expect(await eraseIn(["otel/desk/*"], "--conversation otel/desk/plain")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("otel/desk/plain has spans in traces"),
+  });
+});
+
+test("a token that may not erase learns nothing of a user from hidden traces", async () => {
+  await sendWithoutPointer("reader", "kiosk");
+  const { token } = await client.access.issue("reader", ["read:otel/kiosk/*"]);
+  const { gaps } = await createLedgerClient({ url, token }).eraseUser("reader", {
+    prefix: "otel/kiosk/",
+    dryRun: true,
+  });
+  expect(gaps).toEqual([]);
 });

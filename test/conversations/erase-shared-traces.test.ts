@@ -71,7 +71,8 @@ describe.each(["prefix", "all"] as const)("with the scope %s", (scope) => {
         await client.erase(`otel/shop/${conversation}`, "all");
       }
       const ofOthers = await entriesWith(client, otherWord);
-      const { stays } = await client.eraseUser(name, { ...scopes[scope], dryRun: true });
+      const { stays, notices } = await client.eraseUser(name, { ...scopes[scope], dryRun: true });
+      expect(notices.some((notice) => notice.includes("once more"))).toBe(layout.includes("u"));
       expect(stays.map(({ why }) => why)).not.toContain("has the same id");
       await eraseAsAdvised(name, scope);
       expect([await entriesWith(client, ownWord), await entriesWith(client, otherWord)]).toEqual([
@@ -132,11 +133,7 @@ test("another user's conversation is not named as one that stays", async () => {
 test("a plan for whole traces names the other users in them", async () => {
   for (const user of ["whole", "whole-other"])
     await send(url, turnOf({ trace: "whole", conversation: user, word: "whole", user }));
-  const otherUsersOf = async (wholeTraces: boolean): Promise<unknown> =>
-    (await client.eraseUser("whole", { ...scopes.prefix, wholeTraces, dryRun: true })).conversations.map(
-      ({ otherUsers }) => otherUsers,
-    );
-  expect([await otherUsersOf(false), await otherUsersOf(true)]).toEqual([[[]], [["whole-other"]]]);
+  expect((await cli(url, ["erase", "--user", "whole", "--dry-run"])).out).not.toContain("also erased");
   const { out } = await cli(url, [
     "erase",
     "--conversation",
@@ -186,4 +183,27 @@ test("an erasure of many traces ends with their number", async () => {
     await send(url, turnOf({ trace: `many ${turn}`, conversation: "many", word: "many" }));
   const { err } = await cli(url, ["erase", "--conversation", "otel/shop/many"]);
   expect(err).toContain("in all: entries of 12 contexts\n");
+});
+
+test("a plan names the user of a root that goes with its only conversation", async () => {
+  const records = turnOf({ trace: "below", conversation: "below", word: "below", user: "below" });
+  const turn = records.find((record) => record["name"] === "turn");
+  const root = { ...turn, name: "batch", spanId: "00000000000000aa", attributes: { "user.id": "above" } };
+  await send(url, [
+    root,
+    ...records.map((record) => (record === turn ? { ...turn, parentSpanId: root.spanId } : record)),
+  ]);
+  const { out } = await cli(url, ["erase", "--user", "below", "--dry-run"]);
+  expect(out).toContain("also erased: the records of the user above in these traces\n");
+});
+
+test("a plan does not say that the user's other conversation in a trace stays", async () => {
+  for (const [conversation, user] of [
+    ["two-1", "two"],
+    ["two-2", "two"],
+    ["two-3", "two-other"],
+  ] as const)
+    await send(url, turnOf({ trace: "two", conversation, word: "two", user }));
+  const { out } = await cli(url, ["erase", "--user", "two", "--dry-run"]);
+  expect(out.match(/(?<=the records of ).*(?= stay)/g)).toEqual(["otel/shop/two-3", "otel/shop/two-3"]);
 });

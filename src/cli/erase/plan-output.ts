@@ -21,13 +21,21 @@ export function planText(
 ): string {
   const none =
     gaps.length === 0 ? "no conversation names this user" : "no conversation of this user was found so far";
+  const planned = new Set(
+    conversations.flatMap(({ id, parts }) => parts.map(({ contextId }) => JSON.stringify([id, contextId]))),
+  );
+  // The records of another planned conversation do not stay.
+  const withoutPlanned = (part: PlannedPart): PlannedPart => ({
+    ...part,
+    sharedWith: part.sharedWith.filter(
+      (id) => part.whole || !planned.has(JSON.stringify([id, part.contextId])),
+    ),
+  });
   const lines = [
     ...(conversations.length === 0 ? [none] : []),
     ...conversations.flatMap(({ id, otherUsers, parts }) => [
-      [`conversation ${id}`, ...otherUsers.filter((user) => !usersBeside.includes(user))].join(
-        ", also of the user ",
-      ),
-      ...parts.map(partLine),
+      [`conversation ${id}`, ...otherUsers].join(", also of the user "),
+      ...parts.map((part) => partLine(withoutPlanned(part))),
     ]),
     ...(otherParts.length === 0 ? [] : ["outside conversations", ...otherParts.map(partLine)]),
     ...usersBeside.map((user) => `also erased: the records of the user ${user} in these traces`),

@@ -20,13 +20,7 @@ import type { Part } from "./parts.ts";
 import { leadsNowhere } from "./plan.ts";
 import { type ErasurePort, type ListedChat, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
-import {
-  applicationsOf,
-  limitsOf,
-  plannedConversations,
-  plannedPart,
-  usersOfSharedTraces,
-} from "./report.ts";
+import { applicationsOf, limitsOf, plannedConversations, plannedPart, otherUsersOfTraces } from "./report.ts";
 import {
   checkRequest,
   type Erasure,
@@ -67,7 +61,7 @@ export async function* eraseConversations(
   const plan = create(ErasurePlanSchema, {
     otherParts: otherParts.map(plannedPart),
     stays: chosen.stays,
-    otherUsers: [...new Set([...chosen.otherUsers, ...usersOfSharedTraces(ownParts)])].filter(
+    otherUsers: [...new Set([...chosen.otherUsers, ...otherUsersOfTraces(ownParts)])].filter(
       (other) => other !== user,
     ),
     gaps: [...port.gaps],

@@ -39,7 +39,7 @@ export interface Part extends Partial<ContextState & Pick<Member, "isWithheld" |
   readonly responseIds?: readonly string[];
   /** True if a repeated erasure needs it to find the earlier parts. */
   readonly leadsToRest?: boolean;
-  /** Of a shared trace that is erased whole: the users of its other records. */
+  /** Of a trace that is erased whole: the users of its other records. */
   readonly otherUsers?: readonly string[];
   /** The spans of a shared trace that stay although no other conversation has them. */
   readonly commonSpans?: number;

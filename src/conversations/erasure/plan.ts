@@ -86,14 +86,11 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
     .toSorted((a, b) => rank(a) - rank(b))
     .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
   const delegates = await childRunsOf(port, id, [...copies, ...members]);
-  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced(source));
+  // An erased conversation has no source.
+  const mayBeTraced = (source ?? "otel") === "otel";
+  const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced);
   const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
   return { ...start, source, parts, stayingDelegates: delegates.stays };
-}
-
-/** An erased conversation has no source. */
-export function mayBeTraced(source: ConversationSource | undefined): boolean {
-  return (source ?? "otel") === "otel";
 }
 
 /** The plan is empty unless the trace leads to exactly one conversation. */
@@ -175,11 +172,11 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
     const own = found.conversations.filter((each) => conversationSegmentOf(each) === segment);
     const spans = spansOfConversation(id, [found]);
     const users = usersOfSpans(spans);
+    const isInPart = own.length < found.conversations.length && wholeTraces !== true;
     facts.set(found.contextId, {
       responseIds: responseIdsOf(spans),
       ...(users.some((each) => each === user) && { userAt: own }),
-      ...(own.length < found.conversations.length &&
-        (wholeTraces ? { otherUsers: usersBeside(found, user, users) } : ownRecords(found, segment))),
+      ...(isInPart ? ownRecords(found, segment) : { otherUsers: usersBeside(found, user, users) }),
     });
   };
   const members = new Map<string, Part>();
@@ -204,7 +201,7 @@ function usersBeside({ spans }: Trace, user: string | undefined, own: readonly s
 }
 
 /** A message that somebody has appended among the pointers to traces must not hide them. */
-function layoutsOf(source: ConversationSource | undefined): ConversationSource[] {
+export function layoutsOf(source: ConversationSource | undefined): ConversationSource[] {
   return source === undefined ? ["claude", "pydantic-ai", "otel"] : [source === "plain" ? "otel" : source];
 }
 

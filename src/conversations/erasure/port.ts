@@ -81,7 +81,7 @@ export interface UnconfirmedErasures {
   confirm(user: string, prefix: string): Promise<void>;
 }
 
-/** Reads beyond the rights of a caller, who must learn no id or content from them. */
+/** Reads beyond the rights of a caller, who must learn only that something of its own stays. */
 export interface UnrestrictedReads {
   /** It may not erase, and has gaps of its own. */
   readonly port: ErasurePort;
@@ -110,8 +110,8 @@ export interface ErasurePort {
   sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]>;
   /** Yields the contexts that have one of the encoded labels in their ids, as `CallerCatalog.labelled` does. It is a scan. */
   labelled(labels: readonly string[]): AsyncIterable<string>;
-  /** Yields the spans and log records that name the user, among others. It may leave out spans with very many attributes. */
-  recordsOf(user: string): AsyncIterable<FoundEntry>;
+  /** Yields the spans and log records with the prefix that name the user, among others. It may leave out spans with very many attributes. */
+  recordsOf(user: string, prefix?: string): AsyncIterable<FoundEntry>;
   /** Counts the listed chats that name no user. Returns undefined if that is not known. */
   countWithoutUser(prefix: string): Promise<number | undefined>;
   /** Takes words, or a phrase in quotation marks. */

@@ -30,7 +30,7 @@ export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] 
     value: create(PlannedConversationSchema, {
       id,
       chat,
-      otherUsers: [...new Set([...otherUsers, ...usersOfSharedTraces(parts)])],
+      otherUsers: [...otherUsers],
       parts: parts.map(plannedPart),
     }),
   }));
@@ -49,7 +49,7 @@ export function plannedPart(part: Part): PlannedPart {
   });
 }
 
-export function usersOfSharedTraces(parts: readonly Part[]): string[] {
+export function otherUsersOfTraces(parts: readonly Part[]): string[] {
   return parts.flatMap(({ otherUsers = [] }) => otherUsers);
 }
 

@@ -128,9 +128,9 @@ export class ServerErasurePort implements ErasurePort {
     return this.#scan(this.#callFor(selected), selected);
   }
 
-  recordsOf(user: string): AsyncGenerator<FoundEntry, void> {
+  recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
     const index = indexOfUserRecords(this.#parts.searcher.indexOf(this.#pass), user);
-    return this.#scan({ ...this.#call, index }, allRecords);
+    return this.#scan({ ...this.#call, index }, { ...allRecords, prefix });
   }
 
   async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {

@@ -19,6 +19,9 @@ import { mayErase } from "./scopes.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "./traces-without-pointers.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
+const outerSpanText =
+  "a span that names the user above a conversation in a shared trace stays until that conversation is erased; run the erasure once more to remove it";
+
 export async function planUserRecords(search: UserSearch): Promise<Part[]> {
   const { port, request, stays } = search;
   const found = await findRecords(search);
@@ -88,11 +91,15 @@ async function partOfTrace(search: UserSearch, contextId: string): Promise<Part 
   const own = recordsOfUser(trace, user, namesUser);
   const ownSequences = new Set(own.map(({ sequence }) => sequence));
   const rest = [...spans, ...logs].filter(({ sequence }) => !ownSequences.has(sequence));
+  const isLeft = ({ sequence }: Span): boolean =>
+    !ownSequences.has(sequence) && !isPlanned(search, contextId, sequence);
   if (rest.some(namesUser)) {
     await reportUnlistedConversations(search, trace, ({ sequence }) =>
       isPlanned(search, contextId, sequence),
     );
     if (!search.planned.has(contextId)) await nameConversationsBeside(search, trace);
+    else if (spans.some((span) => span.conversation === undefined && namesUser(span) && isLeft(span)))
+      search.notices.add(outerSpanText);
   }
   if (own.length === 0) return undefined;
   // As in the list, a trace whose spans name this user and nobody else is the user's.

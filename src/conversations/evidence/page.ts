@@ -222,7 +222,7 @@ export function checkedExtractWordsOf(proven: ProvenConversation): ExtractWords 
     entryCountsOf(proven).withheld + withheldMessagesOf(reading) === 0;
   if (!withholdsNothing) return extractWordsOf(proven);
   return {
-    caveat: `No record is withheld from the parts in this file. That no further part is withheld is the operator's signed word. ${sealedCaveat}`,
+    caveat: `No record is withheld from the parts in this file. Only the operator's signature says that no whole part is left out. ${sealedCaveat}`,
     limits: [
       "that no whole part is withheld. Only the operator has signed that, and no witness. A complete file would test it",
       sealedLimit,

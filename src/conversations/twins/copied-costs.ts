@@ -1,14 +1,14 @@
 /**
- * The costs of a chat's calls that only one of its halves reports.
+ * The costs and token counts of a chat's calls that only one of its halves reports.
  *
  * @module
  */
 
 import type { Step as WholeStep } from "../steps.ts";
 
-export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal">;
+export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal" | "tokens">;
 
-/** Takes the result of `standIns`. Returns for each stand-in that lacks the cost of its copy the same step with that cost. */
+/** Takes the result of `standIns`. Returns for each stand-in that lacks the cost or the output tokens of its copy the same step with them. */
 export function withCopiedCosts<Step extends CostedStep>(standIns: ReadonlyMap<Step, Step>): Map<Step, Step> {
   const completed = new Map<Step, Step>();
   let hasTotals = false;
@@ -16,17 +16,26 @@ export function withCopiedCosts<Step extends CostedStep>(standIns: ReadonlyMap<S
   for (const [copy, standIn] of standIns) {
     hasTotals ||= copy.isCostInTotal === true;
     if (reportsCost(standIn)) hasOwnCosts = true;
-    else if (reportsCost(copy)) completed.set(standIn, withCostOf(copy, standIn));
+    else if (reportsCost(copy))
+      completed.set(standIn, changed(standIn, { cost: copy.cost, isCostInTotal: copy.isCostInTotal }));
   }
   // The total of a run includes the calls that have their own costs.
   if (hasTotals && hasOwnCosts) completed.clear();
+  for (const [copy, standIn] of standIns)
+    if (lacksOutput(standIn, copy))
+      completed.set(standIn, changed(completed.get(standIn) ?? standIn, { tokens: copy.tokens }));
   return completed;
 }
 
+/** A span at its limit of attributes may keep the count of its input, and lose that of its output. */
+export function lacksOutput({ tokens }: CostedStep, { tokens: ofCopy }: CostedStep): boolean {
+  return tokens?.output === 0 && ofCopy !== undefined && ofCopy.input > 0 && ofCopy.output > 0;
+}
+
 /** The catalog's steps have getters, which a spread would lose. */
-function withCostOf<Step extends CostedStep>({ cost, isCostInTotal }: CostedStep, step: Step): Step {
+function changed<Step extends CostedStep>(step: Step, changes: CostedStep): Step {
   const ofSameClass = Object.create(Reflect.getPrototypeOf(step)) as Step;
-  return Object.assign(ofSameClass, step, { cost, isCostInTotal });
+  return Object.assign(ofSameClass, step, changes);
 }
 
 function reportsCost({ cost, isCostInTotal }: CostedStep): boolean {

@@ -9,8 +9,9 @@ import type { Conversation, PlacedMessage } from "../conversation.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Message, Part } from "../message.ts";
 import { type Step, stepsOf } from "../steps.ts";
+import { lacksOutput } from "./copied-costs.ts";
 import { marksOf } from "./step-marks.ts";
-import { hasWholeTokens, type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
+import { type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
 export type PairedStep = Step & MarkedStep;
@@ -63,7 +64,10 @@ class MessageJoin {
     const pieces = messagesOf(step);
     this.#changedFacts.set(pieces.find(({ tokens }) => tokens !== undefined) ?? step.message, {
       model: copy.model ?? step.model,
-      tokens: hasWholeTokens(copy, step) ? copy.tokens : (step.tokens ?? copy.tokens),
+      tokens:
+        (copy.tokens?.input ?? 0) > 0 && !lacksOutput(copy, step)
+          ? copy.tokens
+          : (step.tokens ?? copy.tokens),
       cost: copy.cost ?? step.cost,
       durationMs: copy.durationMs ?? step.durationMs,
     });

@@ -46,7 +46,7 @@ export function tracedCopies<Step extends MarkedStep>(
 
 /**
  * Returns the steps of either half that do not count, each with the step that counts in its place. That is the traced one of a pair,
- * unless only the stored one has the whole tokens or the failure.
+ * unless only the stored one has the tokens or the failure.
  */
 export function standIns<Step extends MarkedStep>(
   stored: readonly Step[],
@@ -90,12 +90,6 @@ export function areSimultaneous(one: MarkedStep, other: MarkedStep): boolean {
 /** Returns undefined for a step without tokens. */
 export function usageOf({ tokens }: MarkedStep): string | undefined {
   return tokens !== undefined && tokens.input > 0 ? `${tokens.input} ${tokens.output}` : undefined;
-}
-
-/** A span at its limit of attributes may keep the count of its input, and lose that of its output. */
-export function hasWholeTokens(copy: MarkedStep, stored: MarkedStep): boolean {
-  const { input = 0, output = 0 } = copy.tokens ?? {};
-  return input > 0 && (output > 0 || usageOf(stored) === undefined || stored.tokens?.output === 0);
 }
 
 /** Tells if the provider has given the two steps different ids. */
@@ -218,7 +212,7 @@ function isBlank(step: MarkedStep): boolean {
 }
 
 function tellsMore(step: MarkedStep, copy: MarkedStep): boolean {
-  if (copy.status === "error" || hasWholeTokens(copy, step)) return false;
+  if (copy.status === "error" || (copy.tokens?.input ?? 0) > 0) return false;
   const hasOutcome = step.status !== "pending" && step.status !== copy.status && step.status !== "ok";
   return hasOutcome || (step.tokens?.input ?? 0) > 0 || (copy.status === "pending" && step.status === "ok");
 }

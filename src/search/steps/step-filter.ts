@@ -29,7 +29,7 @@ type Test<Tested> = (tested: Tested) => boolean;
 export class StepFilter {
   /** False if the selection takes its times from a field of the entries. */
   readonly usesStepTime: boolean;
-  readonly testsCosts: boolean;
+  readonly testsUsage: boolean;
   readonly #filters: readonly FieldFilter[];
   /** Undefined for all contexts, so that stored rows need not decode theirs. */
   readonly #contexts: ContextPart | undefined;
@@ -44,7 +44,7 @@ export class StepFilter {
 
   constructor({ contexts, filters, sinceNs, untilNs, timeField }: Selection, pricer: Pricer) {
     this.usesStepTime = timeField === "" || isStepField(timeField);
-    this.testsCosts = filters.some(({ field }) => field === "step.cost" || field === "step.spend");
+    this.testsUsage = filters.some(({ field }) => /^step\.(?:cost|spend|\w+_tokens)$/.test(field));
     this.#filters = filters.filter(({ field }) => isStepField(field));
     this.#contexts = contexts.isPrefix && contexts.id === "" ? undefined : contexts;
     if (this.usesStepTime && sinceNs !== undefined) this.#since = stepTimeOf(sinceNs);

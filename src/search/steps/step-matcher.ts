@@ -161,8 +161,8 @@ export class StepMatcher {
       for (const step of half.byPlace.get(`${contextId}@${sequence}`) ?? []) {
         if (step.sequence !== sequence && !withRequests) continue;
         if (!filter.isInPeriod(step)) continue;
-        // The comparison reads the other half, which can change only the step's cost.
-        if (!filter.testsCosts && !filter.passesStep(step, half)) continue;
+        // The comparison reads the other half, which can change only the step's cost and tokens.
+        if (!filter.testsUsage && !filter.passesStep(step, half)) continue;
         const { chat, standIns, costed } = await this.comparisonOf(half);
         const whole = costed?.get(step) ?? step;
         if (filter.passesChat(chat) && filter.passesStep(whole, half) && standIns?.has(step) !== true)

@@ -347,7 +347,7 @@ export type PlannedConversation = Message<"converge.ledger.v1.PlannedConversatio
   id: string;
 
   /**
-   * With user: the other users that it names. With whole_traces: also those of its shared traces. Their messages are erased too.
+   * With user: the other users that it names. Their messages are erased too.
    *
    * @generated from field: repeated string other_users = 2;
    */
@@ -472,7 +472,7 @@ export type ErasurePlan = Message<"converge.ledger.v1.ErasurePlan"> & {
   conversationsWithoutUser?: number | undefined;
 
   /**
-   * The users of the conversations and traces in also, and with whole_traces the others in shared traces. Never the request's user.
+   * The users of the conversations and traces in also, and the other users in traces that are erased whole. Never the request's user.
    *
    * @generated from field: repeated string other_users = 6;
    */
