@@ -15,8 +15,10 @@ export interface EraseConversationOptions {
     readonly dryRun?: boolean;
     /** At most 256 bytes. Every reader sees it, and it cannot be erased. */
     readonly reason?: string | undefined;
-    /** Also erase the records of other conversations in shared traces. */
+    /** Also erase the records of other conversations in shared traces, and other people's turns with the same conversation id. */
     readonly wholeTraces?: boolean | undefined;
+    /** Erase only spans and log records. Stored chats stay. */
+    readonly onlyTraces?: boolean;
     readonly signal?: AbortSignal | undefined;
 }
 /** In another application, the same id may stand for another person. */
@@ -30,6 +32,8 @@ type Applications = {
 export type EraseUserOptions = EraseConversationOptions & Applications & {
     /** Also erase the user's items in stores, with their earlier versions. */
     readonly related?: boolean | undefined;
+    /** With `related`: the namespaces of the user's items, such as `users/{user}`. They replace the guess from a store's words. */
+    readonly namespaces?: readonly string[];
 };
 export interface ConversationErasureCalls {
     /** Erases a conversation with its traces, subagents and other half. Throws IncompleteErasureError if something may be left. */

@@ -14,8 +14,14 @@ const commonTypes = {
     dryRun: ["boolean"],
     reason: ["string", "undefined"],
     wholeTraces: ["boolean", "undefined"],
+    onlyTraces: ["boolean"],
 };
-const userTypes = { ...commonTypes, prefix: ["string"], related: ["boolean", "undefined"] };
+const userTypes = {
+    ...commonTypes,
+    prefix: ["string"],
+    related: ["boolean", "undefined"],
+    namespaces: ["object"],
+};
 const requestTypes = {
     ...userTypes,
     $typeName: ["string"],
@@ -42,21 +48,28 @@ export function conversationErasureCalls(service, policy) {
     return {
         async eraseConversation(conversationId, options = {}) {
             checkTypes(options, { ...commonTypes, ...callTypes });
-            const { dryRun, reason, wholeTraces, signal } = options;
-            return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces }) }, signal);
+            const { dryRun, reason, wholeTraces, onlyTraces, signal } = options;
+            return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces, onlyTraces }) }, signal);
         },
         async eraseUser(user, options) {
             if ((options?.prefix !== undefined) === (options?.allApplications === true))
                 throw new TypeError("eraseUser needs either the application's { prefix }, or { allApplications: true }");
             checkTypes(options, { ...userTypes, ...callTypes, allApplications: ["boolean"] });
-            const { prefix, related, dryRun, reason, wholeTraces, signal } = options;
-            return await erase({ user, ...defined({ prefix, related, dryRun, reason, wholeTraces }) }, signal);
+            const { prefix, related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
+            const namespaces = options.namespaces && checkedNamespaces(options.namespaces);
+            const given = defined({ prefix, related, namespaces, dryRun, reason, wholeTraces, onlyTraces });
+            return await erase({ user, ...given }, signal);
         },
         erasureEvents(request, options = {}) {
             checkTypes(options, callTypes);
             return eventsOf(request, options.signal, false);
         },
     };
+}
+function checkedNamespaces(namespaces) {
+    if (Array.isArray(namespaces) && namespaces.length > 0)
+        return [...namespaces];
+    throw new TypeError('namespaces must be a list of at least one text, such as ["users/{user}"]');
 }
 function checkTypes(options, types) {
     if (typeof options !== "object" || options === null)

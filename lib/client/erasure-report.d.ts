@@ -26,6 +26,8 @@ export interface PlannedConversation {
     readonly chat: string;
     /** The other users that it names. Their messages are erased too. */
     readonly otherUsers: readonly string[];
+    /** The traces, and parts of traces, that have its id and stay because they are other people's. */
+    readonly sparedTurns: number;
     readonly parts: readonly PlannedPart[];
 }
 export interface ErasedRange {
@@ -42,6 +44,8 @@ export interface ErasureReport {
     /** True if all planned parts are erased on every node, and there are no gaps. False in a dry run. See also `stays`. */
     readonly complete: boolean;
     readonly dryRun: boolean;
+    /** The other users whose messages are erased too, as in a group chat. */
+    readonly otherUsers: readonly string[];
     readonly conversations: readonly PlannedConversation[];
     /** The user's entries outside conversations that are erased too. */
     readonly otherParts: readonly PlannedPart[];

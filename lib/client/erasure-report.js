@@ -29,6 +29,7 @@ export class ErasureReportBuilder {
         return {
             complete: this.#outcome?.complete === true && pending.length === 0,
             dryRun: this.#dryRun,
+            otherUsers: [...new Set(plans.flatMap((plan) => plan.otherUsers))],
             conversations: [...this.#conversations.values()],
             otherParts: uniqueBy(plans.flatMap((plan) => plan.otherParts).map(partOf), partKey),
             erased: [...this.#erased.values()],
@@ -41,8 +42,8 @@ export class ErasureReportBuilder {
             remnants: Array.from(this.#remnants, ([place, remedy]) => ({ place, remedy })),
         };
     }
-    #addConversation({ id, chat, otherUsers, parts }) {
-        const known = this.#conversations.get(id) ?? { id, chat, otherUsers, parts: [] };
+    #addConversation({ id, chat, otherUsers, sparedTurns, parts }) {
+        const known = this.#conversations.get(id) ?? { id, chat, otherUsers, sparedTurns, parts: [] };
         this.#conversations.set(id, {
             ...known,
             parts: uniqueBy([...known.parts, ...parts.map(partOf)], partKey),

@@ -28,8 +28,10 @@ export interface EraseConversationOptions {
   readonly dryRun?: boolean;
   /** At most 256 bytes. Every reader sees it, and it cannot be erased. */
   readonly reason?: string | undefined;
-  /** Also erase the records of other conversations in shared traces. */
+  /** Also erase the records of other conversations in shared traces, and other people's turns with the same conversation id. */
   readonly wholeTraces?: boolean | undefined;
+  /** Erase only spans and log records. Stored chats stay. */
+  readonly onlyTraces?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -42,6 +44,8 @@ export type EraseUserOptions = EraseConversationOptions &
   Applications & {
     /** Also erase the user's items in stores, with their earlier versions. */
     readonly related?: boolean | undefined;
+    /** With `related`: the namespaces of the user's items, such as `users/{user}`. They replace the guess from a store's words. */
+    readonly namespaces?: readonly string[];
   };
 
 export interface ConversationErasureCalls {
@@ -74,8 +78,14 @@ const commonTypes: OptionTypes = {
   dryRun: ["boolean"],
   reason: ["string", "undefined"],
   wholeTraces: ["boolean", "undefined"],
+  onlyTraces: ["boolean"],
 };
-const userTypes: OptionTypes = { ...commonTypes, prefix: ["string"], related: ["boolean", "undefined"] };
+const userTypes: OptionTypes = {
+  ...commonTypes,
+  prefix: ["string"],
+  related: ["boolean", "undefined"],
+  namespaces: ["object"],
+};
 const requestTypes: OptionTypes = {
   ...userTypes,
   $typeName: ["string"],
@@ -113,8 +123,8 @@ export function conversationErasureCalls(
   return {
     async eraseConversation(conversationId, options = {}) {
       checkTypes(options, { ...commonTypes, ...callTypes });
-      const { dryRun, reason, wholeTraces, signal } = options;
-      return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces }) }, signal);
+      const { dryRun, reason, wholeTraces, onlyTraces, signal } = options;
+      return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces, onlyTraces }) }, signal);
     },
     async eraseUser(user, options) {
       if ((options?.prefix !== undefined) === (options?.allApplications === true))
@@ -122,14 +132,22 @@ export function conversationErasureCalls(
           "eraseUser needs either the application's { prefix }, or { allApplications: true }",
         );
       checkTypes(options, { ...userTypes, ...callTypes, allApplications: ["boolean"] });
-      const { prefix, related, dryRun, reason, wholeTraces, signal } = options;
-      return await erase({ user, ...defined({ prefix, related, dryRun, reason, wholeTraces }) }, signal);
+      const { prefix, related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
+      const namespaces = options.namespaces && checkedNamespaces(options.namespaces);
+      const given = defined({ prefix, related, namespaces, dryRun, reason, wholeTraces, onlyTraces });
+      return await erase({ user, ...given }, signal);
     },
     erasureEvents(request, options = {}) {
       checkTypes(options, callTypes);
       return eventsOf(request, options.signal, false);
     },
   };
+}
+
+/** An empty list would bring the guess back. */
+function checkedNamespaces(namespaces: readonly string[]): string[] {
+  if (Array.isArray(namespaces) && namespaces.length > 0) return [...(namespaces as readonly string[])];
+  throw new TypeError('namespaces must be a list of at least one text, such as ["users/{user}"]');
 }
 
 function checkTypes(options: unknown, types: OptionTypes): void {

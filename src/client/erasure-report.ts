@@ -31,6 +31,8 @@ export interface PlannedConversation {
   readonly chat: string;
   /** The other users that it names. Their messages are erased too. */
   readonly otherUsers: readonly string[];
+  /** The traces, and parts of traces, that have its id and stay because they are other people's. */
+  readonly sparedTurns: number;
   readonly parts: readonly PlannedPart[];
 }
 
@@ -49,6 +51,8 @@ export interface ErasureReport {
   /** True if all planned parts are erased on every node, and there are no gaps. False in a dry run. See also `stays`. */
   readonly complete: boolean;
   readonly dryRun: boolean;
+  /** The other users whose messages are erased too, as in a group chat. */
+  readonly otherUsers: readonly string[];
   readonly conversations: readonly PlannedConversation[];
   /** The user's entries outside conversations that are erased too. */
   readonly otherParts: readonly PlannedPart[];
@@ -101,6 +105,7 @@ export class ErasureReportBuilder {
     return {
       complete: this.#outcome?.complete === true && pending.length === 0,
       dryRun: this.#dryRun,
+      otherUsers: [...new Set(plans.flatMap((plan) => plan.otherUsers))],
       conversations: [...this.#conversations.values()],
       otherParts: uniqueBy(plans.flatMap((plan) => plan.otherParts).map(partOf), partKey),
       erased: [...this.#erased.values()],
@@ -114,8 +119,8 @@ export class ErasureReportBuilder {
     };
   }
 
-  #addConversation({ id, chat, otherUsers, parts }: wire.PlannedConversation): void {
-    const known = this.#conversations.get(id) ?? { id, chat, otherUsers, parts: [] };
+  #addConversation({ id, chat, otherUsers, sparedTurns, parts }: wire.PlannedConversation): void {
+    const known = this.#conversations.get(id) ?? { id, chat, otherUsers, sparedTurns, parts: [] };
     this.#conversations.set(id, {
       ...known,
       parts: uniqueBy([...known.parts, ...parts.map(partOf)], partKey),

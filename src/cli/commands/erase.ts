@@ -4,7 +4,7 @@ import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { Erasures, rangeText } from "../erase/erasures.ts";
 import { namingStayingNotes } from "../erase/staying-feedback.ts";
 import { UsageError } from "../errors.ts";
-import { sequence } from "../options.ts";
+import { collect, sequence } from "../options.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
@@ -25,7 +25,12 @@ const grammar = {
     "--user <ID>": { help: "all conversations of this user", conflicts: [...ofContext, "conversation"] },
     "--prefix <PREFIX>": "with --user: only the conversations whose ids begin with this, and their traces",
     "--related": "with --user: also the user's items in stores, with their earlier versions",
-    "--whole-traces": "with --conversation or --user: also other conversations' records in shared traces",
+    "--namespace <PATTERN>": {
+      help: "with --related: a namespace of the user's items, such as users/{user}; may be repeated",
+      parse: collect,
+    },
+    "--whole-traces": "with --conversation or --user: also other people's records in shared traces and ids",
+    "--only-traces": "with --conversation or --user: only spans and log records, and no stored chat",
     "--dry-run": "with --conversation or --user: only show the plan",
     "--reason <TEXT>": "why; every reader sees it, and it cannot be erased",
     "-y, --yes": "do not ask on a terminal",
@@ -52,6 +57,8 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
     throw new UsageError("name what to erase: one of CTX[@SEQ], --conversation CTX and --user ID");
   if (options.user === undefined && (options.prefix !== undefined || options.related))
     throw new UsageError(`${options.related ? "--related" : "--prefix"} needs --user`);
+  if (options.namespace !== undefined && !options.related)
+    throw new UsageError("--namespace needs --related");
   if (name === undefined) {
     const { eraseConversations } = await import("../erase/erase-conversations.ts");
     return await eraseConversations(session, options).catch((error: unknown) => {
@@ -59,8 +66,10 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
       throw error instanceof ClosedPipeError ? new Error("the output was closed; repeat the command") : error;
     });
   }
-  if (options.dryRun || options.wholeTraces)
-    throw new UsageError(`${options.dryRun ? "--dry-run" : "--whole-traces"} needs --conversation or --user`);
+  const { dryRun, wholeTraces, onlyTraces } = options;
+  const planFlags = { "--dry-run": dryRun, "--whole-traces": wholeTraces, "--only-traces": onlyTraces };
+  for (const [flag, isGiven] of Object.entries(planFlags))
+    if (isGiven) throw new UsageError(`${flag} needs --conversation or --user`);
   const [contextId, entries] = chosen(name, options);
   if (contextId !== name) await refuseAmbiguous(session, name);
   const ranges = await withParts(session, contextId, entries);

@@ -62,12 +62,25 @@ function requestOf({
   prefix,
   reason,
   wholeTraces,
+  onlyTraces,
   related,
+  namespace = [],
 }: EraseOptions): ErasureRequest {
   if (user === "") throw new UsageError("--user is empty; give the user's id");
   // Up to version 0.4.0, the scopes for the named half of a chat were enough.
   const keepDeniedHalves = prefix === undefined && related !== true;
-  return { conversationId: conversation, user, prefix, reason, wholeTraces, related, keepDeniedHalves };
+  const namespaces = [...namespace];
+  return {
+    conversationId: conversation,
+    user,
+    prefix,
+    reason,
+    wholeTraces,
+    onlyTraces,
+    related,
+    namespaces,
+    keepDeniedHalves,
+  };
 }
 
 async function run(

@@ -206,7 +206,9 @@ async function chatOf(
 ): Promise<Chat> {
   const { port, request } = erasure;
   const currentIds = current.map(({ plan }) => plan.id);
-  const halves = [...current, ...(await notedHalvesOf(erasure, kin, eras, currentIds))];
+  const halves = [...current, ...(await notedHalvesOf(erasure, kin, eras, currentIds))].filter(
+    ({ plan }) => request.onlyTraces !== true || isTraced(plan),
+  );
   const rankOf = ({ plan, isNamed }: PlannedHalf): number => (plan.source !== "otel" ? 1 : isNamed ? 2 : 0);
   const plans = new Map<string, Plan>();
   const stays: Stay[] = [];

@@ -12,13 +12,13 @@ import {
   ErasurePlanSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { carryOutChats, carryOutParts } from "./carry-out.ts";
-import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
+import type { Chat } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import { reportHiddenTraces } from "./hidden-traces.ts";
+import { listChats, planChats } from "./named-chats.ts";
 import type { Part } from "./parts.ts";
-import { leadsNowhere } from "./plan.ts";
-import { type ErasurePort, type ListedChat, unansweredGap } from "./port.ts";
+import { type ErasurePort, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
 import { applicationsOf, limitsOf, plannedConversations, plannedPart, otherUsersOfTraces } from "./report.ts";
 import {
@@ -31,7 +31,6 @@ import {
 import { requireReadablePrefix, requireScopes } from "./scopes.ts";
 import { withoutErasedStays } from "./chat-stays.ts";
 import { withStrayTraces } from "./stray-traces.ts";
-import { tracesWithoutPointers } from "./traces-without-pointers.ts";
 
 /** It may be ended after any event, and a repetition erases the rest. */
 export async function* eraseConversations(
@@ -92,40 +91,6 @@ export async function* eraseConversations(
     notices: [...erasure.notices, ...limitsOf(erasure, plans, plan)],
   });
   yield { case: "outcome", value: outcome };
-}
-
-async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]> {
-  const { conversationId = "", user } = erasure.request;
-  if (user === undefined) {
-    const chat = await chatOfId(erasure, conversationId);
-    yield* plannedConversations(chat);
-    return [chat];
-  }
-  const chats: Chat[] = [];
-  const planned = new Set<string>();
-  for await (const found of chatsOfUser(erasure, yield* listChats(erasure, user), user)) {
-    // The list has each trace of a conversation whose pointers are gone.
-    const plans = found.plans.filter((plan) => !planned.has(plan.id) && !leadsNowhere(plan));
-    const chat = { ...found, plans };
-    for (const { id } of chat.plans) planned.add(id);
-    chats.push(chat);
-    yield* plannedConversations(chat);
-  }
-  return chats;
-}
-
-async function* listChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, ListedChat[]> {
-  const { port, request } = erasure;
-  const chats: ListedChat[] = [];
-  let [pageToken, examined] = ["", 0];
-  for (;;) {
-    const page = await port.chatsOf({ user, prefix: request.prefix ?? "", pageToken });
-    chats.push(...page.chats.map(({ id, twins }) => ({ id, twins })));
-    pageToken = page.nextPageToken;
-    if (pageToken === "") return [...chats, ...(await tracesWithoutPointers(erasure, user, chats))];
-    examined += page.examined;
-    yield { case: "examined", value: examined };
-  }
 }
 
 async function* eraseWithChosen(

@@ -24,6 +24,8 @@ export interface ErasureRequest {
   readonly related?: boolean | undefined;
   readonly keepDeniedHalves?: boolean | undefined;
   readonly also?: string[] | undefined;
+  readonly onlyTraces?: boolean | undefined;
+  readonly namespaces?: string[] | undefined;
 }
 
 export type ErasureEvent = EraseConversationsResponse["event"];
@@ -57,6 +59,8 @@ export function checkRequest(request: ErasureRequest): void {
     if (prefix !== undefined) throw wrongSubject("prefix", prefix, "needs a user", "leave it out");
     if (related === true) throw wrongSubject("related", "true", "needs a user", "leave it out");
   }
+  if (request.onlyTraces === true && (related === true || also.length > 0))
+    throw wrongSubject("only_traces", "true", "excludes related and also", "make two calls");
   if (also.length > alsoMax)
     throw wrongSubject("also", String(also.length), "has too many contexts", `give at most ${alsoMax}`);
   for (const contextId of also) checkContextId(contextId);

@@ -36,7 +36,7 @@ from .conversations import (
 )
 from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
-from .erase_conversations import conversation_subject, erase_conversations, user_subject
+from .erase_conversations import conversation_subject, declared_namespaces, erase_conversations, user_subject
 from .erasure_report import ErasureReport, incomplete_error
 from .feedback import Feedback, MessagePlace, Thumb, add_feedback, list_feedback, rating_of, subject_of
 from .latest import LatestPage, latest
@@ -664,15 +664,23 @@ class AsyncLedger:
         return [await self.erase(context, each, reason=reason) for each in ranges]
 
     async def erase_conversation(
-        self, conversation: str, *, dry_run: bool = False, reason: str = "", whole_traces: bool = False
+        self,
+        conversation: str,
+        *,
+        dry_run: bool = False,
+        reason: str = "",
+        whole_traces: bool = False,
+        only_traces: bool = False,
     ) -> ErasureReport:
         """Erases a conversation with its traces, subagents and other half. All readers see `reason`.
 
-        `whole_traces` also erases the records of other conversations in shared traces.
+        `whole_traces` also erases the records of other conversations in shared traces, and other people's turns with
+        the same id. `only_traces` erases only spans and log records, and no stored chat.
         Raises IncompleteErasureError if something may be left.
         """
         subject = conversation_subject(conversation)
-        return self._finish_erasure(await erase_conversations(self._transport, subject, dry_run, reason, whole_traces))
+        report = await erase_conversations(self._transport, subject, dry_run, reason, whole_traces, only_traces)
+        return self._finish_erasure(report)
 
     async def erase_user(
         self,
@@ -681,16 +689,20 @@ class AsyncLedger:
         prefix: str | None = None,
         all_applications: bool = False,
         related: bool = False,
+        namespaces: Sequence[str] = (),
         dry_run: bool = False,
         reason: str = "",
         whole_traces: bool = False,
+        only_traces: bool = False,
     ) -> ErasureReport:
         """Like `erase_conversation`, for all that `conversations(user=user, prefix=prefix)` lists.
 
         It needs either `prefix` or `all_applications`. `related` also erases the user's items in stores.
+        `namespaces` declares their places, such as `users/{user}`, which are otherwise guessed.
         """
-        subject = user_subject(user, prefix, all_applications, related)
-        return self._finish_erasure(await erase_conversations(self._transport, subject, dry_run, reason, whole_traces))
+        subject = {**user_subject(user, prefix, all_applications, related), **declared_namespaces(namespaces)}
+        report = await erase_conversations(self._transport, subject, dry_run, reason, whole_traces, only_traces)
+        return self._finish_erasure(report)
 
     def _finish_erasure(self, report: ErasureReport) -> ErasureReport:
         for erased in report.erased:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Sequence
 from contextlib import aclosing
 from dataclasses import replace
 from uuid import UUID
@@ -31,8 +32,14 @@ def user_subject(user: str | int | UUID, prefix: str | None, all_applications: b
     return subject if prefix is None else {**subject, "prefix": checked_text("prefix", prefix)}
 
 
+def declared_namespaces(namespaces: Sequence[str]) -> Message:
+    if isinstance(namespaces, str) or not isinstance(namespaces, Sequence):
+        raise TypeError(f'namespaces is of type {type(namespaces).__name__}: give a list, such as ["users/{{user}}"]')
+    return {"namespaces": [checked_text("a namespace", each) for each in namespaces]} if namespaces else {}
+
+
 async def erase_conversations(
-    transport: Transport, subject: Message, dry_run: bool, reason: str, whole_traces: bool
+    transport: Transport, subject: Message, dry_run: bool, reason: str, whole_traces: bool, only_traces: bool
 ) -> ErasureReport:
     request = {
         **subject,
@@ -40,6 +47,9 @@ async def erase_conversations(
         "reason": checked_text("reason", reason),
         "wholeTraces": checked_flag("whole_traces", whole_traces),
     }
+    # A server of 0.5.0 refuses a field that it does not know, even if it is false.
+    if checked_flag("only_traces", only_traces):
+        request["onlyTraces"] = True
     try:
         return await _Call(transport, request).run()
     except LedgerError as error:

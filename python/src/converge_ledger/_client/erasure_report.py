@@ -35,6 +35,8 @@ class PlannedConversation:
     other_users: list[str]
     """The other users that it names. Their messages are erased too."""
     parts: list[PlannedPart]
+    spared_turns: int = 0
+    """The traces, and parts of traces, that have its id and stay because they are other people's."""
 
 
 class ErasedRange(NamedTuple):
@@ -72,6 +74,8 @@ class ErasureReport:
     """The conversations with the prefix that name no user, and so stay. None if the number is not known."""
     pending: list[PendingNode]
     remnants: list[Remnant]
+    other_users: list[str] = field(default_factory=list)
+    """The other users whose messages are erased too, as in a group chat."""
 
 
 class IncompleteErasureError(LedgerError):
@@ -131,10 +135,12 @@ class ReportBuilder:
             conversations_without_user=plans[-1].get("conversationsWithoutUser") if plans else None,
             pending=list(pending.values()),
             remnants=list(dict.fromkeys(each for erasure in erasures.values() for each in erasure.remnants)),
+            other_users=list(dict.fromkeys(each for plan in plans for each in plan.get("otherUsers", ()))),
         )
 
     def _add_conversation(self, message: Message) -> None:
-        new = PlannedConversation(message["id"], message.get("chat", ""), message.get("otherUsers", []), [])
+        chat, other_users = message.get("chat", ""), message.get("otherUsers", [])
+        new = PlannedConversation(message["id"], chat, other_users, [], message.get("sparedTurns", 0))
         known = self.conversations.get(new.id, new)
         parts = [*known.parts, *map(_read_part, message.get("parts", ()))]
         self.conversations[new.id] = replace(known, parts=_unique(parts))

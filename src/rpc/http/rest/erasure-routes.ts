@@ -19,7 +19,13 @@ const commonParameters: readonly QueryParameter[] = [
   {
     name: "whole_traces",
     schema: flag,
-    description: "true: also erase the records of other conversations in shared traces",
+    description:
+      "true: also erase the records of other conversations in shared traces, and other people's turns with the same id",
+  },
+  {
+    name: "only_traces",
+    schema: flag,
+    description: "true: erase only spans and log records, and no stored chat",
   },
   { name: "also", isList: true, description: "a context from the plan's stays, to erase too" },
 ];
@@ -46,6 +52,11 @@ export const erasureRoutes: readonly Route[] = [
         description: "only conversations whose ids begin with this; without it, those of all applications",
       },
       { name: "related", schema: flag, description: "true: also erase the user's items in stores" },
+      {
+        name: "namespace",
+        isList: true,
+        description: "with related: a namespace of the user's items, such as users/{user}",
+      },
       ...commonParameters,
     ],
   },
@@ -63,6 +74,8 @@ async function answerErasure(asked: Asked): Promise<Response> {
   const { request, query, contextId, corsOrigins } = asked;
   refuseForeignPage(request, corsOrigins);
   await refuseUnreadInput(asked);
+  const valuesOf = (parameter: string): string[] =>
+    query.pairs.filter(([name]) => name === parameter).map(([, value]) => value);
   const report = await erase(asked, {
     conversationId: contextId === "" ? undefined : contextId,
     user: query.text("user"),
@@ -71,7 +84,9 @@ async function answerErasure(asked: Asked): Promise<Response> {
     dryRun: query.text("dry_run") === "true",
     wholeTraces: query.text("whole_traces") === "true",
     related: query.text("related") === "true",
-    also: query.pairs.filter(([name]) => name === "also").map(([, value]) => value),
+    onlyTraces: query.text("only_traces") === "true",
+    namespaces: valuesOf("namespace"),
+    also: valuesOf("also"),
   });
   if (report.complete || report.dryRun) return jsonAnswer(report);
   const remedy = "see gaps and pending in the report";

@@ -328,8 +328,15 @@ export const schemas = {
       description: "True if all planned parts are erased on every node, and there are no gaps.",
     },
     dryRun: { type: "boolean" },
+    otherUsers: { ...list(text), description: "The other users whose messages are erased too." },
     conversations: list(
-      object({ id: text, chat: text, otherUsers: list(text), parts: list(ref("PlannedPart")) }),
+      object({
+        id: text,
+        chat: text,
+        otherUsers: list(text),
+        sparedTurns: whole,
+        parts: list(ref("PlannedPart")),
+      }),
     ),
     otherParts: { ...list(ref("PlannedPart")), description: "The user's entries outside conversations." },
     erased: list(

@@ -197,7 +197,7 @@ export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConvers
      */
     reason: string;
     /**
-     * Also erase the records of other conversations in shared traces.
+     * Also erase the records of other conversations in shared traces, and other people's turns with the same conversation id.
      *
      * @generated from field: bool whole_traces = 6;
      */
@@ -221,6 +221,18 @@ export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConvers
      * @generated from field: repeated string also = 9;
      */
     also: string[];
+    /**
+     * Erase only spans and log records, with their feedback. Stored chats stay. Not with related or also.
+     *
+     * @generated from field: bool only_traces = 10;
+     */
+    onlyTraces: boolean;
+    /**
+     * Only with related: up to 32 namespaces of the user's items, such as users/{user}. They replace the guess from a store's words.
+     *
+     * @generated from field: repeated string namespaces = 11;
+     */
+    namespaces: string[];
 };
 /**
  * Describes the message converge.ledger.v1.EraseConversationsRequest.
@@ -310,6 +322,12 @@ export type PlannedConversation = Message<"converge.ledger.v1.PlannedConversatio
      * @generated from field: string chat = 4;
      */
     chat: string;
+    /**
+     * The traces, and parts of traces, that have its id and stay because they are other people's.
+     *
+     * @generated from field: uint32 spared_turns = 5;
+     */
+    sparedTurns: number;
 };
 /**
  * Describes the message converge.ledger.v1.PlannedConversation.
@@ -399,7 +417,7 @@ export type ErasurePlan = Message<"converge.ledger.v1.ErasurePlan"> & {
      */
     conversationsWithoutUser?: number | undefined;
     /**
-     * The users of the conversations and traces in also, and the other users in traces that are erased whole. Never the request's user.
+     * The other users whose messages are erased too: in group chats, in traces that go whole, and in also. Never the request's user.
      *
      * @generated from field: repeated string other_users = 6;
      */

@@ -1,0 +1,46 @@
+/**
+ * Plans the chats that a request names: one by its id, or all of a user.
+ *
+ * @module
+ */
+
+import { type Chat, chatOfId, chatsOfUser } from "./chats.ts";
+import { leadsNowhere } from "./plan.ts";
+import type { ListedChat } from "./port.ts";
+import { plannedConversations } from "./report.ts";
+import type { Erasure, ErasureEvent } from "./request.ts";
+import { tracesWithoutPointers } from "./traces-without-pointers.ts";
+
+export async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]> {
+  const { conversationId = "", user } = erasure.request;
+  if (user === undefined) {
+    const chat = await chatOfId(erasure, conversationId);
+    yield* plannedConversations(chat);
+    return [chat];
+  }
+  const chats: Chat[] = [];
+  const planned = new Set<string>();
+  for await (const found of chatsOfUser(erasure, yield* listChats(erasure, user), user)) {
+    // The list has each trace of a conversation whose pointers are gone.
+    const plans = found.plans.filter((plan) => !planned.has(plan.id) && !leadsNowhere(plan));
+    const chat = { ...found, plans };
+    for (const { id } of chat.plans) planned.add(id);
+    chats.push(chat);
+    yield* plannedConversations(chat);
+  }
+  return chats;
+}
+
+export async function* listChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, ListedChat[]> {
+  const { port, request } = erasure;
+  const chats: ListedChat[] = [];
+  let [pageToken, examined] = ["", 0];
+  for (;;) {
+    const page = await port.chatsOf({ user, prefix: request.prefix ?? "", pageToken });
+    chats.push(...page.chats.map(({ id, twins }) => ({ id, twins })));
+    pageToken = page.nextPageToken;
+    if (pageToken === "") return [...chats, ...(await tracesWithoutPointers(erasure, user, chats))];
+    examined += page.examined;
+    yield { case: "examined", value: examined };
+  }
+}
