@@ -8,7 +8,7 @@ import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
 import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
 
 /** Raise it when the stored form or the reading of any conversation changes. The catalog is then built again. */
-export const catalogRevision: number = 5;
+export const catalogRevision: number = 6;
 
 export interface CatalogManifest {
   readonly revision: number;
