@@ -4,7 +4,7 @@ import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { withRepeats } from "../support/release-tier.ts";
 import { patienceMs } from "../support/until.ts";
-import { cli, entriesWith, turnOf } from "./erasing.ts";
+import { cli, entriesWith, traceContext, turnOf } from "./erasing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 
@@ -72,13 +72,15 @@ describe.each(["prefix", "all"] as const)("with the scope %s", (scope) => {
       }
       const ofOthers = await entriesWith(client, otherWord);
       const { stays, notices } = await client.eraseUser(name, { ...scopes[scope], dryRun: true });
-      expect(notices.some((notice) => notice.includes("once more"))).toBe(layout.includes("u"));
+      expect(notices.join()).not.toContain("above a conversation");
       expect(stays.map(({ why }) => why)).not.toContain("has the same id");
       await eraseAsAdvised(name, scope);
       expect([await entriesWith(client, ownWord), await entriesWith(client, otherWord)]).toEqual([
         0,
         ofOthers,
       ]);
+      const entries = await Array.fromAsync(client.get(traceContext(name)));
+      expect(entries.filter((entry) => entry.text().includes(`"user.id":"${name}"`))).toEqual([]);
     },
   );
 

@@ -132,11 +132,13 @@ async function* eventsOf(
 
 async function printPlan(
   session: Session,
-  { prefix }: ErasureRequest,
+  { prefix, onlyTraces = false }: ErasureRequest,
   conversations: readonly PlannedConversation[],
   plan: ErasurePlan,
 ): Promise<void> {
-  await session.io.stdout.write((session.json ? planJson : planText)(conversations, plan));
+  await session.io.stdout.write(
+    session.json ? planJson(conversations, plan) : planText(conversations, plan, onlyTraces),
+  );
   const { applications } = plan;
   if (prefix !== undefined || applications.length < 2) return;
   const named = applications.slice(0, namedApplicationsMax).map(wordText).join(" ");

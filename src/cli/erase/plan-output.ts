@@ -8,7 +8,8 @@ import { countText, escapeText } from "../text.ts";
 
 export function planJson(conversations: readonly PlannedConversation[], plan: ErasurePlan): string {
   // Unlike in the JSON of protobuf, empty fields are kept.
-  const json = JSON.stringify({ conversations, ...plan }, (name, value: unknown) => {
+  const { otherUsers, ...rest } = plan;
+  const json = JSON.stringify({ otherUsers, conversations, ...rest }, (name, value: unknown) => {
     if (name.startsWith("$")) return undefined;
     return typeof value === "bigint" ? String(value) : value;
   });
@@ -18,9 +19,11 @@ export function planJson(conversations: readonly PlannedConversation[], plan: Er
 export function planText(
   conversations: readonly PlannedConversation[],
   { otherParts, otherUsers: usersBeside, stays, gaps }: ErasurePlan,
+  onlyTraces: boolean,
 ): string {
-  const none =
+  const noChat =
     gaps.length === 0 ? "no conversation names this user" : "no conversation of this user was found so far";
+  const none = onlyTraces ? "no traced conversation was found" : noChat;
   const planned = new Set(
     conversations.flatMap(({ id, parts }) => parts.map(({ contextId }) => JSON.stringify([id, contextId]))),
   );
@@ -31,17 +34,29 @@ export function planText(
       (id) => part.whole || !planned.has(JSON.stringify([id, part.contextId])),
     ),
   });
+  const inGroups = new Set(conversations.flatMap(({ otherUsers }) => otherUsers));
   const lines = [
+    ...(inGroups.size === 0
+      ? []
+      : [`group chat: this also erases the messages of ${[...inGroups].join(", ")}`]),
     ...(conversations.length === 0 ? [none] : []),
-    ...conversations.flatMap(({ id, otherUsers, parts }) => [
+    ...conversations.flatMap(({ id, otherUsers, sparedTurns, parts }) => [
       [`conversation ${id}`, ...otherUsers].join(", also of the user "),
       ...parts.map((part) => partLine(withoutPlanned(part))),
+      ...(sparedTurns === 0 ? [] : [sparedLine(sparedTurns)]),
     ]),
     ...(otherParts.length === 0 ? [] : ["outside conversations", ...otherParts.map(partLine)]),
-    ...usersBeside.map((user) => `also erased: the records of the user ${user} in these traces`),
+    ...usersBeside
+      .filter((user) => !inGroups.has(user))
+      .map((user) => `also erased: the records of the user ${user} in these traces`),
     ...stays.map(({ contextId, why }) => `stays: ${contextId} (${why})`),
   ];
   return lines.map((line) => `${escapeText(line)}\n`).join("");
+}
+
+function sparedLine(sparedTurns: number): string {
+  const turns = countText(sparedTurns, "turn", "turns");
+  return `  spared: ${turns} of other users with this id, unless you add --whole-traces`;
 }
 
 function partLine(part: PlannedPart): string {

@@ -11,15 +11,19 @@ import {
   type EraseResponse,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import { withOnlyTraces } from "./only-traces.ts";
 import type { Part } from "./parts.ts";
 import { type Plan, planOf, usersIn } from "./plan.ts";
 import type { Range } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import { mayErase, requireScopes } from "./scopes.ts";
+import { withoutOthersTurns } from "./shared-ids/sparing.ts";
 import { hasUnplannedEntries } from "./unplanned-entries.ts";
 
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
+/** From this round on, a part that has grown since its plan is erased up to its head. */
+const firstForcedRound = 2;
 /** At most so many are erased at once: chats, contexts of each, and ranges of one context. */
 const chatsMax = 16;
 const batchMax = 16;
@@ -27,18 +31,18 @@ const rangesMax = 256;
 
 type Erased = AsyncGenerator<ContextErasure, void>;
 
-/** Takes the halves of each chat in their order. A half is begun only when the earlier ones are gone, because it leads to them. */
+/** Takes the halves of each chat in their order. A half leads to the earlier ones, so it is begun only when these are erased. */
 export async function* carryOutChats(erasure: Erasure, chats: readonly (readonly Plan[])[]): Erased {
   for (let group of independentGroups(chats))
     while (group.length > 0) {
-      const unfinished = yield* carryOut(erasure, ...group.flatMap((halves) => halves.slice(0, 1)));
+      const stopped = yield* carryOut(erasure, ...group.flatMap((halves) => halves.slice(0, 1)));
       group = group
-        .filter((halves) => halves.length > 1 && !halves.some((half) => unfinished.includes(half)))
+        .filter((halves) => halves.length > 1 && !halves.some((half) => stopped.includes(half)))
         .map((halves) => halves.slice(1));
     }
 }
 
-/** Takes plans without a context in common. Returns those that are not finished. */
+/** Takes plans without a context in common. Returns those that another user's entries have stopped. */
 async function* carryOut(
   erasure: Erasure,
   ...plans: readonly Plan[]
@@ -50,15 +54,15 @@ async function* carryOut(
   );
   const stopped: Plan[] = [];
   for (let round = 0; round < roundsMax && left.size > 0; round += 1) {
-    yield* eraseParts(erasure, ...left.values());
+    yield* eraseParts(erasure, [...left.values()], round >= firstForcedRound);
     for (const plan of left.keys()) {
-      const next = await planOf(erasure, plan);
+      const next = await plannedAgain(erasure, plan);
       requireScopes(port, next.parts);
       const parts = next.parts.filter(({ isErased }) => !isErased);
       left.set(plan, parts);
       if (parts.length === 0) left.delete(plan);
       else if (await hasNewUser(erasure, plan, next)) {
-        port.gaps.add(`another user has written to ${plan.id} during its erasure; check it with a dry run`);
+        port.gaps.add(newUserGap(plan.id));
         left.delete(plan);
         stopped.push(plan);
       }
@@ -66,53 +70,88 @@ async function* carryOut(
   }
   for (const { id } of left.keys())
     port.gaps.add(`${id} keeps getting entries; stop its writer, and repeat the erasure`);
-  return [...stopped, ...left.keys()];
+  return stopped;
+}
+
+function newUserGap(id: string): string {
+  return `another user has written to ${id} during its erasure; check it with a dry run`;
+}
+
+async function plannedAgain(
+  erasure: Erasure,
+  { id, source, trace, lastTrace, takes, person }: Plan,
+): Promise<Plan> {
+  let plan = await planOf(erasure, { id, source, trace, lastTrace, takes });
+  // Otherwise the person's words may be erased unread, and a new user stops the erasure.
+  if (person?.isCompared === true) plan = await withoutOthersTurns(erasure, plan, person);
+  return erasure.request.onlyTraces === true ? await withOnlyTraces(erasure.port, plan) : plan;
 }
 
 async function hasNewUser(
   { port, request }: Erasure,
-  { otherUsers = [] }: Plan,
+  { otherUsers = [], person }: Plan,
   next: Plan,
 ): Promise<boolean> {
-  if (request.user === undefined) return false;
-  return (await usersIn(port, next)).some((user) => user !== request.user && !otherUsers.includes(user));
+  if (request.user === undefined && person === undefined) return false;
+  const users = next.sparedTurns === undefined ? await usersIn(port, next) : (next.otherUsers ?? []);
+  return users.some(
+    (user) => user !== request.user && !otherUsers.includes(user) && person?.users.has(user) !== true,
+  );
 }
 
-/** Erases parts that are not planned again. Returns false, and adds a gap, if one has changed since the plan. */
+/** Erases parts outside conversations. If one has changed, `planAgain` gives the rest. Without it, each goes up to its head. */
 export async function* carryOutParts(
   erasure: Erasure,
-  parts: readonly Part[],
-): AsyncGenerator<ContextErasure, boolean> {
-  const left = new Set(parts.filter(({ size }) => size !== undefined).map(({ contextId }) => contextId));
-  for await (const erased of eraseParts(erasure, parts)) {
-    left.delete(erased.contextId);
-    yield erased;
+  planned: readonly Part[],
+  planAgain?: () => Promise<readonly Part[]>,
+): Erased {
+  for (let [parts, round] = [planned, 0]; ; round += 1) {
+    const isForced = planAgain === undefined || round >= firstForcedRound;
+    const left = new Set(parts.filter(({ size }) => size !== undefined).map(({ contextId }) => contextId));
+    for await (const erased of eraseParts(erasure, [parts], isForced)) {
+      left.delete(erased.contextId);
+      yield erased;
+    }
+    if (isForced || left.size === 0) return;
+    const whole = new Set(
+      parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId),
+    );
+    const isSharedNow = ({ contextId, ranges }: Part): boolean =>
+      ranges !== undefined && whole.has(contextId);
+    const next = await planAgain();
+    for (const { contextId } of next.filter(isSharedNow)) erasure.port.gaps.add(newUserGap(contextId));
+    parts = next.filter((part) => !isSharedNow(part));
+    requireScopes(erasure.port, parts);
   }
-  if (left.size > 0) erasure.port.gaps.add("a trace of the user has got new records; repeat the erasure");
-  return left.size === 0;
 }
 
 /** Erases the lists side by side, each in its order. Nothing runs while the consumer has a result. */
-async function* eraseParts(erasure: Erasure, ...lists: readonly (readonly Part[])[]): Erased {
-  for (let running = lists.map((parts) => stepsOf(erasure, parts)); running.length > 0;) {
+async function* eraseParts(erasure: Erasure, lists: readonly (readonly Part[])[], isForced: boolean): Erased {
+  for (let running = lists.map((parts) => stepsOf(erasure, parts, isForced)); running.length > 0;) {
     const steps = await inLanes(running, chatsMax, (each) => each.next());
     yield* steps.flatMap(({ value }) => value ?? []);
     running = running.filter((_, at) => steps[at]?.done === false);
   }
 }
 
-/** Stops before a part that has changed since the plan: a trace may be shared by now, and a pointer may be new. */
+/** Unless forced, it stops before a part that has changed since the plan: a trace may be shared by now, and a pointer may be new. */
 async function* stepsOf(
   erasure: Erasure,
   parts: readonly Part[],
+  isForced: boolean,
 ): AsyncGenerator<ContextErasure[], undefined> {
   const hasChanged = async ({ contextId, size }: Part): Promise<boolean> =>
     size !== undefined && (await erasure.port.stateOf(contextId))?.size !== size;
   for (const batch of batchesOf(parts)) {
-    if ((await Promise.all(batch.map(hasChanged))).includes(true)) return;
+    const changed = await Promise.all(batch.map(hasChanged));
+    if (changed.includes(true) && !isForced) return;
     const [first] = batch;
     if (first?.ranges === undefined)
-      yield await inLanes(batch, batchMax, (part) => eraseWhole(erasure, part));
+      yield await inLanes(batch, batchMax, (part) =>
+        part.hasPointers === true && changed[batch.indexOf(part)]
+          ? erasePlanned(erasure, part)
+          : eraseWhole(erasure, part),
+      );
     else
       for (let at = 0; at < first.ranges.length; at += rangesMax)
         yield await eraseRanges(erasure, first.contextId, first.ranges.slice(at, at + rangesMax));
@@ -140,6 +179,12 @@ async function eraseWhole(erasure: Erasure, part: Part): Promise<ContextErasure>
     result = await eraseAndNote(erasure, contextId, "all");
   if (role === "trace" && (await hasUnplannedEntries(port, part, result.toSequence)))
     port.gaps.add(`${contextId} got records during its erasure, which are erased too; check whose they were`);
+  return create(ContextErasureSchema, { contextId, result });
+}
+
+/** A newer pointer must stay for the next plan. */
+async function erasePlanned(erasure: Erasure, { contextId, size = 1n }: Part): Promise<ContextErasure> {
+  const result = await eraseAndNote(erasure, contextId, { from: 1n, to: size });
   return create(ContextErasureSchema, { contextId, result });
 }
 

@@ -12,16 +12,17 @@ import type { Stay } from "./parts.ts";
 import type { Plan } from "./plan.ts";
 import type { Erasure } from "./request.ts";
 
-export function staysOfPlan({ id, parts, keepsTraces, stayingDelegates = [] }: Plan): Stay[] {
+export function staysOfPlan(plan: Plan): Stay[] {
+  const { id, parts, keepsTraces, sparedTurns, doubtfulTurns = [], stayingDelegates = [] } = plan;
   const stays = parts
     .filter(({ commonSpans = 0 }) => commonSpans > 0)
     .map(({ contextId }) => ({
       contextId,
       why: "has spans that are common to this chat and others, and may quote it",
     }));
-  if (keepsTraces === true)
+  if (keepsTraces === true && sparedTurns === undefined)
     stays.push({ contextId: id, why: "keeps its log records, and the traces of another use of this id" });
-  return [...stays, ...stayingDelegates];
+  return [...stays, ...doubtfulTurns, ...stayingDelegates];
 }
 
 /** Names the namesakes that may be halves. It is a gap if damage or size has prevented the comparison. */

@@ -14,11 +14,13 @@ import { identify, noConversation } from "../members.ts";
 import { type Era, isAnothers, isInNamedEra, ownMarksOf, storedStateOf } from "./halves/eras.ts";
 import { type Kin, kinOf, notedChatsOf } from "./halves/find-notes.ts";
 import { digestOf, hasHalf, isTraced, namesUser, type Note, usersOfNote } from "./halves/note.ts";
+import { withOnlyTraces } from "./only-traces.ts";
 import type { Stay } from "./parts.ts";
 import { type Plan, planOf, type Start, type TraceFilter, usersIn } from "./plan.ts";
 import type { ErasurePort, Half, ListedChat } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import { missingScopes } from "./scopes.ts";
+import { withoutOtherPeople } from "./shared-ids/halves.ts";
 import { staysOfDoubt, staysOfPlan } from "./chat-stays.ts";
 
 export interface Chat {
@@ -36,18 +38,26 @@ export interface Chat {
   readonly idsWithoutUser: readonly string[];
 }
 
-interface PlannedHalf {
+export interface PlannedHalf {
   readonly plan: Plan;
+  /** True if the request names it by its id, and so stands for its users if it is a stored half. */
+  readonly standsForUsers?: boolean;
+  /** The users that it names, if they have been read. */
+  readonly users?: string[];
   /** True if the request has its id, or a user that its own entries name. */
   readonly isNamed: boolean;
 }
 
-/** Throws unless the id is that of a conversation, or of an erased one. */
-export async function chatOfId(erasure: Erasure, id: string): Promise<Chat> {
+/**
+ * Throws unless the id is that of a conversation, or of an erased one. With `sparesOthers`, a stored chat leaves the traced turns
+ * of other users than its own.
+ */
+export async function chatOfId(erasure: Erasure, id: string, { sparesOthers = false } = {}): Promise<Chat> {
   const { port } = erasure;
   const kin = await kinOf(port, id, [id]);
   const isNoted = kin.notes.some((note) => hasHalf(note, id));
-  const halves: PlannedHalf[] = [{ plan: await planOfGiven(erasure, id, isNoted), isNamed: true }];
+  const given = await planOfGiven(erasure, id, isNoted);
+  const halves: PlannedHalf[] = [{ plan: given, isNamed: true, standsForUsers: sparesOthers }];
   for (const half of await halvesOf(port, id))
     if (half.id !== id)
       halves.push({
@@ -93,14 +103,15 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
     const users = await usersIn(port, plan);
     halves.push({
       plan: { ...plan, otherUsers: users.filter((other) => other !== user) },
+      users,
       isNamed: twins.length === 0 || users.includes(user),
     });
   }
-  const withoutSpared = ({ plan, isNamed }: PlannedHalf): PlannedHalf => {
+  const withoutSpared = ({ plan, ...rest }: PlannedHalf): PlannedHalf => {
     const otherUsers = (plan.otherUsers ?? []).filter(
       (other) => !(plan.keepsTraces && spared.has(digestOf(other))),
     );
-    return { plan: { ...plan, otherUsers }, isNamed };
+    return { ...rest, plan: { ...plan, otherUsers } };
   };
   if (hasPassedOn(halves, eras)) return await chatOf(erasure, id, [], kin, eras);
   if (await hasPassedOnWithoutNote(port, halves)) {
@@ -206,12 +217,12 @@ async function chatOf(
 ): Promise<Chat> {
   const { port, request } = erasure;
   const currentIds = current.map(({ plan }) => plan.id);
-  const halves = [...current, ...(await notedHalvesOf(erasure, kin, eras, currentIds))].filter(
-    ({ plan }) => request.onlyTraces !== true || isTraced(plan),
-  );
+  const found = [...current, ...(await notedHalvesOf(erasure, kin, eras, currentIds))];
+  const spared = await withoutOtherPeople(erasure, found);
+  const halves = request.onlyTraces === true ? await tracedHalvesOf(port, spared.halves) : spared.halves;
   const rankOf = ({ plan, isNamed }: PlannedHalf): number => (plan.source !== "otel" ? 1 : isNamed ? 2 : 0);
   const plans = new Map<string, Plan>();
-  const stays: Stay[] = [];
+  const stays = request.onlyTraces === true ? [] : [...spared.stays];
   for (const { plan, isNamed } of halves.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const isKept =
       !isNamed && request.keepDeniedHalves === true && missingScopes(port, plan.parts).length > 0;
@@ -232,13 +243,21 @@ async function chatOf(
       ...plans.values().flatMap(staysOfPlan),
       ...staysOfDoubt(erasure, kin.namesakes, currentIds, notes),
     ],
-    currentId: current.length > 0 && tracePrefixOf(id) === undefined ? id : undefined,
+    currentId: current.length > 0 && !spared.keepsStored && tracePrefixOf(id) === undefined ? id : undefined,
     notes,
     otherNotes: kin.notes.filter((note) => !notes.includes(note) && namesPlanned(note)),
     idsWithoutUser: kin.namesakes
       .filter((row) => plans.has(row.id) && plans.get(row.id)?.keepsTraces !== true && isLoneWithoutUser(row))
       .map((row) => row.id),
   };
+}
+
+async function tracedHalvesOf(port: ErasurePort, halves: readonly PlannedHalf[]): Promise<PlannedHalf[]> {
+  const traced = await Array.fromAsync(halves, async (half) => ({
+    ...half,
+    plan: await withOnlyTraces(port, half.plan),
+  }));
+  return traced.filter(({ plan }) => plan.parts.length > 0);
 }
 
 /** A conversation without talk may be missing from the list. */

@@ -94,9 +94,10 @@ export class ChosenStays {
   }
 
   async #chooseChat(id: string): Promise<void> {
-    const chat = await chatOfId(this.erasure, id);
+    const chat = await chatOfId(this.erasure, id, { sparesOthers: true });
     const plans = await Array.fromAsync(chat.plans, async (plan) => {
-      const users = await usersIn(this.erasure.port, plan);
+      const users =
+        plan.sparedTurns === undefined ? await usersIn(this.erasure.port, plan) : (plan.otherUsers ?? []);
       this.#addUsers(users);
       return { ...plan, otherUsers: users.filter((user) => user !== this.#user) };
     });

@@ -15,8 +15,10 @@ import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import type { Chat } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
+import { groupChatNotices } from "./group-chats.ts";
 import { reportHiddenTraces } from "./hidden-traces.ts";
-import { listChats, planChats } from "./named-chats.ts";
+import { leftChats, planChats } from "./named-chats.ts";
+import { isAboutRecords } from "./only-traces.ts";
 import type { Part } from "./parts.ts";
 import { type ErasurePort, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
@@ -57,10 +59,11 @@ export async function* eraseConversations(
   const plans = [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
   const ownParts = plans.flatMap(({ parts }) => parts);
   const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
+  const groupUsers = chats.flatMap((chat) => chat.plans).flatMap(({ otherUsers = [] }) => otherUsers);
   const plan = create(ErasurePlanSchema, {
     otherParts: otherParts.map(plannedPart),
-    stays: chosen.stays,
-    otherUsers: [...new Set([...chosen.otherUsers, ...otherUsersOfTraces(ownParts)])].filter(
+    stays: request.onlyTraces === true ? chosen.stays.filter(isAboutRecords) : chosen.stays,
+    otherUsers: [...new Set([...groupUsers, ...chosen.otherUsers, ...otherUsersOfTraces(ownParts)])].filter(
       (other) => other !== user,
     ),
     gaps: [...port.gaps],
@@ -77,7 +80,7 @@ export async function* eraseConversations(
       yield { case: "erasure", value };
     }
     if (user !== undefined && chats.length > 0)
-      for (const { id } of yield* listChats(erasure, user))
+      for (const id of yield* leftChats(erasure, user))
         port.gaps.add(`${id} still names this user; repeat the erasure`);
     // No list has the chats of an earlier attempt, and a node that has missed it still has their contents.
     if (user !== undefined && isFinished) {
@@ -88,7 +91,7 @@ export async function* eraseConversations(
   const outcome = create(ErasureOutcomeSchema, {
     complete: isFinished && port.gaps.size === 0,
     gaps: [...port.gaps],
-    notices: [...erasure.notices, ...limitsOf(erasure, plans, plan)],
+    notices: [...groupChatNotices(chats), ...erasure.notices, ...limitsOf(erasure, plans, plan)],
   });
   yield { case: "outcome", value: outcome };
 }
@@ -99,19 +102,23 @@ async function* eraseWithChosen(
   chats: readonly Chat[],
   chosen: ChosenStays,
 ): AsyncGenerator<ContextErasure, void> {
+  const isFirst = ({ isLast }: Part): boolean => isLast !== true;
+  const planAgain = async (): Promise<Part[]> => (await findRelated(erasure, chats)).parts.filter(isFirst);
   yield* carryOutParts(erasure, chosen.firstParts);
-  if (chosen.chats.length > 0) yield* eraseAll(chosen.erasure, [], chosen.chats);
-  yield* eraseAll(erasure, otherParts, chats);
+  if (chosen.chats.length > 0) yield* eraseChats(chosen.erasure, chosen.chats);
+  // The conversations may be the only way to these parts.
+  yield* carryOutParts(erasure, otherParts.filter(isFirst), planAgain);
+  const gapsBefore = erasure.port.gaps.size;
+  yield* eraseChats(erasure, chats);
+  if (erasure.port.gaps.size === gapsBefore)
+    yield* carryOutParts(
+      erasure,
+      otherParts.filter((part) => !isFirst(part)),
+    );
   yield* carryOutParts(erasure, chosen.lastParts);
 }
 
-/** The conversations come last, because they may be the only way to the other parts. */
-async function* eraseAll(
-  erasure: Erasure,
-  otherParts: readonly Part[],
-  chats: readonly Chat[],
-): AsyncGenerator<ContextErasure, void> {
-  if (!(yield* carryOutParts(erasure, otherParts))) return;
+async function* eraseChats(erasure: Erasure, chats: readonly Chat[]): AsyncGenerator<ContextErasure, void> {
   // A chat that is gone already needs no scope, but a change of its notes does.
   const erasable = chats.filter(({ plans }) =>
     plans.some(({ id }) => erasure.port.may(onContext("erase", id))),

@@ -8,11 +8,13 @@ import { onContext } from "../../access/scopes.ts";
 import { erasesMetadataName } from "../../core/erasure.ts";
 import { feedbackContextsOf, feedbackKey, feedbackOwnerOf } from "../../feedback/contexts.ts";
 import { readAllFeedback } from "../../feedback/read.ts";
+import type { StoredFeedback } from "../../feedback/record.ts";
 import type { ConversationPort } from "../conversation.ts";
 import { readTrace } from "../read-context.ts";
-import type { Part } from "./parts.ts";
+import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import type { ErasurePort, Range } from "./port.ts";
+import type { Erasure } from "./request.ts";
 
 /** Returns the feedback of those of the parts that can have any. It must be erased first, because only they lead to it. */
 export async function feedbackPartsOf(
@@ -45,6 +47,32 @@ export async function feedbackOnTraces(
     const own = items.filter(({ anchor }) => anchor === undefined || erased.has(anchor.context));
     if (own.length > 0)
       found.push({ contextId, role: "feedback", ranges: rangesOf(own.map(({ sequence }) => sequence)) });
+  }
+  return found;
+}
+
+/** For a conversation id that other people keep. Feedback on no single message may be theirs too, so a note is named. */
+export async function feedbackOnTurns(
+  { port, notices }: Erasure,
+  id: string,
+  parts: readonly Part[],
+): Promise<Part[]> {
+  const found = await feedbackPartsOf(port, parts, true);
+  const byContext = Map.groupBy(parts, ({ contextId }) => contextId);
+  const responseIds = new Set(parts.flatMap((part) => part.responseIds ?? []));
+  const isOnErased = ({ anchor, responseId = "" }: StoredFeedback): boolean =>
+    anchor === undefined
+      ? responseIds.has(responseId)
+      : (byContext.get(anchor.context) ?? []).some((part) => hasEntry(part, BigInt(anchor.sequence)));
+  for (const contextId of parts.length === 0 ? [] : feedbackContextsOf(id, true, [])) {
+    if (!(await isReadable(port, contextId))) continue;
+    const items = await port.read((outlines) => readAllFeedback(outlines, contextId));
+    const own = items.filter(isOnErased).map(({ sequence }) => sequence);
+    if (own.length > 0) found.push({ contextId, role: "feedback", ranges: rangesOf(own) });
+    if (
+      items.some(({ anchor, responseId, note }) => (anchor ?? responseId) === undefined && note !== undefined)
+    )
+      notices.add(`notes on the whole of ${id} stay in ${contextId}, because other users have that id too`);
   }
   return found;
 }

@@ -14,7 +14,7 @@ import { tracesWithoutPointers } from "./traces-without-pointers.ts";
 export async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent, Chat[]> {
   const { conversationId = "", user } = erasure.request;
   if (user === undefined) {
-    const chat = await chatOfId(erasure, conversationId);
+    const chat = await chatOfId(erasure, conversationId, { sparesOthers: true });
     yield* plannedConversations(chat);
     return [chat];
   }
@@ -31,7 +31,18 @@ export async function* planChats(erasure: Erasure): AsyncGenerator<ErasureEvent,
   return chats;
 }
 
-export async function* listChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, ListedChat[]> {
+/** Returns the user's chats after their erasure. With `onlyTraces` the stored ones are meant to stay. */
+export async function* leftChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, string[]> {
+  const listed = yield* listChats(erasure, user);
+  if (erasure.request.onlyTraces !== true) return listed.map(({ id }) => id);
+  const chats = await Array.fromAsync(chatsOfUser(erasure, listed, user));
+  return chats
+    .flatMap(({ plans }) => plans)
+    .filter(({ parts }) => parts.some(({ isErased }) => isErased !== true))
+    .map(({ id }) => id);
+}
+
+async function* listChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, ListedChat[]> {
   const { port, request } = erasure;
   const chats: ListedChat[] = [];
   let [pageToken, examined] = ["", 0];

@@ -35,10 +35,16 @@ export interface Part extends Partial<ContextState & Pick<Member, "isWithheld" |
   readonly entries?: bigint | undefined;
   /** Of a trace that names the request's user: the contexts that its services have for the conversation. */
   readonly userAt?: readonly string[];
+  /** Of a trace: the users that the planned records name. */
+  readonly users?: readonly string[];
   /** Of a trace: the provider's ids of the conversation's answers. */
   readonly responseIds?: readonly string[];
   /** True if a repeated erasure needs it to find the earlier parts. */
   readonly leadsToRest?: boolean;
+  /** True if only its entries lead to other parts. */
+  readonly hasPointers?: boolean;
+  /** Of a part outside conversations: true if it leads to a conversation, and so is erased after these. */
+  readonly isLast?: boolean;
   /** Of a trace that is erased whole: the users of its other records. */
   readonly otherUsers?: readonly string[];
   /** The spans of a shared trace that stay although no other conversation has them. */

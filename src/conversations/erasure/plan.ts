@@ -9,7 +9,7 @@ import { usersOf } from "../conversation-users.ts";
 import type { ConversationPort, ConversationSource } from "../conversation.ts";
 import { spansOfConversation } from "../formats/otel/messages.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
-import { type Span, type Trace, usersOfSpans } from "../formats/otel/trace.ts";
+import { type PlacedRecord, type Span, type Trace, usersOfSpans } from "../formats/otel/trace.ts";
 import { identify, membersOfKnown, sampleOf, unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import { childRunsOf } from "./child-runs.ts";
@@ -19,6 +19,7 @@ import { nameIn } from "./names.ts";
 import { ownRecords, type Part, type Stay } from "./parts.ts";
 import type { ErasurePort } from "./port.ts";
 import type { Erasure } from "./request.ts";
+import type { Person } from "./shared-ids/person.ts";
 import { conversationsToErase, sharedTraceGap } from "./traces-without-pointers.ts";
 
 export interface TraceFacts {
@@ -49,6 +50,11 @@ export interface Plan extends Start {
   /** True if `takes` has refused a trace. The contexts that list the traces then stay too. */
   readonly keepsTraces?: boolean;
   readonly stayingDelegates?: readonly Stay[];
+  /** Set if other people's turns are to be spared. */
+  readonly person?: Person;
+  /** The number of traces, and parts of traces, that stay because they are other people's. Missing if there are none. */
+  readonly sparedTurns?: number;
+  readonly doubtfulTurns?: readonly Stay[];
 }
 
 export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
@@ -84,7 +90,13 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const ordered = members
     .toReversed()
     .toSorted((a, b) => rank(a) - rank(b))
-    .map((part) => ({ ...part, leadsToRest: rank(part) > 0 || part === firstTrace }));
+    .map((part) => ({
+      ...part,
+      leadsToRest: rank(part) > 0 || part === firstTrace,
+      hasPointers:
+        part.role === "history" ||
+        (source === "otel" && ["main", "service"].includes(part.role) && tracePrefixOf(id) === undefined),
+    }));
   const delegates = await childRunsOf(port, id, [...copies, ...members]);
   // An erased conversation has no source.
   const mayBeTraced = (source ?? "otel") === "otel";
@@ -175,6 +187,7 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
     const isInPart = own.length < found.conversations.length && wholeTraces !== true;
     facts.set(found.contextId, {
       responseIds: responseIdsOf(spans),
+      users: isInPart ? users : namedUsersOf(found.spans, found.logs),
       ...(users.some((each) => each === user) && { userAt: own }),
       ...(isInPart ? ownRecords(found, segment) : { otherUsers: usersBeside(found, user, users) }),
     });
@@ -196,8 +209,12 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
 
 /** Returns the users of a trace, except the request's and those of the conversation. */
 function usersBeside({ spans }: Trace, user: string | undefined, own: readonly string[]): string[] {
-  const named = spans.flatMap((span) => [span, ...span.logs]).flatMap((record) => record.user ?? []);
-  return [...new Set(named)].filter((each) => each !== user && !own.includes(each));
+  return namedUsersOf(spans, []).filter((each) => each !== user && !own.includes(each));
+}
+
+function namedUsersOf(spans: readonly Span[], logs: readonly PlacedRecord[]): string[] {
+  const records = [...spans.flatMap((span) => [span, ...span.logs]), ...logs];
+  return [...new Set(records.flatMap(({ user }) => user ?? []))];
 }
 
 /** A message that somebody has appended among the pointers to traces must not hide them. */

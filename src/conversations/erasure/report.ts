@@ -25,12 +25,13 @@ const traceScopesText =
   "a traced conversation needs the scopes read and erase for three places, such as otel/shop/*, otel/shop and otel/traces/*";
 
 export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] {
-  return plans.map(({ id, otherUsers = [], parts }) => ({
+  return plans.map(({ id, otherUsers = [], sparedTurns = 0, parts }) => ({
     case: "conversation",
     value: create(PlannedConversationSchema, {
       id,
       chat,
       otherUsers: [...otherUsers],
+      sparedTurns,
       parts: parts.map(plannedPart),
     }),
   }));

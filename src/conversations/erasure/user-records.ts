@@ -20,7 +20,7 @@ import { nameConversationsBeside, reportUnlistedConversations } from "./traces-w
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
 const outerSpanText =
-  "a span that names the user above a conversation in a shared trace stays until that conversation is erased; run the erasure once more to remove it";
+  "a span that names the user above a conversation in a shared trace stays, because that conversation is not erased";
 
 export async function planUserRecords(search: UserSearch): Promise<Part[]> {
   const { port, request, stays } = search;
@@ -28,13 +28,13 @@ export async function planUserRecords(search: UserSearch): Promise<Part[]> {
   for (const contextId of (await unlessDenied(loneTraces(search))) ?? []) found.getOrInsert(contextId, []);
   const parts: Part[] = [];
   for (const [contextId, sequences] of found) {
-    const part: Part | undefined =
+    const ofContext: Part[] =
       tracePrefixOf(contextId) === undefined
-        ? { contextId, role: "logs", ranges: rangesOf(sequences) }
-        : await partOfTrace(search, contextId);
-    if (part === undefined) continue;
-    if (request.keepDeniedHalves !== true || mayErase(port, part)) parts.push(part);
-    else await stays.add("certain", contextId, "has records of the user, which this token may not erase");
+        ? [{ contextId, role: "logs", ranges: rangesOf(sequences) }]
+        : await partsOfTrace(search, contextId);
+    for (const part of ofContext)
+      if (request.keepDeniedHalves !== true || mayErase(port, part)) parts.push(part);
+      else await stays.add("certain", contextId, "has records of the user, which this token may not erase");
   }
   return parts;
 }
@@ -79,7 +79,7 @@ async function loneTraces(search: UserSearch): Promise<string[]> {
   return traces;
 }
 
-async function partOfTrace(search: UserSearch, contextId: string): Promise<Part | undefined> {
+async function partsOfTrace(search: UserSearch, contextId: string): Promise<Part[]> {
   const { port, user, application, request } = search;
   const state = await port.stateOf(contextId);
   const trace = await port.read((outlines) => readTrace(outlines, contextId));
@@ -88,41 +88,44 @@ async function partOfTrace(search: UserSearch, contextId: string): Promise<Part 
   const namesUser = (record: PlacedRecord): boolean =>
     record.user === user &&
     (isInPrefix || application.ofService(folderOf(contextId, record.service)) === "own");
-  const own = recordsOfUser(trace, user, namesUser);
+  const links = linksToConversations(spans, user);
+  const isInPlan = ({ sequence }: PlacedRecord): boolean => isPlanned(search, contextId, sequence);
+  const own = recordsOfUser(trace, user, namesUser, links);
   const ownSequences = new Set(own.map(({ sequence }) => sequence));
   const rest = [...spans, ...logs].filter(({ sequence }) => !ownSequences.has(sequence));
-  const isLeft = ({ sequence }: Span): boolean =>
-    !ownSequences.has(sequence) && !isPlanned(search, contextId, sequence);
-  if (rest.some(namesUser)) {
-    await reportUnlistedConversations(search, trace, ({ sequence }) =>
-      isPlanned(search, contextId, sequence),
-    );
-    if (!search.planned.has(contextId)) await nameConversationsBeside(search, trace);
-    else if (spans.some((span) => span.conversation === undefined && namesUser(span) && isLeft(span)))
-      search.notices.add(outerSpanText);
-  }
-  if (own.length === 0) return undefined;
+  // The records that name the user lead to the others, so they come last.
+  const partsOf = (records: readonly PlacedRecord[]): Part[] => {
+    const ordered = records.toSorted((a, b) => Number(namesUser(a)) - Number(namesUser(b)));
+    const sequences = new Set(ordered.filter((record) => !isInPlan(record)).flatMap(sequencesOf));
+    return sequences.size === 0 ? [] : [{ contextId, role: "trace", ranges: rangesOf(sequences) }];
+  };
   // As in the list, a trace whose spans name this user and nobody else is the user's.
   const isUsers =
     rest.length === 0 || (spans.some(namesUser) && rest.every((record) => record.user === undefined));
-  if (isUsers && conversations.length === 0) return { contextId, role: "trace", ...state };
-  // The records that name the user lead to the others, so they come last.
-  const ordered = own.toSorted((a, b) => Number(namesUser(a)) - Number(namesUser(b)));
-  const sequences = ordered
-    .flatMap(sequencesOf)
-    .filter((sequence) => !isPlanned(search, contextId, sequence));
-  return sequences.length === 0
-    ? undefined
-    : { contextId, role: "trace", ranges: rangesOf(new Set(sequences)) };
+  const isWhole = own.length > 0 && isUsers && conversations.length === 0;
+  const parts: Part[] = isWhole ? [{ contextId, role: "trace", ...state }] : partsOf(own);
+  if (!rest.some(namesUser)) return parts;
+
+  await reportUnlistedConversations(search, trace, isInPlan);
+  if (!search.planned.has(contextId)) {
+    await nameConversationsBeside(search, trace);
+    return parts;
+  }
+  const withLinks = recordsOfUser(trace, user, namesUser, new Set());
+  const outer = partsOf(withLinks.filter(({ sequence }) => !ownSequences.has(sequence)));
+  if (links.values().every((span) => span.conversation === undefined || isInPlan(span)))
+    return [...parts, ...outer.map((part) => ({ ...part, isLast: true }))];
+  if (outer.length > 0) search.notices.add(outerSpanText);
+  return parts;
 }
 
-/** Returns the records outside conversations that name the user, and those below them that name nobody else. Children come first. */
+/** Returns the records outside conversations that name the user, and those below them that name nobody else, except `links`. Children come first. */
 function recordsOfUser(
   { spans, logs }: Trace,
   user: string,
   namesUser: (record: PlacedRecord) => boolean,
+  links: ReadonlySet<Span>,
 ): PlacedRecord[] {
-  const links = linksToConversations(spans, user);
   const inherits = (record: PlacedRecord): boolean => (record.user ?? user) === user;
   const withConversation = withAncestors(spans, (span) =>
     [span, ...span.logs].some(({ named }) => named !== undefined),

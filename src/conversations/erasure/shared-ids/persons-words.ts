@@ -1,0 +1,157 @@
+/**
+ * Tells whether another turn has the words of the person who is erased: the person's questions, and the answers to them. People
+ * also say the same by chance, so a text that another user has typed or been answered is no sign.
+ *
+ * @module
+ */
+
+import { sha256Hex } from "../../../system/sha256.ts";
+import { isDistinctive, PhraseFinder, type Wording, wordingOf } from "./phrases.ts";
+import type { Texts } from "./turn-texts.ts";
+import type { Turn } from "./turns.ts";
+
+export type Verdict = "erased" | "doubtful" | "spared";
+
+interface Phrase {
+  readonly wording: Wording;
+  readonly isQuestion: boolean;
+  /** The start of the person's first turn with it. Missing if only a stored chat has it. */
+  sinceNs: bigint | undefined;
+  /** Another user has typed it, or has got it as an answer. */
+  isCommon: boolean;
+  /** The application has supplied it, or another turn had it before the person's. */
+  isStock: boolean;
+}
+
+/** A message with a phrase of the person. */
+interface Match {
+  readonly phrase: Phrase;
+  readonly isWhole: boolean;
+  /** The hash of the message, if it is longer than the phrase. */
+  readonly messageKey: string;
+}
+
+/** The matches of one turn. Only all turns together give its verdict. */
+export interface Finding {
+  readonly matches: readonly Match[];
+  readonly isCopy: boolean;
+  readonly hasTexts: boolean;
+}
+
+/** Two people hardly type so many equal words by chance. */
+const longQuestionWords = 8;
+
+export class PersonsWords {
+  readonly #phrases = new Map<Wording, Phrase>();
+  readonly #finder = new PhraseFinder();
+  /** The hashes of all messages in the person's turns. */
+  readonly #history = new Set<string>();
+  readonly #responseIds = new Set<string>();
+  /** The verdict on a phrase inside another user's own message, by the message and the phrase. Other quotes are erased. */
+  readonly #inOwnMessages = new Map<string, Map<Phrase, Verdict>>();
+
+  get isEmpty(): boolean {
+    return this.#phrases.size === 0;
+  }
+
+  /** Takes a turn of the person, or without one the person's stored chat. */
+  add({ questions, answers, supplied, all }: Texts, turn?: Turn): void {
+    for (const wording of questions.union(answers)) {
+      const phrase = this.#phrases.getOrInsert(wording, {
+        wording,
+        isQuestion: questions.has(wording),
+        sinceNs: undefined,
+        isCommon: false,
+        isStock: false,
+      });
+      this.#finder.add(wording);
+      if (turn === undefined || (phrase.sinceNs !== undefined && phrase.sinceNs <= turn.startNs)) continue;
+      phrase.sinceNs = turn.startNs;
+      phrase.isStock = supplied.values().some((text) => isDistinctive(wording) && text.includes(wording));
+    }
+    for (const wording of all) this.#history.add(sha256Hex(wording));
+    for (const id of turn?.responseIds ?? []) this.#responseIds.add(id);
+  }
+
+  /** True if the person's turns have each of its own messages, as they have those of a turn before the person signed in. */
+  repeats({ questions, answers }: Texts): boolean {
+    const own = questions.union(answers);
+    return own.size > 0 && own.values().every((wording) => this.#history.has(sha256Hex(wording)));
+  }
+
+  /** Takes another turn, after all of the person's. */
+  compare(turn: Turn, texts: Texts): Finding {
+    const { questions, answers, all } = texts;
+    const matches: Match[] = [];
+    for (const message of all) {
+      const isOwn = questions.has(message) || answers.has(message);
+      for (const phrase of this.#phrasesIn(message)) {
+        const isWhole = phrase.wording === message;
+        const messageKey = isWhole ? "" : sha256Hex(message);
+        this.#noteAge(phrase, turn);
+        // A turn without a user may be the person's own.
+        if (isOwn && turn.user === undefined && !isDistinctive(phrase.wording)) continue;
+        matches.push({ phrase, isWhole, messageKey });
+        if (!isOwn || turn.user === undefined) continue;
+        if (isWhole) phrase.isCommon = true;
+        else if (answers.has(message)) this.#noteOwn(messageKey, phrase, "spared");
+        else if (message.startsWith(phrase.wording)) this.#noteOwn(messageKey, phrase, "doubtful");
+      }
+    }
+    const hasResponse = turn.responseIds.some((id) => this.#responseIds.has(id));
+    const isCopy = hasResponse && questions.values().some(isDistinctive) && this.repeats(texts);
+    return { matches, isCopy, hasTexts: all.size > 0 };
+  }
+
+  /** Takes a finding, after all turns have been compared. */
+  verdictOf({ matches, isCopy }: Finding): Verdict {
+    return isCopy ? "erased" : gravestOf(matches.map((match) => this.#verdictOfMatch(match)));
+  }
+
+  /** Adds to a finding the phrases that a record has outside its messages, as in metadata or an unknown dialect. */
+  withRecord(finding: Finding, turn: Turn, record: string): Finding {
+    const known = new Set(finding.matches.map(({ phrase }) => phrase));
+    const added = this.#phrasesIn(wordingOf(record)).filter((phrase) => !known.has(phrase));
+    for (const phrase of added) this.#noteAge(phrase, turn);
+    const matches = added.map((phrase) => ({ phrase, isWhole: false, messageKey: "" }));
+    return { ...finding, matches: [...finding.matches, ...matches] };
+  }
+
+  /** Takes another's stored chat, after all turns. Only a distinctive question of the person costs it all its messages. */
+  verdictOfStored({ all }: Texts): Verdict {
+    const phrases = [...all].flatMap((message) => this.#phrasesIn(message));
+    return gravestOf(
+      phrases.map(({ wording, isQuestion, isCommon, isStock }) => {
+        if (isCommon || isStock) return "spared";
+        return isQuestion && isDistinctive(wording) ? "erased" : "doubtful";
+      }),
+    );
+  }
+
+  #verdictOfMatch({ phrase, isWhole, messageKey }: Match): Verdict {
+    const { wording, isQuestion, isCommon, isStock } = phrase;
+    if (isCommon) {
+      const isLong = wording.split(" ", longQuestionWords).length === longQuestionWords;
+      return isQuestion && isLong && !isStock ? "doubtful" : "spared";
+    }
+    // The senders' clocks decide whether a phrase is stock, and they may be wrong.
+    if (isStock) return isWhole ? "doubtful" : "spared";
+    return this.#inOwnMessages.get(messageKey)?.get(phrase) ?? "erased";
+  }
+
+  #phrasesIn(text: Wording): Phrase[] {
+    return [...this.#finder.phrasesIn(text).add(text)].flatMap((wording) => this.#phrases.get(wording) ?? []);
+  }
+
+  #noteAge(phrase: Phrase, { endNs }: Turn): void {
+    if (phrase.sinceNs !== undefined && endNs < phrase.sinceNs) phrase.isStock = true;
+  }
+
+  #noteOwn(messageKey: string, phrase: Phrase, verdict: Verdict): void {
+    this.#inOwnMessages.getOrInsert(messageKey, new Map()).set(phrase, verdict);
+  }
+}
+
+function gravestOf(verdicts: readonly Verdict[]): Verdict {
+  return (["erased", "doubtful"] as const).find((verdict) => verdicts.includes(verdict)) ?? "spared";
+}

@@ -1,0 +1,129 @@
+/**
+ * Reads the texts of turns and of stored chats.
+ *
+ * @module
+ */
+
+import { decodeUtf8 } from "../../../core/utf8.ts";
+import type { ConversationPort } from "../../conversation.ts";
+import type { StoredValue } from "../../formats/format-reader.ts";
+import { contentsOfLog } from "../../formats/otel/log-contents.ts";
+import { contentsOf, type Side } from "../../formats/otel/span-contents.ts";
+import { spanKindOf } from "../../formats/otel/span-kind.ts";
+import { recordIn } from "../../formats/otel/telemetry-record.ts";
+import { parseJson } from "../../formats/values.ts";
+import type { Message } from "../../message.ts";
+import { readConversation } from "../../read-conversation.ts";
+import type { Part } from "../parts.ts";
+import { type Wording, wordingOf } from "./phrases.ts";
+import { visitRecords } from "./stored-records.ts";
+import type { Turn } from "./turns.ts";
+
+export interface Texts {
+  /** The user's messages that are new in the turn. */
+  readonly questions: ReadonlySet<Wording>;
+  readonly answers: ReadonlySet<Wording>;
+  /** Of instructions and of tools' results. */
+  readonly supplied: ReadonlySet<Wording>;
+  /** Of all messages, with the history. */
+  readonly all: ReadonlySet<Wording>;
+}
+
+/** The plain input and output of other spans are a question and an answer. */
+const kindsWithData: ReadonlySet<string> = new Set(["tool", "embedding", "retriever", "reranker"]);
+
+/** Takes turns of the part. */
+export async function textsOfTurns(
+  outlines: ConversationPort,
+  part: Part,
+  turns: readonly Turn[],
+): Promise<Map<Turn, Texts>> {
+  const collectors = new Map(turns.map((turn) => [turn, new TextCollector()]));
+  await visitTurns(outlines, part, turns, (turn, record) => collectors.get(turn)?.addRecord(record));
+  return new Map(Array.from(collectors, ([turn, collector]) => [turn, collector.texts()]));
+}
+
+/** Gives `visit` each record of the turns. */
+export async function visitTurns(
+  outlines: ConversationPort,
+  part: Part,
+  turns: readonly Turn[],
+  visit: (turn: Turn, record: StoredValue) => void,
+): Promise<void> {
+  if (turns.length === 0) return;
+  const bySequence = new Map(turns.flatMap((turn) => turn.sequences.map((sequence) => [sequence, turn])));
+  await visitRecords(outlines, part, (record) => {
+    const turn = bySequence.get(record.sequence);
+    if (turn !== undefined) visit(turn, record);
+  });
+}
+
+export async function textsOfStoredChat(outlines: ConversationPort, id: string): Promise<Texts> {
+  const { messages = [] } = (await readConversation(outlines, id, { marksWithheld: true })) ?? {};
+  const ofRole = (role: string): Set<Wording> =>
+    wordingsOf(messages.filter((message) => message.role === role).flatMap(proseOf));
+  return {
+    questions: ofRole("user"),
+    answers: ofRole("assistant"),
+    supplied: wordingsOf(messages.flatMap(suppliedOf)),
+    all: wordingsOf(messages.flatMap(proseOf)),
+  };
+}
+
+class TextCollector {
+  /** By span: its messages may come in several log records. */
+  readonly #questions = new Map<unknown, readonly string[]>();
+  readonly #answers = new Set<string>();
+  readonly #supplied = new Set<string>();
+  readonly #all = new Set<string>();
+
+  addRecord({ key, payload }: StoredValue): void {
+    const stored = recordIn(parseJson(payload));
+    if (stored === undefined) return;
+    const { input, output, history } = key === "span" ? contentsOf(stored, []) : contentsOfLog(stored);
+    const hasData = key === "span" && kindsWithData.has(spanKindOf(stored));
+    const [asked, answered] = [messagesOf(input, "user", hasData), messagesOf(output, "assistant", hasData)];
+    const spanId = stored.record["spanId"];
+    // A question before a tool call may be that of an earlier turn, which this one only resumes.
+    for (const message of input.isCut === true ? [] : asked)
+      if (message.parts.some(({ kind }) => kind === "call" || kind === "result"))
+        this.#questions.delete(spanId);
+      else if (message.role === "user") this.#questions.set(spanId, proseOf(message));
+    // The output of a graph has its whole history.
+    const answer = answered.at(-1);
+    for (const text of answer?.role === "assistant" ? proseOf(answer) : []) this.#answers.add(text);
+    for (const message of [...asked, ...answered, ...history]) {
+      for (const text of proseOf(message)) this.#all.add(text);
+      for (const text of suppliedOf(message)) this.#supplied.add(text);
+    }
+  }
+
+  texts(): Texts {
+    return {
+      questions: wordingsOf([...this.#questions.values()].flat()),
+      answers: wordingsOf(this.#answers),
+      supplied: wordingsOf(this.#supplied),
+      all: wordingsOf(this.#all),
+    };
+  }
+}
+
+function messagesOf({ messages, value }: Side, role: string, hasData: boolean): readonly Message[] {
+  if (messages.length > 0 || hasData || typeof value !== "string") return messages;
+  return [{ role, parts: [{ kind: "text", text: value }] }];
+}
+
+function proseOf({ parts }: Message): string[] {
+  return parts.flatMap((part) => (part.kind === "text" ? [part.text] : []));
+}
+
+function suppliedOf(message: Message): string[] {
+  if (message.role === "system") return proseOf(message);
+  return message.parts.flatMap((part) => (part.kind === "result" ? [decodeUtf8(part.value)] : []));
+}
+
+function wordingsOf(texts: Iterable<string>): Set<Wording> {
+  const wordings = new Set(Array.from(texts, wordingOf));
+  wordings.delete("");
+  return wordings;
+}
