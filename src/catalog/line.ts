@@ -16,12 +16,12 @@ import {
 import { type RowColumns, rowFlags } from "./catalog-store.ts";
 import { hasUnreadParts, isUndecided } from "./keys.ts";
 import { Packer, Unpacker } from "./packing.ts";
-import type { Line, ListedRow } from "./row.ts";
+import { excerptFields, type Line, type ListedRow, type UserExcerpts } from "./row.ts";
 
 export { lineOf } from "../conversations/summary.ts";
 
 const flagsOfUnread = rowFlags.failed | rowFlags.waiting | rowFlags.errors | rowFlags.unsure;
-const lineBits = { hasTalk: 1, hasChangedFiles: 2 } as const;
+const lineBits = { hasTalk: 1, hasChangedFiles: 2, hasUsers: 4 } as const;
 
 export function emptyLine(id: string): Line {
   return { summary: create(ConversationSummarySchema, { id }), hasTalk: false, unread: "", otherTimesMs: [] };
@@ -84,9 +84,20 @@ export function totalTokensOf({ inputTokens, outputTokens }: ConversationSummary
 }
 
 /** Each time is stored as its distance from the one before, and the first from the start. */
-export function encodeLine({ summary, hasTalk, unread, otherTimesMs, changedFiles }: Line): Uint8Array {
+export function encodeLine({
+  summary,
+  hasTalk,
+  unread,
+  otherTimesMs,
+  changedFiles,
+  byUser,
+}: Line): Uint8Array {
   const writer = new BinaryWriter().bytes(toBinary(ConversationSummarySchema, { ...summary, id: "" }));
-  writer.uint32((hasTalk ? lineBits.hasTalk : 0) | (changedFiles ? lineBits.hasChangedFiles : 0));
+  writer.uint32(
+    (hasTalk ? lineBits.hasTalk : 0) |
+      (changedFiles ? lineBits.hasChangedFiles : 0) |
+      (byUser ? lineBits.hasUsers : 0),
+  );
   writer.string(unread).uint32(otherTimesMs.length);
   let previousMs = startMsOf(summary);
   for (const timeMs of otherTimesMs) {
@@ -94,6 +105,7 @@ export function encodeLine({ summary, hasTalk, unread, otherTimesMs, changedFile
     previousMs = timeMs;
   }
   if (changedFiles !== undefined) writer.bytes(packedPaths(changedFiles));
+  if (byUser !== undefined) writer.bytes(packedExcerpts(byUser));
   return writer.finish();
 }
 
@@ -107,8 +119,29 @@ export function decodeLine(id: string, bytes: Uint8Array): Line {
   let timeMs = startMsOf(summary);
   const otherTimesMs = Array.from({ length: reader.uint32() }, () => (timeMs += Number(reader.sint64())));
   const line = { summary, hasTalk: (bits & lineBits.hasTalk) !== 0, unread, otherTimesMs };
-  if ((bits & lineBits.hasChangedFiles) === 0) return line;
-  return { ...line, changedFiles: new Unpacker(reader.bytes(), 0).ids("") };
+  if (bits <= lineBits.hasTalk) return line;
+  return {
+    ...line,
+    ...((bits & lineBits.hasChangedFiles) !== 0 && { changedFiles: new Unpacker(reader.bytes(), 0).ids("") }),
+    ...((bits & lineBits.hasUsers) !== 0 && { byUser: unpackedExcerpts(new Unpacker(reader.bytes(), 0)) }),
+  };
+}
+
+function packedExcerpts(byUser: readonly UserExcerpts[]): Uint8Array {
+  const packer = new Packer();
+  packer.varint(byUser.length);
+  for (const own of byUser) for (const field of ["user", ...excerptFields] as const) packer.text(own[field]);
+  return packer.take();
+}
+
+function unpackedExcerpts(unpacker: Unpacker): UserExcerpts[] {
+  return Array.from({ length: unpacker.varint() }, () => ({
+    user: unpacker.text(),
+    firstQuestion: unpacker.text(),
+    lastAnswer: unpacker.text(),
+    lastError: unpacker.text(),
+    waitsFor: unpacker.text(),
+  }));
 }
 
 /** Like ids, each is stored without the beginning that it shares with the one before. */

@@ -41,6 +41,7 @@ const statusMask = 3;
 const hasProvider = 1 << 20;
 const hasExtras = 1 << 21;
 const isCostInTotal = 1 << 22;
+const hasUser = 1 << 23;
 
 /** `contexts` has the context of every step. */
 export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
@@ -63,7 +64,7 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     if (step.requestSequence !== undefined) packer.number(step.sequence - step.requestSequence);
     packer.number(step.timeMs - (previous?.timeMs ?? 0));
     if (step.restNs !== 0) packer.varint(step.restNs);
-    for (const name of [step.tool, step.model, step.agent]) if (name !== undefined) packName(name);
+    for (const name of [step.tool, step.model, step.agent, step.user]) if (name !== undefined) packName(name);
     if (step.error !== undefined) packer.text(step.error);
     const counts = [tokens?.input, tokens?.output, tokens?.cached, tokens?.cacheWritten, tokens?.reasoning];
     for (const value of [...counts, step.cost, step.durationMs])
@@ -86,6 +87,7 @@ function bitsOf(step: StepRow): number {
     bitFor(step.tool, hasTool) |
     bitFor(step.model, hasModel) |
     bitFor(step.agent, hasAgent) |
+    bitFor(step.user, hasUser) |
     bitFor(step.error, hasError) |
     bitFor(step.tokens, hasTokens) |
     bitFor(step.tokens?.cached, hasCached) |
@@ -172,6 +174,7 @@ class PackedStep implements StepRow {
   declare tool: string | undefined;
   declare model: string | undefined;
   declare agent: string | undefined;
+  declare user: string | undefined;
   declare error: string | undefined;
   declare tokens: WritableTokens | undefined;
   declare cost: number | undefined;
@@ -195,6 +198,7 @@ class PackedStep implements StepRow {
     this.tool = undefined;
     this.model = undefined;
     this.agent = undefined;
+    this.user = undefined;
     this.error = undefined;
     this.tokens = undefined;
     this.cost = undefined;
@@ -221,6 +225,7 @@ class PackedStep implements StepRow {
     this.tool = bits & hasTool ? names.read(unpacker) : undefined;
     this.model = bits & hasModel ? names.read(unpacker) : undefined;
     this.agent = bits & hasAgent ? names.read(unpacker) : undefined;
+    this.user = bits & hasUser ? names.read(unpacker) : undefined;
     this.error = bits & hasError ? unpacker.text() : undefined;
     this.tokens =
       bits & hasTokens ? unpackTokens(unpacker, bits, (this.ownTokens ??= emptyTokens())) : undefined;
@@ -312,6 +317,7 @@ export function copyOfStep(step: StepRow): StepRow {
     tool: step.tool,
     model: step.model,
     agent: step.agent,
+    user: step.user,
     error: step.error,
     tokens: step.tokens,
     cost: step.cost,

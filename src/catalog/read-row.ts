@@ -18,11 +18,13 @@ import {
   sampleOf,
   unlessDenied,
 } from "../conversations/members.ts";
+import { noUser } from "../conversations/message.ts";
 import type { ContextReads } from "../conversations/read-context.ts";
 import { stepsOf } from "../conversations/steps.ts";
 import { LedgerError } from "../core/errors.ts";
 import { withFeedback } from "../feedback/read.ts";
 import { conversationSteps } from "../search/steps/step-rows.ts";
+import { userValueOf } from "../search/steps/step-values.ts";
 import type { KeptReaders } from "./kept-readers.ts";
 import { isStoreContext } from "./labels.ts";
 import { emptyLine, lineOf } from "./line.ts";
@@ -139,7 +141,7 @@ async function mayBeConversation(port: RowPort, id: string): Promise<boolean> {
 
 /** Finds the source, the members and the users without keeping any messages. */
 async function withOutline(port: RowPort, row: ListedRow): Promise<ListedRow> {
-  const { id, line } = row;
+  const { id } = row;
   port.release();
   const identity = await unlessUndecodable(identify(port.outlines(), id));
   if (identity === undefined) return await withLastChange(port, row);
@@ -149,13 +151,32 @@ async function withOutline(port: RowPort, row: ListedRow): Promise<ListedRow> {
   const members =
     outline?.members ?? (await unlessUndecodable(membersOfKnown(port.outlines(), identity, port.options)));
   const users = outline?.users ?? row.users;
+  const { steps, line } = users.length > Math.max(1, row.users.length) ? withStepUsers(row) : row;
   return await withLastChange(port, {
     ...row,
     source,
     users,
     members: members?.map(({ contextId }) => contextId) ?? row.members,
+    steps,
     line: { ...line, summary: { ...line.summary, source, user: copyOfData(users[0] ?? "") } },
   });
+}
+
+/** Takes the beginning of a conversation whose rest has further users. Its steps and words are not theirs. */
+function withStepUsers(row: ListedRow): ListedRow {
+  const {
+    steps,
+    line,
+    users: [first = noUser],
+  } = row;
+  if (line.byUser !== undefined) return row;
+  const user = copyOfData(first);
+  const { firstQuestion, lastAnswer, lastError, waitsFor } = line.summary;
+  return {
+    ...row,
+    steps: steps.map((step) => ({ ...step, user: userValueOf(user) })),
+    line: { ...line, byUser: [{ user, firstQuestion, lastAnswer, lastError, waitsFor }] },
+  };
 }
 
 async function withLastChange(port: RowPort, row: ListedRow): Promise<ListedRow> {

@@ -69,6 +69,16 @@ export interface Line {
   readonly otherTimesMs: readonly number[];
   /** Sorted. Missing if there are none. */
   readonly changedFiles?: readonly string[];
+  /** Only of a conversation of several users. A user without messages has none. */
+  readonly byUser?: readonly UserExcerpts[];
+}
+
+export const excerptFields = ["firstQuestion", "lastAnswer", "lastError", "waitsFor"] as const;
+
+export type Excerpts = Pick<ConversationSummary, (typeof excerptFields)[number]>;
+
+export interface UserExcerpts extends Excerpts {
+  readonly user: string;
 }
 
 export interface ListedRow extends Row {

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { withCopiedCosts } from "../conversations/twins/copied-costs.ts";
+import { completedSteps } from "../conversations/twins/copied-users.ts";
 import { pairingOf } from "../search/steps/chat-pairing.ts";
 import { copyOfStep } from "./packed-steps.ts";
 import { copyOf } from "./row-body.ts";
@@ -23,9 +23,13 @@ export function standInOf(stored: Row, [traced]: readonly Row[]): Row | undefine
     return undefined;
   const { standIns, storedOrigins } = pairingOf(stored, new Map([[traced.id, traced]]));
   if (!stored.steps.every((step) => standIns.has(step))) return undefined;
-  const costed = withCopiedCosts(standIns);
+  const completed = completedSteps([stored, traced], standIns);
   const steps = traced.steps
     .filter((step) => !standIns.has(step))
-    .map((step) => ({ ...copyOfStep(costed.get(step) ?? step), marks: [], origin: storedOrigins.get(step) }));
+    .map((step) => ({
+      ...copyOfStep(completed.get(step) ?? step),
+      marks: [],
+      origin: storedOrigins.get(step),
+    }));
   return { ...copyOf(traced), listed: [], steps };
 }

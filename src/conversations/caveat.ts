@@ -7,9 +7,9 @@
 export interface Caveat {
   /**
    * `cut`: the sender shortened or dropped values. `encrypted`: values are encrypted or pickled. `unknown`: the format is not
-   * understood. `missing`: the sender does not record something, or has removed it.
+   * understood. `missing`: the sender does not record something, or has removed it. `shared`: it holds the chats of unrelated users.
    */
-  readonly kind: "cut" | "encrypted" | "unknown" | "missing";
+  readonly kind: "cut" | "encrypted" | "unknown" | "missing" | "shared";
   /**
    * The cause, a colon, and the remedy, without a full stop. It has no stored text and no count, so that equal causes merge.
    * Evidence carries it: after a change of a released text, files that have it are read differently.

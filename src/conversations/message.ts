@@ -39,6 +39,8 @@ export interface Message {
   readonly model?: string | undefined;
   /** The subgraph, subagent or side call that the message belongs to. Missing in the main conversation. */
   readonly agent?: string | undefined;
+  /** Only in a conversation of several users: the one whose turn it is a part of, or `noUser`. */
+  readonly user?: string | undefined;
   /** True for a call that the application makes beside the chat, such as a rewriter, a judge or a guardrail. `agent` names it. */
   readonly isSideCall?: boolean | undefined;
   /** True for an answer that stands for no recorded call of a model: the application's own, or one that only a history has. */
@@ -150,6 +152,9 @@ export interface Notice {
   /** The run waits for a person, or goes on with the answer. `question` is the same for both. */
   readonly pause?: { readonly question: string; readonly isAnswer: boolean };
 }
+
+/** The `user` of a turn that names none. */
+export const noUser = "";
 
 /** The roles that ask a model for an answer. */
 export const requestRoles: ReadonlySet<string> = new Set(["user", "task", "prompt"]);

@@ -11,12 +11,14 @@ import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember 
 import { joinedFiles } from "./files/changed-files.ts";
 import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
+import { withTurnUsers } from "./formats/entry-users.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
-import { spansOfConversation, tellSpans } from "./formats/otel/messages.ts";
+import { spansOfConversation } from "./formats/otel/messages.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
+import { tellChats } from "./formats/otel/users/tell-chats.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { identify, type MemberOptions, membersOfKnown } from "./members.ts";
@@ -74,7 +76,7 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
-    messages: withToolDurations(merged(read), read),
+    messages: withTurnUsers(withToolDurations(merged(read), read), read),
     caveats: distinctCaveats([
       ...read.flatMap(caveatsOfMember),
       ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),
@@ -87,7 +89,8 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
 
 async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }: ReadOptions): Promise<Told> {
   const spans = spansOfConversation(id, traces);
-  const telling = tellSpans(spans);
+  const users = usersOfSpans(spans);
+  const telling = tellChats(id, spans, users);
   let step = telling.next();
   for (; step.done !== true; step = telling.next()) await pause?.();
   const told = step.value;
@@ -95,7 +98,7 @@ async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }:
   const segment = tracePrefixOf(id) === undefined ? conversationSegmentOf(id) : undefined;
   return {
     evaluations: traces.flatMap((trace) => evaluationsOfTrace(trace, segment)),
-    users: usersOfSpans(spans),
+    users,
     spans: traces.flatMap((trace) => trace.spans),
     messages: told.messages.map(withTrueSpeaker),
     caveats: distinctCaveats([...traces, told].flatMap(({ caveats }) => caveats)),

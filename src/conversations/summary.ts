@@ -5,7 +5,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import type { Line } from "../catalog/row.ts";
+import type { Excerpts, Line, UserExcerpts } from "../catalog/row.ts";
 import { lineLengthMax, partOf } from "../core/json-view.ts";
 import { feedbackSummaryOf, joinedFeedbackSummary } from "../feedback/summary.ts";
 import {
@@ -14,7 +14,7 @@ import {
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "./conversation.ts";
 import { embeddingText } from "./formats/otel/turns/wording.ts";
-import type { Message, TokenKind } from "./message.ts";
+import { type Message, noUser, type TokenKind } from "./message.ts";
 import { type Step, stepsOf } from "./steps.ts";
 import { openRequestsOf } from "./waiting.ts";
 
@@ -45,7 +45,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
   const said = messages.filter(isSaid);
   const stepTimesMs = new Set(steps.map(({ message }) => timeMsOf(message)));
   const otherTimesMs = [...new Set(said.map(timeMsOf))].filter((ms) => isTime(ms) && !stepTimesMs.has(ms));
-  const firstQuestion = steps.find(({ kind, message }) => kind === "user" && hasText(message));
+  const waitsFor = excerptOf(openRequestsOf(conversation, steps).join(", "), outcomeLengthMax);
   const extent = extentOf([...stepTimesMs, ...otherTimesMs]);
   const unread = unreadPartsOf(conversation);
   const summary = create(ConversationSummarySchema, {
@@ -53,10 +53,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     source,
     user,
     title: excerptOf(title, lineLengthMax),
-    firstQuestion: excerptOf(textOf(firstQuestion?.message), lineLengthMax),
-    lastAnswer: excerptOf(textOf(lastAnswerOf(conversation)), outcomeLengthMax),
-    lastError: excerptOf(lastErrorOf(steps), outcomeLengthMax),
-    waitsFor: excerptOf(openRequestsOf(conversation, steps).join(", "), outcomeLengthMax),
+    ...excerptsOf(messages, steps, waitsFor),
     ...totalsOf(steps),
     ...extent,
     // Instructions alone have a start, but no end or duration.
@@ -66,7 +63,67 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     erasedEntries: members.reduce((total, { erased }) => total + erased, 0),
     problem: [unread, ...caveats.map(({ text }) => text)].filter(Boolean).join("; "),
   });
-  return { summary, hasTalk: said.length > 0, unread, otherTimesMs, ...(changedFiles && { changedFiles }) };
+  return {
+    summary,
+    hasTalk: said.length > 0,
+    unread,
+    otherTimesMs,
+    ...(changedFiles && { changedFiles }),
+    ...(messages[0]?.user !== undefined && { byUser: excerptsByUser(messages, steps, waitsFor) }),
+  };
+}
+
+function excerptsOf(messages: readonly Message[], steps: readonly Step[], waitsFor: string): Excerpts {
+  const firstQuestion = steps.find(({ kind, message }) => kind === "user" && hasText(message));
+  return {
+    firstQuestion: excerptOf(textOf(firstQuestion?.message), lineLengthMax),
+    lastAnswer: excerptOf(textOf(lastAnswerOf(messages)), outcomeLengthMax),
+    lastError: excerptOf(lastErrorOf(steps), outcomeLengthMax),
+    waitsFor,
+  };
+}
+
+/** Only the last turn of a conversation can wait. */
+function excerptsByUser(
+  messages: readonly Message[],
+  steps: readonly Step[],
+  waitsFor: string,
+): UserExcerpts[] {
+  const stepsByUser = Map.groupBy(steps, ({ message, request = message }) => request.user);
+  return [...Map.groupBy(messages, ({ user = noUser }) => user)]
+    .filter(([user]) => user !== noUser)
+    .map(([user, own]) => ({
+      user,
+      ...excerptsOf(own, stepsByUser.get(user) ?? [], user === messages.at(-1)?.user ? waitsFor : ""),
+    }));
+}
+
+/** Takes the lines of a chat's halves that name the user, in the order of `orderedHalves`. */
+export function excerptsOfUser(
+  lines: readonly Line[],
+  user: string,
+): Excerpts & Pick<ConversationSummary, "title"> {
+  const own = lines.flatMap(
+    ({ byUser, summary }): Excerpts[] => byUser?.filter((each) => each.user === user) ?? [summary],
+  );
+  const summaries = lines.map(({ summary }) => summary);
+  return {
+    title: firstOf(summaries, "title"),
+    firstQuestion: firstOf(own, "firstQuestion"),
+    lastAnswer: firstOf(own, "lastAnswer"),
+    lastError: firstOf(own, "lastError"),
+    waitsFor: own[0]?.waitsFor ?? "",
+  };
+}
+
+/** Returns the summary with the numbers and times of some of its steps. */
+export function summaryOfSteps(
+  summary: ConversationSummary,
+  steps: readonly TimedStep[],
+): ConversationSummary {
+  const totals = totalsOf(steps);
+  const lastError = totals.failed ? summary.lastError : "";
+  return { ...summary, ...totals, ...extentOf(steps.map(({ timeMs }) => timeMs)), lastError };
 }
 
 export function summaryOf(conversation: Conversation): ConversationSummary {
@@ -186,7 +243,7 @@ function lastChangeOf({ members, messages }: Conversation): bigint {
 }
 
 /** An agent that was given a task answers its caller. One that was handed the chat answers the user. */
-function lastAnswerOf({ messages }: Conversation): Message | undefined {
+function lastAnswerOf(messages: readonly Message[]): Message | undefined {
   const subagents = new Set(messages.flatMap(({ role, agent }) => (role === "task" ? (agent ?? []) : [])));
   const answers = messages.filter(
     (message) =>
@@ -203,10 +260,7 @@ function lastErrorOf(steps: readonly Step[]): string {
   return [tool, error].filter(Boolean).join(": ");
 }
 
-function firstOf(
-  halves: readonly ConversationSummary[],
-  field: "user" | "title" | "firstQuestion" | "lastAnswer" | "lastError",
-): string {
+function firstOf<Field extends string>(halves: readonly Record<Field, string>[], field: Field): string {
   return halves.map((half) => half[field]).find(Boolean) ?? "";
 }
 

@@ -14,8 +14,10 @@ type TurnStep = Pick<StepRow, "kind" | "status" | "timeMs" | "durationMs">;
 export class AnswerTimer {
   readonly #durations: DurationSet;
   #datesAnswers = false;
-  /** Set for a chat whose steps come from several halves, one after the other. */
-  #unordered: TurnStep[] | undefined;
+  /** True for a chat whose steps come from several halves, one after the other. */
+  #isUnordered = false;
+  /** The steps that are followed at the chat's end, by user: the turns of several may overlap. */
+  readonly #deferred = new Map<string | undefined, TurnStep[]>();
   #askedMs: number | undefined;
   #answeredMs: number | undefined;
 
@@ -25,19 +27,24 @@ export class AnswerTimer {
 
   beginChat({ source, twins, standIn }: Row): void {
     this.#datesAnswers = source !== undefined && frameworkFormatOf(source)?.datesAnswers === true;
-    this.#unordered = twins.length > 0 && standIn === undefined ? [] : undefined;
+    this.#isUnordered = twins.length > 0 && standIn === undefined;
   }
 
-  add(step: TurnStep): void {
-    if (this.#unordered === undefined) return this.#follow(step);
-    const { kind, status, timeMs, durationMs } = step;
-    this.#unordered.push({ kind, status, timeMs, durationMs });
+  add(step: TurnStep & Pick<StepRow, "user">): void {
+    if (!this.#isUnordered && step.user === undefined) return this.#follow(step);
+    const { kind, status, timeMs, durationMs, user } = step;
+    this.#deferred.getOrInsertComputed(user, () => []).push({ kind, status, timeMs, durationMs });
   }
 
   endChat(): void {
-    this.#unordered?.sort((a, b) => a.timeMs - b.timeMs).forEach((step) => this.#follow(step));
-    this.#unordered = undefined;
     this.#endTurn();
+    if (this.#deferred.size === 0) return;
+    for (const steps of this.#deferred.values()) {
+      if (this.#isUnordered) steps.sort((a, b) => a.timeMs - b.timeMs);
+      for (const step of steps) this.#follow(step);
+      this.#endTurn();
+    }
+    this.#deferred.clear();
   }
 
   #follow({ kind, status, timeMs, durationMs }: TurnStep): void {

@@ -8,9 +8,10 @@ import { create } from "@bufbuild/protobuf";
 import { isWorthListing } from "../catalog/line.ts";
 import type { ListedRow, Row } from "../catalog/row.ts";
 import { hasAgent } from "../conversations/agents.ts";
-import { isDuring } from "../conversations/list/chat-steps.ts";
+import { hasTimeIn } from "../conversations/list/chat-steps.ts";
+import { stepsOfUser } from "../conversations/list/own-part.ts";
 import { millisecondsOf } from "../conversations/list/question.ts";
-import { ownTimesOf, unsigned } from "../conversations/summary.ts";
+import { unsigned } from "../conversations/summary.ts";
 import { joinedSteps } from "../conversations/twins/step-pairs.ts";
 import type { Period } from "../core/period.ts";
 import {
@@ -23,7 +24,7 @@ import type { ChatObserver, LineReader } from "../search/scan/chat-observer.ts";
 import type { DistributionMemory } from "../search/scan/distribution.ts";
 import { halvesOf } from "../search/steps/chat-pairing.ts";
 import type { StepRow } from "../search/steps/step-rows.ts";
-import { userOf } from "../search/steps/step-values.ts";
+import { userOf, userValueOf } from "../search/steps/step-values.ts";
 import { AnswerTimer } from "./answer-timer.ts";
 import type { Breakdown } from "./breakdown.ts";
 import { Consumption } from "./consumption.ts";
@@ -45,6 +46,8 @@ export class PeriodUsage implements ChatObserver {
   readonly narrowing: ChatObserver["narrowing"];
   readonly answerTimes: DurationSet;
   readonly #parts: PeriodParts;
+  /** As a step has it. */
+  readonly #user: string;
   readonly #timer: AnswerTimer;
   readonly #consumption: Consumption;
   /** The chats whose steps do not tell if the list has them: they may have only embeddings, or messages that are no steps. */
@@ -64,6 +67,7 @@ export class PeriodUsage implements ChatObserver {
     };
     this.answerTimes = new DurationSet(parts.memory);
     this.#parts = parts;
+    this.#user = userValueOf(parts.user);
     this.#timer = new AnswerTimer(this.answerTimes);
     this.#consumption = new Consumption(parts.pricer);
   }
@@ -90,6 +94,7 @@ export class PeriodUsage implements ChatObserver {
   }
 
   addStep(step: StepRow): void {
+    if (this.#isOfOthers(step)) return;
     this.#noteActivity(step);
     this.#chat?.add(step);
     this.#timer.add(step);
@@ -97,8 +102,13 @@ export class PeriodUsage implements ChatObserver {
   }
 
   addCopy(step: StepRow): void {
+    if (this.#isOfOthers(step)) return;
     this.#noteActivity(step);
     this.#parts.breakdown?.addCopy(step);
+  }
+
+  #isOfOthers({ user }: StepRow): boolean {
+    return user !== undefined && this.#user !== "" && user !== this.#user;
   }
 
   #noteActivity({ kind, status, isRoutine, tokens }: StepRow): void {
@@ -117,7 +127,7 @@ export class PeriodUsage implements ChatObserver {
       const byId = new Map(rows.map((row) => [row.id, row]));
       for (const chat of chats) this.#addChat(chat, this.#isListed(halvesOf(chat.halfIds, byId)));
     }
-    await this.#parts.breakdown?.spenders.readTitles(linesOf);
+    await this.#parts.breakdown?.spenders.readTitles(linesOf, this.#parts.user);
   }
 
   toTotals(): UsageTotals {
@@ -154,9 +164,9 @@ export class PeriodUsage implements ChatObserver {
 
   #isListed(halves: readonly ListedRow[]): boolean {
     const { during } = this.narrowing;
-    if (halves[0]?.source === undefined || !(isWorthListing(halves) || this.#parts.user !== "")) return false;
-    const lines = halves.map(({ line }) => line);
-    return during === undefined || ownTimesOf(lines, joinedSteps(halves)).some((ms) => isDuring(ms, during));
+    const { user } = this.#parts;
+    if (halves[0]?.source === undefined || !(isWorthListing(halves) || user !== "")) return false;
+    return during === undefined || hasTimeIn(halves, stepsOfUser(joinedSteps(halves), user), user, during);
   }
 
   #addChat(chat: ChatUsage, isListed: boolean): void {

@@ -5,10 +5,15 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { hasSeveralUsers, linesOfUser } from "../conversations/list/own-part.ts";
+import { noUser } from "../conversations/message.ts";
+import { excerptsOfUser } from "../conversations/summary.ts";
 import { limits } from "../core/limits.ts";
 import { type Spender, SpenderSchema } from "../gen/converge/ledger/v1/usage_pb.ts";
 import type { Pricer } from "../prices/pricer.ts";
 import type { LineReader } from "../search/scan/chat-observer.ts";
+import { halvesOf } from "../search/steps/chat-pairing.ts";
+import type { StepRow } from "../search/steps/step-rows.ts";
 import { Consumption } from "./consumption.ts";
 import { HeaviestGroups, Top } from "./heaviest.ts";
 
@@ -16,18 +21,36 @@ import { HeaviestGroups, Top } from "./heaviest.ts";
 export class ChatUsage extends Consumption {
   readonly id: string;
   readonly twins: readonly string[];
-  readonly user: string | undefined;
+  /** Only of a chat of several users: the sum of each, and that of `noUser`. */
+  byUser: Map<string, Consumption> | undefined;
   /** Undefined until its line has been read. */
   title: string | undefined;
   hasFailed = false;
   /** True if one of its steps shows that something was said or failed. */
   hasTalk = false;
+  readonly #pricer: Pricer;
+  readonly #firstUser: string | undefined;
 
-  constructor(pricer: Pricer, id: string, twins: readonly string[], user: string | undefined) {
+  constructor(pricer: Pricer, id: string, twins: readonly string[], firstUser: string | undefined) {
     super(pricer);
     this.id = id;
     this.twins = twins;
-    this.user = user;
+    this.#pricer = pricer;
+    this.#firstUser = firstUser;
+  }
+
+  /** Undefined unless all steps are one user's. */
+  get user(): string | undefined {
+    if (this.byUser === undefined) return this.#firstUser;
+    const [first, second] = this.byUser.keys();
+    return second === undefined && first !== noUser ? first : undefined;
+  }
+
+  override add(step: StepRow): void {
+    super.add(step);
+    if (step.user === undefined) return;
+    this.byUser ??= new Map();
+    this.byUser.getOrInsertComputed(step.user, () => new Consumption(this.#pricer)).add(step);
   }
 
   get halfIds(): string[] {
@@ -67,21 +90,32 @@ export class Spenders {
   /** A chat that the list of conversations lacks adds only to the sum of its user. */
   add(chat: ChatUsage, isListed: boolean): void {
     if (isListed && chat.isKnown) this.#chats.offer(chat);
-    if (chat.user === undefined) return;
-    const user = this.#users.groupOf(chat.user);
-    user.merge(chat);
+    if (chat.byUser === undefined) this.#charge(chat.user, chat, isListed);
+    else for (const [user, own] of chat.byUser) this.#charge(user, own, isListed);
+  }
+
+  #charge(id: string = noUser, consumption: Consumption, isListed: boolean): void {
+    if (id === noUser) return;
+    const user = this.#users.groupOf(id);
+    user.merge(consumption);
     if (isListed) user.conversations += 1;
   }
 
-  async readTitles(linesOf: LineReader): Promise<void> {
+  /** `user` is that of the report, or empty. */
+  async readTitles(linesOf: LineReader, user: string): Promise<void> {
     const untitled = this.#chats.items.filter(({ title }) => title === undefined);
     const rows = await linesOf(untitled.flatMap(({ halfIds }) => halfIds));
-    const summaries = new Map(rows.map(({ id, line }) => [id, line.summary]));
+    const byId = new Map(rows.map((row) => [row.id, row]));
     for (const chat of untitled) {
-      const halves = chat.halfIds.flatMap((id) => summaries.get(id) ?? []);
+      const halves = halvesOf(chat.halfIds, byId);
+      const owner = user === "" ? chat.user : user;
+      const excerpts =
+        owner !== undefined && hasSeveralUsers(halves)
+          ? [excerptsOfUser(linesOfUser(halves, owner), owner)]
+          : halves.map(({ line }) => line.summary);
       const names = [
-        ...halves.map(({ title }) => title),
-        ...halves.map(({ firstQuestion }) => firstQuestion),
+        ...excerpts.map(({ title }) => title),
+        ...excerpts.map(({ firstQuestion }) => firstQuestion),
       ];
       chat.title = names.find(Boolean) ?? "";
     }

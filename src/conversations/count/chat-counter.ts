@@ -113,7 +113,8 @@ export class ChatCounter {
     const { summary, gap } = await verdictOf(this.#call, chat, question);
     if (gap !== undefined) this.#call.gaps.add(gap);
     if (summary === undefined) return undefined;
-    if (this.#text !== undefined && (await this.#text.matchIn(summary)) === undefined) return undefined;
+    if (this.#text !== undefined && (await this.#text.matchIn(summary, question.user)) === undefined)
+      return undefined;
     return { flags: flagsOfSummary({ ...summary, failed: isFailed(chat, summary, question) }), count: 1 };
   }
 

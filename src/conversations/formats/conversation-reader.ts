@@ -13,6 +13,7 @@ import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { type Caveat, distinctCaveats } from "../caveat.ts";
 import { sizeOf } from "../entry-size.ts";
 import type { StoredMessage } from "../message.ts";
+import { EntryUsers, type UserEntry } from "./entry-users.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
 import { withTrueSpeaker } from "./speakers.ts";
@@ -29,6 +30,7 @@ export interface Conversation {
   /** A message that has not changed is the same object in each result. */
   readonly messages: readonly StoredMessage[];
   readonly users: readonly string[];
+  readonly userEntries?: readonly UserEntry[];
   readonly owner?: string | undefined;
   readonly title?: string | undefined;
   readonly changedFiles?: History["changedFiles"];
@@ -74,7 +76,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   readonly format: Format;
   readonly #newFormat: () => Format;
   readonly #options: ReaderOptions;
-  readonly #recordedUsers = new Set<string>();
+  readonly #recordedUsers = new EntryUsers();
   /** The parts of split values whose last entry has not come, by their key. */
   readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
@@ -135,6 +137,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     this.#conversation = {
       messages: messages.map(withTrueSpeaker),
       users: this.#isStale ? [] : this.#usersOf(history),
+      userEntries: this.#isStale ? [] : this.#userEntriesOf(history),
       owner,
       title,
       changedFiles: history.changedFiles,
@@ -161,11 +164,18 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     return reader;
   }
 
-  #addUser({ metadata }: Entry): void {
+  #addUser({ metadata, sequence }: Entry): void {
     const user = this.#options.hasUserMetadata === true ? metadata[userMetadataName] : undefined;
-    if (!user || this.#recordedUsers.has(user)) return;
-    this.#recordedUsers.add(user);
-    this.#ownBytes += markBytes + user.length;
+    if (!user) return;
+    const { size } = this.#recordedUsers;
+    this.#recordedUsers.add(user, { sequence });
+    if (this.#recordedUsers.size > size) this.#ownBytes += markBytes + user.length;
+  }
+
+  /** The metadata and the payloads may have two ids for one person, so only one of them tells whose a turn is. */
+  #userEntriesOf({ entryUsers }: History): UserEntry[] {
+    const recorded = this.#recordedUsers;
+    return [...(entryUsers !== undefined && entryUsers.size > recorded.size ? entryUsers : recorded).entries];
   }
 
   /** A recorded user displaces nobody: the application may list and erase by the id in the payloads. */

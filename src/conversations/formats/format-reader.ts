@@ -6,6 +6,7 @@
 
 import type { Caveat } from "../caveat.ts";
 import type { Source, StoredMessage } from "../message.ts";
+import type { EntryUsers } from "./entry-users.ts";
 
 /** An entry that is not erased, with the whole payload of a split value. */
 export interface StoredValue extends Source {
@@ -21,6 +22,8 @@ export interface History {
   readonly messages: readonly StoredMessage[];
   /** The ids of the people, where the framework stores them. */
   readonly users?: Iterable<string | undefined>;
+  /** Set by a format in which each turn may name another of `users`. */
+  readonly entryUsers?: EntryUsers;
   /** Stands in for the user if no context of the conversation names one. */
   readonly owner?: string | undefined;
   /** True if an entry refers to messages that were not added: they are erased, or stand before the first added entry. */

@@ -63,7 +63,7 @@ function readerOfCosts({ pricer }: ListCall, view: CatalogView, question: Questi
     const chats = await leanChatsOf(view, question, rows);
     const unchecked = chats
       .filter(mayMatch)
-      .map((chat) => ({ id: chat.listed.id, rank: rankOfSpend(spendOfChat(chat, pricer)) }));
+      .map((chat) => ({ id: chat.listed.id, rank: rankOfSpend(spendOfChat(chat, question, pricer)) }));
     return { chats: [], unchecked, examined: rows.length, cursor: page.next };
   };
 }

@@ -4,36 +4,41 @@
  * @module
  */
 
-import type { Row } from "../../catalog/row.ts";
+import type { ListedRow, Row } from "../../catalog/row.ts";
 import type { Spend } from "../../gen/converge/ledger/v1/prices_pb.ts";
 import type { Pricer } from "../../prices/pricer.ts";
 import { spendOf } from "../../prices/spend-sum.ts";
 import type { StepRow } from "../../search/steps/step-rows.ts";
 import { hasAgent } from "../agents.ts";
 import { failureKeyOf } from "../failure-key.ts";
-import { failsConversation } from "../summary.ts";
+import { failsConversation, ownTimesOf } from "../summary.ts";
 import { joinedSteps } from "../twins/step-pairs.ts";
+import { hasSeveralUsers, stepsOfUser } from "./own-part.ts";
 import type { Question } from "./question.ts";
 import type { Chat } from "./source.ts";
 
 /** As a value of `tool`, `model` or `error`, it selects the steps that have none. */
 const unnamed = "-";
 
-/** Each step once. */
-export function stepsOfChat({ listed, halves }: Chat<Row>): readonly StepRow[] {
-  return halves.length === 1 ? listed.steps : (halves[0]?.standIn?.steps ?? joinedSteps(halves));
+/** Each step once. With a user, those of the turns of others are left out. */
+export function stepsOfChat({ listed, halves }: Chat<Row>, user: string): readonly StepRow[] {
+  const steps = halves.length === 1 ? listed.steps : (halves[0]?.standIn?.steps ?? joinedSteps(halves));
+  return stepsOfUser(steps, user);
 }
 
-export function spendOfChat(chat: Chat<Row>, pricer: Pricer): Spend {
-  return spendOf(pricer, stepsOfChat(chat));
+export function spendOfChat(chat: Chat<Row>, { user }: Question, pricer: Pricer): Spend {
+  return spendOf(pricer, stepsOfChat(chat, user));
 }
 
 /** Applies `agent`, `tool`, `model` and `error`. */
-export function hasWantedSteps(chat: Chat<Row>, { agent, tool, model, error, during }: Question): boolean {
+export function hasWantedSteps(
+  chat: Chat<Row>,
+  { user, agent, tool, model, error, during }: Question,
+): boolean {
   if (agent !== "" && !hasAgent(chat.halves, agent)) return false;
   if (tool === "" && model === "" && error === "") return true;
   const kind = tool === "" ? "model" : "tool";
-  return stepsOfChat(chat).some(
+  return stepsOfChat(chat, user).some(
     (step) =>
       (tool === "" || (step.tool || unnamed) === tool) &&
       (model === "" || (step.model || unnamed) === model) &&
@@ -44,8 +49,19 @@ export function hasWantedSteps(chat: Chat<Row>, { agent, tool, model, error, dur
   );
 }
 
-export function hasFailed(chat: Chat<Row>, during: Question["during"]): boolean {
-  return stepsOfChat(chat).some((step) => failsConversation(step) && isDuring(step.timeMs, during));
+export function hasFailed(chat: Chat<Row>, { user, during }: Question): boolean {
+  return stepsOfChat(chat, user).some((step) => failsConversation(step) && isDuring(step.timeMs, during));
+}
+
+/** Takes the user's steps. The times of messages without steps have no user. */
+export function hasTimeIn(
+  halves: readonly ListedRow[],
+  steps: readonly StepRow[],
+  user: string,
+  during: Question["during"],
+): boolean {
+  const lines = user !== "" && hasSeveralUsers(halves) ? [] : halves.map(({ line }) => line);
+  return ownTimesOf(lines, steps).some((timeMs) => isDuring(timeMs, during));
 }
 
 export function isDuring(timeMs: number, during: Question["during"]): boolean {

@@ -91,7 +91,7 @@ export class Page {
   /** Returns undefined if the chat lacks the words. */
   async #withMatch(summary: ConversationSummary): Promise<ConversationSummary | undefined> {
     if (this.#text === undefined) return summary;
-    const match = await this.#text.matchIn(summary);
+    const match = await this.#text.matchIn(summary, this.#question.user);
     return match && { ...summary, match };
   }
 
@@ -101,7 +101,8 @@ export class Page {
     for (const chat of chats) {
       await this.#call.pause();
       const { summary, gap } = await verdictOf(this.#call, chat, this.#question);
-      if (summary !== undefined) summaries.push({ ...summary, spend: spendOfChat(chat, pricer) });
+      if (summary !== undefined)
+        summaries.push({ ...summary, spend: spendOfChat(chat, this.#question, pricer) });
       if (gap !== undefined) this.#call.gaps.add(gap);
     }
     return summaries;

@@ -17,6 +17,7 @@ import type { AllWords } from "./all-words.ts";
 import { LedgerPort } from "../ledger-port.ts";
 import { joinedChat, readHalves } from "../twins/chat.ts";
 import { gapTextOf, undecidedText } from "./gaps.ts";
+import { messagesOfUser } from "./own-part.ts";
 import type { Chat, ChatSource, ListCall } from "./source.ts";
 
 /** The chats of so many contexts are looked up. With more, matches are frequent enough for a walk through the list. */
@@ -64,17 +65,20 @@ export class TextFilter {
     };
   }
 
-  /** A chat that cannot be read becomes a gap. */
-  matchIn(summary: ConversationSummary): Promise<ConversationMatch | undefined> {
-    return this.#matches.getOrInsertComputed(summary.id, () => this.#read(summary));
+  /** A chat that cannot be read becomes a gap. With a user, the words of unrelated users do not count. */
+  matchIn(summary: ConversationSummary, user: string): Promise<ConversationMatch | undefined> {
+    return this.#matches.getOrInsertComputed(summary.id, () => this.#read(summary, user));
   }
 
-  async #read({ id, twins }: ConversationSummary): Promise<ConversationMatch | undefined> {
+  async #read({ id, twins }: ConversationSummary, user: string): Promise<ConversationMatch | undefined> {
     using port = new LedgerPort(this.#call);
     try {
-      const chat = joinedChat(await readHalves(port.reads(id), [id, ...twins], port.options));
+      const halves = await readHalves(port.reads(id), [id, ...twins], port.options);
+      const chat = joinedChat(halves);
       if (chat === undefined) return undefined;
-      const match = await matchingMessage(chat.messages, this.words, port.options.pause);
+      const isShared = user !== "" && chat.caveats.some(({ kind }) => kind === "shared");
+      const messages = isShared ? messagesOfUser(halves, user) : chat.messages;
+      const match = await matchingMessage(messages, this.words, port.options.pause);
       return match ?? (await matchingOutput(port, chat, this.words));
     } catch (error) {
       this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));

@@ -9,11 +9,11 @@ import { quote } from "../../core/errors.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { isCodingAgent } from "../formats/coding-agents.ts";
 import type { ReadingCall } from "../ledger-port.ts";
-import { ownTimesOf } from "../summary.ts";
-import { hasFailed, hasWantedSteps, isDuring, stepsOfChat } from "./chat-steps.ts";
+import { hasFailed, hasTimeIn, hasWantedSteps, stepsOfChat } from "./chat-steps.ts";
 import { unknownFilesOf } from "./file-filter.ts";
 import { undecidedText } from "./gaps.ts";
 import { mayHideUser } from "./hidden-user.ts";
+import { hasSeveralUsers, summaryOfUser } from "./own-part.ts";
 import type { Question } from "./question.ts";
 import type { Chat } from "./source.ts";
 
@@ -31,7 +31,9 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
     return {};
   if (source !== "" && !halves.some((half) => (half.source ?? source) === source)) return {};
   const changedFile = files?.matchIn(chat);
-  const summary = changedFile === undefined ? summaryOfChat(chat) : { ...summaryOfChat(chat), changedFile };
+  const whole = changedFile === undefined ? summaryOfChat(chat) : { ...summaryOfChat(chat), changedFile };
+  const isDivided = user !== "" && hasSeveralUsers(halves);
+  const summary = isDivided ? summaryOfUser(whole, halves, user, stepsOfChat(chat, user)) : whole;
   if (summary.updatedAtNs < sinceNs || (untilNs > 0n && summary.updatedAtNs >= untilNs)) return {};
 
   const undecided = (problem: string | undefined): Verdict =>
@@ -40,7 +42,7 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
   // All users of a conversation that is merely too large are known.
   const fault = gaps.find(({ cause }) => cause !== "too-large")?.text;
   const unread = halves.map(({ line }) => line.unread).find(Boolean);
-  const isInPeriod = during === undefined || hasTimeIn(chat, during);
+  const isInPeriod = during === undefined || hasTimeIn(halves, stepsOfChat(chat, user), user, during);
   if (listed.source === undefined || (!isInPeriod && gaps.length === 0)) return undecided(gaps[0]?.text);
   if (user !== "" && !halves.some(({ users }) => users.includes(user)))
     return undecided(fault ?? (unread && (await mayHideUser(call, halves, user)) ? unread : undefined));
@@ -61,8 +63,8 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
 }
 
 /** With a period, the failure must be within it. */
-export function isFailed(chat: Chat, { failed }: ConversationSummary, { during }: Question): boolean {
-  return failed && (during === undefined || hasFailed(chat, during));
+export function isFailed(chat: Chat, { failed }: ConversationSummary, question: Question): boolean {
+  return failed && (question.during === undefined || hasFailed(chat, question));
 }
 
 function summaryOfChat({ listed, halves }: Chat): ConversationSummary {
@@ -70,9 +72,4 @@ function summaryOfChat({ listed, halves }: Chat): ConversationSummary {
   if (summary.id === listed.id) return summary;
   const twins = halves.filter((half) => half !== listed).map(({ id }) => id);
   return { ...summary, id: listed.id, source: listed.line.summary.source, twins };
-}
-
-function hasTimeIn(chat: Chat, during: Question["during"]): boolean {
-  const lines = chat.halves.map(({ line }) => line);
-  return ownTimesOf(lines, stepsOfChat(chat)).some((timeMs) => isDuring(timeMs, during));
 }

@@ -8,4 +8,5 @@ export const lackHeadings: Readonly<Record<string, string>> = {
   messages: "no messages",
   access: "no access",
   missing: "incomplete",
+  shared: "shared id",
 };

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Message } from "../message.ts";
 import type { Step as WholeStep } from "../steps.ts";
 
 export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal" | "tokens">;
@@ -33,7 +34,7 @@ export function lacksOutput({ tokens }: CostedStep, { tokens: ofCopy }: CostedSt
 }
 
 /** The catalog's steps have getters, which a spread would lose. */
-function changed<Step extends CostedStep>(step: Step, changes: CostedStep): Step {
+export function changed<Step extends object>(step: Step, changes: CostedStep | Pick<Message, "user">): Step {
   const ofSameClass = Object.create(Reflect.getPrototypeOf(step)) as Step;
   return Object.assign(ofSameClass, step, changes);
 }

@@ -7,11 +7,11 @@
 import { firstIndexWhere } from "../../core/bisect.ts";
 import type { ConversationSource } from "../conversation.ts";
 import type { Step as WholeStep } from "../steps.ts";
-import { type CostedStep, withCopiedCosts } from "./copied-costs.ts";
+import { completedSteps, type UsersStep } from "./copied-users.ts";
 import { isDistinctive, markAt, type StepMarks } from "./step-marks.ts";
 import { alignedByTime } from "./time-alignment.ts";
 
-export interface MarkedStep extends CostedStep, Pick<WholeStep, "kind" | "status" | "tool" | "tokens"> {
+export interface MarkedStep extends UsersStep, Pick<WholeStep, "kind" | "status" | "tool" | "tokens"> {
   readonly marks: StepMarks;
   readonly timeMs: number;
   /** The halves may have different names for one subagent. */
@@ -21,6 +21,7 @@ export interface MarkedStep extends CostedStep, Pick<WholeStep, "kind" | "status
 export interface HalfSteps<Step extends MarkedStep = MarkedStep> {
   readonly id: string;
   readonly source: ConversationSource | undefined;
+  readonly users?: readonly string[];
   readonly steps: readonly Step[];
 }
 
@@ -77,10 +78,10 @@ export function joinedSteps<Step extends MarkedStep>(halves: readonly HalfSteps<
   const stored = ordered.flatMap(({ source, steps }) => (source === "otel" ? [] : steps));
   const traced = ordered.flatMap(({ source, steps }) => (source === "otel" ? steps : []));
   const uncounted = standIns(stored, traced);
-  const costed = withCopiedCosts(uncounted);
+  const completed = completedSteps(ordered, uncounted);
   return [...stored, ...traced]
     .filter((step) => !uncounted.has(step))
-    .map((step) => costed.get(step) ?? step);
+    .map((step) => completed.get(step) ?? step);
 }
 
 export function areSimultaneous(one: MarkedStep, other: MarkedStep): boolean {

@@ -59,6 +59,7 @@ export class StepPlaces {
           }
         for (const step of row.steps) {
           if (!filter.passesStep(step, row) || !filter.isInPeriod(step)) continue;
+          if (row.twins.length === 0 && !filter.passesUser(step, row)) continue;
           sequences
             .getOrInsert(step.contextId, [])
             .push(step.sequence, step.requestSequence ?? step.sequence);

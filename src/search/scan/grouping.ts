@@ -110,13 +110,15 @@ function stepDimensionOf(name: string, zone: TimeZone, pricer: Pricer): StepRead
   if (ofTime !== undefined) return ({ timeMs }) => ofTime(timeMs);
   if (ofContext !== undefined) return ({ contextId }) => ofContext(contextId);
   const read = stepReader(name, pricer);
-  return name === "step.user" ? oncePerChat(read) : read;
+  return name === "step.user" ? userReader(read) : read;
 }
 
-function oncePerChat(read: StepReader): StepReader {
+/** Reads the user of a chat with only one once. */
+function userReader(read: StepReader): StepReader {
   let lastChat: Chat | undefined;
   let value: StepValue;
   return (step, chat) => {
+    if (step.user !== undefined) return read(step, chat);
     if (chat !== lastChat) value = read(step, chat);
     lastChat = chat;
     return value;

@@ -100,7 +100,7 @@ export class StepAdder {
 
   #passes(step: StepRow, chat: Chat): boolean {
     const { filter } = this.#matcher;
-    return filter.isInPeriod(step) && filter.passesStep(step, chat);
+    return filter.isInPeriod(step) && filter.passesStep(step, chat) && filter.passesUser(step, chat);
   }
 
   /** Returns false if the step has been counted in a fork. */

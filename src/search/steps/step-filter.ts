@@ -21,6 +21,8 @@ import {
   stepTimeOf,
   type StepValue,
   userOf,
+  userOfStep,
+  userValueOf,
   valueLengthMax,
 } from "./step-values.ts";
 
@@ -59,15 +61,22 @@ export class StepFilter {
     }
   }
 
-  /** Tests the fields that all steps of a conversation share. */
+  /** Tests the fields that all steps of a conversation share. Among several users, `passesUser` decides. */
   passesChat(chat: Chat): boolean {
     for (const test of this.#idTests) if (!test(chat)) return false;
     for (const test of this.#sourceTests) if (!test(chat.source)) return false;
-    for (const test of this.#userTests) if (!test(userOf(chat))) return false;
-    return true;
+    if (this.#userTests.length === 0) return true;
+    if (chat.users.length <= 1) return this.#isWantedUser(userOf(chat));
+    return this.#isWantedUser(undefined) || this.#hasWantedUser(chat);
   }
 
-  /** Tests the step's own fields and its context, but not its time. */
+  /** Takes a step of a chat that passes. */
+  passesUser(step: StepRow, chat: Chat): boolean {
+    if (this.#userTests.length === 0 || (step.user === undefined && chat.users.length <= 1)) return true;
+    return this.#isWantedUser(userOfStep(step, chat));
+  }
+
+  /** Tests the step's own fields and its context, but not its time or user. */
   passesStep(step: StepRow, chat: Chat): boolean {
     if (this.#kinds?.includes(step.kind) === false) return false;
     for (const test of this.#stepTests) if (!test(step, chat)) return false;
@@ -105,9 +114,7 @@ export class StepFilter {
     if (!this.#idTests.every((test) => test(chat))) return "excluded";
     if (source !== undefined && !this.#sourceTests.every((test) => test(source))) return "excluded";
     if (users.length === 0) return this.#userTests.length === 0 ? "selected" : "unknown-user";
-    const passes = (user: string): boolean =>
-      this.#userTests.every((test) => test(userOf({ users: [user] })));
-    return users.some(passes) ? "selected" : "excluded";
+    return this.#hasWantedUser(chat) ? "selected" : "excluded";
   }
 
   /** Returns conditions that hold for each row of the catalog that has a selected step. */
@@ -128,6 +135,14 @@ export class StepFilter {
   /** Returns the values of which the field must have one. */
   #valuesOf(name: string): readonly string[] | undefined {
     return this.#filters.find(({ field, operator = "=" }) => field === name && operator === "=")?.values;
+  }
+
+  #hasWantedUser({ users }: Chat): boolean {
+    return users.some((user) => this.#isWantedUser(userValueOf(user)));
+  }
+
+  #isWantedUser(user: string | undefined): boolean {
+    return this.#userTests.every((test) => test(user));
   }
 
   #isEarly(step: StepTime): boolean {

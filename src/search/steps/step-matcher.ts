@@ -10,7 +10,7 @@ import { RelatedRows } from "../../catalog/related-rows.ts";
 import { type ListedRow, noRelatives, type Row, type RowGap } from "../../catalog/row.ts";
 import { KeptConversations } from "../../conversations/kept-conversations.ts";
 import type { ReadingCall } from "../../conversations/ledger-port.ts";
-import { withCopiedCosts } from "../../conversations/twins/copied-costs.ts";
+import { completedSteps } from "../../conversations/twins/copied-users.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
@@ -45,7 +45,7 @@ export interface Comparison {
   readonly standIns?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** For each step of a traced twin that counts in the place of a stored one: the origin of that, which its forks have too. */
   readonly storedOrigins?: ReadonlyMap<StepRow, number> | undefined;
-  /** For each step that counts in the place of one with a cost, and has none: the same step with that cost. */
+  /** For each step that counts in the place of one with a cost or a user, and has none: the same step with these. */
   readonly costed?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** The stored steps that a selected traced step may repeat, although they do not match. */
   readonly overlapping?: ReadonlySet<StepRow> | undefined;
@@ -161,12 +161,13 @@ export class StepMatcher {
       for (const step of half.byPlace.get(`${contextId}@${sequence}`) ?? []) {
         if (step.sequence !== sequence && !withRequests) continue;
         if (!filter.isInPeriod(step)) continue;
-        // The comparison reads the other half, which can change only the step's cost and tokens.
+        // The comparison reads the other half, which can change only the step's cost, tokens and user.
         if (!filter.testsUsage && !filter.passesStep(step, half)) continue;
         const { chat, standIns, costed } = await this.comparisonOf(half);
         const whole = costed?.get(step) ?? step;
-        if (filter.passesChat(chat) && filter.passesStep(whole, half) && standIns?.has(step) !== true)
-          found.push(stepFieldsOf(whole, chat, this.#pricer));
+        const isSelected =
+          filter.passesChat(chat) && filter.passesUser(whole, chat) && filter.passesStep(whole, half);
+        if (isSelected && standIns?.has(step) !== true) found.push(stepFieldsOf(whole, chat, this.#pricer));
       }
     }
     return found;
@@ -206,7 +207,7 @@ export class StepMatcher {
     if (stored === undefined || stored.twins.length + stored.doubtful.length === 0) return { chat };
     const pairing = pairingOf(stored, relatives);
     const { standIns, suspects } = pairing;
-    const costed = withCopiedCosts(standIns);
+    const costed = completedSteps([stored, ...halvesOf(stored.twins, relatives)], standIns);
     const words = this.#wordMatcher;
     standIns.forEach((standIn, step) => {
       if (!this.filter.hasContextOf(standIn)) standIns.delete(step);
@@ -236,6 +237,7 @@ export class StepMatcher {
     for (const { trace, step } of suspects) {
       const chat = chatOf(trace, relatives);
       if (kinds.has(step.kind) || !filter.passesChat(chat) || !filter.passesStep(step, chat)) continue;
+      if (!filter.passesUser(step, chat)) continue;
       if (!this.needsEntry || (await this.matchingEntry(step))) kinds.add(step.kind);
     }
     return new Set(unpaired.filter(({ kind }) => kinds.has(kind)));

@@ -28,6 +28,8 @@ export interface StepRow {
   readonly tool: string | undefined;
   readonly model: string | undefined;
   readonly agent: string | undefined;
+  /** As in `Message`: all steps of a conversation have it, or none. */
+  readonly user?: string | undefined;
   readonly error: string | undefined;
   readonly tokens: Tokens | undefined;
   readonly cost: number | undefined;
@@ -92,6 +94,7 @@ function rowOf(step: Step, occurrences: Map<string, number>): StepRow {
     tool: keptText(step.tool),
     model: keptText(step.model),
     agent: keptText(request.agent),
+    user: keptText(request.user),
     error: keptText(step.error),
     tokens: step.tokens,
     // The difference of two reported totals has the noise of binary fractions.

@@ -5,6 +5,7 @@
  */
 
 import type { Row } from "../../catalog/row.ts";
+import { noUser } from "../../conversations/message.ts";
 import { type Pricer, roundedCost } from "../../prices/pricer.ts";
 import { type StepFields, stepFieldNames } from "../documents/step-fields.ts";
 import type { StepRow } from "./step-rows.ts";
@@ -14,7 +15,7 @@ export interface Chat {
   /** That of the stored half, if the chat is both stored and traced. */
   readonly id: string;
   readonly source: string | undefined;
-  /** Those of its twins, if it names none itself. */
+  /** With those of its twins, if it names none itself or they name several. */
   readonly users: readonly string[];
   /** The ids of the other halves. */
   readonly twins: readonly string[];
@@ -37,7 +38,7 @@ const printedTimeMsMax = Date.UTC(9999, 0);
 
 const readers: Readonly<Record<string, StepReader>> = {
   "step.conversation": (_, chat) => chat.id,
-  "step.user": (_, chat) => userOf(chat),
+  "step.user": userOfStep,
   "step.source": (_, chat) => chat.source,
   "step.kind": (step) => step.kind,
   "step.status": (step) => step.status,
@@ -56,13 +57,13 @@ const readers: Readonly<Record<string, StepReader>> = {
   "step.error": (step) => step.error,
 } satisfies Record<Exclude<(typeof stepFieldNames)[number], "step.spend">, StepReader>;
 
-/** `relatives` needs the twins only of a half that names no user. */
 export function chatOf(half: Half, relatives: ReadonlyMap<string, Half>): Chat {
   if (half.twins.length === 0) return half;
   const [id = half.id, ...twins] =
     half.source === "otel" ? [...half.twins, half.id] : [half.id, ...half.twins];
+  const ofTwins = half.twins.flatMap((twin) => relatives.get(twin)?.users ?? []);
   const users =
-    half.users.length > 0 ? half.users : half.twins.flatMap((twin) => relatives.get(twin)?.users ?? []);
+    half.users.length > 0 && ofTwins.length <= 1 ? half.users : [...new Set([...half.users, ...ofTwins])];
   return { id, source: half.source, users, twins };
 }
 
@@ -77,7 +78,17 @@ function spendValueOf(step: StepRow, pricer: Pricer): number | undefined {
 }
 
 export function userOf({ users }: Pick<Chat, "users">): string | undefined {
-  return users[0]?.slice(0, valueLengthMax).toWellFormed();
+  return users[0] && userValueOf(users[0]);
+}
+
+export function userOfStep({ user }: Pick<StepRow, "user">, chat: Pick<Chat, "users">): string | undefined {
+  if (user === undefined) return userOf(chat);
+  return user === noUser ? undefined : user;
+}
+
+/** Returns the id as a step has it. */
+export function userValueOf(user: string): string {
+  return user.slice(0, valueLengthMax).toWellFormed();
 }
 
 /** Returns all fields as texts, for an answer. */

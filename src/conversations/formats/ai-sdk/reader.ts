@@ -9,6 +9,7 @@ import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../.
 import { dataPart, type Notice, type Part } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
+import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { costOf, userIn } from "../message-of.ts";
@@ -56,7 +57,7 @@ class AiSdkReader implements FormatReader {
   readonly #approvals = new Map<string, Reply | undefined>();
   readonly #questions = new Questions();
   readonly #messageIds = new Set<string>();
-  readonly #users = new Set<string | undefined>();
+  readonly #users = new EntryUsers();
   readonly #abridger: Abridger | undefined;
   /** The names of the parts that the current entry has changed, if they are to be abridged. */
   readonly #changes = new Map<Draft, Set<string>>();
@@ -92,7 +93,7 @@ class AiSdkReader implements FormatReader {
   history(): History {
     const messages = Array.from(this.#drafts, (draft) => draft.message());
     const told = messages.filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined);
-    return { messages: told, users: this.#users };
+    return { messages: told, users: this.#users, entryUsers: this.#users };
   }
 
   #addState(state: unknown, value: StoredValue): void {
@@ -185,7 +186,7 @@ class AiSdkReader implements FormatReader {
     const ofStep = countsSteps && type === "finish" ? step.facts : {};
     const tokens =
       ofStep.tokens ?? tokensOf((countsSteps ? undefined : totalUsage) ?? usage ?? messageMetadata);
-    this.#users.add(userIn(messageMetadata));
+    this.#users.add(userIn(messageMetadata), value);
     const cost = ofStep.cost ?? costOf(messageMetadata);
     step.addFacts(
       {

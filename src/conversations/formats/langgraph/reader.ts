@@ -69,6 +69,7 @@ class LangGraphReader implements FormatReader {
     return {
       messages: this.#messages,
       users: thread.users,
+      entryUsers: thread.users,
       lacksBeginning: replay.lacksBeginning,
       caveats: [...this.#caveats, ...caveatsOf(thread, replay, this.#messages)],
     };

@@ -9,6 +9,7 @@ import { idOf } from "../../../adapters/names.ts";
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { jsonOf, type Source } from "../../message.ts";
 import { type Abridger, withAbridgedTexts } from "../abridger.ts";
+import { EntryUsers } from "../entry-users.ts";
 import type { StoredValue } from "../format-reader.ts";
 import { idText, userIn } from "../message-of.ts";
 import { timeNsOf } from "../values.ts";
@@ -30,7 +31,7 @@ const signalChannels: ReadonlySet<string> = new Set(Object.values(signals));
 export class Thread {
   readonly lists: Lists;
   readonly chat = new ChatChannel();
-  readonly users = new Set<string | undefined>();
+  readonly users = new EntryUsers();
   /** The names of the root graph's nodes. */
   readonly nodes = new Set<string>();
   readonly #steps = new Map<string, Step>();
@@ -64,7 +65,7 @@ export class Thread {
     const [namespace, channel] = [this.#decodedName(name), this.#decodedName(channelName)];
     // A UUID is no JSON, so it is never among the small values of a checkpoint.
     if (userChannels.has(channel) && typeOf(value) === "msgpack")
-      this.users.add(idText(unpackedId(value.payload)));
+      this.users.add(idText(unpackedId(value.payload)), value);
     const isNeeded = this.#needs(namespace, channel);
     const isList = isJsonList(value);
     const mayBeBorrowed = isList && channel !== sendsChannel;
@@ -117,7 +118,7 @@ export class Thread {
     if (!isJsonObject(checkpoint)) return false;
     const metadata = asObject(stored["metadata"]);
     const small = asObject(checkpoint["channel_values"]);
-    this.users.add(userIn(metadata, small) ?? idText(metadata["langgraph_auth_user_id"]));
+    this.users.add(userIn(metadata, small) ?? idText(metadata["langgraph_auth_user_id"]), value);
     // A key has only the beginning of a long namespace.
     const namespace = name.includes("~")
       ? (firstText(stored["checkpoint_ns"]) ?? name)

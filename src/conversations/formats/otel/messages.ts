@@ -60,20 +60,33 @@ export function spansOfConversation(id: string, traces: readonly Trace[]): Span[
   );
 }
 
-/** Takes the result of {@link spansOfConversation}. Yields after each call, so that the caller can pause. */
+export type ToldSpans = Pick<Conversation, "messages" | "caveats">;
+
+/** Takes the spans of one chat. With `userOf`, each message has a `user`. Yields after each call, so that the caller can pause. */
 export function* tellSpans(
   spans: readonly Span[],
-): Generator<void, Pick<Conversation, "messages" | "caveats">> {
+  userOf?: (span: Span) => string,
+): Generator<void, ToldSpans> {
   const outline = yield* outlineOf(spans);
   const narrator = new Narrator(outline);
-  for (const event of timelineOf(outline)) yield narrator.tell(event);
+  // The entry of a message does not tell its user: an answer may be known only from the history of another's turn.
+  const users: string[] = [];
+  for (const event of timelineOf(outline)) {
+    yield narrator.tell(event);
+    const user = userOf?.(event.kind === "turn start" ? event.turn.opening.first.span : event.span);
+    if (user !== undefined) while (users.length < narrator.messages.length) users.push(user);
+  }
   const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
   if (lacksModelCalls(outline) && !endsAtFailedRetrieval(outline)) caveats.push(untracedModel);
   if (!caveats.some(({ affectsSums }) => affectsSums) && lacksTokens(outline)) caveats.push(unrecordedTokens);
   if (narrator.lacksResults) caveats.push(unrecordedResult);
   if (outline.isGuess) caveats.push(guessedChat);
   if (narrator.hasUntracedSummary) caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
-  return { messages: narrator.messages, caveats };
+  const { messages } = narrator;
+  return {
+    messages: userOf ? messages.map((each, at) => ({ ...each, user: users[at] })) : messages,
+    caveats,
+  };
 }
 
 function hasDroppedAnswer({ purposes }: Outline): boolean {

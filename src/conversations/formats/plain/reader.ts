@@ -7,6 +7,7 @@
 import { defined } from "../../../core/defined.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
 import { abridged, type Abridger } from "../abridger.ts";
+import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { Sample } from "../format.ts";
 import type { Said } from "../history/alignment.ts";
@@ -91,7 +92,7 @@ function idOf(item: unknown): string | undefined {
 export class PlainReader implements FormatReader {
   readonly #branches = new Branches();
   readonly #log = new MessageLog();
-  readonly #users = new Set<string | undefined>();
+  readonly #users = new EntryUsers();
   readonly #claudeTree = new ClaudeTree();
   #title: string | undefined;
   #treeBytes = 0;
@@ -115,14 +116,20 @@ export class PlainReader implements FormatReader {
       ...value,
       timeNs: timeNsOf(value.metadata["time"]) ?? value.timeNs,
     });
-    if (isRead || value.key === conversationKey) this.#users.add(userOf(json, value));
+    if (isRead || value.key === conversationKey) this.#users.add(userOf(json, value), value);
     if (value.key === conversationKey) this.#title = titleOf(json) ?? this.#title;
     return isRead ? "read" : "foreign";
   }
 
   history(): History {
     const messages = inOrderOfEntries(this.#branches.messages(), this.#log.messages());
-    return { messages, users: this.#users, title: this.#title, caveats: caveatsOfUnknownItems(messages) };
+    return {
+      messages,
+      users: this.#users,
+      entryUsers: this.#users,
+      title: this.#title,
+      caveats: caveatsOfUnknownItems(messages),
+    };
   }
 
   /** Returns false if the value has no message. */

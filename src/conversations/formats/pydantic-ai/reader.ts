@@ -10,6 +10,7 @@ import type { Caveat } from "../../caveat.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
+import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { overheadBytes } from "../history/timeline.ts";
@@ -48,7 +49,7 @@ class PydanticAiReader implements FormatReader {
   readonly #runs = new Map<string | undefined, Run>();
   /** The ids of the calls that wait for approval. */
   readonly #waiting = new Set<string>();
-  readonly #users = new Set<string | undefined>();
+  readonly #users = new EntryUsers();
   #head: Link | undefined;
   #newestRun: Run | undefined;
   /** Snapshots of independent runs share a context, and do not replace each other. */
@@ -76,7 +77,7 @@ class PydanticAiReader implements FormatReader {
     if ((kind === "event" || kind === "effect") && !("run_id" in fields)) return "foreign";
     if (json === undefined || (kind === "message" && !isJsonObject(fields["message"]))) return "unreadable";
     this.#hasSnapshots ||= "run" in value.metadata;
-    if (fields["metadata"]) this.#users.add(userIn(fields["metadata"]));
+    if (fields["metadata"]) this.#users.add(userIn(fields["metadata"]), value);
     const isWhole = this.#abridger === undefined || Boolean(fields["error"]);
     if (kind !== "message") this.#otherBytes += isWhole ? value.payload.length : overheadBytes;
 
@@ -101,6 +102,7 @@ class PydanticAiReader implements FormatReader {
     return {
       messages: [...inOrderOfTime(stored), ...failures],
       users: this.#users,
+      entryUsers: this.#users,
       owner: this.#scope,
       title: this.#title,
       lacksBeginning,
