@@ -132,6 +132,7 @@ const longFiles = [
   "conversations/odd-entries",
   "conversations/retention",
   "conversations/senders",
+  "conversations/shared-id-sums",
   "conversations/step-counts",
   "conversations/step-fields",
   "conversations/why",
