@@ -27,8 +27,12 @@ export function ErasurePlan(props: Props): JSX.Element {
   const { plan, titles, ticked } = props;
   const byContext = new Map([...plan.stays, ...ticked].map((stay) => [stay.context, stay]));
   const stays = [...byContext.values()].sort((a, b) => (a.context < b.context ? -1 : 1));
+  const spared = plan.conversations.reduce((sum, { sparedTurns }) => sum + sparedTurns, 0);
   return (
     <>
+      {plan.otherUsers.length > 0 && (
+        <Caution text="Messages of these people are erased too:" names={plan.otherUsers} />
+      )}
       <div class="sides">
         <section>
           <h3>Will be erased: {extentText(plan) || "nothing"}</h3>
@@ -44,7 +48,12 @@ export function ErasurePlan(props: Props): JSX.Element {
         </section>
         <section>
           <h3>{stays.length === 0 ? "Stays" : "Stays, unless you tick it"}</h3>
-          {stays.length === 0 && <p class="muted">Nothing related was found.</p>}
+          {spared > 0 && (
+            <p>
+              {counted(spared, "turn")} of other people with this id {spared === 1 ? "stays" : "stay"}.
+            </p>
+          )}
+          {stays.length + spared === 0 && <p class="muted">Nothing related was found.</p>}
           <ShortList name="Stays" items={stays}>
             {(stay) => <TickBox {...props} stay={stay} />}
           </ShortList>
@@ -56,9 +65,6 @@ export function ErasurePlan(props: Props): JSX.Element {
           text={`This erases the id in ${plan.applications.length} applications, where it may be different people:`}
           names={plan.applications.map((prefix) => prefix || "(no folder)")}
         />
-      )}
-      {plan.otherUsers.length > 0 && (
-        <Caution text="Messages of these people are erased too:" names={plan.otherUsers} />
       )}
       <Remarks name="Gaps in the plan" tone="problem" texts={plan.gaps} />
     </>

@@ -23,6 +23,7 @@ import {
 } from "../shell/router.ts";
 import { caller, ledger } from "../shell/server.ts";
 import { Totals } from "../usage/totals.tsx";
+import { Download } from "./download.tsx";
 import type { Person } from "./erasure.ts";
 import { Forget } from "./forget.tsx";
 import { Related } from "./related.tsx";
@@ -38,17 +39,21 @@ export function PersonPage(): JSX.Element {
 
 function PersonView({ person }: { readonly person: Person }): JSX.Element {
   const [isForgetting, setForgetting] = useState(false);
+  const [downloads, setDownloads] = useState(0);
   const mayErase = caller.value?.scopes.some((scope) => scope === "*" || scope.startsWith("erase:")) === true;
   return (
     <>
       <Heading title={person.user}>
         <Badge tone="plain">person</Badge>
+        <button type="button" class="at-end" onClick={() => setDownloads(downloads + 1)}>
+          Download
+        </button>
         {mayErase ? (
-          <button type="button" class="at-end" onClick={() => setForgetting(!isForgetting)}>
+          <button type="button" onClick={() => setForgetting(!isForgetting)}>
             {isForgetting ? "Back to the conversations" : "Forget this person"}
           </button>
         ) : (
-          <small class="at-end muted">
+          <small class="muted">
             Forgetting a person needs the scope <code>erase</code>.
           </small>
         )}
@@ -58,6 +63,7 @@ function PersonView({ person }: { readonly person: Person }): JSX.Element {
           Only in <Text of={person.prefix} />. <a href={changedLink({ prefix: "" })}>Show all applications</a>
         </p>
       )}
+      {downloads > 0 && <Download key={downloads} person={person} />}
       {isForgetting ? (
         <Forget person={person} />
       ) : (

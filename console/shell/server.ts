@@ -22,7 +22,7 @@ export const tokenWanted = signal<string | undefined>(undefined);
 /** What src/console/smaller-client.ts leaves in the page. */
 type Client = Omit<
   LedgerClient,
-  "consume" | "groups" | "erase" | "compact" | "eraseValue" | "watchAll" | "membership"
+  "consume" | "groups" | "erase" | "compact" | "eraseValue" | "exportUser" | "watchAll" | "membership"
 > & {
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };

@@ -9,6 +9,7 @@ import { LedgerError } from "../core/errors.js";
 import type { EraseConversationsRequestSchema, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import { type ErasureEvent, type ErasureReport } from "./erasure-report.js";
 import type { RetryPolicy } from "./retry.js";
+import { type Applications } from "./strict-options.js";
 type ErasureRequest = MessageInitShape<typeof EraseConversationsRequestSchema>;
 export interface EraseConversationOptions {
     /** Plan and check the scopes, but erase nothing. */
@@ -21,14 +22,6 @@ export interface EraseConversationOptions {
     readonly onlyTraces?: boolean;
     readonly signal?: AbortSignal | undefined;
 }
-/** In another application, the same id may stand for another person. */
-type Applications = {
-    readonly prefix: string;
-    readonly allApplications?: false;
-} | {
-    readonly prefix?: never;
-    readonly allApplications: true;
-};
 export type EraseUserOptions = EraseConversationOptions & Applications & {
     /** Also erase the user's items in stores, with their earlier versions. */
     readonly related?: boolean | undefined;

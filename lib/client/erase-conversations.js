@@ -1,7 +1,9 @@
 import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { ErasureReportBuilder, incompleteText, } from "./erasure-report.js";
-import { streamErasure } from "./erasure-stream.js";
+import { streamEvents } from "./event-stream.js";
+import { explainUnimplemented } from "./failure.js";
+import { checkedNamespaces, checkTypes, requireApplications, } from "./strict-options.js";
 export class IncompleteErasureError extends LedgerError {
     report;
     constructor(report) {
@@ -31,10 +33,19 @@ const requestTypes = {
     also: ["object"],
 };
 const callTypes = { signal: ["object", "undefined"] };
+const explain = explainUnimplemented('the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"');
 export function conversationErasureCalls(service, policy) {
     function eventsOf(request, signal, restarts) {
         checkTypes(request, requestTypes);
-        return streamErasure({ open: (cut) => service.eraseConversations(request, { signal: cut }), policy, restarts }, signal);
+        return streamEvents({
+            name: "erasure",
+            remedy: "repeat it to erase the rest",
+            open: (cut) => service.eraseConversations(request, { signal: cut }),
+            explain,
+            isProgress: (event) => event.case === "erasure" && event.value.result?.duplicate === false,
+            policy,
+            restarts,
+        }, signal);
     }
     async function erase(request, signal) {
         const builder = new ErasureReportBuilder(request.dryRun === true);
@@ -52,11 +63,10 @@ export function conversationErasureCalls(service, policy) {
             return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces, onlyTraces }) }, signal);
         },
         async eraseUser(user, options) {
-            if ((options?.prefix !== undefined) === (options?.allApplications === true))
-                throw new TypeError("eraseUser needs either the application's { prefix }, or { allApplications: true }");
+            requireApplications("eraseUser", options);
             checkTypes(options, { ...userTypes, ...callTypes, allApplications: ["boolean"] });
             const { prefix, related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
-            const namespaces = options.namespaces && checkedNamespaces(options.namespaces);
+            const namespaces = checkedNamespaces(options.namespaces);
             const given = defined({ prefix, related, namespaces, dryRun, reason, wholeTraces, onlyTraces });
             return await erase({ user, ...given }, signal);
         },
@@ -65,20 +75,4 @@ export function conversationErasureCalls(service, policy) {
             return eventsOf(request, options.signal, false);
         },
     };
-}
-function checkedNamespaces(namespaces) {
-    if (Array.isArray(namespaces) && namespaces.length > 0)
-        return [...namespaces];
-    throw new TypeError('namespaces must be a list of at least one text, such as ["users/{user}"]');
-}
-function checkTypes(options, types) {
-    if (typeof options !== "object" || options === null)
-        throw new TypeError("the options of an erasure must be an object, such as { dryRun: true }");
-    for (const [name, value] of Object.entries(options)) {
-        const allowed = types[name];
-        if (allowed === undefined)
-            throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
-        if (!allowed.includes(typeof value))
-            throw new TypeError(`${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`);
-    }
 }

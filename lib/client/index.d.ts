@@ -19,6 +19,8 @@ export type { SavedPosition } from "./consumer-calls.js";
 export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";
 export { type EraseConversationOptions, type EraseUserOptions, IncompleteErasureError, } from "./erase-conversations.js";
 export type { ErasedRange, ErasureReport, PlannedConversation, PlannedPart } from "./erasure-report.js";
+export { type ExportReport, IncompleteExportError } from "./export-report.js";
+export type { ExportUserOptions, WriteFile } from "./export-user.js";
 export type { NewValue, PartList, Value } from "./split-value.js";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.js";
 export type { ListRecentOptions, RecentContexts } from "./list-recent.js";

@@ -25,6 +25,7 @@ import { type CountOptions } from "./count.js";
 import { type LedgerEntry, type Payload } from "./entry.js";
 import { type ConversationErasureCalls } from "./erase-conversations.js";
 import { type ErasureCalls } from "./erasure-calls.js";
+import { type ExportCalls } from "./export-user.js";
 import { type Failure } from "./failure.js";
 import { type FeedbackCalls } from "./feedback.js";
 import type { Fetch } from "./foreign-answer.js";
@@ -126,7 +127,7 @@ export interface LoadOptions extends CallOptions {
     /** Accept a version 1 snapshot of the first implementation, which carries no root. */
     readonly allowUnverified?: boolean;
 }
-export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, FeedbackCalls, UsageCalls, ValueCalls {
+export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ExportCalls, FeedbackCalls, UsageCalls, ValueCalls {
     /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;

@@ -27,6 +27,7 @@ import { count } from "./count.js";
 import { contextProperty, ledgerEntry, payloadOf } from "./entry.js";
 import { conversationErasureCalls } from "./erase-conversations.js";
 import { erasureCalls } from "./erasure-calls.js";
+import { exportCalls } from "./export-user.js";
 import { Nodes } from "./failover.js";
 import { readFailure } from "./failure.js";
 import { feedbackCalls } from "./feedback.js";
@@ -169,6 +170,7 @@ export function clientWithRotation(options, rotation) {
         ...conversationCalls(createClient(ConversationService, transport), call),
         ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
         ...conversationErasureCalls(createClient(ErasureService, transport), policy),
+        ...exportCalls(createClient(ErasureService, transport), policy),
         ...feedbackCalls(createClient(FeedbackService, transport), call),
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),

@@ -167,6 +167,7 @@ export const reasonTexts: {
     CONTEXT_NOT_FOUND: "the context has no entries",
     CONVERSATION_NOT_FOUND: "the context belongs to no conversation, or is erased",
     ENTRY_UNKNOWN: ["the context has no entry with this sequence", "check the context id and the sequence"],
+    USER_NOT_FOUND: "nothing that the caller may read names this user, so there is no copy",
     GENERATION_GONE: ["this generation of the log was superseded", "follow the generation in `limit`"],
     GENERATION_NOT_FOUND: "the log has no such generation",
     GOSSIP_KEY_UNKNOWN: ["the node has no such gossip key", "list the keys, or add the key first"],
@@ -326,6 +327,7 @@ export const reasonTexts: {
     DEPOSED: "another node is taking over as the context's leader",
     ERASURE_UNFINISHED:
       "the erasure could not finish: its report has gaps, the context has changed, a node does not answer, or other work on it is running",
+    EXPORT_INCOMPLETE: "a person's copy lacks something: a scope is missing, or data cannot be read",
     FIRST_ATTEMPT_FAILED: "the append waited for an earlier one with the same idempotency key, which failed",
     GOSSIP_STOPPED: "gossip on this node is stopped or restarting",
     GROUP_SESSION_OVER: [

@@ -78,6 +78,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "src/cli/{erase,commands/erase*}": ["conversations/**/erase*", "erasure/executable", "cli/import/erased"],
   "src/cli/commands/mcp.ts": ["adapters/mcp"],
   "src/cli/commands/serve.ts": ["config", "server"],
+  "src/cli/{export/export-user.ts,commands/export*}": ["{client,conversations/servers}/export*"],
   "src/cli/commands/why*": ["causes", "conversations/why*"],
   "src/cli/{*-conversation.ts,commands/conversation*}": ["conversations"],
   "src/cli/{verify-*,proofs.ts,commands/prove*,commands/verify*}": ["**/evidence*", "chains"],

@@ -131,6 +131,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   "converge.ledger.v1.ErasureService": {
     Erase: on("erase"),
     EraseConversations: onEach("read"),
+    ExportUser: onEach("read"),
     Compact: operate,
   },
   "converge.ledger.v1.BackupService": {
@@ -157,7 +158,7 @@ export const otlpRight: Right = onEach("append");
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [
-    /^\/v1\/(?:watch|search|entries|latest|count|conversation-counts|senders|usage|overview\/(?:activity|folders|preview))$/,
+    /^\/v1\/(?:watch|search|entries|latest|count|conversation-counts|senders|usage|export|overview\/(?:activity|folders|preview))$/,
     onEach("read"),
   ],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],

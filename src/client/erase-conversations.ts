@@ -18,8 +18,16 @@ import {
   ErasureReportBuilder,
   incompleteText,
 } from "./erasure-report.ts";
-import { streamErasure } from "./erasure-stream.ts";
+import { streamEvents } from "./event-stream.ts";
+import { explainUnimplemented } from "./failure.ts";
 import type { RetryPolicy } from "./retry.ts";
+import {
+  type Applications,
+  checkedNamespaces,
+  checkTypes,
+  type OptionTypes,
+  requireApplications,
+} from "./strict-options.ts";
 
 type ErasureRequest = MessageInitShape<typeof EraseConversationsRequestSchema>;
 
@@ -34,11 +42,6 @@ export interface EraseConversationOptions {
   readonly onlyTraces?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
-
-/** In another application, the same id may stand for another person. */
-type Applications =
-  | { readonly prefix: string; readonly allApplications?: false }
-  | { readonly prefix?: never; readonly allApplications: true };
 
 export type EraseUserOptions = EraseConversationOptions &
   Applications & {
@@ -71,9 +74,6 @@ export class IncompleteErasureError extends LedgerError {
   }
 }
 
-/** The results of `typeof` that each name may have. */
-type OptionTypes = Readonly<Record<string, readonly string[]>>;
-
 const commonTypes: OptionTypes = {
   dryRun: ["boolean"],
   reason: ["string", "undefined"],
@@ -96,6 +96,10 @@ const requestTypes: OptionTypes = {
 };
 const callTypes: OptionTypes = { signal: ["object", "undefined"] };
 
+const explain = explainUnimplemented(
+  'the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"',
+);
+
 export function conversationErasureCalls(
   service: Client<typeof ErasureService>,
   policy: RetryPolicy,
@@ -106,8 +110,16 @@ export function conversationErasureCalls(
     restarts: boolean,
   ): AsyncGenerator<ErasureEvent, void> {
     checkTypes(request, requestTypes);
-    return streamErasure(
-      { open: (cut) => service.eraseConversations(request, { signal: cut }), policy, restarts },
+    return streamEvents<ErasureEvent>(
+      {
+        name: "erasure",
+        remedy: "repeat it to erase the rest",
+        open: (cut) => service.eraseConversations(request, { signal: cut }),
+        explain,
+        isProgress: (event) => event.case === "erasure" && event.value.result?.duplicate === false,
+        policy,
+        restarts,
+      },
       signal,
     );
   }
@@ -127,13 +139,10 @@ export function conversationErasureCalls(
       return await erase({ conversationId, ...defined({ dryRun, reason, wholeTraces, onlyTraces }) }, signal);
     },
     async eraseUser(user, options) {
-      if ((options?.prefix !== undefined) === (options?.allApplications === true))
-        throw new TypeError(
-          "eraseUser needs either the application's { prefix }, or { allApplications: true }",
-        );
+      requireApplications("eraseUser", options);
       checkTypes(options, { ...userTypes, ...callTypes, allApplications: ["boolean"] });
       const { prefix, related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
-      const namespaces = options.namespaces && checkedNamespaces(options.namespaces);
+      const namespaces = checkedNamespaces(options.namespaces);
       const given = defined({ prefix, related, namespaces, dryRun, reason, wholeTraces, onlyTraces });
       return await erase({ user, ...given }, signal);
     },
@@ -142,24 +151,4 @@ export function conversationErasureCalls(
       return eventsOf(request, options.signal, false);
     },
   };
-}
-
-/** An empty list would bring the guess back. */
-function checkedNamespaces(namespaces: readonly string[]): string[] {
-  if (Array.isArray(namespaces) && namespaces.length > 0) return [...(namespaces as readonly string[])];
-  throw new TypeError('namespaces must be a list of at least one text, such as ["users/{user}"]');
-}
-
-function checkTypes(options: unknown, types: OptionTypes): void {
-  if (typeof options !== "object" || options === null)
-    throw new TypeError("the options of an erasure must be an object, such as { dryRun: true }");
-  for (const [name, value] of Object.entries(options)) {
-    const allowed = types[name];
-    if (allowed === undefined)
-      throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
-    if (!allowed.includes(typeof value))
-      throw new TypeError(
-        `${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`,
-      );
-  }
 }

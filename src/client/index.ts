@@ -51,6 +51,8 @@ export {
   IncompleteErasureError,
 } from "./erase-conversations.ts";
 export type { ErasedRange, ErasureReport, PlannedConversation, PlannedPart } from "./erasure-report.ts";
+export { type ExportReport, IncompleteExportError } from "./export-report.ts";
+export type { ExportUserOptions, WriteFile } from "./export-user.ts";
 export type { NewValue, PartList, Value } from "./split-value.ts";
 export { partListOf, type Receipt, type StoredValue, type ValueEntry } from "./value-calls.ts";
 export type { ListRecentOptions, RecentContexts } from "./list-recent.ts";

@@ -54,6 +54,7 @@ import { count, type CountOptions } from "./count.ts";
 import { contextProperty, ledgerEntry, type LedgerEntry, type Payload, payloadOf } from "./entry.ts";
 import { conversationErasureCalls, type ConversationErasureCalls } from "./erase-conversations.ts";
 import { erasureCalls, type ErasureCalls } from "./erasure-calls.ts";
+import { exportCalls, type ExportCalls } from "./export-user.ts";
 import { Nodes } from "./failover.ts";
 import { type Failure, readFailure } from "./failure.ts";
 import { feedbackCalls, type FeedbackCalls } from "./feedback.ts";
@@ -169,7 +170,14 @@ export interface LoadOptions extends CallOptions {
 }
 
 export interface LedgerClient
-  extends ConversationCalls, ConversationErasureCalls, ErasureCalls, FeedbackCalls, UsageCalls, ValueCalls {
+  extends
+    ConversationCalls,
+    ConversationErasureCalls,
+    ErasureCalls,
+    ExportCalls,
+    FeedbackCalls,
+    UsageCalls,
+    ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
   append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
   append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;
@@ -381,6 +389,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     ...conversationCalls(createClient(ConversationService, transport), call),
     ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
     ...conversationErasureCalls(createClient(ErasureService, transport), policy),
+    ...exportCalls(createClient(ErasureService, transport), policy),
     ...feedbackCalls(createClient(FeedbackService, transport), call),
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),

@@ -12,12 +12,12 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|watch-all|member-watch|tell-waits)\.ts$/,
 ];
 
 /** Messages of the calls that only those files make, or that the client never makes. */
 const unusedMessages =
-  /^(?:WatchContexts|Follow|AppendMany|AppendResult$|AppendStream|LoadStream|LoadOptions$)/;
+  /^(?:WatchContexts|Follow|AppendMany|AppendResult$|AppendStream|LoadStream|LoadOptions$|Export|FilePiece$)/;
 
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",

@@ -87,7 +87,11 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   };
 }
 
-async function toldByTraces(id: string, traces: readonly ReadTrace[], { pause }: ReadOptions): Promise<Told> {
+export async function toldByTraces(
+  id: string,
+  traces: readonly ReadTrace[],
+  { pause }: ReadOptions,
+): Promise<Told> {
   const spans = spansOfConversation(id, traces);
   const users = usersOfSpans(spans);
   const telling = tellChats(id, spans, users);

@@ -47,7 +47,7 @@ function costText({ cost, spend }: Transcript): string {
   return `cost ${Number(total.toPrecision(6))} USD${note && ` (${note})`}`;
 }
 
-function messageText(message: TranscriptMessage): string {
+export function messageText(message: TranscriptMessage): string {
   const { context, sequence, time, model, dropped, parts, earlier } = message;
   const [first] = parts;
   if (first?.kind === "gap") return `[${safe(`${context}: ${first.text}`)}]\n`;

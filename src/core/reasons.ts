@@ -105,6 +105,7 @@ export const reasons = {
     CONVERSATION_NOT_FOUND: 'list the ids with "converge-ledger conversations", or get this context',
     ENTRY_UNKNOWN: "read /entries to see which entries there are",
     GENERATION_GONE: null,
+    USER_NOT_FOUND: "check the id and the prefix, or search for the person",
     GENERATION_NOT_FOUND: "use the origin of the newest checkpoint",
     GOSSIP_KEY_UNKNOWN: null,
     GROUP_MEMBER_NOT_FOUND: "join before, or leave from_member_id out",
@@ -202,6 +203,7 @@ export const reasons = {
   UNAVAILABLE: {
     ACCESS_UNKNOWN: ["try again, at another node if there is one", 1000],
     BACKUP_INCOMPLETE: "start the nodes of the cluster, or forget those that will not return",
+    EXPORT_INCOMPLETE: "see the gaps, and export again when their cause is removed",
     ERASURE_UNFINISHED: ["try again", 1000],
     ANSWER_NOT_TAKEN: [
       "call again, and read the answer as it comes; continue a watch after its last entry",

@@ -72,7 +72,7 @@ export function lacksNodes(error: unknown): boolean {
 }
 
 /** Returns the feedback that stands: none that is erased, replaced or taken back. */
-async function readFeedback(port: ConversationPort, contextId: string): Promise<StoredFeedback[]> {
+export async function readFeedback(port: ConversationPort, contextId: string): Promise<StoredFeedback[]> {
   return withoutReplaced(await readAllFeedback(port, contextId));
 }
 

@@ -52,6 +52,11 @@ export function erasureService(
       for await (const event of withHeartbeats(events, { case: undefined })) yield { event };
     },
 
+    async *exportUser(request, context) {
+      const events = conversations.exportUser(passOf(context), request, context.signal);
+      for await (const event of withHeartbeats(events, { case: undefined })) yield { event };
+    },
+
     async compact() {
       const { bytesBefore, bytesAfter } = await local.compact();
       return { bytesBefore: BigInt(bytesBefore), bytesAfter: BigInt(bytesAfter) };

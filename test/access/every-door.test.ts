@@ -33,7 +33,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "read:c":
     /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|(Add|List)Feedback|SealExtract)$/,
   "read:*":
-    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ListSenders|GetUsageReport|Search|GetLatest|(Scan|Count)Entries)$/,
+    /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ExportUser|ListSenders|GetUsageReport|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
@@ -88,6 +88,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "DELETE /v1/conversations": { "DELETE /v1/conversations?user=nobody": "read:*" },
   "DELETE /v1/conversations/{context}": { "DELETE /v1/conversations/c-none": "read:*" },
   "GET /v1/conversation-counts": { "GET /v1/conversation-counts": "read:*" },
+  "GET /v1/export": { "GET /v1/export?user=u": "read:*" },
   "GET /v1/usage": { "GET /v1/usage": "read:*" },
   "ALL /api/public/scores": { "POST /api/public/scores": "caller" },
   "ALL /api/public/ingestion": { "POST /api/public/ingestion": "caller" },
@@ -217,7 +218,7 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     ...(method.name === "RemovePrices" && { model: "m" }),
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
     ...(method.name.endsWith("Feedback") && { conversationId: "c", thumb: "up" }),
-    ...(method.name === "EraseConversations" && { user: "nobody" }),
+    ...(["EraseConversations", "ExportUser"].includes(method.name) && { user: "nobody" }),
     ...(isAppend && { key: "k", entries: [{ key: "k" }], appends: [{ contextId: "c", key: "k" }] }),
   };
   const stream = answers(transport, method, token, [request]);
@@ -263,7 +264,9 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         const answer = await fetch(`${server.url}${path}`, { method, headers, ...content });
         await answer.body?.cancel();
         // This server has no witnesses, is none, and has no conversation.
-        const allowed = /add-checkpoint|witness|cosigned|feedback|conversations\/c/.test(request) ? 404 : 200;
+        const allowed = /add-checkpoint|witness|cosigned|feedback|export|conversations\/c/.test(request)
+          ? 404
+          : 200;
         expect(answer.ok ? 200 : answer.status).toBe({ allowed, SCOPE_MISSING: 403 }[expected] ?? 401);
         expect(answer.headers.get("www-authenticate")).toBe(answer.status === 401 ? "Bearer" : null);
         expect(answer.headers.get("access-control-allow-origin")).toBe(origin);

@@ -31,7 +31,7 @@ async function* eraseConversations(): AsyncGenerator<{ event: ErasureEvent }> {
 
 const server = await startListeners({
   services: () => [{ service: ErasureService, implementation: { eraseConversations } as never }],
-  conversationErasures: { erase: (_pass, _request, signal) => play(signal) },
+  conversationErasures: { erase: (_pass, _request, signal) => play(signal), async *exportUser() {} },
 });
 afterAll(() => server[Symbol.asyncDispose]());
 const url = `http://127.0.0.1:${server.httpPort}`;

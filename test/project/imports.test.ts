@@ -250,6 +250,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "mcp/http.ts",
       "client/conversations.ts",
       "client/erasure-report.ts",
+      "client/export-report.ts",
       "catalog",
       "causes",
       "conversations",
@@ -270,7 +271,14 @@ const rules: Readonly<Record<string, Rule>> = {
       "json-lines",
       "access",
     ],
-    packages: [...connect, "@connectrpc/connect-node", "hono", "hono/", "node:"],
+    packages: [
+      ...connect,
+      "@connectrpc/connect-node",
+      "@zip.js/zip.js/lib/zip-core-custom.js",
+      "hono",
+      "hono/",
+      "node:",
+    ],
   },
   // Nobody but server/ uses it.
   cluster: {

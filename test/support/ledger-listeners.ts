@@ -74,7 +74,7 @@ export async function startListeners(
     /** Answers in the place of the ledger. */
     answering?: LedgerApi;
     groups?: Groups;
-    conversationErasures?: Pick<ConversationErasures, "erase">;
+    conversationErasures?: Pick<ConversationErasures, "erase" | "exportUser">;
     tls?: Tls;
     answers?: ByteBudget;
     rooms?: Rooms;

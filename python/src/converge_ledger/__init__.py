@@ -35,6 +35,7 @@ from ._client.erasure_report import (
     PlannedPart,
     StayingContext,
 )
+from ._client.export_user import ExportReport, IncompleteExportError
 from ._client.feedback import Feedback, MessagePlace
 from ._client.feedback_summary import FeedbackSummary, ScoreRange
 from ._client.latest import LatestPage
@@ -79,12 +80,14 @@ __all__ = [
     "ErasedRange",
     "Erasure",
     "ErasureReport",
+    "ExportReport",
     "FailureGroup",
     "Feedback",
     "FeedbackSummary",
     "FollowedEntry",
     "FoundEntry",
     "IncompleteErasureError",
+    "IncompleteExportError",
     "Instrumentation",
     "LatestPage",
     "Ledger",

@@ -5,6 +5,14 @@ import { OutputError } from "../errors.ts";
 
 type Piece = string | Uint8Array;
 
+/** Of new files and directories, before the umask. */
+interface Modes {
+  readonly file: number;
+  readonly directory: number;
+}
+
+export const privateModes: Modes = { file: 0o600, directory: 0o700 };
+const usualModes: Modes = { file: 0o666, directory: 0o777 };
 const sumsName = "SHA256SUMS";
 const writeLength = 256 * 1024;
 
@@ -12,25 +20,27 @@ const writeLength = 256 * 1024;
 export class Folder implements AsyncDisposable {
   readonly #path: string;
   readonly #isNew: boolean;
+  readonly #modes: Modes;
   readonly #sums = new Map<string, string>();
   readonly #moved: string[] = [];
   #isPublished = false;
 
-  private constructor(path: string, isNew: boolean) {
+  private constructor(path: string, isNew: boolean, modes: Modes) {
+    this.#modes = modes;
     this.#path = path;
     this.#isNew = isNew;
   }
 
   /** Throws unless `path` is an empty directory, or can be made. */
-  static async open(path: string): Promise<Folder> {
+  static async open(path: string, modes = usualModes): Promise<Folder> {
     const failed = failure(path);
     const names = await readdir(path).catch((error: NodeJS.ErrnoException) =>
       error.code === "ENOENT" ? undefined : failed(error),
     );
-    if (names === undefined) await mkdir(path).catch(failed);
+    if (names === undefined) await mkdir(path, modes.directory).catch(failed);
     else if (names.length > 0) throw new Error(`${path} is not empty; name a new or empty directory`);
-    const folder = new Folder(path, names === undefined);
-    await mkdir(folder.draft("")).catch(failed);
+    const folder = new Folder(path, names === undefined, modes);
+    await mkdir(folder.draft(""), modes.directory).catch(failed);
     return folder;
   }
 
@@ -47,8 +57,8 @@ export class Folder implements AsyncDisposable {
 
   async create(name: string): Promise<FolderFile> {
     const failed = failure(join(this.#path, name));
-    await mkdir(dirname(this.draft(name)), { recursive: true }).catch(failed);
-    const handle = await open(this.draft(name), "wx").catch(failed);
+    await mkdir(dirname(this.draft(name)), { recursive: true, mode: this.#modes.directory }).catch(failed);
+    const handle = await open(this.draft(name), "wx", this.#modes.file).catch(failed);
     const digest = createHash("sha256");
     let waiting = "";
     const put = async (piece: Piece): Promise<void> => {

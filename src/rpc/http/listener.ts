@@ -124,7 +124,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     else if (path === "/v1/latest" || path.endsWith("/GetLatest")) keepOpen(request);
     else if (path.startsWith("/v1/conversation") || /\/(?:List|Count)Conversations$/.test(path))
       keepOpen(request);
-    else if (path.endsWith("/ListHalves")) keepOpen(request);
+    else if (path === "/v1/export" || path.endsWith("/ListHalves")) keepOpen(request);
     else if (path === "/v1/usage" || path.endsWith("/GetUsageReport")) keepOpen(request);
     else if (path === "/v1/senders" || path.endsWith("/ListSenders")) keepOpen(request);
     return answer(request, path, pass);

@@ -1,5 +1,5 @@
 /**
- * Requests of which nothing may be ignored or guessed, because a lost field would erase more.
+ * Requests of which nothing may be ignored or guessed, because a lost field would erase or disclose more.
  *
  * @module
  */
@@ -7,9 +7,15 @@
 import type { DescMessage, JsonValue, Message } from "@bufbuild/protobuf";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
-import { EraseConversationsRequestSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import {
+  EraseConversationsRequestSchema,
+  ExportUserRequestSchema,
+} from "../../gen/converge/ledger/v1/erasure_pb.ts";
 
-const strictMessages: ReadonlySet<DescMessage> = new Set([EraseConversationsRequestSchema]);
+const strictMessages: ReadonlySet<DescMessage> = new Set([
+  EraseConversationsRequestSchema,
+  ExportUserRequestSchema,
+]);
 
 /** Throws INVALID_ARGUMENT for an unknown name, and for null, which protobuf takes for a missing field. */
 export function checkStrictJson(json: JsonValue, desc: DescMessage): void {

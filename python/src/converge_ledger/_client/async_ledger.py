@@ -19,7 +19,7 @@ from .._wire.transport import Settings, Transport
 from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
-from .arguments import checked_number, checked_seconds, checked_text, optional_text
+from .arguments import checked_flag, checked_number, checked_seconds, checked_text, optional_text
 from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
@@ -38,6 +38,7 @@ from .count import Counts, count, count_request, counted_fields
 from .entry import Entry, FollowedEntry, Receipt
 from .erase_conversations import conversation_subject, declared_namespaces, erase_conversations, user_subject
 from .erasure_report import ErasureReport, incomplete_error
+from .export_user import ExportReport, WriteFile, export_user
 from .feedback import Feedback, MessagePlace, Thumb, add_feedback, list_feedback, rating_of, subject_of
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
@@ -700,9 +701,27 @@ class AsyncLedger:
         It needs either `prefix` or `all_applications`. `related` also erases the user's items in stores.
         `namespaces` declares their places, such as `users/{user}`, which are otherwise guessed.
         """
-        subject = {**user_subject(user, prefix, all_applications, related), **declared_namespaces(namespaces)}
+        subject = {**user_subject("erase_user", user, prefix, all_applications), **declared_namespaces(namespaces)}
+        subject["related"] = checked_flag("related", related)
         report = await erase_conversations(self._transport, subject, dry_run, reason, whole_traces, only_traces)
         return self._finish_erasure(report)
+
+    async def export_user(
+        self,
+        user: str | int | UUID,
+        write: WriteFile,
+        *,
+        prefix: str | None = None,
+        all_applications: bool = False,
+        namespaces: Sequence[str] = (),
+    ) -> ExportReport:
+        """Calls `write(path, data)`, such as `ZipFile.writestr`, with each file of a person's copy.
+
+        The options are those of `erase_user`. Raises NOT_FOUND if there is no data, and IncompleteExportError after
+        the last file if something is missing. After any other error, discard the files.
+        """
+        request = {**user_subject("export_user", user, prefix, all_applications), **declared_namespaces(namespaces)}
+        return await export_user(self._transport, request, write)
 
     def _finish_erasure(self, report: ErasureReport) -> ErasureReport:
         for erased in report.erased:

@@ -24,12 +24,11 @@ def conversation_subject(conversation: str) -> Message:
     return {"conversationId": checked_text("conversation", conversation)}
 
 
-def user_subject(user: str | int | UUID, prefix: str | None, all_applications: bool, related: bool) -> Message:
+def user_subject(method: str, user: str | int | UUID, prefix: str | None, all_applications: bool) -> Message:
     if (prefix is not None) == checked_flag("all_applications", all_applications):
-        raise ValueError("erase_user needs either the application's prefix, or all_applications=True")
+        raise ValueError(f"{method} needs either the application's prefix, or all_applications=True")
     name = str(user) if isinstance(user, UUID) or type(user) is int else checked_text("user", user)
-    subject = {"user": name, "related": checked_flag("related", related)}
-    return subject if prefix is None else {**subject, "prefix": checked_text("prefix", prefix)}
+    return {"user": name} if prefix is None else {"user": name, "prefix": checked_text("prefix", prefix)}
 
 
 def declared_namespaces(namespaces: Sequence[str]) -> Message:

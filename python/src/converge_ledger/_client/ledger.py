@@ -130,3 +130,4 @@ class Ledger:
     erase_value = _call(AsyncLedger.erase_value)
     erase_conversation = _call(AsyncLedger.erase_conversation)
     erase_user = _call(AsyncLedger.erase_user)
+    export_user = _call(AsyncLedger.export_user)

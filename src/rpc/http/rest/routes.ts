@@ -35,6 +35,7 @@ import { consumerRoutes } from "./consumer-routes.ts";
 import { conversationRoutes } from "./conversation-routes.ts";
 import { usageRoutes } from "./usage-routes.ts";
 import { erasureRoutes } from "./erasure-routes.ts";
+import { exportRoutes } from "./export-routes.ts";
 import { overviewRoutes } from "./overview-routes.ts";
 import { priceRoutes } from "./price-routes.ts";
 import { searchRoutes } from "./search-routes.ts";
@@ -58,7 +59,7 @@ import { onContext } from "../../../access/scopes.ts";
 export interface RestParts extends QueryParts {
   readonly metrics: Metrics;
   readonly consumers: Consumers;
-  readonly conversationErasures: Pick<ConversationErasures, "erase">;
+  readonly conversationErasures: Pick<ConversationErasures, "erase" | "exportUser">;
   readonly shutdown: Shutdown;
   /** Of requests that are being received. */
   readonly budget: ByteBudget;
@@ -190,6 +191,7 @@ export const routes: readonly Route[] = [
   ...conversationRoutes,
   ...usageRoutes,
   ...erasureRoutes,
+  ...exportRoutes,
   ...feedbackRoutes,
   ...overviewRoutes,
   ...consumerRoutes,

@@ -495,6 +495,179 @@ export type ErasureOutcome = Message<"converge.ledger.v1.ErasureOutcome"> & {
  */
 export declare const ErasureOutcomeSchema: GenMessage<ErasureOutcome>;
 /**
+ * As in EraseConversationsRequest. An empty user, an empty prefix, an unknown field and null in JSON are refused.
+ *
+ * @generated from message converge.ledger.v1.ExportUserRequest
+ */
+export type ExportUserRequest = Message<"converge.ledger.v1.ExportUserRequest"> & {
+    /**
+     * @generated from field: string user = 1;
+     */
+    user: string;
+    /**
+     * Unless set, the copy has this id's data in all applications that the caller may read.
+     *
+     * @generated from field: optional string prefix = 2;
+     */
+    prefix?: string | undefined;
+    /**
+     * @generated from field: repeated string namespaces = 3;
+     */
+    namespaces: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ExportUserRequest.
+ * Use `create(ExportUserRequestSchema)` to create a new message.
+ */
+export declare const ExportUserRequestSchema: GenMessage<ExportUserRequest>;
+/**
+ * A response without an event is a sign of life.
+ *
+ * @generated from message converge.ledger.v1.ExportUserResponse
+ */
+export type ExportUserResponse = Message<"converge.ledger.v1.ExportUserResponse"> & {
+    /**
+     * @generated from oneof converge.ledger.v1.ExportUserResponse.event
+     */
+    event: {
+        /**
+         * Once, before the files.
+         *
+         * @generated from field: converge.ledger.v1.ExportPlan plan = 1;
+         */
+        value: ExportPlan;
+        case: "plan";
+    } | {
+        /**
+         * @generated from field: converge.ledger.v1.FilePiece piece = 2;
+         */
+        value: FilePiece;
+        case: "piece";
+    } | {
+        /**
+         * Once, at the end. A stream without it is broken.
+         *
+         * @generated from field: converge.ledger.v1.ExportOutcome outcome = 3;
+         */
+        value: ExportOutcome;
+        case: "outcome";
+    } | {
+        case: undefined;
+        value?: undefined;
+    };
+};
+/**
+ * Describes the message converge.ledger.v1.ExportUserResponse.
+ * Use `create(ExportUserResponseSchema)` to create a new message.
+ */
+export declare const ExportUserResponseSchema: GenMessage<ExportUserResponse>;
+/**
+ * @generated from message converge.ledger.v1.ExportPlan
+ */
+export type ExportPlan = Message<"converge.ledger.v1.ExportPlan"> & {
+    /**
+     * Those of ExportOutcome that are known so far.
+     *
+     * @generated from field: repeated string gaps = 1;
+     */
+    gaps: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ExportPlan.
+ * Use `create(ExportPlanSchema)` to create a new message.
+ */
+export declare const ExportPlanSchema: GenMessage<ExportPlan>;
+/**
+ * The pieces of a file follow each other.
+ *
+ * @generated from message converge.ledger.v1.FilePiece
+ */
+export type FilePiece = Message<"converge.ledger.v1.FilePiece"> & {
+    /**
+     * Relative, and unique even without case. It has only ASCII letters, digits, "-", "." and "/".
+     *
+     * @generated from field: string path = 1;
+     */
+    path: string;
+    /**
+     * @generated from field: bytes data = 2;
+     */
+    data: Uint8Array;
+    /**
+     * @generated from field: bool last = 3;
+     */
+    last: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.FilePiece.
+ * Use `create(FilePieceSchema)` to create a new message.
+ */
+export declare const FilePieceSchema: GenMessage<FilePiece>;
+/**
+ * For the operator. Unlike the files, it may name other people's contexts.
+ *
+ * @generated from message converge.ledger.v1.ExportOutcome
+ */
+export type ExportOutcome = Message<"converge.ledger.v1.ExportOutcome"> & {
+    /**
+     * True if there are no gaps. It says nothing about doubtful.
+     *
+     * @generated from field: bool complete = 1;
+     */
+    complete: boolean;
+    /**
+     * Why data of the user may be missing.
+     *
+     * @generated from field: repeated string gaps = 2;
+     */
+    gaps: string[];
+    /**
+     * @generated from field: uint32 conversations = 3;
+     */
+    conversations: number;
+    /**
+     * The conversations that also have other people's messages.
+     *
+     * @generated from field: repeated string group_chats = 4;
+     */
+    groupChats: string[];
+    /**
+     * Items in stores, memories, and values of state.
+     *
+     * @generated from field: uint32 items = 5;
+     */
+    items: number;
+    /**
+     * Log records and spans beside the conversations.
+     *
+     * @generated from field: uint32 records = 6;
+     */
+    records: number;
+    /**
+     * Contexts that are left out, although they may be about the person.
+     *
+     * @generated from field: repeated converge.ledger.v1.StayingContext doubtful = 7;
+     */
+    doubtful: StayingContext[];
+    /**
+     * The prefixes of the applications that have the conversations. In several, the id may stand for several people.
+     *
+     * @generated from field: repeated string applications = 8;
+     */
+    applications: string[];
+    /**
+     * The limits of this copy.
+     *
+     * @generated from field: repeated string notices = 9;
+     */
+    notices: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ExportOutcome.
+ * Use `create(ExportOutcomeSchema)` to create a new message.
+ */
+export declare const ExportOutcomeSchema: GenMessage<ExportOutcome>;
+/**
  * Errors are as described for converge.context.v1.ContextService.
  *
  * @generated from service converge.ledger.v1.ErasureService
@@ -522,6 +695,17 @@ export declare const ErasureService: GenService<{
         methodKind: "server_streaming";
         input: typeof EraseConversationsRequestSchema;
         output: typeof EraseConversationsResponseSchema;
+    };
+    /**
+     * Streams the files of a person's copy: what an erasure of the user with related would take, decoded. It needs only the scope
+     * read. Fails with NOT_FOUND if there is no data. Servers up to version 0.5.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ErasureService.ExportUser
+     */
+    exportUser: {
+        methodKind: "server_streaming";
+        input: typeof ExportUserRequestSchema;
+        output: typeof ExportUserResponseSchema;
     };
     /**
      * Gives free space in the storage of this server back to the disk. Appends wait meanwhile. On PostgreSQL it also removes erased

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/erasure.proto.
  */
 export const file_converge_ledger_v1_erasure: GenFile = /*@__PURE__*/
-  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSLIAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50IigKB1JlbW5hbnQSDQoFcGxhY2UYASABKAkSDgoGcmVtZWR5GAIgASgJIigKC1BlbmRpbmdOb2RlEgwKBG5vZGUYASABKAkSCwoDd2h5GAIgASgJIhAKDkNvbXBhY3RSZXF1ZXN0IjwKD0NvbXBhY3RSZXNwb25zZRIUCgxieXRlc19iZWZvcmUYASABKAQSEwoLYnl0ZXNfYWZ0ZXIYAiABKAQipAIKGUVyYXNlQ29udmVyc2F0aW9uc1JlcXVlc3QSHAoPY29udmVyc2F0aW9uX2lkGAEgASgJSACIAQESEQoEdXNlchgCIAEoCUgBiAEBEhMKBnByZWZpeBgDIAEoCUgCiAEBEg8KB2RyeV9ydW4YBCABKAgSDgoGcmVhc29uGAUgASgJEhQKDHdob2xlX3RyYWNlcxgGIAEoCBIPCgdyZWxhdGVkGAcgASgIEhoKEmtlZXBfZGVuaWVkX2hhbHZlcxgIIAEoCBIMCgRhbHNvGAkgAygJEhMKC29ubHlfdHJhY2VzGAogASgIEhIKCm5hbWVzcGFjZXMYCyADKAlCEgoQX2NvbnZlcnNhdGlvbl9pZEIHCgVfdXNlckIJCgdfcHJlZml4IpkCChpFcmFzZUNvbnZlcnNhdGlvbnNSZXNwb25zZRISCghleGFtaW5lZBgBIAEoDUgAEj8KDGNvbnZlcnNhdGlvbhgCIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5QbGFubmVkQ29udmVyc2F0aW9uSAASLwoEcGxhbhgDIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzdXJlUGxhbkgAEjUKB2VyYXN1cmUYBCABKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEVyYXN1cmVIABI1CgdvdXRjb21lGAUgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXN1cmVPdXRjb21lSABCBwoFZXZlbnQiigEKE1BsYW5uZWRDb252ZXJzYXRpb24SCgoCaWQYASABKAkSEwoLb3RoZXJfdXNlcnMYAiADKAkSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSDAoEY2hhdBgEIAEoCRIUCgxzcGFyZWRfdHVybnMYBSABKA0imwEKC1BsYW5uZWRQYXJ0EhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIUCgdlbnRyaWVzGAMgASgESACIAQESDQoFd2hvbGUYBCABKAgSDgoGZXJhc2VkGAUgASgIEhMKC3NoYXJlZF93aXRoGAYgAygJEhQKDGNvbW1vbl9zcGFucxgHIAEoDUIKCghfZW50cmllcyL3AQoLRXJhc3VyZVBsYW4SNAoLb3RoZXJfcGFydHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSMQoFc3RheXMYAiADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuU3RheWluZ0NvbnRleHQSDAoEZ2FwcxgDIAMoCRIUCgxhcHBsaWNhdGlvbnMYBCADKAkSJwoaY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIYBSABKA1IAIgBARITCgtvdGhlcl91c2VycxgGIAMoCUIdChtfY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIiMQoOU3RheWluZ0NvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRILCgN3aHkYAiABKAkiVwoOQ29udGV4dEVyYXN1cmUSEgoKY29udGV4dF9pZBgBIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZSJBCg5FcmFzdXJlT3V0Y29tZRIQCghjb21wbGV0ZRgBIAEoCBIMCgRnYXBzGAIgAygJEg8KB25vdGljZXMYAyADKAkyqQIKDkVyYXN1cmVTZXJ2aWNlEkwKBUVyYXNlEiAuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlUmVxdWVzdBohLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlc3BvbnNlEnUKEkVyYXNlQ29udmVyc2F0aW9ucxItLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZUNvbnZlcnNhdGlvbnNSZXF1ZXN0Gi4uY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlQ29udmVyc2F0aW9uc1Jlc3BvbnNlMAESUgoHQ29tcGFjdBIiLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVxdWVzdBojLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSLIAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50IigKB1JlbW5hbnQSDQoFcGxhY2UYASABKAkSDgoGcmVtZWR5GAIgASgJIigKC1BlbmRpbmdOb2RlEgwKBG5vZGUYASABKAkSCwoDd2h5GAIgASgJIhAKDkNvbXBhY3RSZXF1ZXN0IjwKD0NvbXBhY3RSZXNwb25zZRIUCgxieXRlc19iZWZvcmUYASABKAQSEwoLYnl0ZXNfYWZ0ZXIYAiABKAQipAIKGUVyYXNlQ29udmVyc2F0aW9uc1JlcXVlc3QSHAoPY29udmVyc2F0aW9uX2lkGAEgASgJSACIAQESEQoEdXNlchgCIAEoCUgBiAEBEhMKBnByZWZpeBgDIAEoCUgCiAEBEg8KB2RyeV9ydW4YBCABKAgSDgoGcmVhc29uGAUgASgJEhQKDHdob2xlX3RyYWNlcxgGIAEoCBIPCgdyZWxhdGVkGAcgASgIEhoKEmtlZXBfZGVuaWVkX2hhbHZlcxgIIAEoCBIMCgRhbHNvGAkgAygJEhMKC29ubHlfdHJhY2VzGAogASgIEhIKCm5hbWVzcGFjZXMYCyADKAlCEgoQX2NvbnZlcnNhdGlvbl9pZEIHCgVfdXNlckIJCgdfcHJlZml4IpkCChpFcmFzZUNvbnZlcnNhdGlvbnNSZXNwb25zZRISCghleGFtaW5lZBgBIAEoDUgAEj8KDGNvbnZlcnNhdGlvbhgCIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5QbGFubmVkQ29udmVyc2F0aW9uSAASLwoEcGxhbhgDIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzdXJlUGxhbkgAEjUKB2VyYXN1cmUYBCABKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEVyYXN1cmVIABI1CgdvdXRjb21lGAUgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXN1cmVPdXRjb21lSABCBwoFZXZlbnQiigEKE1BsYW5uZWRDb252ZXJzYXRpb24SCgoCaWQYASABKAkSEwoLb3RoZXJfdXNlcnMYAiADKAkSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSDAoEY2hhdBgEIAEoCRIUCgxzcGFyZWRfdHVybnMYBSABKA0imwEKC1BsYW5uZWRQYXJ0EhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIUCgdlbnRyaWVzGAMgASgESACIAQESDQoFd2hvbGUYBCABKAgSDgoGZXJhc2VkGAUgASgIEhMKC3NoYXJlZF93aXRoGAYgAygJEhQKDGNvbW1vbl9zcGFucxgHIAEoDUIKCghfZW50cmllcyL3AQoLRXJhc3VyZVBsYW4SNAoLb3RoZXJfcGFydHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSMQoFc3RheXMYAiADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuU3RheWluZ0NvbnRleHQSDAoEZ2FwcxgDIAMoCRIUCgxhcHBsaWNhdGlvbnMYBCADKAkSJwoaY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIYBSABKA1IAIgBARITCgtvdGhlcl91c2VycxgGIAMoCUIdChtfY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIiMQoOU3RheWluZ0NvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRILCgN3aHkYAiABKAkiVwoOQ29udGV4dEVyYXN1cmUSEgoKY29udGV4dF9pZBgBIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZSJBCg5FcmFzdXJlT3V0Y29tZRIQCghjb21wbGV0ZRgBIAEoCBIMCgRnYXBzGAIgAygJEg8KB25vdGljZXMYAyADKAkiVQoRRXhwb3J0VXNlclJlcXVlc3QSDAoEdXNlchgBIAEoCRITCgZwcmVmaXgYAiABKAlIAIgBARISCgpuYW1lc3BhY2VzGAMgAygJQgkKB19wcmVmaXgiswEKEkV4cG9ydFVzZXJSZXNwb25zZRIuCgRwbGFuGAEgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkV4cG9ydFBsYW5IABIuCgVwaWVjZRgCIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5GaWxlUGllY2VIABI0CgdvdXRjb21lGAMgASgLMiEuY29udmVyZ2UubGVkZ2VyLnYxLkV4cG9ydE91dGNvbWVIAEIHCgVldmVudCIaCgpFeHBvcnRQbGFuEgwKBGdhcHMYASADKAkiNQoJRmlsZVBpZWNlEgwKBHBhdGgYASABKAkSDAoEZGF0YRgCIAEoDBIMCgRsYXN0GAMgASgIItgBCg1FeHBvcnRPdXRjb21lEhAKCGNvbXBsZXRlGAEgASgIEgwKBGdhcHMYAiADKAkSFQoNY29udmVyc2F0aW9ucxgDIAEoDRITCgtncm91cF9jaGF0cxgEIAMoCRINCgVpdGVtcxgFIAEoDRIPCgdyZWNvcmRzGAYgASgNEjQKCGRvdWJ0ZnVsGAcgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLlN0YXlpbmdDb250ZXh0EhQKDGFwcGxpY2F0aW9ucxgIIAMoCRIPCgdub3RpY2VzGAkgAygJMogDCg5FcmFzdXJlU2VydmljZRJMCgVFcmFzZRIgLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlcXVlc3QaIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZRJ1ChJFcmFzZUNvbnZlcnNhdGlvbnMSLS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VDb252ZXJzYXRpb25zUmVxdWVzdBouLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZUNvbnZlcnNhdGlvbnNSZXNwb25zZTABEl0KCkV4cG9ydFVzZXISJS5jb252ZXJnZS5sZWRnZXIudjEuRXhwb3J0VXNlclJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuRXhwb3J0VXNlclJlc3BvbnNlMAESUgoHQ29tcGFjdBIiLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVxdWVzdBojLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * @generated from message converge.ledger.v1.EraseRequest
@@ -587,6 +587,203 @@ export const ErasureOutcomeSchema: GenMessage<ErasureOutcome> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_erasure, 13);
 
 /**
+ * As in EraseConversationsRequest. An empty user, an empty prefix, an unknown field and null in JSON are refused.
+ *
+ * @generated from message converge.ledger.v1.ExportUserRequest
+ */
+export type ExportUserRequest = Message<"converge.ledger.v1.ExportUserRequest"> & {
+  /**
+   * @generated from field: string user = 1;
+   */
+  user: string;
+
+  /**
+   * Unless set, the copy has this id's data in all applications that the caller may read.
+   *
+   * @generated from field: optional string prefix = 2;
+   */
+  prefix?: string | undefined;
+
+  /**
+   * @generated from field: repeated string namespaces = 3;
+   */
+  namespaces: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ExportUserRequest.
+ * Use `create(ExportUserRequestSchema)` to create a new message.
+ */
+export const ExportUserRequestSchema: GenMessage<ExportUserRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 14);
+
+/**
+ * A response without an event is a sign of life.
+ *
+ * @generated from message converge.ledger.v1.ExportUserResponse
+ */
+export type ExportUserResponse = Message<"converge.ledger.v1.ExportUserResponse"> & {
+  /**
+   * @generated from oneof converge.ledger.v1.ExportUserResponse.event
+   */
+  event: {
+    /**
+     * Once, before the files.
+     *
+     * @generated from field: converge.ledger.v1.ExportPlan plan = 1;
+     */
+    value: ExportPlan;
+    case: "plan";
+  } | {
+    /**
+     * @generated from field: converge.ledger.v1.FilePiece piece = 2;
+     */
+    value: FilePiece;
+    case: "piece";
+  } | {
+    /**
+     * Once, at the end. A stream without it is broken.
+     *
+     * @generated from field: converge.ledger.v1.ExportOutcome outcome = 3;
+     */
+    value: ExportOutcome;
+    case: "outcome";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message converge.ledger.v1.ExportUserResponse.
+ * Use `create(ExportUserResponseSchema)` to create a new message.
+ */
+export const ExportUserResponseSchema: GenMessage<ExportUserResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 15);
+
+/**
+ * @generated from message converge.ledger.v1.ExportPlan
+ */
+export type ExportPlan = Message<"converge.ledger.v1.ExportPlan"> & {
+  /**
+   * Those of ExportOutcome that are known so far.
+   *
+   * @generated from field: repeated string gaps = 1;
+   */
+  gaps: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ExportPlan.
+ * Use `create(ExportPlanSchema)` to create a new message.
+ */
+export const ExportPlanSchema: GenMessage<ExportPlan> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 16);
+
+/**
+ * The pieces of a file follow each other.
+ *
+ * @generated from message converge.ledger.v1.FilePiece
+ */
+export type FilePiece = Message<"converge.ledger.v1.FilePiece"> & {
+  /**
+   * Relative, and unique even without case. It has only ASCII letters, digits, "-", "." and "/".
+   *
+   * @generated from field: string path = 1;
+   */
+  path: string;
+
+  /**
+   * @generated from field: bytes data = 2;
+   */
+  data: Uint8Array;
+
+  /**
+   * @generated from field: bool last = 3;
+   */
+  last: boolean;
+};
+
+/**
+ * Describes the message converge.ledger.v1.FilePiece.
+ * Use `create(FilePieceSchema)` to create a new message.
+ */
+export const FilePieceSchema: GenMessage<FilePiece> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 17);
+
+/**
+ * For the operator. Unlike the files, it may name other people's contexts.
+ *
+ * @generated from message converge.ledger.v1.ExportOutcome
+ */
+export type ExportOutcome = Message<"converge.ledger.v1.ExportOutcome"> & {
+  /**
+   * True if there are no gaps. It says nothing about doubtful.
+   *
+   * @generated from field: bool complete = 1;
+   */
+  complete: boolean;
+
+  /**
+   * Why data of the user may be missing.
+   *
+   * @generated from field: repeated string gaps = 2;
+   */
+  gaps: string[];
+
+  /**
+   * @generated from field: uint32 conversations = 3;
+   */
+  conversations: number;
+
+  /**
+   * The conversations that also have other people's messages.
+   *
+   * @generated from field: repeated string group_chats = 4;
+   */
+  groupChats: string[];
+
+  /**
+   * Items in stores, memories, and values of state.
+   *
+   * @generated from field: uint32 items = 5;
+   */
+  items: number;
+
+  /**
+   * Log records and spans beside the conversations.
+   *
+   * @generated from field: uint32 records = 6;
+   */
+  records: number;
+
+  /**
+   * Contexts that are left out, although they may be about the person.
+   *
+   * @generated from field: repeated converge.ledger.v1.StayingContext doubtful = 7;
+   */
+  doubtful: StayingContext[];
+
+  /**
+   * The prefixes of the applications that have the conversations. In several, the id may stand for several people.
+   *
+   * @generated from field: repeated string applications = 8;
+   */
+  applications: string[];
+
+  /**
+   * The limits of this copy.
+   *
+   * @generated from field: repeated string notices = 9;
+   */
+  notices: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ExportOutcome.
+ * Use `create(ExportOutcomeSchema)` to create a new message.
+ */
+export const ExportOutcomeSchema: GenMessage<ExportOutcome> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 18);
+
+/**
  * Errors are as described for converge.context.v1.ContextService.
  *
  * @generated from service converge.ledger.v1.ErasureService
@@ -614,6 +811,17 @@ export const ErasureService: GenService<{
     methodKind: "server_streaming";
     input: typeof EraseConversationsRequestSchema;
     output: typeof EraseConversationsResponseSchema;
+  },
+  /**
+   * Streams the files of a person's copy: what an erasure of the user with related would take, decoded. It needs only the scope
+   * read. Fails with NOT_FOUND if there is no data. Servers up to version 0.5.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ErasureService.ExportUser
+   */
+  exportUser: {
+    methodKind: "server_streaming";
+    input: typeof ExportUserRequestSchema;
+    output: typeof ExportUserResponseSchema;
   },
   /**
    * Gives free space in the storage of this server back to the disk. Appends wait meanwhile. On PostgreSQL it also removes erased

@@ -1,18 +1,17 @@
 import { Code, ConnectError } from "@connectrpc/connect";
-import { explainUnimplemented, readFailure } from "./failure.js";
+import { readFailure } from "./failure.js";
 import { livelyStream } from "./lively-stream.js";
 import { failoverOf, isEnough, waitBefore } from "./retry.js";
 const silenceMs = 60_000;
 const timerMsMax = 2 ** 31 - 1;
-const explain = explainUnimplemented('the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"');
-export async function* streamErasure(stream, signal) {
+export async function* streamEvents(stream, signal) {
     signal?.throwIfAborted();
     const { timeoutMs = Infinity } = stream.policy;
     // Edge runtimes have no AbortSignal.any.
     const ended = new AbortController();
     const abort = () => ended.abort(signal?.reason);
     const expire = () => {
-        const message = `the erasure took more than ${timeoutMs} ms; repeat it to erase the rest`;
+        const message = `the ${stream.name} took more than ${timeoutMs} ms; ${stream.remedy}`;
         ended.abort(new ConnectError(message, Code.DeadlineExceeded));
     };
     const timer = timeoutMs > timerMsMax ? undefined : setTimeout(expire, timeoutMs);
@@ -25,7 +24,7 @@ export async function* streamErasure(stream, signal) {
         signal?.removeEventListener("abort", abort);
     }
 }
-async function* attempts({ open, policy, restarts }, signal) {
+async function* attempts({ name, open, explain, isProgress, policy, restarts }, signal) {
     let failover = failoverOf(policy, policy.timeoutMs);
     let failures = 0;
     let failingSinceMs = 0;
@@ -39,12 +38,12 @@ async function* attempts({ open, policy, restarts }, signal) {
                     continue;
                 hasEvents = true;
                 hasOutcome ||= event.case === "outcome";
-                gotFurther ||= event.case === "erasure" && event.value.result?.duplicate === false;
+                gotFurther ||= isProgress?.(event) === true;
                 yield event;
             }
             if (hasOutcome)
                 return;
-            throw new ConnectError("the answer ended before the erasure; repeat it", Code.Unavailable);
+            throw new ConnectError(`the answer ended before the ${name}; repeat it`, Code.Unavailable);
         }
         catch (error) {
             signal.throwIfAborted();

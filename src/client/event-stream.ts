@@ -1,18 +1,28 @@
 /**
- * The stream of EraseConversations, with the client's time limit and retries.
+ * The streams of EraseConversations and ExportUser, with the client's time limit and retries.
  *
  * @module
  */
 
 import { Code, ConnectError } from "@connectrpc/connect";
-import type { EraseConversationsResponse } from "../gen/converge/ledger/v1/erasure_pb.ts";
-import type { ErasureEvent } from "./erasure-report.ts";
-import { explainUnimplemented, readFailure } from "./failure.ts";
+import { readFailure } from "./failure.ts";
 import { livelyStream } from "./lively-stream.ts";
 import { failoverOf, isEnough, type RetryPolicy, waitBefore } from "./retry.ts";
 
-export interface ErasureStream {
-  readonly open: (signal: AbortSignal) => AsyncIterable<EraseConversationsResponse>;
+interface AnyEvent {
+  readonly case: string | undefined;
+}
+
+export interface EventStream<Event extends AnyEvent> {
+  /** Such as `erasure`, for messages. */
+  readonly name: string;
+  /** What to do after the time limit. */
+  readonly remedy: string;
+  readonly open: (signal: AbortSignal) => AsyncIterable<{ readonly event: Event }>;
+  /** Throws the failure that ends the call. */
+  readonly explain: (error: unknown) => never;
+  /** Tells if an event reports work that a repetition need not do again. */
+  readonly isProgress?: (event: Event) => boolean;
   readonly policy: RetryPolicy;
   /** True if the call is also repeated after its first event, so that events may come twice. */
   readonly restarts: boolean;
@@ -22,22 +32,18 @@ export interface ErasureStream {
 const silenceMs = 60_000;
 const timerMsMax = 2 ** 31 - 1;
 
-const explain = explainUnimplemented(
-  'the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"',
-);
-
 /** Yields the events up to the outcome, or throws. The policy's `timeoutMs` bounds all attempts together. */
-export async function* streamErasure(
-  stream: ErasureStream,
+export async function* streamEvents<Event extends AnyEvent>(
+  stream: EventStream<Event>,
   signal: AbortSignal | undefined,
-): AsyncGenerator<ErasureEvent, void> {
+): AsyncGenerator<Event, void> {
   signal?.throwIfAborted();
   const { timeoutMs = Infinity } = stream.policy;
   // Edge runtimes have no AbortSignal.any.
   const ended = new AbortController();
   const abort = (): void => ended.abort(signal?.reason);
   const expire = (): void => {
-    const message = `the erasure took more than ${timeoutMs} ms; repeat it to erase the rest`;
+    const message = `the ${stream.name} took more than ${timeoutMs} ms; ${stream.remedy}`;
     ended.abort(new ConnectError(message, Code.DeadlineExceeded));
   };
   const timer = timeoutMs > timerMsMax ? undefined : setTimeout(expire, timeoutMs);
@@ -51,10 +57,10 @@ export async function* streamErasure(
 }
 
 /** An erasure may take longer than `retryMs`, so that counts from the first failure since something was erased. */
-async function* attempts(
-  { open, policy, restarts }: ErasureStream,
+async function* attempts<Event extends AnyEvent>(
+  { name, open, explain, isProgress, policy, restarts }: EventStream<Event>,
   signal: AbortSignal,
-): AsyncGenerator<ErasureEvent, void> {
+): AsyncGenerator<Event, void> {
   let failover = failoverOf(policy, policy.timeoutMs);
   let failures = 0;
   let failingSinceMs = 0;
@@ -67,11 +73,11 @@ async function* attempts(
         if (event.case === undefined) continue;
         hasEvents = true;
         hasOutcome ||= event.case === "outcome";
-        gotFurther ||= event.case === "erasure" && event.value.result?.duplicate === false;
+        gotFurther ||= isProgress?.(event) === true;
         yield event;
       }
       if (hasOutcome) return;
-      throw new ConnectError("the answer ended before the erasure; repeat it", Code.Unavailable);
+      throw new ConnectError(`the answer ended before the ${name}; repeat it`, Code.Unavailable);
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof ConnectError) || (hasEvents && !restarts)) throw error;

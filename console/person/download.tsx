@@ -1,0 +1,93 @@
+/**
+ * The download of a person's copy. The same id may be another person in another application, so the operator chooses.
+ *
+ * @module
+ */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { save } from "../proof/save.ts";
+import { useLoaded } from "../shell/loading.ts";
+import { Problem, Text } from "../shell/parts.tsx";
+import { serverUrl } from "../shell/server.ts";
+import { applicationsOf, type Person, planErasure } from "./erasure.ts";
+
+/** A gap that is met on the way breaks the answer off. */
+const brokenText = "The download broke off: the server has stopped, or a part cannot be read.";
+
+export function Download({ person }: { readonly person: Person }): JSX.Element {
+  const { user, prefix: widest = "" } = person;
+  const { value: folders, problem } = useLoaded<string[]>(
+    async (signal) => applicationsOf(await planErasure(person, [], signal)).map(({ prefix }) => prefix),
+    [],
+  );
+  const [picked, pick] = useState<string>();
+  const chosen = folders !== undefined && folders.length < 2 ? widest : picked;
+  const option = (prefix: string, name: string): JSX.Element => (
+    <button type="button" onClick={() => pick(prefix)}>
+      <Text of={name} />
+    </button>
+  );
+  return (
+    <section class="card page" aria-label="Download">
+      <Problem text={problem} />
+      {folders === undefined && problem === undefined && <p role="status">Planning…</p>}
+      {folders !== undefined && folders.length > 1 && (
+        <p class="row">
+          From which application? The same id may be another person elsewhere.
+          {folders.filter((prefix) => prefix.length > widest.length).map((prefix) => option(prefix, prefix))}
+          {option(widest, widest === "" ? "All applications" : `All in ${widest}`)}
+        </p>
+      )}
+      {chosen !== undefined && (
+        <Copy key={chosen} person={chosen === "" ? { user } : { user, prefix: chosen }} />
+      )}
+    </section>
+  );
+}
+
+function Copy({ person }: { readonly person: Person }): JSX.Element {
+  const [allowsGaps, setAllowsGaps] = useState(false);
+  const { value: result } = useLoaded<Result>((signal) => download(person, allowsGaps, signal), [allowsGaps]);
+  if (result === undefined) return <p role="status">Making the copy…</p>;
+  if (result.problem === undefined)
+    return (
+      <p role="status">
+        The copy is saved{allowsGaps && ", but may be incomplete"}. It covers all time. Read it before you
+        hand it out: group chats, notes and the results of tools may be about other people.
+      </p>
+    );
+  return (
+    <>
+      <Problem text={result.problem} />
+      {result.mayHaveGaps === true && !allowsGaps && (
+        <p>
+          <button type="button" onClick={() => setAllowsGaps(true)}>
+            Save what can be read
+          </button>
+        </p>
+      )}
+    </>
+  );
+}
+
+interface Result {
+  readonly problem?: string;
+  readonly mayHaveGaps?: boolean;
+}
+
+async function download(person: Person, allowsGaps: boolean, signal: AbortSignal): Promise<Result> {
+  const query = new URLSearchParams({ ...person, allow_gaps: String(allowsGaps) });
+  try {
+    const answer = await fetch(`${serverUrl}/v1/export?${query}`, { signal });
+    if (answer.ok) {
+      save(`personal-data-${person.user}${allowsGaps ? "-incomplete" : ""}.zip`, await answer.blob());
+      return {};
+    }
+    const { detail, reason } = (await answer.json()) as { detail?: string; reason?: string };
+    const problem = detail ?? `The server has answered with status ${answer.status}.`;
+    return { problem, mayHaveGaps: reason === "EXPORT_INCOMPLETE" };
+  } catch {
+    return { problem: brokenText, mayHaveGaps: true };
+  }
+}

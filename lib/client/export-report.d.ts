@@ -1,0 +1,35 @@
+/**
+ * The report of a person's copy. It is for the operator: unlike the files, it may name other people's contexts.
+ *
+ * @module
+ */
+import { LedgerError } from "../core/errors.js";
+import type { ExportOutcome } from "../gen/converge/ledger/v1/erasure_pb.js";
+export interface ExportReport {
+    /** True if there are no gaps. See also `doubtful`. */
+    readonly complete: boolean;
+    readonly conversations: number;
+    /** The conversations that also have other people's messages. */
+    readonly groupChats: readonly string[];
+    /** Items in stores, memories, and values of state. */
+    readonly items: number;
+    /** Log records and spans beside the conversations. */
+    readonly records: number;
+    /** Why data of the user may be missing. */
+    readonly gaps: readonly string[];
+    /** Contexts that are left out, although they may be about the person. */
+    readonly doubtful: readonly {
+        readonly context: string;
+        readonly why: string;
+    }[];
+    /** The prefixes of the applications that have the conversations. */
+    readonly applications: readonly string[];
+    readonly notices: readonly string[];
+}
+/** All files were written, but the copy has gaps. */
+export declare class IncompleteExportError extends LedgerError {
+    readonly report: ExportReport;
+    constructor(report: ExportReport);
+}
+export declare function exportReportOf(outcome: ExportOutcome): ExportReport;
+export declare function incompleteCopyText([first, ...others]: readonly string[]): string;

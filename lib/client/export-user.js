@@ -1,0 +1,60 @@
+import { Code, ConnectError } from "@connectrpc/connect";
+import { defined } from "../core/defined.js";
+import { quote } from "../core/errors.js";
+import { streamEvents } from "./event-stream.js";
+import { exportReportOf, IncompleteExportError } from "./export-report.js";
+import { explainUnimplemented } from "./failure.js";
+import { joinBytes } from "./split-value.js";
+import { checkedNamespaces, checkTypes, requireApplications, } from "./strict-options.js";
+const optionTypes = {
+    prefix: ["string"],
+    allApplications: ["boolean"],
+    namespaces: ["object"],
+    signal: ["object", "undefined"],
+};
+const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
+const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
+const explain = explainUnimplemented("the server cannot export a person's data: it is of version 0.5.0 or older, or no ledger; update it, or check the address");
+export function exportCalls(service, policy) {
+    return {
+        async exportUser(user, write, options) {
+            if (typeof user !== "string" || typeof write !== "function")
+                throw new TypeError("exportUser needs the user's id as text, and a function that writes a file");
+            requireApplications("exportUser", options);
+            checkTypes(options, optionTypes);
+            const namespaces = checkedNamespaces(options.namespaces);
+            const request = { user, ...defined({ prefix: options.prefix, namespaces }) };
+            const events = streamEvents({
+                name: "export",
+                remedy: "allow more time",
+                open: (signal) => service.exportUser(request, { signal }),
+                explain,
+                policy,
+                restarts: false,
+            }, options.signal);
+            const written = new Set();
+            const pieces = [];
+            let report;
+            for await (const { case: kind, value } of events) {
+                if (kind === "outcome")
+                    report = exportReportOf(value);
+                if (kind !== "piece")
+                    continue;
+                pieces.push(value.data);
+                if (value.last)
+                    await write(checkedPath(value.path, written), joinBytes(pieces.splice(0)));
+            }
+            if (report === undefined || pieces.length > 0)
+                throw new ConnectError("the answer ended within a file; repeat the export", Code.Unavailable);
+            if (report.complete)
+                return report;
+            throw new IncompleteExportError(report);
+        },
+    };
+}
+function checkedPath(path, written) {
+    if (!safePath.test(path) || windowsDevice.test(path) || written.has(path.toLowerCase()))
+        throw new Error(`the server has sent the file name ${quote(path)}, which is unsafe or repeated`);
+    written.add(path.toLowerCase());
+    return path;
+}

@@ -1,0 +1,22 @@
+export function requireApplications(method, options) {
+    if ((options?.prefix !== undefined) === (options?.allApplications === true))
+        throw new TypeError(`${method} needs either the application's { prefix }, or { allApplications: true }`);
+}
+export function checkedNamespaces(namespaces) {
+    if (namespaces === undefined)
+        return undefined;
+    if (Array.isArray(namespaces) && namespaces.length > 0)
+        return [...namespaces];
+    throw new TypeError('namespaces must be a list of at least one text, such as ["users/{user}"]');
+}
+export function checkTypes(options, types) {
+    if (typeof options !== "object" || options === null)
+        throw new TypeError("the options of an erasure must be an object, such as { dryRun: true }");
+    for (const [name, value] of Object.entries(options)) {
+        const allowed = types[name];
+        if (allowed === undefined)
+            throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
+        if (!allowed.includes(typeof value))
+            throw new TypeError(`${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`);
+    }
+}

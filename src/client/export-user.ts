@@ -1,0 +1,98 @@
+/**
+ * Gets the files of a person's copy.
+ *
+ * @module
+ */
+
+import { type Client, Code, ConnectError } from "@connectrpc/connect";
+import { defined } from "../core/defined.ts";
+import { quote } from "../core/errors.ts";
+import type { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import { streamEvents } from "./event-stream.ts";
+import { type ExportReport, exportReportOf, IncompleteExportError } from "./export-report.ts";
+import { explainUnimplemented } from "./failure.ts";
+import type { RetryPolicy } from "./retry.ts";
+import { joinBytes } from "./split-value.ts";
+import {
+  type Applications,
+  checkedNamespaces,
+  checkTypes,
+  type OptionTypes,
+  requireApplications,
+} from "./strict-options.ts";
+
+export type ExportUserOptions = Applications & {
+  /** The namespaces of the user's items, such as `users/{user}`. They replace the guess from a store's words. */
+  readonly namespaces?: readonly string[];
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** Is awaited. `path` is relative, has at most one folder, and is safe on every system. */
+export type WriteFile = (path: string, data: Uint8Array) => unknown;
+
+export interface ExportCalls {
+  /**
+   * Calls `write` with each file of a person's copy. Throws NOT_FOUND if there is no data, and IncompleteExportError after the
+   * last file if something is missing. After any other error, discard the files.
+   */
+  exportUser(user: string, write: WriteFile, options: ExportUserOptions): Promise<ExportReport>;
+}
+
+const optionTypes: OptionTypes = {
+  prefix: ["string"],
+  allApplications: ["boolean"],
+  namespaces: ["object"],
+  signal: ["object", "undefined"],
+};
+
+const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
+const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
+
+const explain = explainUnimplemented(
+  "the server cannot export a person's data: it is of version 0.5.0 or older, or no ledger; update it, or check the address",
+);
+
+export function exportCalls(service: Client<typeof ErasureService>, policy: RetryPolicy): ExportCalls {
+  return {
+    async exportUser(user, write, options) {
+      if (typeof user !== "string" || typeof write !== "function")
+        throw new TypeError("exportUser needs the user's id as text, and a function that writes a file");
+      requireApplications("exportUser", options);
+      checkTypes(options, optionTypes);
+      const namespaces = checkedNamespaces(options.namespaces);
+      const request = { user, ...defined({ prefix: options.prefix, namespaces }) };
+      const events = streamEvents(
+        {
+          name: "export",
+          remedy: "allow more time",
+          open: (signal) => service.exportUser(request, { signal }),
+          explain,
+          policy,
+          restarts: false,
+        },
+        options.signal,
+      );
+      const written = new Set<string>();
+      const pieces: Uint8Array[] = [];
+      let report: ExportReport | undefined;
+      for await (const { case: kind, value } of events) {
+        if (kind === "outcome") report = exportReportOf(value);
+        if (kind !== "piece") continue;
+        pieces.push(value.data);
+        if (value.last) await write(checkedPath(value.path, written), joinBytes(pieces.splice(0)));
+      }
+      if (report === undefined || pieces.length > 0)
+        throw new ConnectError("the answer ended within a file; repeat the export", Code.Unavailable);
+      if (report.complete) return report;
+      throw new IncompleteExportError(report);
+    },
+  };
+}
+
+/** Adds the path to `written`. */
+function checkedPath(path: string, written: Set<string>): string {
+  if (!safePath.test(path) || windowsDevice.test(path) || written.has(path.toLowerCase()))
+    throw new Error(`the server has sent the file name ${quote(path)}, which is unsafe or repeated`);
+  written.add(path.toLowerCase());
+  return path;
+}

@@ -1,0 +1,62 @@
+/**
+ * The files that tell the person what a copy has and lacks. They only count what is left out, because its ids may be other people's.
+ *
+ * @module
+ */
+
+import { counted } from "../../core/counted.ts";
+import { safeJson } from "../../core/utf8.ts";
+import type { ExportOutcome } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ListedConversation } from "./chat-files.ts";
+import type { CopyFile } from "./files.ts";
+
+export function indexFilesOf(
+  user: string,
+  listed: readonly ListedConversation[],
+  outcome: ExportOutcome,
+): CopyFile[] {
+  const { complete, items, records } = outcome;
+  const [gaps, doubtful, made] = [outcome.gaps.length, outcome.doubtful.length, new Date()];
+  const index = { user, made, complete, gaps, doubtful, items, records, conversations: listed };
+  const warning = `THIS COPY IS INCOMPLETE. It has ${counted(gaps, "gap")}: data that could not be read, or that its maker\nmay not read. Ask for a new copy.\n`;
+  const readme = [
+    `The data of the user ${safeJson(user)}, copied at ${made.toISOString()}\n`,
+    ...(complete ? [] : [warning]),
+    contentsText(outcome),
+    limitsText(doubtful),
+  ];
+  return [
+    ...(complete ? [] : [{ path: "INCOMPLETE.txt", chunks: [warning] }]),
+    { path: "index.json", chunks: [`${safeJson(index)}\n`] },
+    { path: "README.txt", chunks: [readme.join("\n")] },
+  ];
+}
+
+function contentsText({ conversations, groupChats, items, records }: ExportOutcome): string {
+  const groups = `Group chats, which also have other people's messages: ${groupChats.length}.\nTheir files end in -group-chat.\n`;
+  return `In this copy
+
+  conversations/  ${counted(conversations, "conversation")}, each as text (.txt) and for programs (.json), with
+                  feedback, tool calls, subagents, and edited or retried messages
+  files/          the photos and files in these conversations, if any
+  items.json      ${counted(items, "item")} that the application remembers, if any
+  records.json    ${counted(records, "record")} from its logs, if any
+  index.json      the list of the conversations, with their titles
+
+${groupChats.length === 0 ? "There is no group chat.\n" : groups}`;
+}
+
+function limitsText(doubtful: number): string {
+  const lines = [
+    "the application's instructions to the model, its settings, and its costs",
+    "the names of those who gave feedback",
+    "technical attributes of traces",
+    "erased data, and earlier versions of items",
+    "files of which only an address is stored",
+    "data that does not name this user, or lies outside the applications that were searched",
+    ...(doubtful === 0
+      ? []
+      : [`${counted(doubtful, "place")} with data that may be this user's or somebody else's`]),
+  ];
+  return `Not in this copy\n\n${lines.map((line) => `  - ${line}\n`).join("")}`;
+}

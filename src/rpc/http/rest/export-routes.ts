@@ -1,0 +1,39 @@
+/**
+ * `GET /v1/export`: a person's copy as a zip file.
+ *
+ * @module
+ */
+
+import { flag } from "./parameters.ts";
+import type { Route } from "./routes.ts";
+
+export const exportRoutes: readonly Route[] = [
+  {
+    method: "GET",
+    template: "/v1/export",
+    operation: "ExportUser",
+    name: "exportUser",
+    summary: "Download a person's conversations, feedback and items as a zip file",
+    description:
+      "A user without data is answered with 404. A gap is answered with 503 if the plan has it. A later gap or failure breaks the answer off, so that it is no valid zip file.",
+    parameters: [
+      { name: "user", guesses: ["user_id"], description: "the user's id, as the list has it" },
+      {
+        name: "prefix",
+        description: "only conversations whose ids begin with this; without it, those of all applications",
+      },
+      {
+        name: "namespace",
+        isList: true,
+        description: "a namespace of the user's items, such as users/{user}",
+      },
+      {
+        name: "allow_gaps",
+        schema: flag,
+        description: "true: also send an incomplete copy, which has the file INCOMPLETE.txt",
+      },
+    ],
+    answers: { 200: { description: "The copy.", content: { "application/zip": undefined } } },
+    answer: async (asked) => await (await import("./export-answer.ts")).answerExport(asked),
+  },
+];

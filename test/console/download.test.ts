@@ -1,0 +1,68 @@
+import { afterAll, describe, expect, test } from "bun:test";
+import type { Page } from "playwright-core";
+import { type Files, unzipped } from "../conversations/copying.ts";
+import { turnOf } from "../conversations/erasing.ts";
+import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
+import { otlpRequestsOf } from "./recorded-traces.ts";
+import { startWithTokens } from "./signed-in.ts";
+
+const open = useChromium();
+const server = await startWithTokens();
+afterAll(() => server[Symbol.asyncDispose]());
+const { url, admin, signIn } = server;
+
+const user = "<i>a&b</i>";
+const address = `${url}/console/person?${new URLSearchParams({ user }).toString()}`;
+for (const [id, content] of Object.entries({ "acme/a": "acmeword", "clinic/b": "clinicword" }))
+  await admin.append(id, "message", { role: "user", content, user_id: user });
+await admin.addFeedback("acme/a", { thumb: "up" });
+
+async function savedBy(page: Page, button: string): Promise<[name: string, files: Files]> {
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByRole("button", { name: button, exact: true }).click(),
+  ]);
+  return [download.suggestedFilename(), await unzipped(await Bun.file(await download.path()).bytes())];
+}
+
+describe.skipIf(lacksChromium)("a person's copy in Chromium", () => {
+  test("is saved with a token that may only read, from the chosen application", async () => {
+    await using tab = await open(address);
+    const { page } = tab;
+    await signIn(page, "read:*");
+    await page.getByRole("button", { name: "Download" }).click();
+    const [name, files] = await savedBy(page, "acme/");
+    expect(name).toBe("personal-data--i-a-b-i-.zip");
+    expect(files.text()).toContain("acmeword");
+    expect(files.text()).not.toContain("clinicword");
+    await page.getByText("The copy is saved.").waitFor();
+    await expectAccessible(page, "download");
+  });
+
+  test("the plan of an erasure counts the turns of other people that stay", async () => {
+    const headers = {
+      authorization: `Bearer ${(await admin.access.issue("shop", ["append:*"])).token}`,
+      "content-type": "application/json",
+    };
+    const turns = ["one", "two", "three"].flatMap((name) =>
+      turnOf({ trace: name, conversation: "1", word: `${name}word`, user: name }),
+    );
+    for (const [signal, request] of Object.entries(otlpRequestsOf(turns)))
+      await fetch(`${url}/v1/${signal}`, { method: "POST", headers, body: JSON.stringify(request) });
+    await using tab = await open(`${url}/console/person?user=one`);
+    await signIn(tab.page, "read:*", "erase:*");
+    await tab.page.getByRole("button", { name: "Forget this person" }).click();
+    await tab.page.getByText("2 turns of other people with this id stay.").waitFor();
+    expect(await tab.page.getByText("erased too").count()).toBe(0);
+  });
+
+  test("with a gap is saved only on request, and is named incomplete", async () => {
+    await using tab = await open(address);
+    const { page } = tab;
+    await signIn(page, "read:acme/a");
+    await page.getByRole("button", { name: "Download" }).click();
+    await page.getByText("the copy is incomplete").waitFor();
+    const [name, files] = await savedBy(page, "Save what can be read");
+    expect([name.endsWith("-incomplete.zip"), files.has("INCOMPLETE.txt")]).toEqual([true, true]);
+  });
+});
