@@ -3,6 +3,7 @@ import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { ConversationSource } from "../../src/conversations/conversation.ts";
 import { pointedTrace } from "../../src/conversations/formats/otel/pointers.ts";
 import { formatOf } from "../../src/conversations/formats/recognise.ts";
+import { partListIn } from "../../src/conversations/formats/split-value.ts";
 import { isTrace } from "../payload/reading.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";
@@ -62,9 +63,19 @@ export function useShape(
     },
     [contextId, needsSample],
   );
-  context.format ??= sample && sourceOf(sample.entries);
+  // A value that `put` has split tells its format only as a whole.
+  const hasSplitValue = found.shape === undefined && entries.some((entry) => partListIn(entry) !== undefined);
+  const { value: own } = useLoaded(
+    async (signal) => {
+      const { halves = [] } = hasSplitValue ? await ledger.halves(contextId, { signal }) : {};
+      return halves.find(({ id }) => id === contextId);
+    },
+    [contextId, hasSplitValue],
+  );
+  const splitFormat = own?.id === contextId ? (own.source as ConversationSource) : undefined;
+  context.format ??= splitFormat ?? (sample && sourceOf(sample.entries));
   // A conversation is not given up for a moment while the next feed opens.
-  const staysChat = context.format !== undefined && (isAsked || !isOpen);
+  const staysChat = context.format !== undefined && (isAsked || !isOpen || splitFormat !== undefined);
   const known = found.shape ?? (staysChat ? "conversation" : undefined);
   // The context of a traced conversation has only pointers, and none of its entries is a message.
   const mayBeMessage = known === "conversation" && (context.format !== "otel" || trace !== "");

@@ -4,16 +4,17 @@
  * @module
  */
 
-import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
+import { shares } from "../core/memory-shares.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { ConversationPort, Member } from "./conversation.ts";
-import type { Conversation as Contents } from "./formats/conversation-reader.ts";
+import type { Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
 import { spansOfConversation } from "./formats/otel/messages.ts";
 import { SpanUsers } from "./formats/otel/ownership.ts";
 import type { Trace } from "./formats/otel/trace.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
+import { isPartEntry } from "./formats/split-value.ts";
 import { type Identity, type MemberOptions, membersOfKnown } from "./members.ts";
 import { readTrace } from "./read-context.ts";
 
@@ -53,14 +54,17 @@ async function* stretchesOf(
   contextId: string,
   format: Format,
 ): AsyncGenerator<Contents, void> {
-  let reader = readerOf(format);
+  const newReader = (): ConversationReader => readerOf(format, { wholeBytes: shares.wholeValuesBytes });
+  let reader = newReader();
   for await (const entry of port.entries(contextId, 0n)) {
     // The record of a running erasure would make the reader forget the users of the other entries too.
     if (erasesMetadataName in entry.metadata) continue;
     reader.add(entry);
-    if (reader.keptBytes < stretchBytes || entry.key.startsWith(partsKeyPrefix)) continue;
+    // Other entries may stand between the parts of a value, but an interrupted one never ends.
+    const bytesMax = reader.awaitsParts ? shares.conversationBytes : stretchBytes;
+    if (reader.keptBytes < bytesMax || isPartEntry(entry)) continue;
     yield reader.conversation();
-    reader = readerOf(format);
+    reader = newReader();
   }
   yield reader.conversation();
 }

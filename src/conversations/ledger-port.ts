@@ -44,6 +44,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   readonly options = {
     entries: readLimits.entries,
     bytes: Math.min(readLimits.bytes, shares.conversationBytes),
+    wholeBytes: shares.wholeValuesBytes,
     marksWithheld: true,
     pause: () => this.#call.pause(),
     hold: (bytes: number) => this.#hold(bytes),

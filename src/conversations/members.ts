@@ -6,7 +6,6 @@
 
 import { nameOf } from "../adapters/names.ts";
 import { readFailure } from "../client/failure.ts";
-import { partsKeyPrefix } from "../client/split-value.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
@@ -17,15 +16,14 @@ import {
   type ConversationPort,
   type ConversationSource,
   type Member,
-  sampleEntries,
 } from "./conversation.ts";
-import { sizeOf } from "./entry-size.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
 import { isCallWithoutTrace } from "./formats/otel/logged-calls.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
 import { firstOf } from "./formats/otel/turns/operations.ts";
-import { formatOf, frameworkOf } from "./formats/recognise.ts";
+import { formatOf } from "./formats/recognise.ts";
+import { SampleCollector } from "./formats/sample.ts";
 import { listsOnly, outerContextOf } from "./inner-ids.ts";
 import { type PointerIn, readTrace, type ReadTrace } from "./read-context.ts";
 
@@ -60,7 +58,6 @@ const tracePointers: Layout = {
     return trace === undefined ? undefined : { contextId: trace, role: "trace" };
   },
 };
-const sampleBytes = 2 ** 20;
 const layouts = (Object.keys(frameworks) as Framework[]).flatMap((source) => {
   const { layout } = frameworks[source];
   return layout === undefined ? [] : [{ source, layout }];
@@ -257,16 +254,10 @@ async function candidatesIn(
 
 /** Returns the first entries that are not erased, up to one that tells the framework. */
 export async function sampleOf(port: ConversationPort, contextId: string, isProbe = false): Promise<Entry[]> {
-  const sample: Entry[] = [];
-  let bytes = 0;
-  for await (const entry of port.entries(contextId, 0n, isProbe)) {
-    // The parts of a large value stand before the entry that has its key.
-    if (!hasContents(entry) || entry.key.startsWith(partsKeyPrefix)) continue;
-    bytes += sizeOf(entry);
-    if (sample.push(entry) === sampleEntries || bytes > sampleBytes || frameworkOf(entry) !== undefined)
-      break;
-  }
-  return sample;
+  const sample = new SampleCollector();
+  for await (const entry of port.entries(contextId, 0n, isProbe))
+    if (hasContents(entry) && !sample.add(entry)) break;
+  return sample.entries();
 }
 
 /** For a caller who may not read its owner, a member is a conversation of its own. */

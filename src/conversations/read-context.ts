@@ -17,6 +17,7 @@ import {
   ConversationReader,
   type ReadLimits,
   readLimits,
+  type ValueOptions,
 } from "./formats/conversation-reader.ts";
 import type { FormatReader, HistoryOptions } from "./formats/format-reader.ts";
 import type { Candidate } from "./formats/format.ts";
@@ -36,7 +37,7 @@ export interface ReadContext {
 }
 
 /** The limits are for all contexts together. */
-export interface ContextReadOptions extends Partial<ReadLimits> {
+export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   /** True to read no further past a limit. Otherwise CONVERSATION_TOO_LARGE is thrown. */
   readonly cutsAtLimit?: boolean;
   /** True if only members and users are wanted. Spans then have no contents, and each trace has the limits to itself. */
@@ -112,7 +113,7 @@ export class ContextReads implements ConversationPort {
     const { contexts, abridgers } = this.#progress;
     const key = `${source} ${pointerIn !== undefined} ${contextId}`;
     const progress = contexts.get(key) ?? {
-      reader: readerOf(source, { isExtract }, abridgers?.stored),
+      reader: readerOf(source, { isExtract, wholeBytes: this.#options.wholeBytes }, abridgers?.stored),
       pointers: new Map<string, Candidate>(),
     };
     await this.#advance(contextId, progress, pointerIn);
@@ -124,13 +125,14 @@ export class ContextReads implements ConversationPort {
     const other = this.#options.known;
     const known = this.#traces.get(contextId) ?? (other && other.#traces.get(contextId));
     if (known !== undefined) return known;
-    const { isOutline = false, outlineBytes = Infinity } = this.#options;
+    const { isOutline = false, outlineBytes = Infinity, wholeBytes } = this.#options;
     if (isOutline) this.#traces.clear();
     const progress: TraceProgress = this.#progress.traces.get(contextId) ?? {
       reader: newTraceReader(
         isOutline ? new SharedContents() : this.#progress.shared,
         isOutline,
         outlineBytes,
+        wholeBytes,
       ),
       pointers: new Map(),
     };
@@ -236,10 +238,10 @@ export function readTrace(port: ConversationPort, contextId: string): Promise<Re
 export function outlinePort(
   port: ConversationPort,
   apart?: string,
-  { pause, hold }: ContextReadOptions = {},
+  { pause, hold, wholeBytes }: ContextReadOptions = {},
 ): ConversationPort {
   return new ContextReads(port, "", {
-    ...defined({ pause, hold }),
+    ...defined({ pause, hold, wholeBytes }),
     isOutline: true,
     apart,
     entries: Infinity,
@@ -252,8 +254,9 @@ function newTraceReader(
   shared: SharedContents,
   isOutline: boolean,
   outlineBytes: number,
+  wholeBytes: number | undefined,
 ): ConversationReader<TraceReader> {
-  return new ConversationReader(() => new TraceReader(shared, { isOutline, outlineBytes }));
+  return new ConversationReader(() => new TraceReader(shared, { isOutline, outlineBytes }), { wholeBytes });
 }
 
 async function segmentOf(name: unknown): Promise<string | undefined> {

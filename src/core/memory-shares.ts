@@ -52,6 +52,8 @@ export function sharesOf(limitBytes: number) {
     scansBytes: share(limits.scansBytesMax, 8),
     /** What the readers keep of one conversation. Above `smallReadBytes`, one such read runs at a time. */
     conversationBytes: share(128 * MiB, 8),
+    /** The part of that up to which split values are read whole. Beyond it they are shortened. */
+    wholeValuesBytes: share(96 * MiB, 8),
     smallReadBytes: share(8 * MiB, 8),
     scanTableBytes: share(limits.scanTableBytesMax, 16),
     scanBufferBytes: share(limits.scanBufferBytesMax, 8),

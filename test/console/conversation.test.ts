@@ -31,6 +31,13 @@ async function enter(page: Page, label: string, text: string): Promise<void> {
 }
 
 describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", () => {
+  test("a chat whose only value is split is shown as one", async () => {
+    const messages = [{ role: "user", content: "What is this rash?" }];
+    await client.put("chats/photo", "messages", { messages, photo: "A".repeat(4_300_000) });
+    await using tab = await open(contextPage("chats/photo"));
+    await tab.page.locator(".message", { hasText: "What is this rash?" }).waitFor();
+  });
+
   test("a chat that is stored and traced has one page by either id", async () => {
     const [id, sample] = sampleOf({ scenario: "twins", name: "openai-agents" });
     await storeSample(server.url, sample);

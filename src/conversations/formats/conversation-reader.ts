@@ -5,18 +5,17 @@
  */
 
 import { userMetadataName } from "../../adapters/user.ts";
-import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { erasesMetadataName, erasureKey } from "../../core/erasure.ts";
-import { typeName } from "../../core/readable-payload.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { type Caveat, distinctCaveats } from "../caveat.ts";
 import { sizeOf } from "../entry-size.ts";
 import type { StoredMessage } from "../message.ts";
 import { EntryUsers, type UserEntry } from "./entry-users.ts";
 import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "./format-reader.ts";
-import { asObject, firstText } from "../../core/json-values.ts";
+import { asObject } from "../../core/json-values.ts";
 import { withTrueSpeaker } from "./speakers.ts";
+import { isPartEntry, outlineBytes, partListIn, SplitValue } from "./split-value.ts";
 import { parseJson } from "./values.ts";
 
 /** Consecutive erased entries, with the time of the first. */
@@ -55,7 +54,12 @@ export interface Conversation {
   readonly isStale: boolean;
 }
 
-interface ReaderOptions extends HistoryOptions {
+export interface ValueOptions {
+  /** A split value is shortened if the reader would otherwise keep more bytes than these. Without them it is always read whole. */
+  readonly wholeBytes?: number | undefined;
+}
+
+interface ReaderOptions extends HistoryOptions, ValueOptions {
   /** True for the entries of an adapter, whose metadata may name the user. */
   readonly hasUserMetadata?: boolean;
 }
@@ -71,14 +75,35 @@ export const readLimits: ReadLimits = { entries: 100_000, bytes: 128 * 2 ** 20 }
 
 /** The memory for the sequence of a skipped entry, or for a gap. */
 const markBytes = 32;
+/** A shortened value of this size is within the limits of the parser. */
+const shortBytesMax = 4 * 2 ** 20;
+/** Stands for a value that is too large, and no JSON. It is neither UTF-8 nor MessagePack. */
+const undecodable = Uint8Array.of(0xc1);
+
+const lacksTexts: Caveat = {
+  kind: "cut",
+  text: "a value is too large for the server's memory, and only the beginnings of its long texts and files were read: give the server more memory",
+  affectsSums: false,
+};
+
+const lacksItems: Caveat = {
+  kind: "cut",
+  text: "a value is so large that only the beginnings of its lists were read: store each message as a value of its own",
+  affectsSums: true,
+};
 
 export class ConversationReader<Format extends FormatReader = FormatReader> {
   readonly format: Format;
   readonly #newFormat: () => Format;
   readonly #options: ReaderOptions;
   readonly #recordedUsers = new EntryUsers();
-  /** The parts of split values whose last entry has not come, by their key. */
-  readonly #parts = new Map<string, Pick<Entry, "sequence" | "payload">[]>();
+  /** The split values whose last entry has not come, by the key of their parts. */
+  readonly #unfinished = new Map<string, SplitValue>();
+  /** Of the split values that have lost a part. */
+  readonly #usersOfIncomplete = new Set<string>();
+  readonly #caveats = new Set<Caveat>();
+  readonly #wholeBytes: number;
+  readonly #shortBytes: number;
   readonly #skipped: Record<Exclude<Outcome, "read">, bigint[]> = { foreign: [], unreadable: [] };
   /** Ascending, of the entries that were added with their contents. */
   readonly #sequences: number[] = [];
@@ -97,6 +122,8 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   constructor(newFormat: () => Format, options: ReaderOptions = {}) {
     this.#newFormat = newFormat;
     this.#options = options;
+    this.#wholeBytes = options.wholeBytes ?? Infinity;
+    this.#shortBytes = Math.min(this.#wholeBytes / 4, shortBytesMax);
     this.format = newFormat();
   }
 
@@ -107,6 +134,11 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
   /** The number of entries of which anything is kept. */
   get keptEntries(): number {
     return Math.max(this.#keptEntries, this.format.keptMessages ?? 0);
+  }
+
+  /** True while a split value lacks its last entry. */
+  get awaitsParts(): boolean {
+    return this.#unfinished.size > 0;
   }
 
   /** Ignores an entry that is not newer than the last one. */
@@ -144,7 +176,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       subagents: history.subagents,
       relayedCalls: history.relayedCalls,
       toolDurations: history.toolDurations,
-      caveats: distinctCaveats(caveats),
+      caveats: distinctCaveats([...caveats, ...this.#caveats]),
       size: this.#latest,
       updatedAtNs: this.#updatedAtNs,
       erased: this.#erased,
@@ -180,7 +212,10 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   /** A recorded user displaces nobody: the application may list and erase by the id in the payloads. */
   #usersOf({ users = [], owner }: History): string[] {
+    const ofParts = new Set(this.#usersOfIncomplete);
+    for (const split of this.#unfinished.values()) this.#addUsersOfParts(split, ofParts);
     const named = [...users].filter((user) => user !== undefined);
+    named.push(...[...ofParts].filter((user) => !named.includes(user)));
     if (this.#recordedUsers.size === 0) return named;
     if (named.length === 0 && owner !== undefined) named.push(owner);
     return [...new Set([...this.#recordedUsers, ...named])];
@@ -193,34 +228,58 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
     this.#gaps.push({ from: sequence, timeNs: appendedAtNs, ...begun, to: sequence });
   }
 
-  #read({ key, metadata, payload, sequence, appendedAtNs: timeNs }: Entry): Outcome {
-    if (key.startsWith(partsKeyPrefix) && metadata["part"] !== undefined) {
-      const parts = this.#parts.get(key) ?? [];
-      // A payload is a view of the whole answer that it came in.
-      parts.push({ sequence, payload: payload.slice() });
-      this.#parts.set(key, parts);
-      this.#ownBytes += payload.length;
-      return "read";
-    }
-    const whole: Pick<StoredValue, "payload" | "alsoIn"> | undefined =
-      metadata[typeName] === partListType ? this.#joined(payload) : { payload };
-    if (whole === undefined) return "unreadable";
-    const value = { key, metadata, payload: whole.payload, alsoIn: whole.alsoIn, sequence, timeNs };
+  #read(entry: Entry): Outcome {
+    const { key, metadata, payload, sequence, appendedAtNs: timeNs } = entry;
+    if (isPartEntry(entry)) return this.#addPart(entry);
+    const value = { key, metadata, payload, sequence, timeNs };
+    const list = partListIn(entry);
+    if (list === undefined) return this.#addValue(value);
+    const split = this.#unfinished.get(list.partsKey) ?? new SplitValue();
+    this.#unfinished.delete(list.partsKey);
+    this.#ownBytes -= split.keptBytes;
+    if (split.bytes === list.bytes) return this.#addSplitValue({ ...value, alsoIn: split.sequences }, split);
+    this.#addUsersOfParts(split, this.#usersOfIncomplete);
+    return "unreadable";
+  }
+
+  #addPart({ key, sequence, payload }: Entry): Outcome {
+    const split = this.#unfinished.get(key) ?? new SplitValue();
+    this.#unfinished.set(key, split);
+    const before = split.keptBytes;
+    if (this.keptBytes + payload.length > this.#wholeBytes) split.shorten(this.#shortBytes);
+    split.add(sequence, payload);
+    this.#ownBytes += split.keptBytes - before;
+    return "read";
+  }
+
+  #addValue(value: StoredValue): Outcome {
     if (this.format.keptBytes === undefined) this.#ownBytes += sizeOf(value);
     return this.format.add(value);
   }
 
-  /** Returns undefined if a part is missing. */
-  #joined(partList: Uint8Array): Pick<StoredValue, "payload" | "alsoIn"> | undefined {
-    const list = asObject(parseJson(partList));
-    const key = firstText(list["partsKey"]) ?? "";
-    const parts = this.#parts.get(key) ?? [];
-    const payload = joinBytes(parts.map((part) => part.payload));
-    this.#parts.delete(key);
-    this.#ownBytes -= payload.length;
-    return payload.length === list["bytes"]
-      ? { payload, alsoIn: parts.map(({ sequence }) => sequence) }
-      : undefined;
+  #addSplitValue(value: StoredValue, split: SplitValue): Outcome {
+    const whole = split.whole();
+    const outcome = whole && this.#addValue({ ...value, payload: whole });
+    if (outcome !== undefined && outcome !== "foreign") return outcome;
+    // The whole may have had more values than the parser takes.
+    const { json, loss } = split.short(this.#shortBytes);
+    if (outcome !== undefined && (json === undefined || loss === "none" || loss === "texts")) return outcome;
+    if (json === undefined)
+      return this.#addValue({ ...value, payload: undecodable }) === "foreign" ? "foreign" : "unreadable";
+    const shortOutcome = this.#addValue({ ...value, payload: json });
+    if (shortOutcome !== "read" || loss === "none") return shortOutcome;
+    this.#caveats.add(loss === "texts" ? lacksTexts : lacksItems);
+    // One of the lost members may name the user.
+    return loss === "members" ? "unreadable" : "read";
+  }
+
+  /** A value that lacks parts is not shown, but an erasure must find it by the user that its beginning names. */
+  #addUsersOfParts(split: SplitValue, users: Set<string>): void {
+    const { json: payload } = split.short(outlineBytes);
+    if (payload === undefined) return;
+    const format = this.#newFormat();
+    format.add({ key: "", metadata: {}, payload, sequence: this.#latest, timeNs: this.#updatedAtNs });
+    for (const user of format.history().users ?? []) if (user !== undefined) users.add(user);
   }
 
   #erase(record: Entry): void {

@@ -5,7 +5,7 @@
  */
 
 import type { Abridger } from "./abridger.ts";
-import { ConversationReader } from "./conversation-reader.ts";
+import { ConversationReader, type ValueOptions } from "./conversation-reader.ts";
 import type { HistoryOptions } from "./format-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
@@ -42,10 +42,13 @@ export function frameworkOf(entry: Sample): Framework | undefined {
 
 export function readerOf(
   format: Format | "otel",
-  options?: HistoryOptions,
+  options?: HistoryOptions & ValueOptions,
   abridger?: Abridger,
 ): ConversationReader {
-  if (format === "otel") return new ConversationReader(() => new TraceReader(new SharedContents(abridger)));
+  if (format === "otel")
+    return new ConversationReader(() => new TraceReader(new SharedContents(abridger)), {
+      wholeBytes: options?.wholeBytes,
+    });
   const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
   return new ConversationReader(() => new Reader(abridger), {
     ...options,

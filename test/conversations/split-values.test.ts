@@ -1,0 +1,142 @@
+/** Conversations whose values `put` has split. */
+
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { partListType, splitValue } from "../../src/client/split-value.ts";
+import { shares } from "../../src/core/memory-shares.ts";
+import { allRecordings } from "../console/recording.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { patienceMs } from "../support/until.ts";
+
+setDefaultTimeout(patienceMs);
+const worker = new URL("../../src/server/store-writer.ts", import.meta.url);
+const server = await startInProcessServer(worker, {});
+afterAll(() => server[Symbol.asyncDispose]());
+const client = createLedgerClient({ url: server.url });
+
+const photo = {
+  type: "file",
+  mediaType: "image/jpeg",
+  url: `data:image/jpeg;base64,${"A".repeat(4_300_000)}`,
+};
+const question = { role: "user", parts: [photo, { type: "text", text: "What is this rash?" }] };
+const answer = { role: "assistant", content: "Eczema.", usage: { input_tokens: 9, output_tokens: 2 } };
+
+async function idsOf(user: string, prefix: string): Promise<string[]> {
+  return (await client.conversations({ user, prefix })).conversations.map(({ id }) => id);
+}
+
+async function isErased(id: string): Promise<boolean> {
+  const entries = await Array.fromAsync(client.get(id));
+  return entries.slice(0, -1).every(({ erased }) => erased !== undefined);
+}
+
+function withWholeValuesBytes(wholeValuesBytes: number): Disposable {
+  const before = { ...shares };
+  Object.assign(shares, { wholeValuesBytes });
+  return { [Symbol.dispose]: () => Object.assign(shares, before) };
+}
+
+test.each([
+  ["message", { ...question, userId: "ann" }, {}],
+  ["list", { messages: [question, answer], userId: "ann" }, {}],
+  ["array", [question, answer], { userId: "ann" }],
+  ["numbers", { messages: [answer], readings: new Array(2_200_000).fill(0), userId: "ann" }, {}],
+])(
+  "a chat whose only value is a split %s is listed, and erased with its user",
+  async (name, value, metadata) => {
+    const [prefix, id] = [`${name}/`, `${name}/1`];
+    await client.put(id, "messages", value, { metadata });
+    expect(await idsOf("ann", prefix)).toEqual([id]);
+    expect((await client.conversation(id)).messages).not.toEqual([]);
+    expect(await client.eraseUser("ann", { prefix })).toMatchObject({ complete: true });
+    expect(await isErased(id)).toBe(true);
+  },
+);
+
+test("a split file, and split JSON without messages, are no conversations", async () => {
+  await client.put("files/1", "photo", new Uint8Array(4_300_000).fill(0xff), { metadata: { userId: "bo" } });
+  await client.put("files/2", "report", { userId: "bo", photo });
+  expect(await client.conversations({ user: "bo" })).toMatchObject({ conversations: [], gaps: [] });
+  await client.append("files/2", "message", { ...answer, userId: "bo" });
+  expect(await idsOf("bo", "files/")).toEqual(["files/2"]);
+});
+
+test("an interrupted put is in no list of chats, but is erased with the user that it names", async () => {
+  const value = { key: "messages", payload: { userId: "cy", messages: [question] } };
+  const entries = await Array.fromAsync(splitValue(value));
+  await client.appendBatch("interrupted/1", entries.slice(0, 2));
+  expect((await client.conversations({ prefix: "interrupted/" })).conversations).toEqual([]);
+  await client.eraseUser("someone else", { prefix: "interrupted/" });
+  expect(await isErased("interrupted/1")).toBe(false);
+  await client.eraseUser("cy", { prefix: "interrupted/" });
+  expect(await isErased("interrupted/1")).toBe(true);
+});
+
+test("a chat is listed once its put has ended, also with other entries between the parts", async () => {
+  const value = { key: "messages", payload: { messages: [question], userId: "di" } };
+  const entries = await Array.fromAsync(splitValue(value));
+  await client.appendBatch("running/1", [...entries.slice(0, 2), { key: "opened", payload: {} }]);
+  expect(await idsOf("di", "running/")).toEqual([]);
+  await client.appendBatch("running/1", entries.slice(2));
+  expect(await idsOf("di", "running/")).toEqual(["running/1"]);
+});
+
+test("a value beyond the memory is shortened, and keeps its words, tokens and user", async () => {
+  using _ = withWholeValuesBytes(2 ** 20);
+  await client.put("large/1", "messages", { messages: [question, answer], userId: "ed" });
+  const shown = JSON.stringify(await client.conversation("large/1"), (_, each: unknown) =>
+    typeof each === "bigint" ? Number(each) : each,
+  );
+  for (const text of ["What is this rash?", "Eczema.", "only the beginnings of its long texts"])
+    expect(shown).toContain(text);
+  expect(shown.length).toBeLessThan(2 ** 17);
+  expect(await client.eraseUser("ed", { prefix: "large/" })).toMatchObject({ complete: true });
+  expect(await isErased("large/1")).toBe(true);
+});
+
+test("a user's erasure is incomplete beside a chat whose user could not be read", async () => {
+  using _ = withWholeValuesBytes(2 ** 20);
+  const members = Object.fromEntries(Array.from({ length: 400_000 }, (_, at) => [`name${at}`, 0]));
+  await client.put("wide/1", "messages", { messages: [answer], ...members, userId: "flo" });
+  expect(await client.eraseUser("flo", { prefix: "wide/" }).catch(String)).toContain("wide/1");
+});
+
+// The others name entries by their sequences, which the parts would move.
+const recordings = allRecordings().filter(({ name }) => !/compacted|pruned/.test(name));
+
+test.each(recordings.map((recording) => [recording.name, recording] as const))(
+  "%s is read the same if all its values are split",
+  async (name, { entries }) => {
+    const [whole, split] = [`whole/${name}`, `split/${name}`];
+    const values = entries.map(({ key, payload, metadata }) => ({
+      key,
+      payload,
+      metadata: Object.fromEntries(
+        Object.entries(metadata).filter(([field]) => !field.startsWith("converge-ledger/")),
+      ),
+    }));
+    await client.putBatch(whole, values);
+    await client.putBatch(
+      split,
+      values.flatMap(({ key, payload, metadata }, at) => {
+        const partsKey = `parts:${at}`;
+        const parts = [payload.subarray(0, 5), payload.subarray(5)];
+        const list = { bytes: payload.length, parts: 2, partsKey, type: metadata["content-type"] };
+        return [
+          ...parts.map((part, index) => ({
+            key: partsKey,
+            payload: part,
+            metadata: { part: `${index + 1}` },
+          })),
+          { key, payload: list, metadata: { ...metadata, "content-type": partListType } },
+        ];
+      }),
+    );
+    const read = async (id: string): Promise<unknown> => {
+      const { messages, source, user } = await client.conversation(id);
+      return [source, user, messages.map(({ role, parts }) => [role, parts.length])];
+    };
+    expect(await read(split)).toEqual(await read(whole));
+  },
+);
