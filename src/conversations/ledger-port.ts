@@ -49,6 +49,7 @@ export class LedgerPort implements ConversationPort, Disposable {
     pause: () => this.#call.pause(),
     hold: (bytes: number) => this.#hold(bytes),
   };
+  readonly splitSamples = new Map<string, Entry[]>();
   readonly #call: ReadingCall;
   readonly #memory: ReadMemory;
   /** The beginning of a context tells its format and its owner, and is then read again. */
@@ -109,6 +110,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   }
 
   release(): void {
+    this.splitSamples.clear();
     this.#dropFirstPages();
     this.#memory.release();
   }

@@ -254,10 +254,17 @@ async function candidatesIn(
 
 /** Returns the first entries that are not erased, up to one that tells the framework. */
 export async function sampleOf(port: ConversationPort, contextId: string, isProbe = false): Promise<Entry[]> {
-  const sample = new SampleCollector();
+  const known = port.splitSamples?.get(contextId);
+  if (known !== undefined) return known;
+  const collector = new SampleCollector();
   for await (const entry of port.entries(contextId, 0n, isProbe))
-    if (hasContents(entry) && !sample.add(entry)) break;
-  return sample.entries();
+    if (hasContents(entry) && !collector.add(entry)) break;
+  const sample = collector.entries();
+  if (collector.hasParts) {
+    port.splitSamples?.clear();
+    port.splitSamples?.set(contextId, sample);
+  }
+  return sample;
 }
 
 /** For a caller who may not read its owner, a member is a conversation of its own. */

@@ -96,6 +96,10 @@ export class ContextReads implements ConversationPort {
     return this.#kept.bytes;
   }
 
+  get splitSamples(): ConversationPort["splitSamples"] {
+    return this.#port.splitSamples;
+  }
+
   entries(contextId: string, after: bigint, isProbe?: boolean): AsyncIterable<Entry> {
     return this.#port.entries(contextId, after, isProbe);
   }

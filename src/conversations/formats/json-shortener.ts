@@ -183,12 +183,17 @@ export class JsonShortener {
 
   /** Returns the index of the next byte. */
   #skipString(bytes: Uint8Array, from: number): number {
-    let at = this.#escape === 0 ? from : from + 1;
-    while (at < bytes.length && bytes[at] !== quote) at += bytes[at] === backslash ? 2 : 1;
-    this.#escape = at > bytes.length ? -1 : 0;
-    if (at >= bytes.length) return bytes.length;
-    this.#closeString();
-    return at + 1;
+    for (let start = this.#escape === 0 ? from : from + 1; ;) {
+      const end = quoteIndex(bytes, start);
+      let unescaped = end;
+      while (unescaped > start && bytes[unescaped - 1] === backslash) unescaped -= 1;
+      this.#escape = (end - unescaped) % 2 === 0 ? 0 : -1;
+      if (end === bytes.length) return end;
+      start = end + 1;
+      if (this.#escape !== 0) continue;
+      this.#closeString();
+      return start;
+    }
   }
 
   #closeString(): void {
@@ -207,4 +212,12 @@ export class JsonShortener {
   #lose(loss: Loss): void {
     if (losses.indexOf(loss) > losses.indexOf(this.#loss)) this.#loss = loss;
   }
+}
+
+/** Returns the length if there is no further quotation mark. A native search pays only in a long text. */
+function quoteIndex(bytes: Uint8Array, from: number): number {
+  const near = Math.min(from + 32, bytes.length);
+  for (let at = from; at < near; at += 1) if (bytes[at] === quote) return at;
+  const far = bytes.indexOf(quote, near);
+  return far === -1 ? bytes.length : far;
 }

@@ -16,6 +16,7 @@ const sampleBytes = 2 ** 20;
 const splitChatsMax = 4;
 
 export class SampleCollector {
+  hasParts = false;
   readonly #entries: Entry[] = [];
   /** The values whose last entry has not come, each with its first part, by the key of the parts. */
   readonly #unfinished = new Map<string, { readonly first: Entry; readonly value: SplitValue }>();
@@ -52,6 +53,7 @@ export class SampleCollector {
 
   #addPart(entry: Entry): void {
     const { key, sequence, payload, metadata } = entry;
+    this.hasParts = true;
     if (metadata["part"] === "1") {
       const value = new SplitValue();
       value.shorten(outlineBytes);
