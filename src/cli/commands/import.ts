@@ -2,11 +2,14 @@ import { quote } from "../../core/errors.ts";
 import { delimiters } from "../../search/scan/output/csv.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
+import type { CheckedSources } from "../import/check/check-sources.ts";
 import type { Totals } from "../import/import-source.ts";
 import { describeSource, type Source } from "../import/source.ts";
+import { readInput } from "../input.ts";
 import { notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { Progress } from "../progress.ts";
+import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 const grammar = {
@@ -38,7 +41,7 @@ const grammar = {
     },
     "--user-role <NAMES>": { help: "the speakers that are the user, separated by commas", parse: namesOf },
     "--assistant-role <NAMES>": { help: "the speakers that answer, separated by commas", parse: namesOf },
-    "--dry-run": "say what the input would become; stores nothing, and needs no server",
+    "--dry-run": "say what the input would become, and check it if a server answers; stores nothing",
     "--format <FORMAT>": { help: "recognised unless given", choices: ["jsonl", "json", "csv"] },
     "--shape <SHAPE>": {
       help: "the meaning of a record; recognised unless given",
@@ -79,6 +82,8 @@ Examples:
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
 Chat tables, the exports of ChatGPT and Claude (also as zip files), those of Open WebUI and Langfuse, OTLP JSON files, ShareGPT files, transcripts of Claude Code, Codex and Gemini CLI, and the output of dump get contexts and keys of their own.
 
+If chats would land in the conversation of another user, nothing is stored: give each source of chats its own --prefix.
+
 Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`,
 } as const satisfies Grammar;
 
@@ -94,8 +99,15 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     throw new UsageError("--source names one input; import the files one by one");
   const { unzipped } = await import("../import/read/zip-export.ts");
   const sources: Source[] = [];
-  for (const path of files.length === 0 ? ["-"] : files)
-    sources.push(...(await unzipped(await describeSource(path, options.source))));
+  const { Spool } = await import("../import/check/spool.ts");
+  using spools = new DisposableStack();
+  for (const path of files.length === 0 ? ["-"] : files) {
+    const source = await describeSource(path, options.source);
+    if (source.realPath !== "") sources.push(...(await unzipped(source)));
+    else sources.push({ ...source, spool: spools.use(new Spool(readInput(io, path))) });
+  }
+  const checked = await checkFirst(session, options, sources);
+  for (const { spool } of sources) spool?.stopKeeping();
   const { importSource } = await import("../import/import-source.ts");
   const { ContextIndexes } = await import("../import/context-index.ts");
   const { ErasureFinder } = await import("../import/erased/erasure-finder.ts");
@@ -110,8 +122,8 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
   const totals: Totals = { added: 0, present: 0, contexts: new Set() };
   try {
     await using progress = new Progress(io.stderr, totalBytes(sources));
-    for (const source of sources)
-      await importSource({ session, options, progress, totals, report, indexes, erasures, appender }, source);
+    const run = { session, options, progress, totals, report, indexes, erasures, appender, ...checked };
+    for (const source of sources) await importSource(run, source);
   } catch (error) {
     const { added, present } = totals;
     const message = `stopped with ${countsText(totals)}; run the command again to continue`;
@@ -121,6 +133,8 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     throw error;
   } finally {
     await appender.printNotices(session);
+    const { uncheckedText } = checked.check;
+    if (uncheckedText !== undefined) await notify(session, "unchecked", escapeText(uncheckedText));
   }
   const { added, present, contexts } = totals;
   if (io.memory !== undefined && !dryRun)
@@ -135,6 +149,16 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     : (dryRun ? `dry run, nothing stored: ${countText(added)}` : countsText(totals)) + contextsText(contexts);
   await io.stdout.write(`${summary}\n`);
 });
+
+async function checkFirst(
+  session: Session,
+  options: ImportOptions,
+  sources: Source[],
+): Promise<CheckedSources> {
+  const { checkSources } = await import("../import/check/check-sources.ts");
+  await using progress = new Progress(session.io.stderr, totalBytes(sources));
+  return await checkSources({ session, options, progress }, sources);
+}
 
 function namesOf(text: string, before: string[] = []): string[] {
   return [...before, ...text.split(",")];

@@ -15,9 +15,12 @@ import type { Progress } from "../progress.ts";
 import { isCallError, type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 import { BatchSender, type FailedBatch } from "./batch-sender.ts";
+import type { CheckedSources } from "./check/check-sources.ts";
+import { type Input, isChecked } from "./check/claims.ts";
+import { CollisionError } from "./check/target-check.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
-import { EntryMaker, placeKey, unreadableTimeText } from "./entry-maker.ts";
+import { EntryMaker, type ImportedEntry, placeKey, unreadableTimeText } from "./entry-maker.ts";
 import type { ErasureFinder } from "./erased/erasure-finder.ts";
 import { hasEntries, isStored } from "./is-stored.ts";
 import { peek } from "./read/peek.ts";
@@ -31,6 +34,7 @@ import {
   isExportedChat,
 } from "../../conversations/formats/plain/import.ts";
 import { openWebUiChatOf } from "../../conversations/formats/plain/open-webui-import.ts";
+import type { Draft } from "../../conversations/formats/import-shape.ts";
 import { Fields } from "../../conversations/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { ImportReport } from "./report.ts";
@@ -45,8 +49,6 @@ import { isTelemetryShape, telemetryShapeOf } from "./telemetry/requests.ts";
 /** How far an input is read for a first chat that has messages. */
 const emptyChatsLengthMax = 1024 * 1024;
 
-const dryWriter: Pick<RecordWriter, "write"> = { write: (_, entries) => Promise.resolve(entries.length) };
-
 /** Of all sources of one command. */
 export interface Totals {
   added: number;
@@ -54,10 +56,22 @@ export interface Totals {
   readonly contexts: Set<string>;
 }
 
-export interface ImportRun {
+/** What it takes to read the inputs. */
+export interface InputRun {
   readonly session: Session;
   readonly options: ImportOptions;
   readonly progress: Progress;
+  /** True to tell nothing, because the inputs will be read again. */
+  readonly isQuiet?: boolean;
+}
+
+export interface EntryTaker {
+  readonly isDone: () => boolean;
+  readonly take: (entry: ImportedEntry, draft: Draft, line: number) => Promise<void> | void;
+  readonly tellOnce?: (notice: string, line: number, message: string) => Promise<void>;
+}
+
+export interface ImportRun extends InputRun, CheckedSources {
   readonly totals: Totals;
   readonly report: ImportReport;
   readonly indexes: ContextIndexes;
@@ -74,11 +88,17 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
     run.indexes,
     isFile ? (contextId) => run.erasures.find(contextId, source.realPath) : undefined,
   );
+  let arriving: Input | undefined;
+  const write: RecordWriter["write"] = async (contextId, entries, signal) => {
+    if (arriving !== undefined) await run.check.checkBatch(arriving, contextId, entries);
+    return run.options.dryRun === true ? entries.length : await writer.write(contextId, entries, signal);
+  };
   // A pipe may stay silent for long, and the failure must not wait for its next line.
-  const sender = new BatchSender(run.options.dryRun === true ? dryWriter : writer, session.signal, () =>
-    session.io.stdin.close(),
-  );
-  const readFault = await queueEntries(run, source, sender).then(() => undefined, asError);
+  const sender = new BatchSender({ write }, session.signal, () => session.io.stdin.close());
+  const onChats = (sourceId: string): void => {
+    if (run.unchecked.has(source)) arriving = { label: source.label, sourceId };
+  };
+  const readFault = await queueEntries(run, source, sender, onChats).then(() => undefined, asError);
   await sender.drain();
   totals.added += sender.added;
   totals.present += sender.present;
@@ -94,10 +114,15 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
   throw isExplained ? readFault : new InputError(source.path, readFault);
 }
 
-async function queueEntries(run: ImportRun, source: Source, sender: BatchSender): Promise<void> {
-  const { session, options, totals } = run;
-  const input = await recordsOf(run, source);
-  const recognized = await recognizeWithTables(run, source, input);
+/** `onChats` is called before the first entry of an input whose conversations need a check. */
+async function queueEntries(
+  run: ImportRun,
+  source: Source,
+  sender: BatchSender,
+  onChats: (sourceId: string) => void,
+): Promise<void> {
+  const { totals } = run;
+  const recognized = await recognizeWithTables(run, source, await recordsOf(run, source));
   if (recognized === undefined) return await tell(run, "empty", `${source.label} has no records`);
   const told = new Set<string>();
   const tellOnce = async (notice: string, line: number, message: string): Promise<void> => {
@@ -106,37 +131,72 @@ async function queueEntries(run: ImportRun, source: Source, sender: BatchSender)
     await tell(run, notice, `${source.label}, line ${line}: ${message}`);
   };
   if ("telemetryShape" in recognized) return await importTelemetry(run, recognized, tellOnce);
-  const maker = new EntryMaker(recognized.sourceId, options);
+  let isFirst = true;
+  await readEntries(run, recognized, {
+    tellOnce,
+    isDone: () => sender.failure !== undefined,
+    async take(entry, draft, line) {
+      if (isFirst && isChecked(draft, entry)) onChats(recognized.sourceId);
+      isFirst = false;
+      run.report.addEntry(entry, draft, source.label, line);
+      if (!totals.contexts.has(entry.contextId)) totals.contexts.add(Buffer.from(entry.contextId).toString());
+      await sender.push({ entry, line });
+      if (draft.isUnlinked === true) await tellOnce("unlinked", line, unlinkedText);
+    },
+  });
+}
+
+/** Throws {@link LineError} at a bad record. */
+export async function readEntries(
+  run: InputRun,
+  recognized: Recognized,
+  { isDone, take, tellOnce }: EntryTaker,
+): Promise<void> {
+  const maker = new EntryMaker(recognized.sourceId, run.options);
   let keepsSpaces: boolean | undefined;
+  let hasToldTime = false;
   for await (const record of recognized.records) {
     keepsSpaces ??= await hasSpacedContexts(run, recognized, record);
     const { line, notice } = record;
     const json = keepsSpaces ? (record.formerJson ?? record.json) : record.json;
     const formerJson = keepsSpaces ? undefined : record.formerJson;
-    if (sender.failure !== undefined || session.signal.aborted) return;
-    if (notice !== undefined) await tellOnce(notice.name, line, notice.message);
+    if (isDone() || run.session.signal.aborted) return;
+    if (notice !== undefined) await tellOnce?.(notice.name, line, notice.message);
     try {
-      for (const draft of recognized.shape(json)) {
-        const entry = maker.make(draft, draft.formerJson ?? formerJson);
-        run.report.addEntry(entry, draft, source.label, line);
-        if (!totals.contexts.has(entry.contextId))
-          totals.contexts.add(Buffer.from(entry.contextId).toString());
-        await sender.push({ entry, line });
-        if (draft.isUnlinked === true) await tellOnce("unlinked", line, unlinkedText);
-      }
+      for (const draft of recognized.shape(json))
+        await take(maker.make(draft, draft.formerJson ?? formerJson), draft, line);
     } catch (error) {
       throw new LineError(line, asError(error).message, { cause: error });
     }
-    if (told.has("time") || maker.unreadableTime === undefined) continue;
+    if (hasToldTime || maker.unreadableTime === undefined) continue;
+    hasToldTime = true;
     const cause = unreadableTimeText(maker.unreadableTime);
-    await tellOnce("time", line, `${cause}. Such records are stored without meta.time`);
+    await tellOnce?.("time", line, `${cause}. Such records are stored without meta.time`);
   }
+}
+
+/** For a source that is no transcript, and that may not be read to its end. `recognized` is undefined if it has no records. */
+export async function withRecognized<Result>(
+  run: InputRun,
+  source: Source,
+  use: (recognized: Recognized | Telemetry | undefined) => Promise<Result>,
+): Promise<Result> {
+  await using bytes = countedBytes(run, source);
+  return await use(await recognizeWithTables(run, source, plainRecordsOf(run, source, bytes)));
 }
 
 async function recordsOf(run: ImportRun, source: Source): Promise<AsyncIterable<SourceRecord>> {
   if (await isTranscript(run, source))
     return transcriptRecords(run, source, (notice, message) => tell(run, notice, message));
-  return readRecords(countedBytes(run, source), source.path, run.options, () =>
+  return plainRecordsOf(run, source, countedBytes(run, source));
+}
+
+function plainRecordsOf(
+  run: InputRun,
+  source: Source,
+  bytes: AsyncIterable<Uint8Array>,
+): AsyncIterable<SourceRecord> {
+  return readRecords(bytes, source.path, run.options, () =>
     tell(
       run,
       "encoding",
@@ -146,7 +206,7 @@ async function recordsOf(run: ImportRun, source: Source): Promise<AsyncIterable<
 }
 
 async function recognizeWithTables(
-  run: ImportRun,
+  run: InputRun,
   source: Source,
   input: AsyncIterable<SourceRecord>,
 ): Promise<Recognized | Telemetry | undefined> {
@@ -174,7 +234,7 @@ async function recognizeWithTables(
 
 /** Returns undefined for any other input, and `plain` for telemetry that stays plain records, as version 0.4.0 stored it. */
 async function recognizeTelemetry(
-  run: ImportRun,
+  run: InputRun,
   source: Source,
   plain: Recognized,
   first: string,
@@ -202,7 +262,7 @@ async function recognizeTelemetry(
 
 /** Tells if an export of the same name, from any folder and with any beginning, is stored as plain records. An erased one may have been. */
 async function hasPlainExport(
-  { session, options }: ImportRun,
+  { session, options }: InputRun,
   { stem }: Source,
   isAlike: (json: string) => boolean,
 ): Promise<boolean> {
@@ -219,7 +279,7 @@ function isOpenWebUiChat(json: string): boolean {
 
 /** Version 0.3.0 stored each chat of ChatGPT or ShareGPT, and each line of Codex or Gemini CLI, as a plain record. */
 async function recognizeWithChats(
-  run: ImportRun,
+  run: InputRun,
   source: Source,
   input: AsyncIterable<SourceRecord>,
 ): Promise<Recognized | undefined> {
@@ -263,7 +323,7 @@ function hasPlainFlags(options: ImportOptions): boolean {
 
 /** Tells if the flags are for plain records, or an earlier import has stored the input as such. */
 async function staysPlain(
-  { session, options }: ImportRun,
+  { session, options }: InputRun,
   { stem }: Source,
   { sourceId }: Recognized,
 ): Promise<boolean> {
@@ -278,7 +338,7 @@ async function staysPlain(
 
 /** Tells if version 0.3.0 began this import, and named contexts after cells as they are written. Other names would double it. */
 async function hasSpacedContexts(
-  { session, options }: ImportRun,
+  { session, options }: InputRun,
   { sourceId }: Recognized,
   { json, formerJson }: SourceRecord,
 ): Promise<boolean> {
@@ -291,10 +351,10 @@ async function hasSpacedContexts(
 }
 
 async function* countedBytes(
-  { session, progress }: ImportRun,
+  { session, progress }: InputRun,
   source: Source,
 ): AsyncGenerator<Uint8Array, void> {
-  for await (const bytes of source.unzip?.() ?? readInput(session.io, source.path)) {
+  for await (const bytes of source.unzip?.() ?? source.spool?.bytes() ?? readInput(session.io, source.path)) {
     await progress.add(bytes.length);
     yield bytes;
   }
@@ -305,6 +365,7 @@ async function explainFailure(
   source: Source,
   { batch, error }: FailedBatch,
 ): Promise<unknown> {
+  if (error instanceof CollisionError) return error;
   const failure = isCallError(error) ? readFailure(error) : undefined;
   const refusedKey = failure?.value?.replace(/#\d+$/, "");
   const refused = batch.find(({ entry }) => entry.idempotencyKey === refusedKey) ?? batch[0];
@@ -323,7 +384,12 @@ async function explainFailure(
   return error;
 }
 
-async function tell({ session, progress }: ImportRun, notice: string, message: string): Promise<void> {
+async function tell(
+  { session, progress, isQuiet }: InputRun,
+  notice: string,
+  message: string,
+): Promise<void> {
+  if (isQuiet === true) return;
   await progress.clear();
   await notify(session, notice, escapeText(message));
 }

@@ -10,11 +10,14 @@ type Reading = Pick<Session, "client" | "signal">;
 
 /** Tells if a context has an entry with the idempotency key; false if the caller may not read it. */
 export function isStored(reading: Reading, contextId: string, idempotencyKey: string): Promise<boolean> {
+  return hasEntries(reading, contextId, storedAs(contextId, idempotencyKey));
+}
+
+/** Returns the test for the entry with an idempotency key, erased or not. */
+export function storedAs(contextId: string, idempotencyKey: string): (entry: LedgerEntry) => boolean {
   const id = idempotentId(contextId, idempotencyKey, hasher);
   const ids = [id, erasedId(id, hasher)];
-  return hasEntries(reading, contextId, (entry) =>
-    ids.includes(entry.erased === undefined ? entry.id : hex(entry.erased.retryHash)),
-  );
+  return (entry) => ids.includes(entry.erased === undefined ? entry.id : hex(entry.erased.retryHash));
 }
 
 /** Erased entries count. Returns false if the caller may not read the context. */

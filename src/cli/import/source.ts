@@ -1,6 +1,7 @@
 import { realpath, stat } from "node:fs/promises";
 import { parse } from "node:path";
 import { InputError } from "../errors.ts";
+import type { Spool } from "./check/spool.ts";
 
 /** A file, or standard input. */
 export interface Source {
@@ -18,6 +19,8 @@ export interface Source {
   readonly bytes: number | undefined;
   /** Gives the bytes of a file within the zip file at `path`. */
   readonly unzip?: () => AsyncIterable<Uint8Array>;
+  /** Has the bytes of a pipe. */
+  readonly spool?: Spool;
 }
 
 /** `givenName` takes the place of the real path as the name. Throws {@link InputError}. */

@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { badLine, TranscriptFile, unfinishedLine } from "../hook/transcript-file.ts";
 import { outputFolderOf } from "../hook/transcript-paths.ts";
-import type { ImportRun } from "./import-source.ts";
+import type { ImportRun, InputRun } from "./import-source.ts";
 import type { SourceRecord } from "./read/record.ts";
 import type { Source } from "./source.ts";
 import { hasRecordFlags } from "./tables/recognize-table.ts";
@@ -18,7 +18,7 @@ type Tell = (notice: string, message: string) => Promise<void>;
 
 /** False also if the flags or an earlier import ask for another reading. */
 export async function isTranscript(
-  { session, options }: ImportRun,
+  { session, options }: InputRun,
   { realPath, unzip }: Source,
 ): Promise<boolean> {
   const { shape = "agent", format = "jsonl", encoding, prefix, dryRun } = options;

@@ -141,7 +141,7 @@ test("without a column for conversations, users stay apart", async () => {
   expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes", "u2 user:Ho"]);
 });
 
-test("another user in a stored conversation causes a warning", async () => {
+test("another user in a stored conversation is refused", async () => {
   const desk = new Desk();
   await desk.import(`${header} / ${rows}`);
   expect(await desk.import(`${header} / 7,u2,Customer,Ho`)).toContain("another user");

@@ -36,6 +36,8 @@ export interface Recognized {
   /** Follows from the name of the source and its beginning, so it stays the same while the source grows. */
   readonly sourceId: string;
   readonly records: AsyncIterable<SourceRecord>;
+  /** True if the first record comes only once the input has ended. */
+  readonly isReadToEnd?: boolean;
 }
 
 /** The places where earlier versions may have stored an input. */

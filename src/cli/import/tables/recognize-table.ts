@@ -96,7 +96,7 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
         `${source.label}: the rows of an earlier import keep their order, roles and users, as in ${quote(earlier.contextId)}; to read them anew, import with another --prefix and erase the earlier conversations`,
       );
   }
-  return { ...usual, shape: (json) => reader.draftsOf(json), records: records(first) };
+  return { ...usual, shape: (json) => reader.draftsOf(json), records: records(first), isReadToEnd: !isLive };
 }
 
 /** For rows with `role` and `content`, `--shape messages` says nothing new. */

@@ -1,15 +1,15 @@
 /** Conversations whose values `put` has split. */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { createLedgerClient } from "../../src/client/index.ts";
-import { partListType, splitValue } from "../../src/client/split-value.ts";
-import { shares } from "../../src/core/memory-shares.ts";
-import { allRecordings } from "../console/recording.ts";
-import { startInProcessServer } from "../support/in-process-server.ts";
-import { patienceMs } from "../support/until.ts";
+import { createLedgerClient } from "../../../src/client/index.ts";
+import { partListType, splitValue } from "../../../src/client/split-value.ts";
+import { shares } from "../../../src/core/memory-shares.ts";
+import { allRecordings } from "../../console/recording.ts";
+import { startInProcessServer } from "../../support/in-process-server.ts";
+import { patienceMs } from "../../support/until.ts";
 
 setDefaultTimeout(patienceMs);
-const worker = new URL("../../src/server/store-writer.ts", import.meta.url);
+const worker = new URL("../../../src/server/store-writer.ts", import.meta.url);
 const server = await startInProcessServer(worker, {});
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });

@@ -1,0 +1,132 @@
+/**
+ * Tells whether the entries of an import would land in somebody else's conversation.
+ *
+ * @module
+ */
+
+import { clientPort } from "../../../conversations/client-port.ts";
+import { usersOf } from "../../../conversations/conversation-users.ts";
+import { type ConversationPort, sampleEntries } from "../../../conversations/conversation.ts";
+import { conversationKey, messageKeyOf } from "../../../conversations/formats/plain/import.ts";
+import { readerOf } from "../../../conversations/formats/recognise.ts";
+import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { identify } from "../../../conversations/members.ts";
+import { outlinePort } from "../../../conversations/read-context.ts";
+import { isJsonText, utf8Of } from "../../../core/readable-payload.ts";
+import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
+import type { Session } from "../../session.ts";
+import { placeKey } from "../entry-maker.ts";
+import { hasEntries, isStored, storedAs } from "../is-stored.ts";
+import { addToOpening, type Claim, formOf } from "./claims.ts";
+
+export interface Target {
+  readonly contextId: string;
+  readonly claims: readonly Claim[];
+  /** As in `Claims`. */
+  readonly forms: ReadonlySet<string>;
+  /** True if a flag names this context for all entries, so that it is meant to collect those of several imports. */
+  readonly isChosen: boolean;
+}
+
+type Reading = Pick<Session, "client" | "signal">;
+
+interface Stored {
+  readonly users: readonly string[];
+  readonly opening: readonly number[];
+  readonly isImported: boolean;
+}
+
+/** Returns why the inputs collide with each other, if they do. */
+export function collisionOfInputs({ claims, isChosen }: Target): string | undefined {
+  const [first, ...later] = isChosen ? [] : claims.filter(({ users }) => users.length > 0);
+  const known = new Set(first?.users);
+  for (const { users, input } of later) {
+    if (!users.some((user) => known.has(user)))
+      return `${first?.input.label} and ${input.label} give it to different users`;
+    for (const user of users) known.add(user);
+  }
+  return undefined;
+}
+
+/** Returns why the inputs collide with what is stored, if they do. Rejects with the failure of a call. */
+export async function collisionWithStored(reading: Reading, target: Target): Promise<string | undefined> {
+  const { contextId, claims, isChosen } = target;
+  if (!claims.some(({ users, mayShareId }) => users.length > 0 || mayShareId)) return undefined;
+  const stored = await readStored(reading, target);
+  if (stored === undefined || (isChosen && stored.isImported)) return undefined;
+  for (const claim of claims) {
+    const { sourceId } = claim.input;
+    if (claim.users.length > 0 && stored.users.length > 0) {
+      if (!hasSameUsers(stored, claim) && !(await isErased(reading, contextId, claim)))
+        return "it belongs to another user";
+    } else if (claim.mayShareId && !stored.isImported && !beginAlike(stored.opening, claim.opening))
+      if (!(await isStored(reading, contextId, placeKey(sourceId, 1))))
+        return "an application has stored a chat there, which begins otherwise";
+  }
+  return undefined;
+}
+
+/** A further user may join only a conversation that is known to be the same. */
+function hasSameUsers(stored: Stored, { users, opening }: Claim): boolean {
+  const known = users.filter((user) => stored.users.includes(user));
+  if (known.length === 0 || known.length === users.length) return known.length > 0;
+  return stored.isImported || beginAlike(stored.opening, opening);
+}
+
+/** A greeting alone may be that of every chat. */
+function beginAlike(one: readonly number[], other: readonly number[]): boolean {
+  const common = one.slice(0, other.length);
+  return common.every((each, at) => each === other[at]) && common.some((each) => each > 0);
+}
+
+/** Erased entries are not imported again, so it does no harm if another user has the id by now. */
+async function isErased(reading: Reading, contextId: string, { input, entries }: Claim): Promise<boolean> {
+  const isLast = storedAs(contextId, placeKey(input.sourceId, entries));
+  return await hasEntries(reading, contextId, (entry) => entry.erased !== undefined && isLast(entry));
+}
+
+/** Returns undefined unless the context is a conversation, or a part of one. Most take one call. */
+async function readStored({ client, signal }: Reading, target: Target): Promise<Stored | undefined> {
+  const { contextId } = target;
+  const head = await Array.fromAsync(client.get(contextId, { limit: sampleEntries, signal }));
+  if (head.length === 0) return undefined;
+  const port = outlinePort(withHead(clientPort(client, { signal }), contextId, head));
+  const identity = await identify(port, contextId);
+  if (identity === undefined) return undefined;
+  const reader = readerOf(identity.source);
+  for (const entry of head) reader.add(entry);
+  const first = head.find(({ erased }) => erased === undefined);
+  return {
+    users: await usersOf(port, identity),
+    opening: addToOpening([], reader.conversation().messages),
+    isImported: identity.source === "plain" && first !== undefined && looksImported(first, target),
+  };
+}
+
+function withHead(port: ConversationPort, contextId: string, head: readonly Entry[]): ConversationPort {
+  return {
+    contexts: (prefix) => port.contexts(prefix),
+    async *entries(id, after, isProbe) {
+      if (id !== contextId || after !== 0n) return yield* port.entries(id, after, isProbe);
+      yield* head;
+      const last = head[sampleEntries - 1];
+      if (last !== undefined) yield* port.entries(id, last.sequence);
+    },
+  };
+}
+
+/**
+ * An entry does not say that another input has stored it. But an import takes the role as the key, and keeps the cell with the id of
+ * the conversation.
+ */
+function looksImported(entry: Entry, { contextId, forms, isChosen }: Target): boolean {
+  if (forms.has(formOf(entry))) return true;
+  const json = utf8Of(entry.payload) ?? "";
+  const fields = new Fields(isJsonText(json) ? json : "");
+  if (![conversationKey, "record", messageKeyOf(fields)].includes(entry.key)) return false;
+  const namesContext = (name: string): boolean => {
+    const text = fields.text(name)?.trim() ?? "";
+    return text !== "" && contextId.endsWith(text);
+  };
+  return isChosen || fields.members.keys().some(namesContext);
+}
