@@ -81,16 +81,16 @@ test.each([
   const desk = new Desk();
   await desk.chat("7", user);
   for (const flags of [["--dry-run"], []])
-    expect<unknown>(
-      await desk.import({ "first.csv": table("1,cy,Customer,Hi"), [name]: text }, ...flags),
-    ).toEqual(refusal(`/7" \\(.*${words}`));
+    expect(await desk.import({ "first.csv": table("1,cy,Customer,Hi"), [name]: text }, ...flags)).toEqual(
+      refusal(`/7" \\(.*${words}`),
+    );
   expect(await desk.sizes()).toEqual({ 7: 1 });
 });
 
 test("a framework's chat gets no rows", async () => {
   const desk = new Desk();
   await store(client, "langgraph-python", `${desk.prefix}7`, "fern");
-  expect<unknown>(await desk.import({ "a.csv": tickets })).toEqual(refusal('/7"'));
+  expect(await desk.import({ "a.csv": tickets })).toEqual(refusal('/7"'));
 });
 
 test("--context collects the chats of imports, but joins no live chat of another user", async () => {
@@ -98,12 +98,12 @@ test("--context collects the chats of imports, but joins no live chat of another
   await desk.chat("live", "ann");
   const of = (user: string): Record<string, string> => ({ [`${user}.jsonl`]: lines({ ...parrot, user }) });
   for (const user of ["bo", "cy"]) expect((await desk.import(of(user), "--context", "all")).code).toBe(0);
-  expect<unknown>(await desk.import(of("bo"), "--context", "live")).toEqual(refusal("another user"));
+  expect(await desk.import(of("bo"), "--context", "live")).toEqual(refusal("another user"));
 });
 
 test("two files that give one id to different users are both refused", async () => {
   const desk = new Desk();
-  expect<unknown>(await desk.import({ "a.csv": tickets, "b.csv": table("7,cy,Customer,Hi") })).toEqual(
+  expect(await desk.import({ "a.csv": tickets, "b.csv": table("7,cy,Customer,Hi") })).toEqual(
     refusal("a.csv and .*b.csv give it to different users"),
   );
   expect(await desk.sizes()).toEqual({});
@@ -113,7 +113,7 @@ test("the refusal names a few conversations, and counts all", async () => {
   const desk = new Desk();
   const ids = Array.from({ length: 40 }, (_, at) => `${at + 10}`);
   await Promise.all(ids.map((id) => desk.chat(id, "ann")));
-  expect<unknown>(await desk.import({ "a.csv": table(...ids.map((id) => `${id},bo,Customer,Hi`)) })).toEqual(
+  expect(await desk.import({ "a.csv": table(...ids.map((id) => `${id},bo,Customer,Hi`)) })).toEqual(
     refusal('40 conversations.*/14" [^"]* and 35 more'),
   );
 });
@@ -130,7 +130,7 @@ test.each([
 test("an equal greeting is no sign of the same chat", async () => {
   const desk = new Desk();
   await client.append(`${desk.prefix}7`, "message", { role: "assistant", content: "Welcome" });
-  expect<unknown>(await desk.import({ "a.csv": table("7,bo,Agent,Welcome", "7,bo,Customer,Hi") })).toEqual(
+  expect(await desk.import({ "a.csv": table("7,bo,Agent,Welcome", "7,bo,Customer,Hi") })).toEqual(
     refusal("an application"),
   );
 });
@@ -138,9 +138,7 @@ test("an equal greeting is no sign of the same chat", async () => {
 test("a further user does not join a live chat that begins otherwise", async () => {
   const desk = new Desk();
   await desk.chat("7", "bo");
-  expect<unknown>(await desk.import({ "a.csv": `${tickets}\n7,cy,Customer,Hi` })).toEqual(
-    refusal("another user"),
-  );
+  expect(await desk.import({ "a.csv": `${tickets}\n7,cy,Customer,Hi` })).toEqual(refusal("another user"));
 });
 
 test("a table is imported again, when it has grown, and in its next export", async () => {
@@ -159,15 +157,13 @@ test("a table is imported again after its chat was erased and the id went to ano
   await client.erase(`${desk.prefix}7`, "all");
   await desk.chat("7", "ann");
   expect((await desk.import({ "a.csv": tickets })).out).toStartWith("0 entries added");
-  expect<unknown>(await desk.import({ "a.csv": `${tickets}\n7,bo,Customer,Thanks` })).toEqual(
-    refusal("another user"),
-  );
+  expect(await desk.import({ "a.csv": `${tickets}\n7,bo,Customer,Thanks` })).toEqual(refusal("another user"));
 });
 
 test("a piped table is checked whole, and then stored whole", async () => {
   const desk = new Desk();
   await desk.chat("7", "ann");
-  expect<unknown>(await desk.pipe(tickets)).toEqual(refusal("another user"));
+  expect(await desk.pipe(tickets)).toEqual(refusal("another user"));
   expect(await desk.sizes()).toEqual({ 7: 1 });
   expect((await desk.pipe(tickets.replaceAll("\n7", "\n8"))).out).toStartWith("3 entries added");
 });
