@@ -120,6 +120,7 @@ const longFiles = [
   "consumers/copy",
   "conversations/erase",
   "conversations/erase-chosen",
+  "conversations/erase-late-turns",
   "conversations/erase-related",
   "conversations/evidence",
   "conversations/evidence-edits",

@@ -12,12 +12,18 @@ export const progressContextId = `${reservedPrefix}progress`;
 /** The links from the erased halves of chats to those that stay, and from users to their unconfirmed erasures. */
 export const halvesContextId = `${reservedPrefix}halves`;
 
+/** The recent erasures on request, by which the server recognises late traces. */
+export const lateContextId = `${reservedPrefix}late`;
+
+/** The key that seals the users in those two contexts. */
+export const secretContextId = `${reservedPrefix}secret`;
+
 /** The operator's own prices of models. */
 export const pricesContextId = `${reservedPrefix}prices`;
 
 /** Tells if only the server writes a context, whatever scopes a caller has. */
 export function isOwnContext(contextId: string): boolean {
-  return contextId === halvesContextId || isNeverErased(contextId);
+  return contextId === halvesContextId || contextId === lateContextId || isNeverErased(contextId);
 }
 
 export function isNeverErased(contextId: string): boolean {
@@ -26,6 +32,7 @@ export function isNeverErased(contextId: string): boolean {
     contextId === `${reservedPrefix}backups` ||
     contextId === progressContextId ||
     contextId === pricesContextId ||
+    contextId === secretContextId ||
     contextId.startsWith(usagePrefix) ||
     contextId.startsWith(timestampsPrefix)
   );

@@ -8,7 +8,7 @@ import { abortError } from "../rpc/connect-error.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
 import { inLanes } from "../system/in-lanes.ts";
 import { SerialQueue } from "../tasks/serial.ts";
-import type { LateRecords, Written } from "./late-records.ts";
+import type { Delivered, LateRecords, Written } from "./late-records.ts";
 import { type Destination, type Item, listingsOf } from "./layout.ts";
 import type { Outcome } from "./outcome.ts";
 import { batchesOf, entriesOf, type Run, runsOf } from "./runs.ts";
@@ -36,12 +36,14 @@ export async function deliver(
   /** Appends that a rate has refused take turns. */
   const slowed = new SerialQueue();
   let overQuota: LedgerError | undefined;
+  const settle = await late.begin(signal);
   const kept = await fill(all);
   if (reached.size === 0 && overQuota !== undefined) throw overQuota;
   await fill(listingsOf(kept.filter(({ contextId }) => reached.has(contextId))));
+  await settle(kept);
 
   /** Returns the destinations without their late records. */
-  async function fill(destinations: readonly Destination[]): Promise<Destination[]> {
+  async function fill(destinations: readonly Destination[]): Promise<Delivered[]> {
     let largest = 1;
     for (const { items } of destinations)
       largest = Math.max(
@@ -54,15 +56,12 @@ export async function deliver(
         for (const runs of batchesOf(runsOf(items)))
           await store({ contextId: destination.contextId, written }, runs, 0);
       };
-      if (destination.traceId === "") {
-        const timely = await late.withoutLateEvaluations(destination);
-        if (timely.length > 0) await write(timely, []);
-        return destination;
-      }
-      const items = await late.keepOut(destination, write, signal);
+      const delivered = await (destination.traceId === ""
+        ? late.keepOutLogs(destination, write)
+        : late.keepOut(destination, write, signal));
       // Without an append, nothing else gives the event loop a turn.
-      if (items.length === 0) await nextTurn();
-      return { ...destination, items: [...items] };
+      if (delivered.items.length === 0) await nextTurn();
+      return delivered;
     });
   }
 

@@ -1,6 +1,6 @@
 /**
- * Records that arrive for a trace after an erasure on request. Only the erasure records and tombstones in the ledger remember it,
- * so all servers agree.
+ * Records that arrive after an erasure on request. `LateTurns` judges them while the erasure has marks. The erasure records and
+ * tombstones of a trace remember it for good. Both are in the ledger, so all servers agree.
  *
  * @module
  */
@@ -24,13 +24,14 @@ import type { Erasures } from "../erasure/erasures.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
+import { type ErasedSpans, LateTurns } from "./late-turns.ts";
 import type { Destination, Item } from "./layout.ts";
 import { batchesOf, entriesOf, runsOf } from "./runs.ts";
 import { servicesUnder } from "./services.ts";
 
 export interface LateRecordParts {
   /** Unguarded, because the token of an exporter may only append. */
-  readonly ledger: Pick<LedgerApi, "get" | "list">;
+  readonly ledger: Pick<LedgerApi, "get" | "list" | "append" | "appendBatch">;
   readonly erasures: Pick<Erasures, "erase">;
 }
 
@@ -39,6 +40,15 @@ export interface Written {
   readonly idempotencyKey: string;
   readonly sequence: number;
 }
+
+/** What a request has done with a destination. */
+export interface Delivered extends Destination {
+  readonly written: readonly Written[];
+  /** True if another writer may have come between the check and the append. */
+  readonly isOvertaken: boolean;
+}
+
+type Write = (items: readonly Item[], written: Written[]) => Promise<void>;
 
 interface KnownErasures {
   /** Those on request. */
@@ -55,45 +65,97 @@ export class LateRecords {
   readonly #parts: LateRecordParts;
   /** For recent traces: how many of their first entries are known to record no erasure on request. */
   readonly #checkedSizes = new Map<string, number>();
+  readonly #turns: LateTurns;
 
   constructor(parts: LateRecordParts) {
     this.#parts = parts;
+    this.#turns = new LateTurns(parts);
+  }
+
+  /** Begins a request. Returns what to call once its records and pointers are written, for the erasures that have overtaken it. */
+  async begin(signal: AbortSignal): Promise<(delivered: readonly Delivered[]) => Promise<void>> {
+    const version = await this.#turns.refresh(signal);
+    return async (delivered) => {
+      const hasNewErasure = (await this.#turns.refresh(signal)) !== version;
+      for (const each of delivered.filter(({ items }) => items.length > 0))
+        if (each.traceId !== "")
+          await this.#turns.settle(each, hasNewErasure || each.isOvertaken, this.#erasedSpans(each), signal);
+        else if (hasNewErasure) await this.#eraseLateLogs(each, signal);
+    };
   }
 
   /**
    * Calls `write` with the records of a trace that are not late, and returns those that stay. `write` adds each new entry to its
    * second argument. Entries that an erasure has overtaken are erased, also if `write` fails later, or else by the retry.
    */
-  async keepOut(
-    trace: Destination,
-    write: (items: readonly Item[], written: Written[]) => Promise<void>,
-    signal: AbortSignal,
-  ): Promise<readonly Item[]> {
+  async keepOut(trace: Destination, write: Write, signal: AbortSignal): Promise<Delivered> {
     const { contextId } = trace;
     const afterSequence = BigInt(this.#checkedSizes.get(contextId) ?? 0);
     // A copy that lags is enough, because the sequences of the new entries show what it lacks.
     const { records, size } = await this.#erasuresOf(contextId, { anyCopy: true, afterSequence });
     let items = records.length === 0 ? trace.items : await this.#eraseOvertaken(trace, [], signal);
-    if (items.length === 0) return items;
+    if (items.length > 0)
+      items = await this.#turns.screen({ ...trace, items }, size, this.#erasedSpans(trace), signal);
     const written: Written[] = [];
+    if (items.length === 0) return { ...trace, items, written, isOvertaken: false };
+    let isOvertaken: boolean;
     try {
       await write(items, written);
     } finally {
       const followsOthers = written.some(({ sequence }, index) => sequence !== size + index + 1);
       if (records.length === 0) this.#noteChecked(contextId, followsOthers ? size : size + written.length);
       // Duplicates have no new sequences that would show a lag.
-      if (followsOthers || written.length === 0)
-        items = await this.#eraseOvertaken({ ...trace, items: [...items] }, written, signal);
+      isOvertaken = followsOthers || written.length === 0;
+      if (isOvertaken) items = await this.#eraseOvertaken({ ...trace, items }, written, signal);
+      else this.#turns.noteWritten(contextId, items, size, size + written.length);
     }
-    return items;
+    return { ...trace, items, written, isOvertaken };
   }
 
-  /** Takes the records without a trace. An evaluation often comes long after its conversation, which may be erased by then. */
-  async withoutLateEvaluations({ contextId, items }: Destination): Promise<readonly Item[]> {
+  /** As `keepOut`, for records without a trace. */
+  async keepOutLogs(destination: Destination, write: Write): Promise<Delivered> {
+    const late = this.#turns.lateLogsOf(destination);
+    const items = (await this.#withoutLateEvaluations(destination)).filter((item) => !late.has(item));
+    const written: Written[] = [];
+    if (items.length > 0) await write(items, written);
+    return { ...destination, items, written, isOvertaken: false };
+  }
+
+  /** An evaluation often comes long after its conversation, which may be erased by then. */
+  async #withoutLateEvaluations({ contextId, items }: Destination): Promise<readonly Item[]> {
     const others = items.filter(({ isLoneEvaluation }) => isLoneEvaluation !== true);
     if (others.length === items.length) return items;
     const { records, size } = await this.#erasuresOf(contextId);
     return records.some(({ isWhole, sequence }) => isWhole && sequence === size) ? others : items;
+  }
+
+  async #eraseLateLogs(logs: Delivered, signal: AbortSignal): Promise<void> {
+    const { contextId, items, written } = logs;
+    const late = this.#turns.lateLogsOf(logs);
+    const [cause] = late.values();
+    if (cause === undefined) return;
+    const kept = items.filter((item) => !late.has(item));
+    for (const sequence of sequencesOfLate(items, kept, written))
+      await this.#erase(contextId, BigInt(sequence), cause, signal);
+  }
+
+  /** Without a sequence it erases the whole context. */
+  async #erase(
+    contextId: string,
+    sequence: bigint | undefined,
+    { by, reason }: Pick<RecordedErasure, "by" | "reason">,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const input = { contextId, from: sequence, to: sequence, by, reason };
+    await this.#parts.erasures.erase({ ...input, idempotencyKey: crypto.randomUUID() }, signal);
+  }
+
+  #erasedSpans({ contextId, traceId }: Destination): ErasedSpans {
+    return async () => {
+      const isErased = await this.#erasedKeysOf(contextId, (await this.#erasuresOf(contextId)).records);
+      const known = new Map<string, boolean>();
+      return (spanId) => known.getOrInsertComputed(spanId, () => isErased(`${traceId}-${spanId}`));
+    };
   }
 
   #noteChecked(contextId: string, size: number): void {
@@ -110,19 +172,8 @@ export class LateRecords {
     const { contextId, items } = trace;
     const { records } = await this.#erasuresOf(contextId);
     const record = records.find(({ isWhole }) => isWhole) ?? records.at(-1);
-    if (record === undefined) return items;
-    const erase = (sequence?: bigint): Promise<unknown> => {
-      const { by, reason } = record;
-      const input = {
-        contextId,
-        from: sequence,
-        to: sequence,
-        by,
-        reason,
-        idempotencyKey: crypto.randomUUID(),
-      };
-      return this.#parts.erasures.erase(input, signal);
-    };
+    if (record === undefined || (await this.#turns.knows(contextId))) return items;
+    const erase = (sequence?: bigint): Promise<void> => this.#erase(contextId, sequence, record, signal);
     const kept = await this.#withoutLate(trace, records);
     if (kept.length === items.length) return kept;
     const sequences = new Set(

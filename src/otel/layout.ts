@@ -5,6 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { userOf } from "../conversations/formats/otel/span.ts";
 import { quote } from "../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../core/span-conversation.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../core/trace-contexts.ts";
@@ -19,8 +20,10 @@ export interface Item {
   readonly payload: Uint8Array;
   /** What its idempotency key is made of: ids and times, never contents. Empty for a log record without a time. */
   readonly stamp: string;
-  /** Only for a record of a trace. */
+  /** Missing for a pointer. */
   readonly place?: Place | undefined;
+  /** By the sender's clock. Missing if the record has no time. */
+  readonly startMs?: number | undefined;
   /** True for the result of an evaluation that has no trace. */
   readonly isLoneEvaluation?: boolean;
 }
@@ -30,6 +33,7 @@ interface Place {
   readonly service: string;
   /** The context of the conversation that the record names. */
   readonly conversation: string | undefined;
+  readonly user: string | undefined;
   /** The parent of a span, or the span of a log record. */
   readonly parentId: string | undefined;
 }
@@ -37,7 +41,7 @@ interface Place {
 /** What goes to one context. */
 export interface Destination {
   readonly contextId: string;
-  readonly items: Item[];
+  readonly items: readonly Item[];
   /** Empty unless it is the context of a trace. */
   readonly traceId: string;
 }
@@ -46,6 +50,8 @@ interface Decoded {
   readonly traceId?: string;
   readonly spanId?: string;
   readonly parentSpanId?: string;
+  readonly startTimeUnixNano?: string;
+  readonly endTimeUnixNano?: string;
   readonly timeUnixNano?: string;
   readonly observedTimeUnixNano?: string;
   readonly attributes?: Message;
@@ -68,7 +74,7 @@ export function* layOut(
   outcome: Pick<Outcome, "reject">,
   storedBytesMax: number,
 ): Steps<Destination[]> {
-  const destinations = new Map<string, Destination>();
+  const destinations = new Map<string, Destination & { readonly items: Item[] }>();
   let [bytes, told] = [0, 0];
   for (const [record, source] of recordsOf(request, signal)) {
     const problem = signal.key === "span" ? problemOf(record) : undefined;
@@ -87,16 +93,25 @@ export function* layOut(
     const conversation = conversationSegment(record, source, traceId);
     const own = conversation === undefined ? service : `${service}/${conversation}`;
     const contextId = traceId === "" ? own : `${prefix}traces/${traceId}`;
-    const destination: Destination = destinations.get(contextId) ?? { contextId, traceId, items: [] };
+    const destination = destinations.get(contextId) ?? { contextId, traceId, items: [] };
     destinations.set(contextId, destination);
     const parentId = signal.key === "span" ? record.parentSpanId : record.spanId;
-    const place = traceId === "" ? undefined : { service, conversation: conversation && own, parentId };
+    const user = userOf({
+      record: {},
+      attributes: record.attributes ?? {},
+      resourceAttributes: source.attributes ?? {},
+    });
+    // A log record without a trace may name a conversation in which it is not stored.
+    const named =
+      traceId === "" ? segmentOf(conversationOf(record.attributes, source.attributes)) : conversation;
+    const place = { service, conversation: named && `${service}/${named}`, user, parentId };
     const isLoneEvaluation = traceId === "" && evaluationsIn({ ...record }, false) !== undefined;
     destination.items.push({
       key: signal.key,
       payload,
       stamp: stampOf(record, signal),
       place,
+      startMs: startMsOf(record),
       isLoneEvaluation,
     });
 
@@ -108,9 +123,9 @@ export function* layOut(
 }
 
 /** Returns the contexts of the services and conversations that took part in a trace. */
-export function listsOf(items: readonly Item[]): Set<string> {
+export function listsOf({ traceId, items }: Destination): Set<string> {
   const lists = new Set<string>();
-  for (const { place } of items)
+  for (const { place } of traceId === "" ? [] : items)
     if (place !== undefined) lists.add(place.service).add(place.conversation ?? place.service);
   return lists;
 }
@@ -118,9 +133,10 @@ export function listsOf(items: readonly Item[]): Set<string> {
 /** Returns the entries that name traces in the contexts of their services and conversations. */
 export function listingsOf(stored: readonly Destination[]): Destination[] {
   const lists = new Map<string, Item[]>();
-  for (const { contextId, traceId, items } of stored) {
+  for (const destination of stored) {
+    const { contextId, traceId } = destination;
     const payload = encodeUtf8(JSON.stringify({ context: contextId, traceId }));
-    for (const list of listsOf(items)) {
+    for (const list of listsOf(destination)) {
       if (!lists.has(list)) lists.set(list, []);
       lists.get(list)?.push({ key: "trace", payload, stamp: traceId });
     }
@@ -177,6 +193,17 @@ function stampOf(record: Decoded, { key }: Signal): string {
   return timeUnixNano || observedTimeUnixNano
     ? `${timeUnixNano}-${observedTimeUnixNano}-${validId(spanId, 16)}`
     : "";
+}
+
+function startMsOf(record: Decoded): number | undefined {
+  const { startTimeUnixNano, endTimeUnixNano, timeUnixNano, observedTimeUnixNano } = record;
+  const ns =
+    Number(startTimeUnixNano) ||
+    Number(endTimeUnixNano) ||
+    Number(timeUnixNano) ||
+    Number(observedTimeUnixNano);
+  // The quotient of a whole millisecond may be rounded to just below it.
+  return ns > 0 ? Math.round(ns / 1e3) / 1e3 : undefined;
 }
 
 export function segmentOf(name: unknown): string | undefined {

@@ -57,8 +57,9 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts
     const outcome = new Outcome();
     try {
       const destinations = await readDestinations(request, { signal, outcome, account, bounds });
-      for (const { contextId, items } of destinations)
-        for (const id of [contextId, ...listsOf(items)]) pass.demand(onContext("append", id));
+      for (const destination of destinations)
+        for (const id of [destination.contextId, ...listsOf(destination)])
+          pass.demand(onContext("append", id));
       await deliver(destinations, { ledger: pass.ledger, late }, outcome, request.signal);
     } catch (error) {
       losses.refused(error, performance.now());

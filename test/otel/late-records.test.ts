@@ -3,6 +3,7 @@ import { entryOf, retentionAuthor } from "../../src/core/erasure.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { getDefaults, type LedgerApi } from "../../src/ledger/ledger-api.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { LateRecordParts } from "../../src/otel/late-records.ts";
 import { createReceiver } from "../../src/otel/receive.ts";
 import { attributes, line, logsOf, newId, span, spansOf } from "../adapters/otel/requests.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
@@ -24,14 +25,16 @@ async function send(body: string, afterCheck?: () => Promise<void>): Promise<voi
   let reads = 0;
   const get: LedgerApi["get"] = async (request) => {
     const result = await ledger.get(request);
-    if (++reads === 1) await afterCheck?.();
+    if (request.contextId === trace && ++reads === 1) await afterCheck?.();
     return result;
   };
-  const receive = createReceiver(
-    1,
-    { warn() {} },
-    { ledger: { get, list: (range) => ledger.list(range) }, erasures: ledger.erasures },
-  );
+  const unguarded: LateRecordParts["ledger"] = {
+    get,
+    list: (range) => ledger.list(range),
+    append: (...call) => ledger.append(...call),
+    appendBatch: (...call) => ledger.appendBatch(...call),
+  };
+  const receive = createReceiver(1, { warn() {} }, { ledger: unguarded, erasures: ledger.erasures });
   const path = body.includes("resourceLogs") ? "/v1/logs" : "/v1/traces";
   const request = new Request(`http://localhost${path}`, {
     method: "POST",

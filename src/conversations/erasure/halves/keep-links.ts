@@ -10,7 +10,9 @@ import type { Erasure } from "../request.ts";
 import { hasHalf, isStored, type Note, type StoredNote } from "./note.ts";
 
 /** Returns the added notes. A note that fails, as on a full disk, does not stop the erasure. */
-export async function noteChats({ port, notices }: Erasure, chats: readonly Chat[]): Promise<StoredNote[]> {
+export async function noteChats(erasure: Erasure, chats: readonly Chat[]): Promise<StoredNote[]> {
+  const { port, notices } = erasure;
+  await unlessMarkFails(erasure, port.links?.marks.begin(erasure, chats));
   const notes: (StoredNote | undefined)[] = [];
   try {
     for (const chat of chats) {
@@ -23,6 +25,19 @@ export async function noteChats({ port, notices }: Erasure, chats: readonly Chat
     notices.add(`a half of a chat that stays can be found only by its own id: ${readFailure(error).message}`);
   }
   return notes.filter((note) => note !== undefined);
+}
+
+/** A mark that fails does not stop the erasure either. */
+async function unlessMarkFails(
+  { port, notices }: Erasure,
+  marking: Promise<void> | undefined,
+): Promise<void> {
+  try {
+    await marking;
+  } catch (error) {
+    port.signal.throwIfAborted();
+    notices.add(`traces that are still on their way may be stored: ${readFailure(error).message}`);
+  }
 }
 
 /** They lead an earlier user of the id to the traces that stay, and must outlast the stored half. */
@@ -53,10 +68,12 @@ function settledIdsOf({ plans, notes }: Chat): string[] {
 
 /** After a gap, only the notes go whose conversations are all erased. */
 export async function releaseNotes(
-  { port }: Erasure,
+  erasure: Erasure,
   chats: readonly Chat[],
   added: readonly StoredNote[],
 ): Promise<void> {
+  const { port } = erasure;
+  await unlessMarkFails(erasure, port.links?.marks.end());
   const notes = [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added];
   const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
   try {

@@ -34,7 +34,7 @@ interface Lifetime {
 }
 
 /** Some frameworks store a turn only at its end. */
-const turnMsMax = 5 * 60_000;
+export const turnMsMax = 5 * 60_000;
 
 /** Returns what the tombstones tell in the place of a note. Returns undefined unless all entries are erased. */
 export async function noteOfTombstones(port: ErasurePort, id: string): Promise<Note | undefined> {

@@ -86,11 +86,23 @@ export class NoteTaker {
     if (await isMainContext(call, id)) await this.#addLone(call, id, undefined);
   }
 
-  /** For the erasure of a conversation. `visible` gives the caller's namesakes, in case that the server's cost too much. */
-  async noteChat(id: string, visible: () => Promise<readonly Row[]>): Promise<StoredNote | undefined> {
+  /** Returns the namesakes of `id`. `visible` gives the caller's, in case that the server's cost too much. */
+  async rowsNamed(
+    id: string,
+    withOwn: boolean,
+    visible: () => Promise<readonly Row[]>,
+  ): Promise<readonly Row[]> {
     const { ledger, scans } = this.#parts;
     using slot = scans.open(this.#holder, this.#signal);
-    const namesakes = (await this.#namesakesOf({ ...slot.reading, ledger }, id)) ?? (await visible());
+    const call = { ...slot.reading, ledger };
+    const namesakes = (await this.#namesakesOf(call, id)) ?? (await visible());
+    if (!withOwn || namesakes.some((row) => row.id === id)) return namesakes;
+    return [...namesakes, (await readRow(call, id)).row];
+  }
+
+  /** For the erasure of a conversation. */
+  async noteChat(id: string, visible: () => Promise<readonly Row[]>): Promise<StoredNote | undefined> {
+    const namesakes = await this.rowsNamed(id, false, visible);
     const row = namesakes.find((each) => each.id === id);
     if (row === undefined || row.twins.length + oppositesOf(row, namesakes).length === 0) return undefined;
     return await this.#add(row, namesakes);

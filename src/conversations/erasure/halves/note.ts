@@ -9,6 +9,7 @@ import type { Row } from "../../../catalog/row.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
 import type { ConversationSource } from "../../conversation.ts";
 import { isDistinctive, markAt } from "../../twins/step-marks.ts";
+import type { MarkTaker } from "../late/take-marks.ts";
 
 export interface NotedHalf {
   readonly id: string;
@@ -42,6 +43,7 @@ export interface StoredNote extends Note {
 
 /** The links between halves, as far as one caller may read the halves. Only a server has them. */
 export interface HalfLinks {
+  readonly marks: MarkTaker;
   /** Returns the conversations that have the name of `id`. Its own row may be lacking unless there are others. */
   namesakesOf(id: string): Promise<readonly Row[]>;
   /** Returns the notes on all chats that have the name of `id`. */

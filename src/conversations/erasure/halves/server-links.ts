@@ -10,6 +10,7 @@ import type { RowPosition } from "../../../catalog/catalog-store.ts";
 import { RelatedRows } from "../../../catalog/related-rows.ts";
 import type { Row } from "../../../catalog/row.ts";
 import { readFailure } from "../../../client/failure.ts";
+import { MarkTaker } from "../late/take-marks.ts";
 import { type NoteParts, NoteTaker } from "./note-taker.ts";
 import { type HalfLinks, isTraced, namesUser, type Note, type StoredNote, usersOfNote } from "./note.ts";
 
@@ -17,6 +18,7 @@ const catalogWaitMs = 5000;
 const pageRows = 200;
 
 export class ServerHalfLinks implements HalfLinks {
+  readonly marks: MarkTaker;
   readonly #parts: NoteParts;
   readonly #pass: Pass;
   readonly #signal: AbortSignal;
@@ -31,6 +33,9 @@ export class ServerHalfLinks implements HalfLinks {
     this.#signal = signal;
     this.#gaps = gaps;
     this.#taker = new NoteTaker(parts, pass.caller, signal);
+    this.marks = new MarkTaker(parts, pass.caller, signal, (id, withOwn) =>
+      this.#taker.rowsNamed(id, withOwn, () => this.namesakesOf(id)),
+    );
   }
 
   async namesakesOf(id: string): Promise<readonly Row[]> {

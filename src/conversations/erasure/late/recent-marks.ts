@@ -1,0 +1,114 @@
+/**
+ * The marks that have not expired, in memory, by what a record can tell.
+ *
+ * @module
+ */
+
+import type { ChatMark, ErasureMark, Mark, TraceMark } from "./mark.ts";
+import { markLifetimeMs } from "./mark.ts";
+
+export interface ErasedChat extends ChatMark {
+  readonly cause: ErasureMark;
+}
+
+/** Past these, the oldest go. Each has its own limit, so that a sender of late traces cannot push out the erasures. */
+const erasureMarksMax = 100_000;
+const goneRecordsMax = 200_000;
+
+export class RecentMarks {
+  /** Grows with each mark of an erasure or a chat. */
+  version = 0;
+  /** The time of the latest erasure. */
+  newestMs = 0;
+  /** The oldest first. */
+  readonly #erasures = new Map<string, { mark: ErasureMark; readonly chats: ChatMark[] }>();
+  readonly #erasuresByUser = new Map<string, Set<string>>();
+  /** By name, and by the contexts of their traces. */
+  readonly #chats = new Map<string, Set<ChatMark>>();
+  /** All marks of a trace as one, the least recently changed first. */
+  readonly #traces = new Map<string, TraceMark>();
+  #erasureMarks = 0;
+  #goneRecords = 0;
+
+  get isEmpty(): boolean {
+    return this.#erasures.size + this.#traces.size === 0;
+  }
+
+  add(mark: Mark): void {
+    if (mark.kind === "trace") return this.#addTrace(mark);
+    this.version += 1;
+    if (mark.kind === "erasure") return this.#addErasure(mark);
+    const erasure = this.#erasures.get(mark.erasure);
+    if (erasure === undefined) return;
+    erasure.chats.push(mark);
+    this.#erasureMarks += 1;
+    for (const key of keysOf(mark)) this.#chats.getOrInsert(key, new Set()).add(mark);
+  }
+
+  /** Returns true if it has dropped a mark. */
+  dropOld(nowMs: number): boolean {
+    const before = this.#erasures.size + this.#traces.size;
+    for (const { mark, chats } of this.#erasures.values()) {
+      if (mark.atMs > nowMs - markLifetimeMs && this.#erasureMarks <= erasureMarksMax) break;
+      this.#erasures.delete(mark.id);
+      this.#erasureMarks -= 1 + chats.length;
+      remove(this.#erasuresByUser, mark.user ?? "", mark.id);
+      for (const chat of chats) for (const key of keysOf(chat)) remove(this.#chats, key, chat);
+    }
+    for (const { atMs, contextId } of this.#traces.values()) {
+      if (atMs > nowMs - markLifetimeMs && this.#goneRecords <= goneRecordsMax) break;
+      this.#takeTrace(contextId);
+    }
+    return this.#erasures.size + this.#traces.size < before;
+  }
+
+  erasuresOf(user: string): ErasureMark[] {
+    return [...(this.#erasuresByUser.get(user) ?? [])].flatMap((id) => this.#erasures.get(id)?.mark ?? []);
+  }
+
+  /** Takes the name of a chat, or the context of a trace. */
+  chatsOf(key: string): ErasedChat[] {
+    return [...(this.#chats.get(key) ?? [])].flatMap((chat) => {
+      const cause = this.#erasures.get(chat.erasure)?.mark;
+      return cause === undefined ? [] : { ...chat, cause };
+    });
+  }
+
+  trace(contextId: string): TraceMark | undefined {
+    return this.#traces.get(contextId);
+  }
+
+  hasTrace(contextId: string): boolean {
+    return this.#traces.has(contextId) || this.#chats.has(contextId);
+  }
+
+  #addErasure(mark: ErasureMark): void {
+    this.newestMs = Math.max(this.newestMs, mark.atMs);
+    if (!this.#erasures.has(mark.id)) this.#erasureMarks += 1;
+    this.#erasures.getOrInsert(mark.id, { mark, chats: [] }).mark = mark;
+    if (mark.user !== undefined) this.#erasuresByUser.getOrInsert(mark.user, new Set()).add(mark.id);
+  }
+
+  #addTrace(mark: TraceMark): void {
+    const { gone = [], beganMs = Infinity } = this.#takeTrace(mark.contextId) ?? {};
+    const all = { ...mark, beganMs: Math.min(beganMs, mark.beganMs), gone: [...gone, ...mark.gone] };
+    this.#traces.set(mark.contextId, all);
+    this.#goneRecords += 1 + all.gone.length;
+  }
+
+  #takeTrace(contextId: string): TraceMark | undefined {
+    const mark = this.#traces.get(contextId);
+    this.#traces.delete(contextId);
+    if (mark !== undefined) this.#goneRecords -= 1 + mark.gone.length;
+    return mark;
+  }
+}
+
+function keysOf({ name, wholeTraces, partTraces }: ChatMark): string[] {
+  return [name, ...wholeTraces, ...partTraces];
+}
+
+function remove<Value>(sets: Map<string, Set<Value>>, key: string, value: Value): void {
+  const set = sets.get(key);
+  if (set?.delete(value) === true && set.size === 0) sets.delete(key);
+}

@@ -1,0 +1,243 @@
+/** A trace that began before the erasure of its chat or user does not stay, and nobody else's is lost. */
+
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { MarkStore } from "../../src/conversations/erasure/late/mark-store.ts";
+import { attributes } from "../adapters/otel/requests.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { patienceMs } from "../support/until.ts";
+import { attributesOf, type Names, nextMillisecond, Shop, spanOf, type TestSpan } from "./late-turns.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
+const server = await startInProcessServer(workerUrl, { auth: "always" });
+afterAll(() => server[Symbol.asyncDispose]());
+const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const newShop = (): Shop => new Shop(server.url, token);
+const quiet = { complete: true, stays: [] };
+
+/** Returns a shop whose chat `7` of the user `u1` has a turn in both halves. */
+async function shopWithChat(names: Names = { chat: "7" }): Promise<Shop> {
+  const shop = newShop();
+  for (const word of ["first", "second"]) {
+    await shop.store("7", word, "u1");
+    await shop.export(spanOf(word, names));
+  }
+  return shop;
+}
+
+async function shopWith(of: Shop, ...scopes: string[]): Promise<Shop> {
+  return new Shop(server.url, (await of.client.access.issue("backend", scopes)).token, of.name);
+}
+
+function orders<Item>(items: readonly Item[]): Item[][] {
+  if (items.length === 0) return [[]];
+  return items.flatMap((item, at) => orders(items.toSpliced(at, 1)).map((rest) => [item, ...rest]));
+}
+
+function ofKind(kind: string, names: Names): object {
+  return attributes({ "openinference.span.kind": kind, ...attributesOf(names) });
+}
+
+test.each([
+  ["the stored half", { chat: "7" }],
+  ["both halves", { chat: "7", user: "u1" }],
+])("nothing of a turn stays in any order of its spans, with the user in %s", async (_, names) => {
+  const shop = await shopWithChat(names);
+  const turns = orders([0, 1, 2, 3]).map((order) => {
+    const word = `turn${order.join("")}`;
+    const root = spanOf(word, names);
+    const child = spanOf(word, {}, root);
+    const steps = order.map((at) => [root, child, spanOf(word, {}, child)][at]);
+    const erasedAt = steps.indexOf(undefined);
+    const spansOf = (part: typeof steps): TestSpan[] => part.filter((span) => span !== undefined);
+    return { word, child, before: spansOf(steps.slice(0, erasedAt)), after: spansOf(steps.slice(erasedAt)) };
+  });
+  await Promise.all(turns.map(({ before }) => shop.export(...before)));
+  expect(await shop.forget("u1")).toMatchObject({ complete: true });
+  await Promise.all(turns.map(({ after }) => shop.export(...after)));
+  await Promise.all(turns.map(({ word, child }) => shop.log(word, {}, child)));
+  expect(await shop.having("second", ...turns.map(({ word }) => word))).toEqual([]);
+  expect(await shop.traced()).toEqual([]);
+  await shop.export(spanOf("laterword", names));
+  expect(await shop.having("laterword")).toEqual(["laterword"]);
+});
+
+test("a late root takes the spans that began after the erasure, with their pointer", async () => {
+  const shop = await shopWithChat();
+  const root = spanOf("rootword");
+  await shop.erase(`/${shop.name}/chats/7`);
+  await shop.export(spanOf("childword", { chat: "7" }, root));
+  expect(await shop.traced()).toEqual([`otel/${shop.name}/7`]);
+  await shop.export(root);
+  expect([await shop.having("rootword", "childword"), await shop.traced()]).toEqual([[], []]);
+});
+
+test("the pointer to a later turn stays beside that of a late one", async () => {
+  const shop = await shopWithChat();
+  const root = spanOf("rootword");
+  await shop.forget("u1");
+  await shop.export(spanOf("childword", { chat: "7" }, root), spanOf("laterword", { chat: "7" }), root);
+  const { members } = await shop.client.conversation(`otel/${shop.name}/7`);
+  expect([await shop.having("childword", "laterword"), members.length]).toEqual([["laterword"], 2]);
+});
+
+test("a first turn is kept out, and the namesakes of another tenant and another user are not", async () => {
+  const [shop, other] = [newShop(), newShop()];
+  await shop.store("7", "mine", "u1");
+  const [mine, tenants] = [spanOf("mine", { chat: "7" }), spanOf("tenants", { chat: "7", user: "u1" })];
+  const neighbours = spanOf("neighbours", { chat: "7", user: "u2" });
+  expect(await shop.forget("u1")).toMatchObject({ complete: true });
+  await shop.export(mine, neighbours);
+  await other.export(tenants);
+  expect(await shop.having("mine", "neighbours")).toEqual(["neighbours"]);
+  expect(await other.having("tenants")).toEqual(["tenants"]);
+});
+
+test("a first turn that arrives between the plan and the marks is erased", async () => {
+  const shop = newShop();
+  await shop.store("7", "mine", "u1");
+  const turn = spanOf("mine", { chat: "7" });
+  using add = spyOn(MarkStore.prototype, "add");
+  add.mockImplementationOnce(async function (this: MarkStore, ...call) {
+    await shop.export(turn);
+    await this.add(...call);
+  });
+  expect(await shop.forget("u1")).toMatchObject({ complete: true });
+  expect([await shop.having("mine"), await shop.traced()]).toEqual([[], []]);
+});
+
+test("a user without a stored word loses late traces and log records under the prefix only", async () => {
+  const [shop, other] = [newShop(), newShop()];
+  const [root, theirs] = [spanOf("rootword", { user: "u1" }), spanOf("theirs", { user: "u1" })];
+  const timeMs = Date.now();
+  await shop.export(spanOf("childword", { chat: "new" }, root));
+  await shop.forget("u1", `otel/${shop.name}/`);
+  await shop.export(root);
+  await other.export(theirs);
+  await shop.log("earlylog", { user: "u1" }, undefined, timeMs);
+  await shop.log("laterlog", { user: "u1" });
+  expect(await shop.having("rootword", "childword", "earlylog", "laterlog")).toEqual(["laterlog"]);
+  expect([await shop.traced(), await other.having("theirs")]).toEqual([[], ["theirs"]]);
+});
+
+test("a batch loses only the erased chat's part, in any order", async () => {
+  const shop = await shopWithChat();
+  const batches = orders([0, 1, 2, 3]).map((order) => {
+    const words = ["mine", "mychild", "theirs", "theirchild"].map((word) => word + order.join(""));
+    const root = spanOf("");
+    const spans = ["7", "8"].flatMap((chat, at) => {
+      const turn = spanOf(words[2 * at] ?? "", { chat }, root);
+      return [turn, spanOf(words[2 * at + 1] ?? "", {}, turn)];
+    });
+    return { words, spans: [...order.flatMap((at) => spans[at] ?? []), root] };
+  });
+  await shop.forget("u1");
+  await Promise.all(batches.map(({ spans }) => shop.export(...spans)));
+  const words = batches.flatMap((batch) => batch.words);
+  expect(await shop.having(...words)).toEqual(words.filter((word) => word.startsWith("their")));
+});
+
+test("another user's turn with the same id is stored, although its first span names no user", async () => {
+  const shop = await shopWithChat({ chat: "7", user: "u1" });
+  const root = spanOf("theirroot", { chat: "7", user: "u2" });
+  const child = spanOf("theirchild", { chat: "7" }, root);
+  await shop.forget("u1");
+  await shop.export(child, root);
+  expect(await shop.having("theirroot", "theirchild")).toHaveLength(2);
+  expect(await shop.forget("u1")).toMatchObject(quiet);
+});
+
+test("a span of another user below an erased root is stored, with its children", async () => {
+  const shop = await shopWithChat({ chat: "7", user: "u1" });
+  const root = spanOf("rootword", { chat: "7", user: "u1" });
+  const [mine, theirs] = [spanOf("mine", {}, root), spanOf("theirs", { chat: "7", user: "u2" }, root)];
+  await shop.export(root);
+  await shop.forget("u1");
+  await shop.export(theirs, mine, spanOf("theirchild", {}, theirs));
+  expect(await shop.having("rootword", "mine", "theirs", "theirchild")).toEqual(["theirs", "theirchild"]);
+});
+
+test("the late turn of another member of an erased group chat is kept out", async () => {
+  const shop = await shopWithChat();
+  await shop.store("7", "third", "u2");
+  const turn = spanOf("third", { chat: "7", user: "u2" });
+  await shop.forget("u1");
+  await shop.export(turn);
+  expect(await shop.having("third")).toEqual([]);
+});
+
+test.each([
+  ["with an id of its own", { chat: "inner" }],
+  ["with a derived user", { chat: "7-inner", user: "u1-helper" }],
+])("a delegate %s goes with the late turn", async (_, inner) => {
+  const names = { chat: "7", user: "u1" };
+  const shop = await shopWithChat(names);
+  const root = spanOf("", names);
+  const tool = spanOf("", {}, root, ofKind("TOOL", names));
+  const delegate = spanOf("innerword", inner, tool);
+  await shop.forget("u1");
+  await shop.export(root, tool, delegate);
+  expect([await shop.having("innerword"), await shop.traced()]).toEqual([[], []]);
+});
+
+test("parts of a trace that arrive at once are all kept out", async () => {
+  const shop = await shopWithChat();
+  const roots = Array.from({ length: 8 }, () => spanOf("rootword", { chat: "7" }));
+  const children = roots.map((root) => spanOf("childword", {}, root));
+  await shop.forget("u1");
+  await Promise.all(
+    roots.flatMap((root, at) => [shop.export(root), shop.export(...children.slice(at, at + 1))]),
+  );
+  expect([await shop.having("rootword", "childword"), await shop.traced()]).toEqual([[], []]);
+});
+
+test("a span that is split into parts is erased with all of them", async () => {
+  const shop = await shopWithChat();
+  const root = spanOf("", { chat: "7" });
+  await shop.export(spanOf("", {}, root, attributes({ text: "largeword ".repeat(600_000) })));
+  await shop.forget("u1");
+  await shop.export(root);
+  const entries = await Array.fromAsync(shop.client.get(`otel/traces/${root.traceId}`));
+  expect(entries.filter((entry) => !entry.erased).map(({ key }) => key)).toEqual(["converge-ledger/erasure"]);
+});
+
+test("an exporter that may only append cannot bring a turn back", async () => {
+  const shop = await shopWithChat();
+  const root = spanOf("rootword", { chat: "7" });
+  const exporter = await shopWith(shop, "append:otel/*");
+  await exporter.export(spanOf("childword", {}, root));
+  await shop.forget("u1");
+  await exporter.export(root);
+  expect(await shop.having("rootword", "childword")).toEqual([]);
+});
+
+test("a tenant's erasure keeps out nothing beyond its scopes", async () => {
+  const [shop, other] = [newShop(), newShop()];
+  const places = [`otel/${shop.name}`, `otel/${shop.name}/*`, "otel/traces/*"];
+  const tenant = await shopWith(shop, ...places.flatMap((place) => [`read:${place}`, `erase:${place}`]));
+  const [mine, theirs] = [spanOf("mine", { user: shop.name }), spanOf("theirs", { user: shop.name })];
+  await tenant.erase(`?user=${shop.name}`);
+  await shop.export(mine);
+  await other.export(theirs);
+  expect([await shop.having("mine"), await other.having("theirs")]).toEqual([[], ["theirs"]]);
+});
+
+test("a dry run and a deleted thread keep nothing out", async () => {
+  const shop = await shopWithChat();
+  const turn = spanOf("third", { chat: "7" });
+  await nextMillisecond();
+  await shop.erase(`?user=u1&prefix=${shop.name}/&dry_run=true`);
+  await shop.client.erase(`${shop.name}/chats/7`, "all");
+  await shop.export(turn);
+  expect(await shop.having("third")).toEqual(["third"]);
+});
+
+test("the first turn of a deleted thread is kept out after its user's erasure", async () => {
+  const shop = newShop();
+  await shop.store("7", "mine", "u1");
+  const turn = spanOf("mine", { chat: "7" });
+  await shop.client.erase(`${shop.name}/chats/7`, "all");
+  await shop.forget("u1");
+  await shop.export(turn);
+  expect(await shop.having("mine")).toEqual([]);
+});
