@@ -41,6 +41,7 @@ const longFiles = [
   "adapters/claude-agent/query",
   "adapters/claude-agent/store",
   "adapters/duckdb",
+  "adapters/group-chats",
   "adapters/langgraph/channels",
   "adapters/langgraph/delta-history",
   "adapters/langgraph/example",

@@ -13,7 +13,7 @@ import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
 import { withTurnUsers } from "./formats/entry-users.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
-import { frameworks } from "./formats/formats.ts";
+import { frameworkFormatOf, frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
 import { spansOfConversation } from "./formats/otel/messages.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
@@ -76,7 +76,11 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
-    messages: withTurnUsers(withToolDurations(merged(read), read), read),
+    messages: withTurnUsers(
+      withToolDurations(merged(read), read),
+      read,
+      frameworkFormatOf(format)?.namesUserAtEachStep === true,
+    ),
     caveats: distinctCaveats([
       ...read.flatMap(caveatsOfMember),
       ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),

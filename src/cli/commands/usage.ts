@@ -20,7 +20,7 @@ const grammar = {
   options: {
     "--during <PERIOD>": `${allTime}, ${periodForms}; by default 7d, or all if those have nothing`,
     "--time-zone <ZONE>": "of --during, days and times, such as Europe/Berlin or +05:30; UTC by default",
-    "--user <ID>": "only the conversations of this user",
+    "--user <ID>": "only the turns of this user",
     "--agent <NAME>": "only the conversations of this application or agent",
     "--prefix <PREFIX>": "the same as the argument",
     "--all": `print all rows of each table, not only ${tableRowsMax}`,

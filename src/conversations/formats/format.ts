@@ -32,6 +32,8 @@ export interface FrameworkFormat {
   readonly askingTools?: readonly string[];
   /** True if one branch of a run may answer while another waits. */
   readonly hasParallelBranches?: boolean;
+  /** True if each step of a turn names the user, after its messages. */
+  readonly namesUserAtEachStep?: boolean;
   /** The number of folders between the prefix and the name in a conversation's id. */
   readonly idFolders?: number;
   /** For evidence. Missing if the payload's own members name all values of an entry, and no entry repeats another. */

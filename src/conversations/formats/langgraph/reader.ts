@@ -90,6 +90,7 @@ export const langGraph: FrameworkFormat = {
   Reader: LangGraphReader,
   wordsOf: langGraphEntry,
   hasParallelBranches: true,
+  namesUserAtEachStep: true,
   senderGuide: langGraphGuide,
   copiesOf: () => [],
   disclosure,

@@ -412,7 +412,7 @@ export type Spender = Message<"converge.ledger.v1.Spender"> & {
   id: string;
 
   /**
-   * Of a conversation: its title or first question, and its user.
+   * Of a conversation: its title or first question, and its user, unless it has the turns of several.
    *
    * @generated from field: string title = 2;
    */
