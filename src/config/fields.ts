@@ -11,6 +11,7 @@ import {
   keyHeaderName,
   type Kind,
   nameOfLog,
+  traceRetentionRules,
   wholeNumber,
   oneOf,
   origins,
@@ -268,6 +269,11 @@ const server = {
     conversationRetentionRules,
     [],
     "erase each of these conversations, with its traces and subagents, after this long without a message",
+  ),
+  retainTraces: setting(
+    traceRetentionRules,
+    [],
+    "erase the traces and log records of these services when they are older than this; stored chats stay",
   ),
   index: setting(indexPatterns, ["*"], "contexts that are indexed for search; none deletes the index"),
   indexGeneration: setting(

@@ -119,27 +119,27 @@ export const peerAddresses: Kind<readonly string[]> = list("HOST[:PORT]", peerAd
   return parsed === undefined ? { remedy: peerAddressRemedy } : { value: formatHostPort(parsed) };
 });
 
-export const retentionRules: Kind<readonly string[]> = list(
-  "PATTERN=AGE",
+function retentionList(form: string, parse = parseRetention): Kind<readonly string[]> {
+  return list("PATTERN=AGE", form, (value) =>
+    parse(value) === undefined ? { remedy: retentionRemedy(value, parse) } : { value },
+  );
+}
+
+export const retentionRules: Kind<readonly string[]> = retentionList(
   "a context or a prefix with *, =, and an age in s, min, h or d, or forever",
-  (value) =>
-    parseRetention(value) === undefined ? { remedy: retentionRemedy(value, parseRetention) } : { value },
 );
 
-export const conversationRetentionRules: Kind<readonly string[]> = list(
-  "PATTERN=AGE",
+export const conversationRetentionRules: Kind<readonly string[]> = retentionList(
   "as for --retain, with the ids of conversations",
-  (value) =>
-    parseRetention(value) === undefined ? { remedy: retentionRemedy(value, parseRetention) } : { value },
 );
 
-export const idleRetentionRules: Kind<readonly string[]> = list(
-  "PATTERN=AGE",
+export const traceRetentionRules: Kind<readonly string[]> = retentionList(
+  "as for --retain, with the ids of traced conversations, such as otel/shop/*",
+);
+
+export const idleRetentionRules: Kind<readonly string[]> = retentionList(
   "as for --retain, or a pattern for groups of contexts",
-  (value) =>
-    parseIdleRetention(value) === undefined
-      ? { remedy: retentionRemedy(value, parseIdleRetention) }
-      : { value },
+  parseIdleRetention,
 );
 
 const patternList = list("PATTERN", `a context, a prefix with *, or ${noIndex}`, (value) => {

@@ -263,7 +263,7 @@ function newTraceReader(
   return new ConversationReader(() => new TraceReader(shared, { isOutline, outlineBytes }), { wholeBytes });
 }
 
-async function segmentOf(name: unknown): Promise<string | undefined> {
+export async function segmentOf(name: unknown): Promise<string | undefined> {
   const start = segmentStartOf(name);
   return start?.endsWith(hashMark) ? start + (await sha256Of(String(name))) : start;
 }

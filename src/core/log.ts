@@ -8,7 +8,7 @@ export type LogFields = Readonly<Record<string, unknown>>;
  *
  * `message` is a constant sentence, so that lines can be counted and searched by it; what varies goes
  * into `fields`. At info and above neither holds payloads, keys, metadata, or anything else a client
- * chooses, context ids included: logs travel further than the data. Damage and delayed retention are the
+ * chooses, context ids included: logs travel further than the data. Damage and warnings of retention are the
  * exceptions, because the operator must know where. At debug context ids are allowed, payloads are not.
  */
 export interface Log {

@@ -19,6 +19,8 @@ export interface RetentionRules {
   readonly contexts: readonly RetentionRule[];
   /** Of `--retain-conversations`. */
   readonly conversations: readonly RetentionRule[];
+  /** Of `--retain-traces`. */
+  readonly traces?: readonly RetentionRule[];
 }
 
 const ageMsMin = 1000;
@@ -72,6 +74,15 @@ function patternRemedy(pattern: string, allowsGroups: boolean): string {
 /** Returns the text that the ids of all contexts of a rule begin with. */
 export function prefixOf({ pattern }: RetentionRule): string {
   return pattern.endsWith("*") ? pattern.slice(0, -1) : pattern;
+}
+
+export function erases({ ageMs }: RetentionRule): boolean {
+  return ageMs !== Infinity;
+}
+
+/** Returns the rule as its setting has it. */
+export function ruleText({ pattern, groupParts, age }: RetentionRule): string {
+  return `${pattern}${groupParts === undefined ? "" : `${"/*".repeat(groupParts - 1)}/**`}=${age}`;
 }
 
 /** Returns the id that names the group of a context of the rule; undefined if the rule has no groups, or the id has too few parts. */

@@ -1,5 +1,5 @@
 /**
- * The job of `--retain-conversations`. The readers of conversations are loaded with its first round.
+ * The jobs of `--retain-conversations` and `--retain-traces`. The readers of conversations are loaded with the first round.
  *
  * @module
  */
@@ -10,54 +10,115 @@ import { Pass } from "../access/pass.ts";
 import { ReservedContexts } from "../access/reserved-contexts.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
 import { ClockJumps } from "../conversations/retention/clock-jumps.ts";
-import type { ConversationRetention } from "../conversations/retention/conversation-retention.ts";
-import { type RetentionRules, roundMs } from "../core/retention.ts";
+import type {
+  ConversationRetention,
+  ConversationRetentionParts,
+} from "../conversations/retention/conversation-retention.ts";
+import type { ReachWarnings } from "../conversations/retention/reach-warnings.ts";
+import { erases, type RetentionRule, roundMs } from "../core/retention.ts";
 import { Pace } from "../derived/pace.ts";
+import { ContextSchedule } from "../erasure/context-schedule.ts";
 import { reportingDelays } from "../erasure/delayed-contexts.ts";
 import { retentionAuthor } from "../core/erasure.ts";
 import { restMsMin, startUpkeepJob } from "../erasure/upkeep.ts";
-import type { BackgroundJob } from "../tasks/background-job.ts";
+import { type BackgroundJob, startJob } from "../tasks/background-job.ts";
 import { delayUnlessAborted } from "../tasks/delay.ts";
 import { orAborted } from "../tasks/or-aborted.ts";
 import { cpuMs } from "./derived-indexes.ts";
 import type { Foundation } from "./foundation.ts";
+import { savedSchedules } from "./saved-schedules.ts";
 
-const jobName = "retention-conversations";
+type Policy = Pick<ConversationRetentionParts, "rules"> & { readonly reach: ReachWarnings };
 
-/** Returns no job unless a rule erases. All rules share one, because the halves of a chat may have different rules. */
+interface RoundJob {
+  readonly name: string;
+  readonly problem: string;
+  readonly rules: readonly RetentionRule[];
+  readonly load: () => Promise<Pick<ConversationRetention, "round">>;
+}
+
+const backoff = { firstMs: restMsMin, maxMs: 60_000 };
+
+/** All rules of a setting share one job, because the halves of a chat, or the services in a trace, may have different rules. */
 export function startConversationRetention(
   server: Foundation,
-  rules: RetentionRules,
+  policy: Policy,
   readers: ServerPortParts,
 ): BackgroundJob[] {
+  const { conversations, traces = [] } = policy.rules;
+  const parts = retentionParts(server, policy, readers);
+  const jobs: RoundJob[] = [
+    {
+      name: "retention-conversations",
+      problem: "old conversations are not erased",
+      rules: conversations,
+      async load() {
+        const { ConversationRetention } =
+          await import("../conversations/retention/conversation-retention.ts");
+        return new ConversationRetention(parts);
+      },
+    },
+    {
+      name: "retention-traces",
+      problem: "old traces are not erased",
+      rules: traces,
+      async load() {
+        const { TraceRetention } = await import("../conversations/retention/traces/trace-retention.ts");
+        const { ledger, ledgerParts, clock, hasher } = server;
+        const { store } = ledgerParts;
+        const scheduling = { store, clock, hasher, pausing: { rounds: 0 } };
+        const saved = savedSchedules(ledger, store);
+        return new TraceRetention(parts, (spec) => new ContextSchedule(scheduling, spec, saved));
+      },
+    },
+  ];
+  return [
+    ...jobs.filter(({ rules }) => rules.some(erases)).map((job) => startRounds(server, job)),
+    ...(conversations.some(erases) ? [startReachChecks(server, { ...parts, ...policy })] : []),
+  ];
+}
+
+function startRounds(server: Foundation, { name, problem, rules, load }: RoundJob): BackgroundJob {
   const { clock, notices, log, local } = server;
-  if (rules.conversations.every(({ ageMs }) => ageMs === Infinity)) return [];
-  const intervalMs = Math.min(...rules.conversations.map(roundMs));
-  const runRound = reportingDelays(`${jobName}-delayed`, notices, log);
+  const intervalMs = Math.min(...rules.map(roundMs));
+  const runRound = reportingDelays(`${name}-delayed`, notices, log);
   const jumps = new ClockJumps(clock);
-  let retention: Promise<ConversationRetention> | undefined;
-  const run = async (signal: AbortSignal): Promise<number> => {
+  let retention: ReturnType<typeof load> | undefined;
+  return startUpkeepJob(server, name, problem, async (signal) => {
     const nowNs = jumps.trustedNowNs();
     if (!(await local.erasures.leads())) return restMsMin;
     const beganMs = clock.monotonicMs();
-    const loaded = await (retention ??= loadRetention(server, rules, readers));
+    const loaded = await (retention ??= load());
     const giveWay = givingWay(server, signal);
     await runRound((onDelayed) => orAborted(loaded.round({ nowNs, signal, onDelayed, giveWay }), signal));
     return Math.max(restMsMin, intervalMs - (clock.monotonicMs() - beganMs));
-  };
-  return [startUpkeepJob(server, jobName, "old conversations are not erased", run)];
+  });
 }
 
-async function loadRetention(
+/** Runs on every server, also on one that leaves the erasing to another, so that `status` says the same everywhere. */
+function startReachChecks(server: Foundation, parts: ConversationRetentionParts & Policy): BackgroundJob {
+  const intervalMs = Math.min(...parts.rules.conversations.map(roundMs));
+  let sinceNs = 0n;
+  const run = async (signal: AbortSignal): Promise<number> => {
+    const { checkReach } = await import("../conversations/retention/check-reach.ts");
+    sinceNs = await orAborted(
+      checkReach(parts, { sinceNs, signal, giveWay: givingWay(server, signal) }),
+      signal,
+    );
+    return sinceNs === 0n ? Math.min(intervalMs, backoff.maxMs) : intervalMs;
+  };
+  return startJob({ clock: server.clock, firstDelayMs: 0, run, retry: { backoff } });
+}
+
+function retentionParts(
   { ledger, local, extension, storage, clock, log }: Foundation,
-  rules: RetentionRules,
+  policy: Policy,
   readers: ServerPortParts,
-): Promise<ConversationRetention> {
-  const { ConversationRetention } = await import("../conversations/retention/conversation-retention.ts");
+): ConversationRetentionParts {
   const erasures = extension?.erasures ?? local.erasures;
   const caller = { ...anonymous, id: retentionAuthor, name: retentionAuthor };
-  return new ConversationRetention({
-    rules,
+  return {
+    ...policy,
     readers,
     erasures,
     clock,
@@ -68,7 +129,7 @@ async function loadRetention(
     // The eraser's own job reports a failure.
     finishPending: (signal) => local.erasures.finishPending(signal).catch(() => {}),
     areListsTrusted: local.erasures.areListsTrusted,
-  });
+  };
 }
 
 /** Returns a function that rests after a step of work, for as long as the load of appends asks. */

@@ -4,6 +4,7 @@ import { notingEraser } from "../conversations/erasure/halves/noting-eraser.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
+import { ReachWarnings } from "../conversations/retention/reach-warnings.ts";
 import { RuleWarnings } from "../conversations/retention/rule-warnings.ts";
 import { startRelisting, startUpkeep } from "../erasure/upkeep.ts";
 import { withFeedbackErasure } from "../feedback/eraser.ts";
@@ -36,9 +37,11 @@ export function erasureFeature(
   const allRules: RetentionRules = {
     contexts: rules,
     conversations: config.retainConversations.flatMap((text) => parseRetention(text) ?? []),
+    traces: config.retainTraces.flatMap((text) => parseRetention(text) ?? []),
   };
   const warnings = new RuleWarnings(allRules, log);
   warnings.checkPatterns();
+  const reach = new ReachWarnings(allRules, log);
   const peers: RetentionPeers = {
     leads: (contextId) => erasures.leads(contextId),
     ledger,
@@ -59,14 +62,26 @@ export function erasureFeature(
             startUpkeep({ local, peers, rules, clock, notices, log }),
             startRelisting({ local, peers, clock }),
             warnings.startCheckingEntries(ledger, clock),
-            ...startConversationRetention(server, allRules, { ...readers, eraseEntries, notes }),
+            ...startConversationRetention(
+              server,
+              { rules: allRules, reach },
+              { ...readers, eraseEntries, notes },
+            ),
           ]),
       },
     ],
+    checks: () =>
+      reach.details.map((detail, at) => ({
+        name: `retention-reach-${at + 1}`,
+        ok: true,
+        degraded: true,
+        detail,
+      })),
     places: () => [
       ...config.retain.map((rule) => ["retain", rule] as const),
       ...config.retainIdle.map((rule) => ["retain-idle", rule] as const),
       ...config.retainConversations.map((rule) => ["retain-conversations", rule] as const),
+      ...config.retainTraces.map((rule) => ["retain-traces", rule] as const),
     ],
   };
 }

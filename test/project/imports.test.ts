@@ -173,6 +173,7 @@ const rules: Readonly<Record<string, Rule>> = {
       "search/searcher.ts",
       "search/selection.ts",
       "erasure/erasures.ts",
+      "erasure/context-schedule.ts",
       ...["erasure/complete-lists.ts", "erasure/future-times.ts", "erasure/retention.ts"],
       "system/in-lanes.ts",
       "system/sha256.ts",

@@ -14,17 +14,20 @@ import type { LedgerApi } from "../../ledger/ledger-api.ts";
 import { LedgerPort, type ReadingCall } from "../ledger-port.ts";
 import { contextActivity } from "./activity.ts";
 
-export interface CandidateSearch {
+interface RowSearch {
   readonly call: ReadingCall & { readonly ledger: LedgerApi };
   readonly catalog: CallerCatalog | undefined;
   readonly prefix: string;
   readonly isWanted: (id: string) => boolean;
+  readonly giveWay: () => Promise<void>;
+}
+
+export interface CandidateSearch extends RowSearch {
   /** A candidate may have had no message since this time. */
   readonly idleSinceMs: number;
   readonly clock: Pick<Clock, "nowNs">;
   /** Is told of the catalog's conversations whose last change is dated in the future. */
   readonly onFuture: (id: string) => void;
-  readonly giveWay: () => Promise<void>;
 }
 
 const pageRows = 64;
@@ -50,12 +53,17 @@ export async function* candidates(search: CandidateSearch): AsyncGenerator<Liste
     search.onFuture(id);
 }
 
-async function currentView({
-  call,
-  catalog,
-  prefix,
-  giveWay,
-}: CandidateSearch): Promise<CatalogView | undefined> {
+/** Yields the conversations that have changed since a time. Returns false if the catalog cannot answer. Throws LedgerError. */
+export async function* changedRows(
+  search: RowSearch,
+  updatedSinceNs: bigint,
+): AsyncGenerator<ListedRow, boolean> {
+  const view = await currentView(search);
+  if (view !== undefined) yield* rowsOf(search, view, { order: "updatedAtNs", updatedSinceNs });
+  return view !== undefined;
+}
+
+async function currentView({ call, catalog, prefix, giveWay }: RowSearch): Promise<CatalogView | undefined> {
   for (let waitToken: string | undefined; ; await giveWay()) {
     const view = await catalog?.view(call, { prefix, by: "main", waitMs: catalogWaitMs, waitToken });
     if (view?.kind !== "backlog") return view;
@@ -64,7 +72,7 @@ async function currentView({
 }
 
 async function* rowsOf(
-  { isWanted, giveWay }: CandidateSearch,
+  { isWanted, giveWay }: RowSearch,
   view: CatalogView,
   query: Omit<ViewQuery, "limit">,
 ): AsyncGenerator<ListedRow, void> {

@@ -20,14 +20,17 @@ import type { Erasures } from "../../erasure/erasures.ts";
 import type { OnDelayed } from "../../erasure/retention.ts";
 import { type Chat, chatOfId } from "../erasure/chats.ts";
 import { noteChats, releaseNotes } from "../erasure/halves/keep-links.ts";
+import { isTraced } from "../erasure/halves/note.ts";
 import type { Part } from "../erasure/parts.ts";
 import type { Erasure } from "../erasure/request.ts";
 import type { ServerPortParts } from "../erasure/server-port.ts";
 import { contextActivity, partActivity } from "./activity.ts";
+import { requireAllContexts } from "./all-contexts.ts";
 import { BatchPort } from "./batch-port.ts";
 import { candidates } from "./candidates.ts";
 import { ExpiryRecords } from "./expiry-records.ts";
 import { expiryMs, longestRule } from "./longest-rule.ts";
+import type { ReachWarnings } from "./reach-warnings.ts";
 
 export interface ConversationRetentionParts extends Pick<Erasures, "leads"> {
   readonly rules: RetentionRules;
@@ -40,6 +43,7 @@ export interface ConversationRetentionParts extends Pick<Erasures, "leads"> {
   readonly areListsTrusted: ListCheck;
   readonly clock: Pick<Clock, "nowNs">;
   readonly log: Log;
+  readonly reach?: Pick<ReachWarnings, "check">;
 }
 
 export interface RoundOptions {
@@ -137,7 +141,7 @@ export class ConversationRetention {
 
   async #examineEach(round: Round, batch: Batch, due: readonly Candidate[]): Promise<void> {
     for (const candidate of due) {
-      await this.#requireAllContexts(candidate.id, round.signal);
+      await requireAllContexts(this.#parts, candidate.id, round.signal);
       batch.port.gaps.clear();
       try {
         await this.#examine(round, batch, candidate);
@@ -163,16 +167,6 @@ export class ConversationRetention {
     return rule !== undefined && expiryMs(saidAtNs, rule) <= nowMs;
   }
 
-  /** A member or a half that no list has might be in use. */
-  async #requireAllContexts(prefix: string, signal: AbortSignal): Promise<void> {
-    const { pass, areListsTrusted } = this.#parts;
-    const { unanswered = [] } = await pass.ledger.list({ prefix, startAfter: "", limit: 1 });
-    if (unanswered.length > 0)
-      throw new Error(`these nodes do not answer, and may have newer messages: ${unanswered.join(", ")}`);
-    if (!(await areListsTrusted(signal)))
-      throw new Error("the storage is damaged, so parts of conversations may not be listed");
-  }
-
   async #examine(round: Round, batch: Batch, { id, twins, gap }: Candidate): Promise<void> {
     const { leads, pass } = this.#parts;
     const [firstHalf = id] = [id, ...twins].toSorted();
@@ -191,6 +185,10 @@ export class ConversationRetention {
     const halves = plans.map((plan) => ({ id: plan.id, members: plan.parts.map((part) => part.contextId) }));
     const rule = longestRule(rules, halves);
     if (rule === undefined) return this.#postpone(round, id, Infinity);
+    this.#parts.reach?.check(
+      id,
+      plans.filter((plan) => !isTraced(plan)).map((plan) => plan.id),
+    );
     const idleParts: Part[] = [];
     for (const part of plans.flatMap(({ parts }) => parts)) {
       const { size, lastAtNs, isErased } = await partActivity(pass.ledger, part);

@@ -1,4 +1,5 @@
 import { matches, retentionOf, type RetentionRule, type RetentionRules } from "../../core/retention.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 
 /** A conversation, or one half of a chat. */
 export interface HalfContexts {
@@ -19,11 +20,22 @@ export function longestRule(
   const all = [...rules.conversations, ...rules.contexts];
   const others = halves.flatMap(({ id, members }) => [
     retentionOf(all, id),
+    members.some(isTrace) ? retentionOf([...all, ...(rules.traces ?? [])], id) : undefined,
     ...members.map((member) => retentionOf(all, member)).filter((rule) => rule && !matches(rule, id)),
   ]);
-  return [...own, ...others.filter((rule) => rule !== undefined)].reduce((longest, rule) =>
-    rule.ageMs > longest.ageMs ? rule : longest,
+  return longestOf([...own, ...others]);
+}
+
+/** Of two with one age, it returns the first. */
+export function longestOf(rules: readonly (RetentionRule | undefined)[]): RetentionRule | undefined {
+  return rules.reduce(
+    (longest, rule) => ((rule?.ageMs ?? 0) > (longest?.ageMs ?? 0) ? rule : longest),
+    undefined,
   );
+}
+
+function isTrace(contextId: string): boolean {
+  return tracePrefixOf(contextId) !== undefined;
 }
 
 /** Returns the time at which something of the time `atNs` expires. */

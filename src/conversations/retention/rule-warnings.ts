@@ -10,11 +10,13 @@ import type { Log } from "../../core/log.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import type { Clock } from "../../core/ports.ts";
 import {
+  erases,
   prefixOf,
   retentionOf,
   type RetentionRule,
   type RetentionRules,
   roundMs,
+  ruleText,
 } from "../../core/retention.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { getDefaults, type LedgerApi } from "../../ledger/ledger-api.ts";
@@ -38,9 +40,9 @@ export class RuleWarnings {
   }
 
   checkPatterns(): void {
-    const { contexts, conversations } = this.#rules;
+    const { contexts, conversations, traces = [] } = this.#rules;
     // Not refused: contexts that clients made before these ids were reserved do expire.
-    for (const { pattern } of [...contexts, ...conversations].filter(erases))
+    for (const { pattern } of [...contexts, ...conversations, ...traces].filter(erases))
       if (pattern.startsWith(reservedPrefix))
         this.#log.warn("a retention rule names the ledger's own contexts, which are never erased", {
           pattern,
@@ -50,6 +52,7 @@ export class RuleWarnings {
       if (tracePrefix !== undefined) this.#checkTraces(rule, tracePrefix);
     }
     for (const rule of conversations) this.#checkOverlap(rule);
+    for (const rule of traces) this.#checkOtherAge(rule);
   }
 
   /** Exporters may choose a prefix without `otel/`, which only the stored pointers show. */
@@ -87,8 +90,8 @@ export class RuleWarnings {
     if (ofTraces !== undefined && ofTraces.ageMs <= rule.ageMs) return;
     this.#unwarned.delete(rule);
     this.#log.warn(
-      "a retention rule erases only the pointers of conversations, and their messages stay in the traces; use --retain-conversations instead",
-      { rule: textOf(rule), traces: `${tracePrefix}traces/*` },
+      "a retention rule erases only the pointers of conversations, and their messages stay in the traces; use --retain-traces instead",
+      { rule: ruleText(rule), traces: `${tracePrefix}traces/*` },
     );
   }
 
@@ -97,15 +100,23 @@ export class RuleWarnings {
     if (other === undefined || !erases(other) || (other.isIdle === true && other.ageMs >= rule.ageMs)) return;
     this.#log.warn(
       "a rule of --retain or --retain-idle erases parts of conversations that --retain-conversations would keep; narrow its pattern",
-      { rule: textOf(other), conversations: textOf(rule) },
+      { rule: ruleText(other), conversations: ruleText(rule) },
     );
   }
-}
 
-function erases({ ageMs }: RetentionRule): boolean {
-  return ageMs !== Infinity;
-}
-
-function textOf({ pattern, groupParts, age }: RetentionRule): string {
-  return `${pattern}${groupParts === undefined ? "" : `${"/*".repeat(groupParts - 1)}/**`}=${age}`;
+  #checkOtherAge(rule: RetentionRule): void {
+    const { contexts, conversations } = this.#rules;
+    const shorter = retentionOf(contexts, rule.pattern);
+    if (shorter !== undefined && shorter.ageMs < rule.ageMs)
+      this.#log.warn(
+        "a rule of --retain or --retain-idle erases what --retain-traces would keep; narrow its pattern",
+        { rule: ruleText(shorter), traces: ruleText(rule) },
+      );
+    for (const other of [...contexts, ...conversations])
+      if (other.pattern === rule.pattern && other.ageMs > rule.ageMs)
+        this.#log.warn(
+          "a rule with the same pattern keeps traces longer than --retain-traces says; remove it, or give it the prefix of the stored chats",
+          { rule: ruleText(other), traces: ruleText(rule) },
+        );
+  }
 }

@@ -1,0 +1,498 @@
+/** `--retain-traces` on a ledger in memory, whose clock the tests move. */
+
+import { describe, expect, spyOn, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { ConversationErasures } from "../../src/conversations/erasure/conversation-erasures.ts";
+import { checkReach } from "../../src/conversations/retention/check-reach.ts";
+import {
+  ConversationRetention,
+  type ConversationRetentionParts,
+} from "../../src/conversations/retention/conversation-retention.ts";
+import { ReachWarnings } from "../../src/conversations/retention/reach-warnings.ts";
+import { RuleWarnings } from "../../src/conversations/retention/rule-warnings.ts";
+import { TraceRetention } from "../../src/conversations/retention/traces/trace-retention.ts";
+import { limits } from "../../src/core/limits.ts";
+import { parseIdleRetention, parseRetention, type RetentionRules } from "../../src/core/retention.ts";
+import { ContextSchedule } from "../../src/erasure/context-schedule.ts";
+import { entryEraser } from "../../src/rpc/erasure-service.ts";
+import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { Searcher } from "../../src/search/searcher.ts";
+import { catalogWorld } from "../catalog/catalog-world.ts";
+import { never } from "../erasure/erasing.ts";
+import { sampleOf, storeSample } from "../recordings/samples.ts";
+import { startListeners } from "../support/ledger-listeners.ts";
+import { hasher } from "../support/ledger-world.ts";
+import { openPass } from "../support/open-pass.ts";
+import { silentLog } from "../support/silent-log.ts";
+import { sendChat, traceContext } from "./erasing.ts";
+import { contextsWith, sendLog, sendSpan, type SpanSpec, storeTurn } from "./expiring-traces.ts";
+
+const dayNs = 86_400_000_000_000n;
+const unused = (): Promise<never> => Promise.reject(new Error("retention does not need this"));
+
+interface Rules {
+  readonly traces?: readonly string[];
+  readonly conversations?: readonly string[];
+  readonly idle?: readonly string[];
+}
+
+function rulesOf({ traces = ["otel/shop/*=30d"], conversations = [], idle = [] }: Rules): RetentionRules {
+  return {
+    traces: traces.flatMap((text) => parseRetention(text) ?? []),
+    conversations: conversations.flatMap((text) => parseRetention(text) ?? []),
+    contexts: idle.flatMap((text) => parseIdleRetention(text) ?? []),
+  };
+}
+
+async function startWorld(rules: Rules = {}, hasCatalog = true) {
+  const world = catalogWorld();
+  const { ledger, clock, store } = world;
+  const { erasures } = ledger;
+  clock.wallNs = 2_000_000_000_000_000_000n;
+  const index = { find: unused, statistics: unused, histogram: unused, locate: async () => undefined };
+  const shared = { scans: new ScanPool(clock), catalog: hasCatalog ? world.catalog : undefined };
+  const readers = {
+    ...shared,
+    searcher: new Searcher({ index, clock }),
+    eraseEntries: entryEraser(erasures, [], { addRecord() {} }),
+    notes: { ...shared, ledger, erasures, clock },
+  };
+  const listeners = await startListeners({ world, conversationErasures: new ConversationErasures(readers) });
+  const url = `http://127.0.0.1:${listeners.httpPort}`;
+  const client = createLedgerClient({ url });
+  const hooks: { beforeRecord?: (() => unknown) | undefined } = {};
+  const parts: ConversationRetentionParts = {
+    rules: rulesOf(rules),
+    readers,
+    clock,
+    pass: openPass(ledger),
+    log: silentLog,
+    leads: async () => true,
+    finishPending: () => erasures.finishPending(),
+    areListsTrusted: erasures.areListsTrusted,
+    erasures: {
+      erase: (input, signal) => erasures.erase(input, signal),
+      async record(input) {
+        await hooks.beforeRecord?.();
+        return await erasures.record(input);
+      },
+    },
+  };
+  const scheduling = { store, clock, hasher, pausing: { rounds: 0 } };
+  const restarted = (): TraceRetention =>
+    new TraceRetention(parts, (spec) => new ContextSchedule(scheduling, spec, undefined));
+  let running: TraceRetention | undefined;
+
+  /** Returns the delays of the round. */
+  async function roundAfter(days: number, retention?: Pick<TraceRetention, "round">): Promise<string[]> {
+    clock.wallNs += BigInt(days * Number(dayNs));
+    const delays: string[] = [];
+    const onDelayed = (id: string, cause: string): void => void delays.push(`${id}: ${cause}`);
+    const options = { nowNs: clock.nowNs(), signal: never, onDelayed, giveWay: async () => {} };
+    await (retention ?? (running ??= restarted())).round(options);
+    await erasures.finishPending();
+    return delays;
+  }
+
+  return {
+    ...listeners,
+    url,
+    client,
+    parts,
+    hooks,
+    restarted,
+    roundAfter,
+    pass: async (days: number): Promise<void> => expect(await roundAfter(days)).toEqual([]),
+    span: (spec: SpanSpec, prefix?: string) => sendSpan(url, spec, prefix),
+    having: (word: string) => contextsWith(client, word),
+    contexts: async () =>
+      (await Array.fromAsync(client.list(), ({ contextId }) => contextId)).filter(
+        (id) => !id.startsWith("converge-ledger/"),
+      ),
+    notes: async () =>
+      (await Array.fromAsync(client.get("converge-ledger/halves"))).filter(({ key }) =>
+        key.startsWith("name:"),
+      ),
+    async erase(subject: string): Promise<void> {
+      const answer = await fetch(`${url}/v1/conversations${subject}`, { method: "DELETE" });
+      expect(await answer.json()).toMatchObject({ complete: true });
+    },
+  };
+}
+
+describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
+  test("nothing is left of a service, and its stored chat is as it was", async () => {
+    await using world = await startWorld({}, hasCatalog);
+    const { url, client, span, pass, contexts } = world;
+    await storeTurn(client, "chats/a", "ferret");
+    await client.addFeedback("chats/a", { note: "kept" });
+    const alone = await client.conversation("chats/a");
+    await span({ trace: "a", chat: "a", word: "ferret" });
+    expect((await client.halves("chats/a")).halves).toHaveLength(2);
+    await sendChat(url, "traced", "quokkaword", "user-1");
+    await client.addFeedback("otel/shop/traced", { note: "quokkaword" });
+    await span({ trace: "health" });
+    await span({ trace: "lone", word: "gecko" });
+    await client.addFeedback(traceContext("lone"), { note: "gecko" });
+    await sendLog(url, "started");
+    await span({ trace: "other", service: "shop2", word: "parrot" });
+    const all = await contexts();
+    await pass(29);
+    expect(await contexts()).toEqual(all);
+    await pass(2);
+    expect(await contexts()).toEqual(["chats/a", "chats/a/@feedback", "otel/shop2", traceContext("other")]);
+    expect(await client.conversation("chats/a")).toEqual(alone);
+    expect(await world.notes()).toEqual([]);
+    const [first] = await Array.fromAsync(client.get(traceContext("a")));
+    expect(first?.erased).toMatchObject({ by: "retention", reason: "traces older than 30d" });
+  });
+
+  test("a user whom only expired traces named still leads to the stored chat", async () => {
+    await using world = await startWorld({}, hasCatalog);
+    await storeTurn(world.client, "chats/a", "ferret");
+    await world.span({ trace: "a", chat: "a", word: "ferret", user: "user-1" });
+    await world.pass(31);
+    expect(await world.having("ferret")).toEqual(["chats/a"]);
+    await world.erase("?user=user-1&prefix=chats/");
+    expect([await world.contexts(), await world.notes()]).toEqual([[], []]);
+  });
+});
+
+test.each(["adk", "openai-agents", "langchain+openinference", "pydantic-ai"])(
+  "a rule for everything leaves each entry of a stored chat of %s",
+  async (name) => {
+    await using world = await startWorld({ traces: ["*=30d"] });
+    const [id, sample] = sampleOf({ scenario: "twins", name });
+    await storeSample(world.url, sample);
+    const stored = (await world.contexts()).filter((each) => !each.startsWith("traced/"));
+    const entries = () => Array.fromAsync(stored, (each) => Array.fromAsync(world.client.get(each)));
+    const before = await entries();
+    await world.pass(31);
+    expect(await world.contexts()).toEqual(stored);
+    expect(await entries()).toEqual(before);
+    expect((await world.client.conversation(id)).messages.length).toBeGreaterThan(3);
+  },
+);
+
+test("an application's own entries stay, also with the keys and in the contexts of traces", async () => {
+  await using world = await startWorld({ traces: ["*=30d"] });
+  const { client, span, having } = world;
+  await span({ trace: "a", chat: "a", word: "ferret" });
+  const contextIds = ["chats/a", "otel/shop", "otel/shop/a", traceContext("a")];
+  for (const contextId of contextIds) await storeTurn(client, contextId, "parrot");
+  for (const contextId of contextIds)
+    for (const key of ["trace", "span", "log"]) await client.append(contextId, key, { note: `own ${key}` });
+  await client.append("logs/copied", "log", { body: "copy", resource: {}, scope: {} });
+  await world.pass(31);
+  for (const word of ["parrot", "own trace", "own span", "own log"])
+    expect(await having(word)).toEqual(contextIds);
+  expect([await having("ferret"), await having("traceId"), await having("copy")]).toEqual([
+    [],
+    [],
+    ["logs/copied"],
+  ]);
+});
+
+test("a chat that goes on loses each trace at its age, with its pointers and log records", async () => {
+  await using world = await startWorld();
+  const { url, span, pass, having } = world;
+  for (const word of ["ferret", "parrot", "gecko"]) {
+    await span({ trace: word, chat: "a", word });
+    await sendLog(url, word, { "gen_ai.conversation.id": "a" });
+    await sendLog(url, word);
+    await pass(20);
+    expect(await having(word)).toHaveLength(3);
+  }
+  for (const word of ["ferret", "parrot"])
+    expect([await having(word), await having(traceContext(word))]).toEqual([[], []]);
+  expect(await having(traceContext("gecko"))).toEqual(["otel/shop", "otel/shop/a"]);
+  await pass(11);
+  expect(await world.contexts()).toEqual([]);
+});
+
+test("a hold on the context of a service keeps its log records", async () => {
+  await using world = await startWorld({ idle: ["otel/shop=forever"] });
+  await sendLog(world.url, "started");
+  await world.span({ trace: "health" });
+  await world.pass(31);
+  expect([await world.contexts(), await world.having("started")]).toEqual([["otel/shop"], ["otel/shop"]]);
+});
+
+test("a log record that is split goes with its parts", async () => {
+  await using world = await startWorld();
+  await sendLog(world.url, "x".repeat(limits.payloadBytesMax));
+  await world.pass(31);
+  expect(await world.contexts()).toEqual([]);
+});
+
+test("a trace goes in one piece, unless it grows for longer than a day", async () => {
+  await using world = await startWorld();
+  const { span, pass, having } = world;
+  for (const trace of ["short", "endless"]) await span({ trace, chat: trace, user: trace, word: "ferret" });
+  await pass(0.5);
+  await span({ trace: "short", id: 2, parent: 1 });
+  await pass(19.5);
+  await span({ trace: "endless", id: 2, parent: 1, word: "parrot" });
+  await pass(10.25);
+  expect(await having("ferret")).toHaveLength(2);
+  await pass(1);
+  expect([await having("ferret"), await having("parrot")]).toEqual([[], [traceContext("endless")]]);
+  await world.erase("?user=endless");
+  expect(await having("parrot")).toEqual([]);
+});
+
+describe("a trace of two services", () => {
+  async function sendBoth({ span }: { span: (spec: SpanSpec) => Promise<void> }): Promise<void> {
+    await span({ trace: "t", id: 3, parent: 2, service: "billing", word: "parrot" });
+    await span({ trace: "t", id: 2, parent: 1, word: "gecko" });
+    await span({ trace: "t", id: 1, chat: "a", user: "user-1", word: "ferret" });
+  }
+
+  test.each(["?user=user-1", "?user=user-1&prefix=otel/shop/", "/otel/shop/a"])(
+    "keeps the spans of the one without a rule, and %s finds them",
+    async (subject) => {
+      await using world = await startWorld();
+      await sendBoth(world);
+      await world.pass(31);
+      const { latestSequence } = await world.client.describe(traceContext("t"));
+      await world.pass(1000);
+      expect(await world.roundAfter(0, world.restarted())).toEqual([]);
+      expect(await world.client.describe(traceContext("t"))).toMatchObject({ latestSequence });
+      expect(await Array.fromAsync(["ferret", "gecko", "parrot"], world.having)).toEqual([
+        [],
+        [],
+        [traceContext("t")],
+      ]);
+      await world.erase(subject);
+      expect([await world.having("parrot"), await world.having("user-1")]).toEqual([[], []]);
+    },
+  );
+
+  test("goes with its links at the longer age", async () => {
+    await using world = await startWorld({ traces: ["otel/*=30d", "otel/billing/*=90d"] });
+    await sendBoth(world);
+    for (const days of [31, 0, 58]) await world.pass(days);
+    expect([await world.having("ferret"), await world.having("parrot")]).toEqual([[], [traceContext("t")]]);
+    await world.pass(2);
+    expect(await world.contexts()).toEqual([]);
+  });
+
+  test("keeps each span of a batch with its own user", async () => {
+    await using world = await startWorld();
+    await world.span({ trace: "t", id: 1 });
+    for (const [id, word] of [
+      [10, "ferret"],
+      [20, "parrot"],
+    ] as const) {
+      await world.span({ trace: "t", id, parent: 1, chat: `c${id}`, user: `user-${id}` });
+      await world.span({ trace: "t", id: id + 1, parent: id, word: "gecko" });
+      await world.span({ trace: "t", id: id + 2, parent: id + 1, service: "billing", word });
+    }
+    await world.pass(31);
+    await world.erase("?user=user-10");
+    expect(await Array.fromAsync(["gecko", "ferret", "parrot"], world.having)).toEqual([
+      [],
+      [],
+      [traceContext("t")],
+    ]);
+  });
+
+  test("rounds that end after each record reach the same result", async () => {
+    await using world = await startWorld({ traces: ["otel/shop/*=30d"] });
+    await sendBoth(world);
+    await sendChat(world.url, "b", "quokkaword");
+    await world.client.addFeedback("otel/shop/b", { note: "quokkaword" });
+    world.clock.wallNs += 31n * dayNs;
+    for (let records = Infinity, allowed = 0; records > 0; allowed = 1) {
+      records = 0;
+      world.hooks.beforeRecord = (): void => {
+        if ((records += 1) > allowed) throw new Error("killed");
+      };
+      await world.roundAfter(0, world.restarted());
+    }
+    expect(await world.contexts()).toEqual(["otel/billing", "otel/shop/a", traceContext("t")]);
+    const entries = await Array.fromAsync(world.client.get(traceContext("t"), { key: "span" }));
+    expect(entries.map((entry) => entry.text().includes("(expired)"))).toEqual([false, true]);
+  });
+});
+
+test("a user whom only the first turn names stays for as long as later traces do", async () => {
+  await using world = await startWorld();
+  const { span, pass, having } = world;
+  for (const chat of ["a", "b"])
+    await span({ trace: `${chat}1`, chat, user: `user-${chat}`, word: "ferret" });
+  await pass(20);
+  for (const chat of ["a", "b"]) await span({ trace: `${chat}2`, chat, word: "parrot" });
+  await pass(11);
+  expect(await having("ferret")).toEqual([]);
+  await world.erase("?user=user-a");
+  expect(await having("parrot")).toEqual([traceContext("b2")]);
+  await pass(20);
+  expect(await world.contexts()).toEqual([]);
+});
+
+test("the erasure of a stored chat finds a trace that only expired ones had joined to it", async () => {
+  await using world = await startWorld();
+  const { client, span, pass } = world;
+  for (const chat of ["a", "b"]) {
+    for (const word of ["ferret", "gecko", "newt", "toad"]) {
+      await storeTurn(client, `chats/${chat}`, word);
+      await span({ trace: chat + word, chat, word });
+    }
+  }
+  await pass(20);
+  for (const chat of ["a", "b"]) await span({ trace: chat, chat, word: "parrot" });
+  await pass(11);
+  await world.erase("/chats/a");
+  expect(await world.having("parrot")).toEqual([traceContext("b")]);
+  await pass(20);
+  expect([await world.contexts(), await world.notes()]).toEqual([["chats/b"], []]);
+});
+
+test("a span that comes just before the record saves its trace", async () => {
+  await using world = await startWorld();
+  await world.span({ trace: "a", word: "ferret" });
+  world.hooks.beforeRecord = () => world.span({ trace: "a", id: 2, word: "parrot" });
+  await world.pass(31);
+  expect(await world.having("parrot")).toEqual([traceContext("a")]);
+});
+
+test.each<[Rules, boolean]>([
+  [{ traces: ["otel/shop/*=30d", "otel/shop/case-7=forever"] }, true],
+  [{ conversations: ["otel/shop/case-7=forever"] }, true],
+  [{ idle: ["otel/shop/case-*=90d"] }, true],
+  [{ conversations: ["otel/shop/*=90d"] }, true],
+  [{ idle: ["otel/traces/*=forever"] }, true],
+  [{ conversations: ["chats/case-7=forever"] }, true],
+  [{ traces: ["otel/*=30d", "otel/shop/case-7=forever"] }, true],
+  [{ traces: ["otel/shop/other*=30d", "otel/sho=30d", "chats/*=30d"] }, true],
+  [{ conversations: ["chats/*=forever", "*=forever", "team/case-7=forever"] }, false],
+  [{ idle: ["otel/*=forever", "otel/shop/case-8=forever"] }, false],
+  [{ traces: ["otel/shop=30d"] }, false],
+  [{ traces: ["otel/traces/*=30d"], conversations: ["*=365d"] }, false],
+  [{ traces: ["otel/shop/case-7=30d"] }, false],
+])("with %j, the trace of a chat is kept whole: %p", async (rules, isKept) => {
+  await using world = await startWorld(rules);
+  await storeTurn(world.client, "chats/case-7", "ferret");
+  await world.span({ trace: "a", chat: "case-7", word: "ferret" });
+  await world.span({ trace: "a", chat: "case-7", id: 2, parent: 1, service: "billing" });
+  await world.pass(31);
+  await world.pass(1);
+  expect(await world.having("ferret")).toEqual(["chats/case-7", ...(isKept ? [traceContext("a")] : [])]);
+  const { latestSequence } = await world.client.describe(traceContext("a"));
+  expect(latestSequence === 2n).toBe(isKept);
+});
+
+test("a rule takes only the traces below its tenant's prefix", async () => {
+  await using world = await startWorld({ traces: ["acme/*=30d", "globex/otel/shop/*=30d"] });
+  for (const prefix of ["acme/", "acme/eu/otel/", "globex/otel/", "globex/", "otel/"])
+    await world.span({ trace: "a", chat: "a", word: "ferret" }, prefix);
+  await world.pass(31);
+  expect((await world.contexts()).map((id) => id.split("/")[0])).toEqual([
+    "globex",
+    "globex",
+    "globex",
+    "otel",
+    "otel",
+    "otel",
+  ]);
+});
+
+test("a longer rule for traces lengthens that of their conversation, and no other", async () => {
+  await using world = await startWorld({
+    traces: ["*=90d", "otel/shop/a=forever"],
+    conversations: ["*=30d"],
+  });
+  await world.span({ trace: "a", chat: "a", word: "ferret" });
+  await storeTurn(world.client, "chats/b", "parrot");
+  await world.roundAfter(31, new ConversationRetention(world.parts));
+  expect([await world.having("ferret"), await world.having("parrot")]).toEqual([[traceContext("a")], []]);
+});
+
+test("a round reads neither young traces nor those that it has kept before", async () => {
+  await using world = await startWorld({ traces: ["otel/shop/*=30d", "otel/shop/held=forever"] });
+  await world.span({ trace: "held", chat: "held", word: "ferret" });
+  await world.span({ trace: "other", service: "billing", chat: "b", word: "ferret" });
+  await world.pass(31);
+  await world.span({ trace: "young", service: "shop", chat: "c", word: "ferret" });
+  await world.pass(1);
+  using reads = spyOn(world.ledger, "get");
+  await world.pass(1);
+  expect(reads).not.toHaveBeenCalled();
+});
+
+describe("a rule of --retain-conversations that reaches stored chats", () => {
+  async function startReaching(rules: Rules) {
+    const world = await startWorld({ traces: [], ...rules });
+    const logged: unknown[] = [];
+    const reach = new ReachWarnings(world.parts.rules, {
+      ...silentLog,
+      warn: (_, fields) => void logged.push(fields),
+    });
+    const parts = { ...world.parts, reach };
+    const check = (sinceNs = 0n) => checkReach(parts, { sinceNs, signal: never, giveWay: async () => {} });
+    const talk = async (id: string, prefix?: string): Promise<void> => {
+      const chat = id.slice(id.lastIndexOf("/") + 1);
+      await storeTurn(world.client, id, "ferret");
+      await world.span({ trace: chat, chat, word: "ferret" }, prefix);
+    };
+    return { ...world, parts, reach, logged, check, talk };
+  }
+
+  test("warns once for each prefix, long before one is due, and names no user's folder", async () => {
+    await using world = await startReaching({ conversations: ["otel/*=30d", "acme/otel/*=9d"] });
+    for (const id of ["chats/a", "chats/user-1/b"]) await world.talk(id);
+    const sinceNs = await world.check();
+    await world.talk("acme/threads/c", "acme/otel/");
+    await world.check(sinceNs);
+    await world.check();
+    expect(world.logged).toEqual([
+      { rule: "otel/*=30d", prefix: "chats/" },
+      { rule: "acme/otel/*=9d", prefix: "acme/threads/" },
+    ]);
+    expect(world.reach.details[0]).toMatch(/'otel\/\*=30d'.* "chats\/".*--retain-traces/);
+  });
+
+  test("warns before the first record, also if no check has run", async () => {
+    await using world = await startReaching({ conversations: ["otel/*=30d"] });
+    await world.talk("chats/a");
+    const warningsAtRecords: number[] = [];
+    world.hooks.beforeRecord = () => warningsAtRecords.push(world.logged.length);
+    await world.roundAfter(31, new ConversationRetention(world.parts));
+    expect([warningsAtRecords[0], await world.having("ferret")]).toEqual([1, []]);
+  });
+
+  test.each<Rules>([
+    { conversations: ["otel/*=30d", "chats/*=forever"] },
+    { conversations: ["otel/*=30d"], idle: ["chats/*=90d"] },
+    { conversations: ["chats/*=30d"] },
+    { conversations: ["otel/*=30d", "otel/shop/*=forever"] },
+  ])("does not warn with %j", async (rules) => {
+    await using world = await startReaching(rules);
+    await world.talk("chats/a");
+    await world.check();
+    expect(world.logged).toEqual([]);
+  });
+
+  test("names a bounded number of prefixes", () => {
+    const reach = new ReachWarnings(rulesOf({ conversations: ["otel/*=30d"] }), silentLog);
+    for (let tenant = 0; tenant < 100; tenant += 1) reach.check("otel/shop/a", [`t${tenant}/a`]);
+    expect([reach.details.length, reach.details.at(-1)]).toEqual([
+      16,
+      expect.stringContaining("maybe others"),
+    ]);
+  });
+});
+
+test.each<[Rules, string[]]>([
+  [{ conversations: ["otel/shop/*=90d"] }, ["keeps traces longer"]],
+  [{ idle: ["*=7d"] }, ["--retain-traces would keep"]],
+  [{ conversations: ["*=90d"], idle: ["*=90d"] }, []],
+])("a rule for traces beside %j warns: %j", (rules, expected) => {
+  const warnings: string[] = [];
+  new RuleWarnings(rulesOf(rules), {
+    ...silentLog,
+    warn: (text) => void warnings.push(text),
+  }).checkPatterns();
+  expect(warnings).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
