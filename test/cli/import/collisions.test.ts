@@ -2,6 +2,7 @@
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
+import { startWithTokens } from "../../console/signed-in.ts";
 import { cli, type Ran, store } from "../../conversations/erasing.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -53,7 +54,7 @@ class Desk {
   }
 }
 
-const refusal = (words: string): unknown => ({
+const refusal = (words: string): Ran => ({
   code: 1,
   out: "",
   err: expect.stringMatching(new RegExp(`nothing was imported.*${words}.*--prefix`)),
@@ -182,4 +183,17 @@ test("a dry run without a server says that it has not checked", async () => {
     input: tickets,
   });
   expect([code, err]).toEqual([0, expect.stringMatching(/not checked.*\n2 conversations/)]);
+});
+
+test("a token that may only append imports as before, and is told what was not checked", async () => {
+  await using server = await startWithTokens();
+  const env = {
+    CONVERGE_LEDGER_TOKEN: (await server.admin.access.issue("loader", ["append:chats/*"])).token,
+  };
+  await Bun.write(`${folder}/blind.jsonl`, lines({ chat_id: 7, user_id: "bo", messages: [parrot] }));
+  expect(await cli(server.url, ["import", `${folder}/blind.jsonl`], { env })).toEqual({
+    code: 0,
+    out: expect.stringMatching(/^2 entries added/),
+    err: expect.stringMatching(/not checked .* 1 conversation that the token may not read/),
+  });
 });
