@@ -44,7 +44,7 @@ export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.ts";
 export type { NewPrice, Price, PriceList } from "./price-calls.ts";
 export type { SavedPosition } from "./consumer-calls.ts";
-export type { ErasedEntries, EraseOptions } from "./erasure-calls.ts";
+export type { ErasedEntries, EraseOptions, EraseRangeOptions } from "./erasure-calls.ts";
 export {
   type EraseConversationOptions,
   type EraseUserOptions,

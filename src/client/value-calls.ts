@@ -13,7 +13,7 @@ import { limits } from "../core/limits.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { refused } from "../core/reasons.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
-import type { PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ErasedAttachment, PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { type CauseMessage, readReference } from "./causes.ts";
 import type { LedgerEntry } from "./entry.ts";
@@ -53,6 +53,8 @@ export interface ErasedValue {
   readonly pending: readonly PendingNode[];
   /** Places in the storage where its bytes can stay; set on PostgreSQL. */
   readonly remnants?: readonly Remnant[];
+  /** The feedback and the long outputs of the entry, if it has any. Those with `whyStays` are not erased. */
+  readonly attachments?: readonly ErasedAttachment[];
 }
 
 export interface ValueCalls {
@@ -65,7 +67,7 @@ export interface ValueCalls {
   putBatch(contextId: string, values: Iterable<NewValue>, options?: AppendOptions): Promise<Receipt[]>;
   /** Returns the value of an entry: its payload, or its joined parts. Makes no call for a given entry that was not split. */
   read(contextId: string, entry: ValueEntry, options?: CallOptions): StoredValue;
-  /** Erases an entry together with its parts. */
+  /** Erases an entry together with its parts, the feedback on its messages, and its long outputs. */
   eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
 }
 
@@ -175,7 +177,7 @@ async function* piecesOf(
   if (bytes !== list.bytes) throw new Error(`the parts of ${name} have ${bytes} bytes, not ${list.bytes}`);
 }
 
-/** The parts go first: after a failure the entry still names those that are left. */
+/** The attachments go first, and then the parts: after a failure the entry still leads to those that are left. */
 async function eraseValue(
   ledger: Calls,
   contextId: string,
@@ -186,12 +188,19 @@ async function eraseValue(
   const entry = await entryOf(ledger, contextId, given, how);
   const pending: PendingNode[] = [];
   let remnants: readonly Remnant[] = [];
-  for (const range of await rangesOfValue(ledger, contextId, entry, how)) {
-    const answer = await ledger.erase(contextId, range, options);
+  const attachments: ErasedAttachment[] = [];
+  for (const [at, range] of (await rangesOfValue(ledger, contextId, entry, how)).entries()) {
+    const attachmentsOf = at === 0 ? entry.sequence : undefined;
+    const answer = await ledger.erase(contextId, range, { ...options, attachmentsOf });
     pending.push(...answer.pending);
+    attachments.push(...answer.attachments);
     ({ remnants } = answer);
   }
-  return remnants.length === 0 ? { pending } : { pending, remnants };
+  return {
+    pending,
+    ...(remnants.length > 0 && { remnants }),
+    ...(attachments.length > 0 && { attachments }),
+  };
 }
 
 /** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */

@@ -99,6 +99,16 @@ export class LedgerPort implements ConversationPort, Disposable {
     }
   }
 
+  /** Yields none that is erased. */
+  async *entriesWithKey(contextId: string, key: string): AsyncGenerator<Entry, void> {
+    for (let next: Page["next"] = {}; next !== undefined;) {
+      await this.#call.pause();
+      const page: Page = await this.page({ contextId, key, limit: limits.readPageEntries, ...next });
+      yield* page.entries.filter((entry) => entry.key === key);
+      next = page.next;
+    }
+  }
+
   async *contexts(prefix: string): AsyncGenerator<string, void> {
     for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
       await this.#call.pause();

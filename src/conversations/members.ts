@@ -226,6 +226,17 @@ function isSameConversation(one: string, other: string): boolean {
   return conversationSegmentOf(one) === conversationSegmentOf(other);
 }
 
+/** Returns the contexts that a stored one may be a member of, by its id and one of its entries. It reads nothing. */
+export async function possibleOwnersOf(contextId: string, entry: Entry): Promise<string[]> {
+  const ownerIds: string[] = [];
+  for (const { layout } of layouts)
+    for (let id = await ownerIdOf(layout, contextId, entry); id !== undefined && !ownerIds.includes(id);) {
+      ownerIds.push(id);
+      id = await ownerIdOf(layout, id, entry);
+    }
+  return ownerIds;
+}
+
 async function ownerIdOf(layout: Layout, contextId: string, first: Entry): Promise<string | undefined> {
   const owner = layout.ownerOf(contextId, first);
   return owner && owner.prefix + (await nameOf(owner.id ?? ""));

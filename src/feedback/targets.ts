@@ -60,6 +60,11 @@ export class Targets {
     return (own.length > 0 ? own : all).at(index ?? -1);
   }
 
+  /** Returns the number of messages with the checksum of an anchor. */
+  countAlike(checksum: number): number {
+    return this.#byChecksum.get(checksum)?.length ?? 0;
+  }
+
   ofResponse(responseId: string | undefined): Target | undefined {
     return this.#byResponseId.get(responseId);
   }

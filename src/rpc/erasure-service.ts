@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { jsonBytes, type RecordCharges } from "../access/record-charges.ts";
+import type { EraseWithAttachments } from "../conversations/erasure/attachments/eraser.ts";
 import type { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
 import type { EraseEntries } from "../conversations/erasure/server-port.ts";
 import { refused } from "../core/reasons.ts";
@@ -28,12 +29,13 @@ export function entryEraser(
 
 /** converge.ledger.v1.ErasureService; errors are LedgerErrors. */
 export function erasureService(
-  eraseEntries: EraseEntries,
+  eraseEntries: EraseWithAttachments,
   conversations: ConversationErasures,
   local: Pick<LocalErasures, "compact">,
 ): Served {
   return served(ErasureService, {
-    async erase({ contextId, fromSequence: from, toSequence: to, whole, reason, idempotencyKey }, context) {
+    async erase(request, context) {
+      const { contextId, fromSequence: from, toSequence: to, whole, reason, idempotencyKey } = request;
       // A field whose name is misspelt in JSON is ignored, and that must not erase more.
       if (whole === ((from ?? to) !== undefined)) {
         const remedy = "set either whole, or from_sequence and to_sequence";
@@ -42,7 +44,7 @@ export function erasureService(
       }
       return await eraseEntries(
         passOf(context),
-        { contextId, from, to, reason, idempotencyKey },
+        { contextId, from, to, reason, idempotencyKey, attachmentsOf: request.attachmentsOf },
         context.signal,
       );
     },

@@ -1,4 +1,5 @@
 import type { RecordCharges } from "../access/record-charges.ts";
+import { withAttachments } from "../conversations/erasure/attachments/eraser.ts";
 import { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
 import { notingEraser } from "../conversations/erasure/halves/noting-eraser.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
@@ -52,7 +53,9 @@ export function erasureFeature(
   const conversations = new ConversationErasures({ ...readers, eraseEntries, notes });
   return {
     conversations,
-    services: [erasureService(notingEraser(eraseEntries, notes, log), conversations, local)],
+    services: [
+      erasureService(withAttachments(notingEraser(eraseEntries, notes, log), readers), conversations, local),
+    ],
     early: [
       {
         name: "erasure",

@@ -146,12 +146,12 @@ test("a repeated erasure spares the feedback on newer messages", async () => {
   expect(await client.feedback(id)).toMatchObject([{ thumb: "up" }]);
 });
 
-test("the command names the notes that outlast their message", async () => {
+test("the command names the notes that outlast a range", async () => {
   const id = "chats/one-message";
   await storeChat(id);
   for (const sequence of [1, 2])
     await client.addFeedback(id, { message: { context: id, sequence }, note: "a quote" });
-  expect((await cli(url, ["erase", `${id}@2`])).err).toBe(
+  expect((await cli(url, ["erase", id, "--from", "2", "--to", "2"])).err).toBe(
     `${id}/@feedback@2 stays: it is a note on an erased message, and may quote it\n`,
   );
   expect(await cli(url, ["erase", id])).toMatchObject({ code: 0, err: "" });

@@ -26,7 +26,7 @@ from ._client.conversations import (
 )
 from ._client.count import CountGroup, Counts
 from ._client.entry import Entry, Erased, FollowedEntry, Receipt
-from ._client.erasure import Erasure, PendingNode, Remnant
+from ._client.erasure import ErasedAttachment, Erasure, PendingNode, Remnant
 from ._client.erasure_report import (
     ErasedRange,
     ErasureReport,
@@ -77,6 +77,7 @@ __all__ = [
     "Entry",
     "EntryLike",
     "Erased",
+    "ErasedAttachment",
     "ErasedRange",
     "Erasure",
     "ErasureReport",

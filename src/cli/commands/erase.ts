@@ -13,7 +13,12 @@ const ofContext = ["from", "to", "whole"];
 const grammar = {
   description: "destroy the contents of entries, and keep every proof valid",
   takesLong: true,
-  arguments: [["[CTX[@SEQ]]", "one entry with its parts, or a whole context, which is then taken off lists"]],
+  arguments: [
+    [
+      "[CTX[@SEQ]]",
+      "one entry with its parts, feedback and long output; or a whole context, which is then taken off lists",
+    ],
+  ],
   options: {
     "--from <N>": { help: "only entries from this sequence on", parse: sequence },
     "--to <N>": { help: "only entries up to this sequence", parse: sequence },
@@ -72,6 +77,9 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
     if (isGiven) throw new UsageError(`${flag} needs --conversation or --user`);
   const [contextId, entries] = chosen(name, options);
   if (contextId !== name) await refuseAmbiguous(session, name);
+  // A range takes no attachments, even if it has one entry.
+  const namedEntry =
+    contextId !== name && typeof entries === "object" ? BigInt(entries.from ?? 1) : undefined;
   const ranges = await withParts(session, contextId, entries);
   if (entries === "all") {
     const { tellLeftOut } = await import("../left-out.ts");
@@ -79,8 +87,9 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
   }
   const erasures = new Erasures(session, options);
   await erasures.confirm(`${ranges.map(rangeText).join(", ")} of ${escapeText(contextId)}`);
-  await namingStayingNotes(session, contextId, entries, async () => {
-    for (const range of ranges) await erasures.erase(contextId, range);
+  await namingStayingNotes(session, { contextId, entries, told: erasures.stayingAttachments }, async () => {
+    for (const [at, range] of ranges.entries())
+      await erasures.erase(contextId, range, at === 0 ? namedEntry : undefined);
   });
   await erasures.finish();
 });

@@ -1,8 +1,9 @@
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
 import { decodeUtf8, withoutControls } from "../../core/utf8.ts";
-import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ErasedAttachment, EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { EraseOptions } from "../commands/erase.ts";
 import { Ended } from "../errors.ts";
+import { notify } from "../notices.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
@@ -11,6 +12,7 @@ const linesWithoutTotalMax = 10;
 
 /** The erasures of one command. */
 export class Erasures {
+  readonly stayingAttachments: ErasedAttachment[] = [];
   readonly #session: Session;
   readonly #options: EraseOptions;
   readonly #contextIds = new Set<string>();
@@ -40,12 +42,29 @@ export class Erasures {
     throw new Ended(1);
   }
 
-  async erase(contextId: string, range: ErasedEntries): Promise<void> {
+  async erase(contextId: string, range: ErasedEntries, attachmentsOf?: bigint): Promise<void> {
     const { client, signal } = this.#session;
-    await this.print(
+    const reason = this.#options.reason ?? "";
+    const answer = await client.erase(contextId, range, { reason, signal, attachmentsOf });
+    for (const attachment of answer.attachments) await this.#printAttachment(attachment);
+    await this.print(contextId, answer);
+  }
+
+  async #printAttachment(attachment: ErasedAttachment): Promise<void> {
+    const { kind, contextId, fromSequence: from, toSequence: to, recordSequence, whyStays } = attachment;
+    const { io, json } = this.#session;
+    const place = contextId === "" ? "" : ` in ${rangeText({ from, to })} of ${contextId}`;
+    const subject = `${kind === "feedback" ? "its feedback" : "its long output"}${place}`;
+    if (whyStays === "") {
+      if (!json)
+        await io.stdout.write(`${escapeText(`erased ${subject}; entry ${recordSequence} records it`)}\n`);
+      return;
+    }
+    this.stayingAttachments.push(attachment);
+    await notify(this.#session, "attachment-stays", escapeText(`${subject} stays: ${whyStays}`), {
+      kind,
       contextId,
-      await client.erase(contextId, range, { reason: this.#options.reason ?? "", signal }),
-    );
+    });
   }
 
   async print(contextId: string, answer: EraseResponse): Promise<void> {

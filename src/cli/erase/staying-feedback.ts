@@ -1,16 +1,23 @@
 import type { ErasedEntries } from "../../client/erasure-calls.ts";
+import type { ErasedAttachment } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { notify } from "../notices.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
+interface Erased {
+  readonly contextId: string;
+  readonly entries: ErasedEntries;
+  /** Those that the erasure names itself. */
+  readonly told: readonly ErasedAttachment[];
+}
+
 /**
- * Names the notes on the messages that `erase` destroys, because a note may quote its message. The server keeps them: it cannot
- * tell such an erasure from the pruning of a thread.
+ * Names the notes that outlast the erasure of their messages' entries, because a note may quote its message. A range leaves them,
+ * since it may be the pruning of a thread, and so does a server up to version 0.5.0.
  */
 export async function namingStayingNotes(
   session: Session,
-  contextId: string,
-  entries: ErasedEntries,
+  { contextId, entries, told }: Erased,
   erase: () => Promise<void>,
 ): Promise<void> {
   const { client, signal } = session;
@@ -23,6 +30,12 @@ export async function namingStayingNotes(
   );
   await erase();
   for (const { context, sequence } of notes) {
+    if (
+      told.some(
+        (each) => each.contextId === context && each.fromSequence <= sequence && sequence <= each.toSequence,
+      )
+    )
+      continue;
     const [entry] = await client.last(context, { before: sequence + 1n, limit: 1, signal });
     if (entry?.sequence !== sequence || entry.erased) continue;
     const text = `${context}@${sequence} stays: it is a note on an erased message, and may quote it`;

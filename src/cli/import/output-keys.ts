@@ -1,13 +1,10 @@
 /**
- * The idempotency keys of long tool outputs. They follow from the sequence of the line that names the output, so an erased piece
- * is never stored again, and can be told from an erased line.
+ * Tells an erased piece of a long tool output from an erased line, by its idempotency key.
  *
  * @module
  */
 
-export function outputKey(lineSequence: bigint, piece: number): string {
-  return `tool-output:${lineSequence}:${piece}`;
-}
+import { outputKey } from "../../conversations/formats/claude/tool-output.ts";
 
 /** The pieces that may come next in a context, by the hashes that their entries would keep after an erasure. */
 export class PossiblePieces {

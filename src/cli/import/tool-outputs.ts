@@ -11,7 +11,11 @@ import { join, sep } from "node:path";
 import { readObject } from "../../adapters/claude-agent/transcript.ts";
 import { encodeName } from "../../adapters/names.ts";
 import { readFailure } from "../../client/failure.ts";
-import { type OutputPiece, toolOutputKey } from "../../conversations/formats/claude/tool-output.ts";
+import {
+  outputKey,
+  type OutputPiece,
+  toolOutputKey,
+} from "../../conversations/formats/claude/tool-output.ts";
 import { objectsIn } from "../../conversations/formats/words.ts";
 import { asError } from "../../core/errors.ts";
 import { asObject, firstText, type JsonObject } from "../../core/json-values.ts";
@@ -19,7 +23,6 @@ import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { Session } from "../session.ts";
 import { ErasedContexts } from "./erased/erased-contexts.ts";
 import { partsOf } from "./erased/stored-sessions.ts";
-import { outputKey } from "./output-keys.ts";
 import { redact } from "./secrets.ts";
 
 export interface OutputStoring extends Pick<Session, "client" | "signal"> {

@@ -660,9 +660,14 @@ class AsyncLedger:
     async def erase_value(
         self, context: str, entry: Entry | Receipt | int, *, reason: str = ""
     ) -> builtins.list[erasure.Erasure]:
-        """Erases an entry together with its parts. The parts go first, so a second call finds those that are left."""
-        ranges = await values.ranges_of_value(self._reader, await values.entry_of(self._reader, context, entry))
-        return [await self.erase(context, each, reason=reason) for each in ranges]
+        """Erases an entry with its parts, feedback and long outputs. It goes last, so a second call finds the rest."""
+        stored = await values.entry_of(self._reader, context, entry)
+        erasures: builtins.list[erasure.Erasure] = []
+        for each in await values.ranges_of_value(self._reader, stored):
+            attachments_of = None if erasures else stored.sequence
+            erasures.append(await erasure.erase(self._transport, context, each, reason, attachments_of))
+            self._acknowledged.note(context, erasures[-1].record_sequence)
+        return erasures
 
     async def erase_conversation(
         self,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal, NamedTuple, TypeAlias
 
 from .._wire.protobuf import Message
@@ -24,6 +24,15 @@ class Remnant(NamedTuple):
     remedy: str
 
 
+class ErasedAttachment(NamedTuple):
+    kind: str
+    """Either "feedback" or "tool-output"."""
+    context: str
+    sequences: range
+    why_stays: str
+    """Empty if the entries are erased."""
+
+
 @dataclass(frozen=True, slots=True)
 class Erasure:
     sequences: range
@@ -34,26 +43,39 @@ class Erasure:
     """Nodes that may still have the contents. They erase as soon as they can."""
     remnants: list[Remnant]
     """Places in PostgreSQL where the bytes can stay until the operator acts."""
+    attachments: list[ErasedAttachment] = field(default_factory=list[ErasedAttachment])
+    """The feedback and the long outputs that `erase_value` has found."""
 
 
-async def erase(transport: Transport, context: str, entries: ErasedEntries, reason: str) -> Erasure:
+async def erase(
+    transport: Transport, context: str, entries: ErasedEntries, reason: str, attachments_of: int | None = None
+) -> Erasure:
     request = {
         "contextId": checked_text("context", context),
         "reason": checked_text("reason", reason),
         "idempotencyKey": random_key(),
         **_bounds(entries),
+        **({} if attachments_of is None else {"attachmentsOf": str(attachments_of)}),
     }
     return read_erasure(await transport.call("/converge.ledger.v1.ErasureService/Erase", request))
 
 
 def read_erasure(answer: Message) -> Erasure:
     return Erasure(
-        sequences=range(int(answer.get("fromSequence", 1)), int(answer.get("toSequence", 0)) + 1),
+        sequences=_sequences(answer),
         record_sequence=int(answer.get("recordSequence", 0)),
         duplicate=answer.get("duplicate", False),
         pending=[PendingNode(each.get("node", ""), each.get("why", "")) for each in answer.get("pending", ())],
         remnants=[Remnant(each.get("place", ""), each.get("remedy", "")) for each in answer.get("remnants", ())],
+        attachments=[
+            ErasedAttachment(each["kind"], each.get("contextId", ""), _sequences(each), each.get("whyStays", ""))
+            for each in answer.get("attachments", ())
+        ],
     )
+
+
+def _sequences(answer: Message) -> range:
+    return range(int(answer.get("fromSequence", 1)), int(answer.get("toSequence", 0)) + 1)
 
 
 def _bounds(entries: ErasedEntries) -> Message:

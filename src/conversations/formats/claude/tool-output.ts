@@ -20,6 +20,11 @@ export interface OutputPiece {
   readonly text: string;
 }
 
+/** The idempotency key of a piece follows from the sequence of the line that names it, so an erased piece is never stored again. */
+export function outputKey(lineSequence: bigint, piece: number): string {
+  return `tool-output:${lineSequence}:${piece}`;
+}
+
 export function isOutputPiece(json: unknown): json is OutputPiece {
   const { toolUseId, file, piece, pieces, text } = asObject(json);
   return (

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/erasure.proto.
  */
 export const file_converge_ledger_v1_erasure: GenFile = /*@__PURE__*/
-  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIrIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJQhAKDl9mcm9tX3NlcXVlbmNlQg4KDF90b19zZXF1ZW5jZSLIAQoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50IigKB1JlbW5hbnQSDQoFcGxhY2UYASABKAkSDgoGcmVtZWR5GAIgASgJIigKC1BlbmRpbmdOb2RlEgwKBG5vZGUYASABKAkSCwoDd2h5GAIgASgJIhAKDkNvbXBhY3RSZXF1ZXN0IjwKD0NvbXBhY3RSZXNwb25zZRIUCgxieXRlc19iZWZvcmUYASABKAQSEwoLYnl0ZXNfYWZ0ZXIYAiABKAQipAIKGUVyYXNlQ29udmVyc2F0aW9uc1JlcXVlc3QSHAoPY29udmVyc2F0aW9uX2lkGAEgASgJSACIAQESEQoEdXNlchgCIAEoCUgBiAEBEhMKBnByZWZpeBgDIAEoCUgCiAEBEg8KB2RyeV9ydW4YBCABKAgSDgoGcmVhc29uGAUgASgJEhQKDHdob2xlX3RyYWNlcxgGIAEoCBIPCgdyZWxhdGVkGAcgASgIEhoKEmtlZXBfZGVuaWVkX2hhbHZlcxgIIAEoCBIMCgRhbHNvGAkgAygJEhMKC29ubHlfdHJhY2VzGAogASgIEhIKCm5hbWVzcGFjZXMYCyADKAlCEgoQX2NvbnZlcnNhdGlvbl9pZEIHCgVfdXNlckIJCgdfcHJlZml4IpkCChpFcmFzZUNvbnZlcnNhdGlvbnNSZXNwb25zZRISCghleGFtaW5lZBgBIAEoDUgAEj8KDGNvbnZlcnNhdGlvbhgCIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5QbGFubmVkQ29udmVyc2F0aW9uSAASLwoEcGxhbhgDIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzdXJlUGxhbkgAEjUKB2VyYXN1cmUYBCABKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEVyYXN1cmVIABI1CgdvdXRjb21lGAUgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXN1cmVPdXRjb21lSABCBwoFZXZlbnQiigEKE1BsYW5uZWRDb252ZXJzYXRpb24SCgoCaWQYASABKAkSEwoLb3RoZXJfdXNlcnMYAiADKAkSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSDAoEY2hhdBgEIAEoCRIUCgxzcGFyZWRfdHVybnMYBSABKA0imwEKC1BsYW5uZWRQYXJ0EhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIUCgdlbnRyaWVzGAMgASgESACIAQESDQoFd2hvbGUYBCABKAgSDgoGZXJhc2VkGAUgASgIEhMKC3NoYXJlZF93aXRoGAYgAygJEhQKDGNvbW1vbl9zcGFucxgHIAEoDUIKCghfZW50cmllcyL3AQoLRXJhc3VyZVBsYW4SNAoLb3RoZXJfcGFydHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZFBhcnQSMQoFc3RheXMYAiADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuU3RheWluZ0NvbnRleHQSDAoEZ2FwcxgDIAMoCRIUCgxhcHBsaWNhdGlvbnMYBCADKAkSJwoaY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIYBSABKA1IAIgBARITCgtvdGhlcl91c2VycxgGIAMoCUIdChtfY29udmVyc2F0aW9uc193aXRob3V0X3VzZXIiMQoOU3RheWluZ0NvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRILCgN3aHkYAiABKAkiVwoOQ29udGV4dEVyYXN1cmUSEgoKY29udGV4dF9pZBgBIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZSJBCg5FcmFzdXJlT3V0Y29tZRIQCghjb21wbGV0ZRgBIAEoCBIMCgRnYXBzGAIgAygJEg8KB25vdGljZXMYAyADKAkiVQoRRXhwb3J0VXNlclJlcXVlc3QSDAoEdXNlchgBIAEoCRITCgZwcmVmaXgYAiABKAlIAIgBARISCgpuYW1lc3BhY2VzGAMgAygJQgkKB19wcmVmaXgiswEKEkV4cG9ydFVzZXJSZXNwb25zZRIuCgRwbGFuGAEgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLkV4cG9ydFBsYW5IABIuCgVwaWVjZRgCIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5GaWxlUGllY2VIABI0CgdvdXRjb21lGAMgASgLMiEuY29udmVyZ2UubGVkZ2VyLnYxLkV4cG9ydE91dGNvbWVIAEIHCgVldmVudCIaCgpFeHBvcnRQbGFuEgwKBGdhcHMYASADKAkiNQoJRmlsZVBpZWNlEgwKBHBhdGgYASABKAkSDAoEZGF0YRgCIAEoDBIMCgRsYXN0GAMgASgIItgBCg1FeHBvcnRPdXRjb21lEhAKCGNvbXBsZXRlGAEgASgIEgwKBGdhcHMYAiADKAkSFQoNY29udmVyc2F0aW9ucxgDIAEoDRITCgtncm91cF9jaGF0cxgEIAMoCRINCgVpdGVtcxgFIAEoDRIPCgdyZWNvcmRzGAYgASgNEjQKCGRvdWJ0ZnVsGAcgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLlN0YXlpbmdDb250ZXh0EhQKDGFwcGxpY2F0aW9ucxgIIAMoCRIPCgdub3RpY2VzGAkgAygJMogDCg5FcmFzdXJlU2VydmljZRJMCgVFcmFzZRIgLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZVJlcXVlc3QaIS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXNwb25zZRJ1ChJFcmFzZUNvbnZlcnNhdGlvbnMSLS5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VDb252ZXJzYXRpb25zUmVxdWVzdBouLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzZUNvbnZlcnNhdGlvbnNSZXNwb25zZTABEl0KCkV4cG9ydFVzZXISJS5jb252ZXJnZS5sZWRnZXIudjEuRXhwb3J0VXNlclJlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuRXhwb3J0VXNlclJlc3BvbnNlMAESUgoHQ29tcGFjdBIiLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVxdWVzdBojLmNvbnZlcmdlLmxlZGdlci52MS5Db21wYWN0UmVzcG9uc2ViBnByb3RvMw");
+  fileDesc("CiBjb252ZXJnZS9sZWRnZXIvdjEvZXJhc3VyZS5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIuIBCgxFcmFzZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIaCg1mcm9tX3NlcXVlbmNlGAIgASgESACIAQESGAoLdG9fc2VxdWVuY2UYAyABKARIAYgBARINCgV3aG9sZRgEIAEoCBIOCgZyZWFzb24YBSABKAkSFwoPaWRlbXBvdGVuY3lfa2V5GAYgASgJEhsKDmF0dGFjaG1lbnRzX29mGAcgASgESAKIAQFCEAoOX2Zyb21fc2VxdWVuY2VCDgoMX3RvX3NlcXVlbmNlQhEKD19hdHRhY2htZW50c19vZiKDAgoNRXJhc2VSZXNwb25zZRIVCg1mcm9tX3NlcXVlbmNlGAEgASgEEhMKC3RvX3NlcXVlbmNlGAIgASgEEhcKD3JlY29yZF9zZXF1ZW5jZRgDIAEoBBIRCglkdXBsaWNhdGUYBCABKAgSMAoHcGVuZGluZxgFIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5QZW5kaW5nTm9kZRItCghyZW1uYW50cxgGIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5SZW1uYW50EjkKC2F0dGFjaG1lbnRzGAcgAygLMiQuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlZEF0dGFjaG1lbnQijAEKEEVyYXNlZEF0dGFjaG1lbnQSDAoEa2luZBgBIAEoCRISCgpjb250ZXh0X2lkGAIgASgJEhUKDWZyb21fc2VxdWVuY2UYAyABKAQSEwoLdG9fc2VxdWVuY2UYBCABKAQSFwoPcmVjb3JkX3NlcXVlbmNlGAUgASgEEhEKCXdoeV9zdGF5cxgGIAEoCSIoCgdSZW1uYW50Eg0KBXBsYWNlGAEgASgJEg4KBnJlbWVkeRgCIAEoCSIoCgtQZW5kaW5nTm9kZRIMCgRub2RlGAEgASgJEgsKA3doeRgCIAEoCSIQCg5Db21wYWN0UmVxdWVzdCI8Cg9Db21wYWN0UmVzcG9uc2USFAoMYnl0ZXNfYmVmb3JlGAEgASgEEhMKC2J5dGVzX2FmdGVyGAIgASgEIqQCChlFcmFzZUNvbnZlcnNhdGlvbnNSZXF1ZXN0EhwKD2NvbnZlcnNhdGlvbl9pZBgBIAEoCUgAiAEBEhEKBHVzZXIYAiABKAlIAYgBARITCgZwcmVmaXgYAyABKAlIAogBARIPCgdkcnlfcnVuGAQgASgIEg4KBnJlYXNvbhgFIAEoCRIUCgx3aG9sZV90cmFjZXMYBiABKAgSDwoHcmVsYXRlZBgHIAEoCBIaChJrZWVwX2RlbmllZF9oYWx2ZXMYCCABKAgSDAoEYWxzbxgJIAMoCRITCgtvbmx5X3RyYWNlcxgKIAEoCBISCgpuYW1lc3BhY2VzGAsgAygJQhIKEF9jb252ZXJzYXRpb25faWRCBwoFX3VzZXJCCQoHX3ByZWZpeCKZAgoaRXJhc2VDb252ZXJzYXRpb25zUmVzcG9uc2USEgoIZXhhbWluZWQYASABKA1IABI/Cgxjb252ZXJzYXRpb24YAiABKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuUGxhbm5lZENvbnZlcnNhdGlvbkgAEi8KBHBsYW4YAyABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuRXJhc3VyZVBsYW5IABI1CgdlcmFzdXJlGAQgASgLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRFcmFzdXJlSAASNQoHb3V0Y29tZRgFIAEoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FcmFzdXJlT3V0Y29tZUgAQgcKBWV2ZW50IooBChNQbGFubmVkQ29udmVyc2F0aW9uEgoKAmlkGAEgASgJEhMKC290aGVyX3VzZXJzGAIgAygJEi4KBXBhcnRzGAMgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlBsYW5uZWRQYXJ0EgwKBGNoYXQYBCABKAkSFAoMc3BhcmVkX3R1cm5zGAUgASgNIpsBCgtQbGFubmVkUGFydBISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSFAoHZW50cmllcxgDIAEoBEgAiAEBEg0KBXdob2xlGAQgASgIEg4KBmVyYXNlZBgFIAEoCBITCgtzaGFyZWRfd2l0aBgGIAMoCRIUCgxjb21tb25fc3BhbnMYByABKA1CCgoIX2VudHJpZXMi9wEKC0VyYXN1cmVQbGFuEjQKC290aGVyX3BhcnRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlBsYW5uZWRQYXJ0EjEKBXN0YXlzGAIgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLlN0YXlpbmdDb250ZXh0EgwKBGdhcHMYAyADKAkSFAoMYXBwbGljYXRpb25zGAQgAygJEicKGmNvbnZlcnNhdGlvbnNfd2l0aG91dF91c2VyGAUgASgNSACIAQESEwoLb3RoZXJfdXNlcnMYBiADKAlCHQobX2NvbnZlcnNhdGlvbnNfd2l0aG91dF91c2VyIjEKDlN0YXlpbmdDb250ZXh0EhIKCmNvbnRleHRfaWQYASABKAkSCwoDd2h5GAIgASgJIlcKDkNvbnRleHRFcmFzdXJlEhIKCmNvbnRleHRfaWQYASABKAkSMQoGcmVzdWx0GAIgASgLMiEuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlUmVzcG9uc2UiQQoORXJhc3VyZU91dGNvbWUSEAoIY29tcGxldGUYASABKAgSDAoEZ2FwcxgCIAMoCRIPCgdub3RpY2VzGAMgAygJIlUKEUV4cG9ydFVzZXJSZXF1ZXN0EgwKBHVzZXIYASABKAkSEwoGcHJlZml4GAIgASgJSACIAQESEgoKbmFtZXNwYWNlcxgDIAMoCUIJCgdfcHJlZml4IrMBChJFeHBvcnRVc2VyUmVzcG9uc2USLgoEcGxhbhgBIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5FeHBvcnRQbGFuSAASLgoFcGllY2UYAiABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuRmlsZVBpZWNlSAASNAoHb3V0Y29tZRgDIAEoCzIhLmNvbnZlcmdlLmxlZGdlci52MS5FeHBvcnRPdXRjb21lSABCBwoFZXZlbnQiGgoKRXhwb3J0UGxhbhIMCgRnYXBzGAEgAygJIjUKCUZpbGVQaWVjZRIMCgRwYXRoGAEgASgJEgwKBGRhdGEYAiABKAwSDAoEbGFzdBgDIAEoCCLYAQoNRXhwb3J0T3V0Y29tZRIQCghjb21wbGV0ZRgBIAEoCBIMCgRnYXBzGAIgAygJEhUKDWNvbnZlcnNhdGlvbnMYAyABKA0SEwoLZ3JvdXBfY2hhdHMYBCADKAkSDQoFaXRlbXMYBSABKA0SDwoHcmVjb3JkcxgGIAEoDRI0Cghkb3VidGZ1bBgHIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5TdGF5aW5nQ29udGV4dBIUCgxhcHBsaWNhdGlvbnMYCCADKAkSDwoHbm90aWNlcxgJIAMoCTKIAwoORXJhc3VyZVNlcnZpY2USTAoFRXJhc2USIC5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VSZXF1ZXN0GiEuY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlUmVzcG9uc2USdQoSRXJhc2VDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkVyYXNlQ29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuRXJhc2VDb252ZXJzYXRpb25zUmVzcG9uc2UwARJdCgpFeHBvcnRVc2VyEiUuY29udmVyZ2UubGVkZ2VyLnYxLkV4cG9ydFVzZXJSZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkV4cG9ydFVzZXJSZXNwb25zZTABElIKB0NvbXBhY3QSIi5jb252ZXJnZS5sZWRnZXIudjEuQ29tcGFjdFJlcXVlc3QaIy5jb252ZXJnZS5sZWRnZXIudjEuQ29tcGFjdFJlc3BvbnNlYgZwcm90bzM");
 
 /**
  * @generated from message converge.ledger.v1.EraseRequest
@@ -57,6 +57,14 @@ export type EraseRequest = Message<"converge.ledger.v1.EraseRequest"> & {
    * @generated from field: string idempotency_key = 6;
    */
   idempotencyKey: string;
+
+  /**
+   * The sequence of an entry whose attachments are erased first: the feedback on its messages, unless another entry repeats them, and
+   * the long outputs of a transcript's line. The range must be that entry, or parts of it. Servers up to version 0.5.0 ignore it.
+   *
+   * @generated from field: optional uint64 attachments_of = 7;
+   */
+  attachmentsOf?: bigint | undefined;
 };
 
 /**
@@ -110,6 +118,13 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
    * @generated from field: repeated converge.ledger.v1.Remnant remnants = 6;
    */
   remnants: Remnant[];
+
+  /**
+   * What attachments_of has led to.
+   *
+   * @generated from field: repeated converge.ledger.v1.ErasedAttachment attachments = 7;
+   */
+  attachments: ErasedAttachment[];
 };
 
 /**
@@ -118,6 +133,58 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
  */
 export const EraseResponseSchema: GenMessage<EraseResponse> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_erasure, 1);
+
+/**
+ * @generated from message converge.ledger.v1.ErasedAttachment
+ */
+export type ErasedAttachment = Message<"converge.ledger.v1.ErasedAttachment"> & {
+  /**
+   * "feedback" or "tool-output".
+   *
+   * @generated from field: string kind = 1;
+   */
+  kind: string;
+
+  /**
+   * Empty if it is not known, or the caller may neither erase nor read it.
+   *
+   * @generated from field: string context_id = 2;
+   */
+  contextId: string;
+
+  /**
+   * Both inclusive.
+   *
+   * @generated from field: uint64 from_sequence = 3;
+   */
+  fromSequence: bigint;
+
+  /**
+   * @generated from field: uint64 to_sequence = 4;
+   */
+  toSequence: bigint;
+
+  /**
+   * The entry that records their erasure; 0 if they stay.
+   *
+   * @generated from field: uint64 record_sequence = 5;
+   */
+  recordSequence: bigint;
+
+  /**
+   * Empty if they are erased.
+   *
+   * @generated from field: string why_stays = 6;
+   */
+  whyStays: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ErasedAttachment.
+ * Use `create(ErasedAttachmentSchema)` to create a new message.
+ */
+export const ErasedAttachmentSchema: GenMessage<ErasedAttachment> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_erasure, 2);
 
 /**
  * @generated from message converge.ledger.v1.Remnant
@@ -141,7 +208,7 @@ export type Remnant = Message<"converge.ledger.v1.Remnant"> & {
  * Use `create(RemnantSchema)` to create a new message.
  */
 export const RemnantSchema: GenMessage<Remnant> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 2);
+  messageDesc(file_converge_ledger_v1_erasure, 3);
 
 /**
  * @generated from message converge.ledger.v1.PendingNode
@@ -165,7 +232,7 @@ export type PendingNode = Message<"converge.ledger.v1.PendingNode"> & {
  * Use `create(PendingNodeSchema)` to create a new message.
  */
 export const PendingNodeSchema: GenMessage<PendingNode> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 3);
+  messageDesc(file_converge_ledger_v1_erasure, 4);
 
 /**
  * @generated from message converge.ledger.v1.CompactRequest
@@ -178,7 +245,7 @@ export type CompactRequest = Message<"converge.ledger.v1.CompactRequest"> & {
  * Use `create(CompactRequestSchema)` to create a new message.
  */
 export const CompactRequestSchema: GenMessage<CompactRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 4);
+  messageDesc(file_converge_ledger_v1_erasure, 5);
 
 /**
  * @generated from message converge.ledger.v1.CompactResponse
@@ -200,7 +267,7 @@ export type CompactResponse = Message<"converge.ledger.v1.CompactResponse"> & {
  * Use `create(CompactResponseSchema)` to create a new message.
  */
 export const CompactResponseSchema: GenMessage<CompactResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 5);
+  messageDesc(file_converge_ledger_v1_erasure, 6);
 
 /**
  * Set either conversation_id or user. An empty one, an empty prefix, an unknown field and null in JSON are refused.
@@ -292,7 +359,7 @@ export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConvers
  * Use `create(EraseConversationsRequestSchema)` to create a new message.
  */
 export const EraseConversationsRequestSchema: GenMessage<EraseConversationsRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 6);
+  messageDesc(file_converge_ledger_v1_erasure, 7);
 
 /**
  * The events come in the order of their fields, except for progress. A response without one is a heartbeat, sent after 10 s of silence.
@@ -347,7 +414,7 @@ export type EraseConversationsResponse = Message<"converge.ledger.v1.EraseConver
  * Use `create(EraseConversationsResponseSchema)` to create a new message.
  */
 export const EraseConversationsResponseSchema: GenMessage<EraseConversationsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 7);
+  messageDesc(file_converge_ledger_v1_erasure, 8);
 
 /**
  * One conversation, or one half of a chat that is stored and traced.
@@ -394,7 +461,7 @@ export type PlannedConversation = Message<"converge.ledger.v1.PlannedConversatio
  * Use `create(PlannedConversationSchema)` to create a new message.
  */
 export const PlannedConversationSchema: GenMessage<PlannedConversation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 8);
+  messageDesc(file_converge_ledger_v1_erasure, 9);
 
 /**
  * @generated from message converge.ledger.v1.PlannedPart
@@ -453,7 +520,7 @@ export type PlannedPart = Message<"converge.ledger.v1.PlannedPart"> & {
  * Use `create(PlannedPartSchema)` to create a new message.
  */
 export const PlannedPartSchema: GenMessage<PlannedPart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 9);
+  messageDesc(file_converge_ledger_v1_erasure, 10);
 
 /**
  * @generated from message converge.ledger.v1.ErasurePlan
@@ -505,7 +572,7 @@ export type ErasurePlan = Message<"converge.ledger.v1.ErasurePlan"> & {
  * Use `create(ErasurePlanSchema)` to create a new message.
  */
 export const ErasurePlanSchema: GenMessage<ErasurePlan> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 10);
+  messageDesc(file_converge_ledger_v1_erasure, 11);
 
 /**
  * A context that is not erased, although it may be about the same chat or person.
@@ -529,7 +596,7 @@ export type StayingContext = Message<"converge.ledger.v1.StayingContext"> & {
  * Use `create(StayingContextSchema)` to create a new message.
  */
 export const StayingContextSchema: GenMessage<StayingContext> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 11);
+  messageDesc(file_converge_ledger_v1_erasure, 12);
 
 /**
  * @generated from message converge.ledger.v1.ContextErasure
@@ -551,7 +618,7 @@ export type ContextErasure = Message<"converge.ledger.v1.ContextErasure"> & {
  * Use `create(ContextErasureSchema)` to create a new message.
  */
 export const ContextErasureSchema: GenMessage<ContextErasure> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 12);
+  messageDesc(file_converge_ledger_v1_erasure, 13);
 
 /**
  * @generated from message converge.ledger.v1.ErasureOutcome
@@ -584,7 +651,7 @@ export type ErasureOutcome = Message<"converge.ledger.v1.ErasureOutcome"> & {
  * Use `create(ErasureOutcomeSchema)` to create a new message.
  */
 export const ErasureOutcomeSchema: GenMessage<ErasureOutcome> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 13);
+  messageDesc(file_converge_ledger_v1_erasure, 14);
 
 /**
  * As in EraseConversationsRequest. An empty user, an empty prefix, an unknown field and null in JSON are refused.
@@ -615,7 +682,7 @@ export type ExportUserRequest = Message<"converge.ledger.v1.ExportUserRequest"> 
  * Use `create(ExportUserRequestSchema)` to create a new message.
  */
 export const ExportUserRequestSchema: GenMessage<ExportUserRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 14);
+  messageDesc(file_converge_ledger_v1_erasure, 15);
 
 /**
  * A response without an event is a sign of life.
@@ -656,7 +723,7 @@ export type ExportUserResponse = Message<"converge.ledger.v1.ExportUserResponse"
  * Use `create(ExportUserResponseSchema)` to create a new message.
  */
 export const ExportUserResponseSchema: GenMessage<ExportUserResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 15);
+  messageDesc(file_converge_ledger_v1_erasure, 16);
 
 /**
  * @generated from message converge.ledger.v1.ExportPlan
@@ -675,7 +742,7 @@ export type ExportPlan = Message<"converge.ledger.v1.ExportPlan"> & {
  * Use `create(ExportPlanSchema)` to create a new message.
  */
 export const ExportPlanSchema: GenMessage<ExportPlan> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 16);
+  messageDesc(file_converge_ledger_v1_erasure, 17);
 
 /**
  * The pieces of a file follow each other.
@@ -706,7 +773,7 @@ export type FilePiece = Message<"converge.ledger.v1.FilePiece"> & {
  * Use `create(FilePieceSchema)` to create a new message.
  */
 export const FilePieceSchema: GenMessage<FilePiece> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 17);
+  messageDesc(file_converge_ledger_v1_erasure, 18);
 
 /**
  * For the operator. Unlike the files, it may name other people's contexts.
@@ -781,7 +848,7 @@ export type ExportOutcome = Message<"converge.ledger.v1.ExportOutcome"> & {
  * Use `create(ExportOutcomeSchema)` to create a new message.
  */
 export const ExportOutcomeSchema: GenMessage<ExportOutcome> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_erasure, 18);
+  messageDesc(file_converge_ledger_v1_erasure, 19);
 
 /**
  * Errors are as described for converge.context.v1.ContextService.
