@@ -113,3 +113,6 @@ def test_feedback(ledger: Ledger, prefix: str) -> None:
     assert (score.score, thumb.score, thumb.thumb) == (0, None, "down")
     assert ledger.feedback(chat) == [score, thumb]
     assert [message.feedback for message in ledger.conversation(chat).messages] == [[score], [thumb]]
+    [erasure] = ledger.erase_value(chat, 1)
+    assert erasure.attachments == [("feedback", chat + "/@feedback", range(1, 2), "")]
+    assert ledger.feedback(chat) == [thumb]
