@@ -123,6 +123,7 @@ const longFiles = [
   "conversations/erase-chosen",
   "conversations/erase-late-turns",
   "conversations/erase-related",
+  "conversations/erase-written-again",
   "conversations/evidence",
   "conversations/evidence-edits",
   "conversations/evidence-pinned",

@@ -1,3 +1,4 @@
+import { secretContextId } from "../core/own-contexts.ts";
 import type { AppendInput } from "../core/validate.ts";
 import type { Appended, Receipt } from "../ledger/append-unit.ts";
 import type {
@@ -10,7 +11,7 @@ import type {
   Watching,
   WatchRequest,
 } from "../ledger/ledger-api.ts";
-import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../ledger/order/follow-port.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest, ReadableContexts } from "../ledger/order/follow-port.ts";
 import type { GetResult } from "../ledger/reader.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { WatchSink } from "../ledger/watcher.ts";
@@ -81,7 +82,7 @@ export class GuardedLedger implements LedgerApi {
   }
 
   async get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
-    this.#pass.demand(onContext("read", request.contextId));
+    demandContents(this.#pass, request.contextId);
     const result = await this.#ledger.get(this.#held(request), signal);
     // It may have waited for an entry that came after a revocation.
     if (request.minSequence > 0n) this.#pass.demand("caller");
@@ -89,17 +90,17 @@ export class GuardedLedger implements LedgerApi {
   }
 
   async watch(request: WatchRequest, sink: WatchSink): Promise<Watching> {
-    this.#pass.demand(onContext("read", request.contextId));
+    demandContents(this.#pass, request.contextId);
     return await this.#ledger.watch(this.#held(request), sink);
   }
 
   follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
-    const readable = readableContexts(this.#pass, request.prefix);
+    const readable = this.#readable(request.prefix);
     return this.#ledger.follow(this.#held({ ...request, readable }), signal);
   }
 
   async lag(request: LagRequest): Promise<Lag> {
-    return await this.#ledger.lag({ ...request, readable: readableContexts(this.#pass, request.prefix) });
+    return await this.#ledger.lag({ ...request, readable: this.#readable(request.prefix) });
   }
 
   list(range: ListRange): Promise<ContextPage> {
@@ -109,7 +110,7 @@ export class GuardedLedger implements LedgerApi {
   listRecent(range: LastChangedRange): Promise<RecentPage> {
     return listRecentReadable(this.#pass, range, {
       list: (part) => this.#list(part),
-      listRecent: (part) => this.turns.share(this.#pass.caller).then(() => this.#ledger.listRecent(part)),
+      listRecent: (part) => this.#listRecent(part),
     });
   }
 
@@ -125,13 +126,37 @@ export class GuardedLedger implements LedgerApi {
   }
 
   snapshot(contextId: string): AsyncGenerator<SnapshotPart, void> {
-    this.#pass.demand(onContext("read", contextId));
+    demandContents(this.#pass, contextId);
     return this.#ledger.snapshot(contextId, this.#pass.caller);
   }
 
   async #list(range: ListRange): Promise<ContextPage> {
     await this.turns.share(this.#pass.caller);
-    return await this.#ledger.list(range);
+    const page = await this.#ledger.list(range);
+    const contexts = page.contexts.filter(({ contextId }) => !this.#hides(contextId));
+    // The next page begins after the last context of this one.
+    const isSkipped = page.more && contexts.length === 0 && page.contexts.length > 0;
+    return isSkipped ? await this.#list({ ...range, startAfter: secretContextId }) : { ...page, contexts };
+  }
+
+  async #listRecent(range: LastChangedRange): Promise<RecentPage> {
+    await this.turns.share(this.#pass.caller);
+    const page = await this.#ledger.listRecent(range);
+    return { ...page, contexts: page.contexts.filter(({ contextId }) => !this.#hides(contextId)) };
+  }
+
+  #readable(prefix: string): ReadableContexts | undefined {
+    const readable = readableContexts(this.#pass, prefix);
+    if (!secretContextId.startsWith(prefix) || !this.#hides(secretContextId)) return readable;
+    return {
+      prefix: readable?.prefix ?? prefix,
+      includes: (contextId) => contextId !== secretContextId && (readable?.includes(contextId) ?? true),
+    };
+  }
+
+  /** A program that reads all that is listed must not meet a refusal. */
+  #hides(contextId: string): boolean {
+    return contextId === secretContextId && !covers(this.#pass.caller.scopes, onAll("operate"));
   }
 
   /** Not `async`, which would cost every append further promises. */
@@ -163,6 +188,12 @@ export class GuardedLedger implements LedgerApi {
   }
 }
 
+/** The ledger's secret is only for operators, whose backups have it anyway. */
+function demandContents(pass: Pass, contextId: string): void {
+  pass.demand(onContext("read", contextId));
+  if (contextId === secretContextId) pass.demand(onAll("operate"));
+}
+
 /** Every caller may have hashes, checkpoints and keys of the log of logs. Its records name all contexts. */
 export function needOfLog(log: LogName, part: "hashes" | "records"): Need {
   if (log.kind === "context") return onContext("read", log.contextId);
@@ -174,13 +205,17 @@ function guardedIntegrity(pass: Pass, { integrity, turns }: LedgerApi): Integrit
     pass.demand(need);
     return integrity;
   };
+  const withContents = (contextId: string): Integrity => {
+    demandContents(pass, contextId);
+    return integrity;
+  };
   return {
     inclusion: async (id, sequence, size, profile) =>
       given(onContext("read", id)).inclusion(id, sequence, size, profile, pass.caller),
-    evidence: async (id, sequence) => given(onContext("read", id)).evidence(id, sequence),
+    evidence: async (id, sequence) => withContents(id).evidence(id, sequence),
     contextEvidence: async (id) => given(onContext("read", id)).contextEvidence(id),
     cosignedEvidence: async (id, sequence, cosigned) =>
-      given(onContext("read", id)).cosignedEvidence(id, sequence, cosigned, pass.caller),
+      withContents(id).cosignedEvidence(id, sequence, cosigned, pass.caller),
     sealExtract: async (reading) => given("caller").sealExtract(reading),
     treeHead: async (log, size, profile) =>
       given(needOfLog(log, "hashes")).treeHead(log, size, profile, pass.caller),
@@ -190,6 +225,7 @@ function guardedIntegrity(pass: Pass, { integrity, turns }: LedgerApi): Integrit
     tile: async (log, tile) => given(needOfLog(log, "hashes")).tile(log, tile),
     entryBundle: async (log, bundle) => {
       await turns.next(pass.caller);
+      if (log.kind === "context") demandContents(pass, log.contextId);
       return await given(needOfLog(log, "records")).entryBundle(log, bundle);
     },
     verify: (log, signal) => given(needOfLog(log, "records")).verify(log, signal, pass.caller),

@@ -21,7 +21,7 @@ export interface TestSpan {
 
 export interface Report {
   readonly complete: boolean;
-  readonly stays: readonly { readonly contextId: string }[];
+  readonly stays: readonly { readonly context: string }[];
   readonly notices: readonly string[];
 }
 

@@ -240,6 +240,7 @@ async function chatOf(
     plans: [...plans.values()],
     stays: [
       ...stays,
+      ...(kin.stays ?? []),
       ...plans.values().flatMap(staysOfPlan),
       ...staysOfDoubt(erasure, kin.namesakes, currentIds, notes),
     ],

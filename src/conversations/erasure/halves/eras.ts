@@ -13,10 +13,11 @@ import type { TraceFacts } from "../plan.ts";
 import type { ErasurePort } from "../port.ts";
 import { areOtherUsers } from "./namesakes.ts";
 import { digestOf, hasHalf, isTraced, namesUser, type Note, randomIdMarksOf, usersOfNote } from "./note.ts";
+import { isResumedThread } from "./resumed-thread.ts";
 
 export interface Era {
   readonly note: Note;
-  /** The state of the stored half. `reused`: it was erased, and has had other entries since. */
+  /** The state of the stored half. `reused`: it was erased, and has had another chat's entries since. */
   readonly stored: "intact" | "erased" | "reused";
   /** True if the request names this chat. */
   readonly isNamed: boolean;
@@ -29,11 +30,11 @@ export interface Era {
 /** A turn that runs while its thread is deleted goes on for a while. */
 const afterwardsMsMax = 5 * 60_000;
 
-export async function storedStateOf(port: ErasurePort, { halves }: Note): Promise<Era["stored"]> {
-  const stored = halves.find((half) => !isTraced(half));
+export async function storedStateOf(port: ErasurePort, note: Note): Promise<Era["stored"]> {
+  const stored = note.halves.find((half) => !isTraced(half));
   if (stored === undefined) return "erased";
   const [first] = await port.read((outlines) => sampleOf(outlines, stored.id, true));
-  if (first !== undefined) return first.sequence <= stored.size ? "intact" : "reused";
+  if (first !== undefined) return first.sequence <= stored.size || (await isResumedThread(port, note)) ? "intact" : "reused";
   const { size = 0n } = (await port.stateOf(stored.id)) ?? {};
   return size <= stored.size + 1 ? "erased" : "reused";
 }

@@ -8,7 +8,9 @@ import { nameOf } from "../../../adapters/names.ts";
 import type { Row } from "../../../catalog/row.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { unlessDenied } from "../../members.ts";
+import { writtenAgain } from "../late/written-again.ts";
 import { nameIn } from "../names.ts";
+import type { Stay } from "../parts.ts";
 import type { ErasurePort } from "../port.ts";
 import type { Erasure } from "../request.ts";
 import { noteOfTombstones, withLateHalves } from "./late-halves.ts";
@@ -20,6 +22,8 @@ export interface Kin {
   readonly namesakes: readonly Row[];
   /** The oldest first. Those without a sequence are not stored yet. */
   readonly notes: readonly Note[];
+  /** The contexts that may have got the user's words since an earlier erasure. */
+  readonly stays?: readonly Stay[];
 }
 
 interface NotedChat {
@@ -66,6 +70,14 @@ export async function* notedChatsOf(
   for (const note of (await port.links?.notesOfUser(user)) ?? []) {
     const [half] = note.halves;
     if (half !== undefined && !met.has(half.id)) yield* newChatsIn(await kinOf(port, half.id));
+  }
+  for await (const { id, note, stays } of writtenAgain(erasure, user)) {
+    const isNew = note !== undefined && !met.has(id);
+    const { namesakes, notes } = isNew ? await kinOf(port, id) : { namesakes: [], notes: [] };
+    const unplanned = stays.filter(({ contextId }) => !met.has(contextId));
+    if (isNew) met.add(id);
+    if (isNew || unplanned.length > 0)
+      yield { id, kin: { namesakes, notes: isNew ? [...notes, note] : notes, stays: unplanned } };
   }
   if (prefix === "" || port.links === undefined) return;
 

@@ -1,6 +1,7 @@
 /**
  * Keeps the notes in a context that only servers write. A note is a run of equal entries: one with the key of the chat's name, and
- * one with that of each user. A note on an unconfirmed erasure is one entry.
+ * one with that of each user. A note on an unconfirmed erasure is one entry. The hashes of users are sealed, except in the notes of
+ * servers up to version 0.5.0.
  *
  * @module
  */
@@ -11,6 +12,7 @@ import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
 import type { Erasures } from "../../../erasure/erasures.ts";
 import { decodeStored } from "../../../ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../ledger/ledger-api.ts";
+import { Seal } from "../../../own-contexts/seal.ts";
 import { chatNameOf } from "../../twins/chat-name.ts";
 import type { UnconfirmedRecord } from "../port.ts";
 import { rangesOf } from "../ranges.ts";
@@ -23,19 +25,22 @@ const appendTimeoutMs = 2000;
 export class NoteStore {
   readonly #ledger: LedgerApi;
   readonly #erasures: Erasures;
+  readonly #seal: Seal;
 
   constructor(ledger: LedgerApi, erasures: Erasures) {
     this.#ledger = ledger;
     this.#erasures = erasures;
+    this.#seal = new Seal(ledger);
   }
 
   async add({ atMs, sinceMs, halves, doubtful, unrelated, marks, cachedMarks }: Note): Promise<StoredNote> {
     const note = { atMs, sinceMs, halves, doubtful, unrelated, marks, cachedMarks };
-    return { ...note, sequence: await this.#append(keysOf(note), note) };
+    const sealed = await withUsers(note, (user) => this.#seal.seal(user));
+    return { ...note, sequence: await this.#append(keysOf(sealed), sealed) };
   }
 
   async addUnconfirmed(user: string, record: UnconfirmedRecord): Promise<void> {
-    await this.#append([unconfirmedKeyOf(user)], record);
+    await this.#append([unconfirmedKeyOf(await this.#seal.seal(digestOf(user)))], record);
   }
 
   /** Returns the sequence of the first entry. */
@@ -59,15 +64,21 @@ export class NoteStore {
     return this.#withKey(nameKeyOf(id));
   }
 
-  ofUser(user: string): Promise<StoredNote[]> {
-    return this.#withKey(userKeyOf(digestOf(user)));
+  async ofUser(user: string): Promise<StoredNote[]> {
+    const notes = await Array.fromAsync(await this.#formsOf(user), (form) => this.#withKey(userKeyOf(form)));
+    return notes.flat().toSorted((a, b) => a.sequence - b.sequence);
   }
 
-  unconfirmedOf(user: string): Promise<{ record: UnconfirmedRecord; sequence: number }[]> {
-    return Array.fromAsync(this.#read(unconfirmedKeyOf(user)), ({ value, sequence }) => ({
-      record: value as UnconfirmedRecord,
-      sequence,
-    }));
+  async unconfirmedOf(user: string): Promise<{ record: UnconfirmedRecord; sequence: number }[]> {
+    const notes = [];
+    for (const form of await this.#formsOf(user))
+      for await (const { value, sequence } of this.#read(unconfirmedKeyOf(form)))
+        notes.push({ record: value as UnconfirmedRecord, sequence });
+    return notes;
+  }
+
+  async #formsOf(user: string): Promise<string[]> {
+    return [digestOf(user), ...(await this.#seal.formsOf(digestOf(user)))];
   }
 
   async eraseUnconfirmed(sequences: readonly bigint[], signal: AbortSignal): Promise<void> {
@@ -92,9 +103,10 @@ export class NoteStore {
   }
 
   #withKey(key: string): Promise<StoredNote[]> {
-    return Array.fromAsync(this.#read(key), ({ value, sequence }) => {
+    return Array.fromAsync(this.#read(key), async ({ value, sequence }) => {
       const note = value as Note;
-      return { ...note, sequence: sequence - keysOf(note).indexOf(key) };
+      const opened = await withUsers(note, async (user) => (await this.#seal.open(user)) ?? user);
+      return { ...opened, sequence: sequence - keysOf(note).indexOf(key) };
     });
   }
 
@@ -116,6 +128,14 @@ export class NoteStore {
   }
 }
 
+async function withUsers(note: Note, change: (user: string) => Promise<string>): Promise<Note> {
+  const halves = await Array.fromAsync(note.halves, async (half) => ({
+    ...half,
+    users: await Array.fromAsync(half.users, change),
+  }));
+  return { ...note, halves };
+}
+
 function keysOf(note: Note): string[] {
   return [nameKeyOf(note.halves[0]?.id ?? ""), ...Array.from(usersOfNote(note), userKeyOf)];
 }
@@ -124,10 +144,10 @@ function nameKeyOf(id: string): string {
   return `name:${digestOf(chatNameOf(id))}`;
 }
 
-function unconfirmedKeyOf(user: string): string {
-  return `unconfirmed:${digestOf(user)}`;
+function unconfirmedKeyOf(form: string): string {
+  return `unconfirmed:${form}`;
 }
 
-function userKeyOf(digest: string): string {
-  return `user:${digest}`;
+function userKeyOf(form: string): string {
+  return `user:${form}`;
 }

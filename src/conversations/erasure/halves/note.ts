@@ -60,6 +60,7 @@ export interface HalfLinks {
   release(notes: readonly StoredNote[], settled: ReadonlySet<string>): Promise<void>;
 }
 
+/** Anyone can test guesses against it, so that of a user is stored only sealed. */
 export function digestOf(text: string): string {
   return sha256Hex(`converge-ledger/halves\n${text}`).slice(0, 32);
 }

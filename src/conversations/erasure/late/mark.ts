@@ -104,10 +104,12 @@ export type Mark = ErasureMark | ChatMark | TraceMark;
 export interface Lead {
   readonly atMs: number;
   readonly contextId: string;
-  /** `settled`: a trace that has turned out to be somebody else's, or has been erased. */
-  readonly role: "stored" | "traced" | "trace" | "settled";
+  /** `member`: of a stored half, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased. */
+  readonly role: "stored" | "member" | "traced" | "trace" | "settled";
+  /** The users of a stored half, unless it had very many. */
+  readonly users?: readonly string[] | undefined;
   /** Of a stored half, as in `StoredHalf`. */
-  readonly source?: Place["source"];
+  readonly source?: ConversationSource | undefined;
   readonly unrelated?: readonly string[] | undefined;
 }
 

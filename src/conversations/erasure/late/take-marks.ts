@@ -6,6 +6,7 @@
 
 import type { Caller } from "../../../access/caller.ts";
 import type { Row } from "../../../catalog/row.ts";
+import { readFailure } from "../../../client/failure.ts";
 import { entryOf, retentionAuthor } from "../../../core/erasure.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { getDefaults, type LedgerApi } from "../../../ledger/ledger-api.ts";
@@ -19,15 +20,16 @@ import { type Plan, usersIn } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import { LateTraces } from "./late-traces.ts";
 import { MarkFollower, unlessLedgerError } from "./mark-follower.ts";
-import { type ChatMark, type ErasureMark, markLifetimeMs, type StoredHalf, type UsersLead } from "./mark.ts";
+import { type ChatMark, type ErasureMark, type Lead, markLifetimeMs, type StoredHalf, type UsersLead } from "./mark.ts";
 import { entriesOf } from "./trace-records.ts";
 
 /** Returns the conversations with the name of `id`, also such as the caller may not read, and its own row if asked to. */
 export type NamesakesOf = (id: string, withOwn: boolean) => Promise<readonly Row[]>;
 
-/** A plan has its traces by age, in either direction. So many at each end are marked. */
+/** A plan has its traces and runs by age, in either direction. So many at each end are marked. */
 const endTracesMax = 16;
 const responseMarksMax = 16;
+const leadUsersMax = 16;
 const namesakesMax = 256;
 
 /** For one call of an erasure. Methods reject with LedgerError. */
@@ -88,6 +90,17 @@ export class MarkTaker {
     await this.#follower.refresh();
     for (const chat of chats) await this.#settleNewHalves(chat);
     await this.#follower.eraseExpired(this.#signal);
+  }
+
+  /** Takes the hash of a user. A failure becomes a gap. */
+  async leadsOf(user: string, gaps: Set<string>): Promise<Lead[]> {
+    try {
+      return await this.#follower.store.leadsOf(user);
+    } catch (error) {
+      this.#signal.throwIfAborted();
+      gaps.add(`what has arrived since an earlier erasure may stay: ${readFailure(error).message}`);
+      return [];
+    }
   }
 
   async #markOf({ port, request }: Erasure, chat: Chat, erasure: string): Promise<ChatMark> {
@@ -203,15 +216,18 @@ function tracedIdsOf(plans: readonly Plan[]): string[] {
 function leadsOf(chat: Chat, mark: ChatMark | undefined, atMs: number): UsersLead[] {
   if (mark === undefined) return [];
   const { users, traced, stored, isShared } = mark;
-  const { id, source } = stored ?? storedPlanOf(chat) ?? {};
-  const leads = [
-    ...(id === undefined
-      ? []
-      : [{ contextId: id, role: "stored", source, unrelated: stored?.unrelated } as const]),
-    ...(isShared ? [] : traced.filter((each) => each !== id)).map(
-      (contextId) => ({ contextId, role: "traced" }) as const,
-    ),
-  ];
+  const plan = storedPlanOf(chat);
+  const leads: Omit<Lead, "atMs">[] = (isShared ? [] : traced)
+    .filter((contextId) => contextId !== plan?.id)
+    .map((contextId) => ({ contextId, role: "traced" }));
+  if (plan !== undefined) {
+    const half = { contextId: plan.id, source: stored?.source ?? plan.source, unrelated: stored?.unrelated };
+    leads.push({ ...half, role: "stored", users: users.length > leadUsersMax ? undefined : users });
+    const members = plan.parts.filter(
+      ({ role, ranges, contextId }) => contextId !== plan.id && role !== "feedback" && ranges === undefined,
+    );
+    for (const { contextId } of stored === undefined ? [] : ends(members)) leads.push({ contextId, role: "member" });
+  }
   return users.flatMap((user) => leads.map((lead) => ({ ...lead, user, atMs })));
 }
 
