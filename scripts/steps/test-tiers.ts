@@ -44,6 +44,7 @@ const longFiles = [
   "adapters/group-chats",
   "adapters/langgraph/channels",
   "adapters/langgraph/delta-history",
+  "adapters/langgraph/erased-while-running",
   "adapters/langgraph/example",
   "adapters/langgraph/prune",
   "adapters/langgraph/prune-races",

@@ -11,7 +11,13 @@ import type {
   Watching,
   WatchRequest,
 } from "../ledger/ledger-api.ts";
-import type { FollowEvent, FollowRequest, Lag, LagRequest, ReadableContexts } from "../ledger/order/follow-port.ts";
+import type {
+  FollowEvent,
+  FollowRequest,
+  Lag,
+  LagRequest,
+  ReadableContexts,
+} from "../ledger/order/follow-port.ts";
 import type { GetResult } from "../ledger/reader.ts";
 import type { LastChangedRange, ListRange } from "../ledger/store-port.ts";
 import type { WatchSink } from "../ledger/watcher.ts";

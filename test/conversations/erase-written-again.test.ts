@@ -62,10 +62,17 @@ test("no record of the server has a user's id or its plain hash, and only operat
   for (const chat of ["d", "e"]) await shop.store(chat, "mine", "guessable");
   await client.erase(`${shop.name}/chats/d`, "all");
   await shop.erase(`/${shop.name}/chats/e`);
-  const reader = createLedgerClient({ url: server.url, token: (await client.access.issue("r", ["read:*"])).token });
+  const reader = createLedgerClient({
+    url: server.url,
+    token: (await client.access.issue("r", ["read:*"])).token,
+  });
   const entries = await Array.fromAsync(reader.scan({ prefix: "converge-ledger/" }));
   const contextIds = new Set(entries.map(({ contextId }) => contextId));
-  expect([halvesContextId, lateContextId, secretContextId].map((id) => contextIds.has(id))).toEqual([true, true, false]);
+  expect([halvesContextId, lateContextId, secretContextId].map((id) => contextIds.has(id))).toEqual([
+    true,
+    true,
+    false,
+  ]);
   const text = entries.map(({ entry }) => entry.key + entry.text()).join();
   expect([text.includes("guessable"), text.includes(digestOf("guessable"))]).toEqual([false, false]);
 
@@ -93,4 +100,3 @@ test("a note with the plain hash of version 0.5.0 still leads to the traces", as
   await shop.forget("u1");
   expect(await shop.having("first", "second")).toEqual([]);
 });
-

@@ -23,7 +23,12 @@ const newShop = (): Shop => new Shop(server.url, token);
 const staysOf = ({ stays }: Report): string[] => stays.map(({ context }) => context);
 
 /** Runs a turn in the thread that has the shop's name. `meanwhile` runs within the graph's node. */
-async function turn(shop: Shop, text: string, user?: string, meanwhile?: () => Promise<unknown>): Promise<void> {
+async function turn(
+  shop: Shop,
+  text: string,
+  user?: string,
+  meanwhile?: () => Promise<unknown>,
+): Promise<void> {
   const graph = new StateGraph(MessagesAnnotation)
     .addNode("answer", async () => {
       await meanwhile?.();
@@ -37,17 +42,20 @@ async function turn(shop: Shop, text: string, user?: string, meanwhile?: () => P
   );
 }
 
-test.each(["user", "thread"])("a graph that ran during the erasure of its %s is found again", async (what) => {
-  const shop = newShop();
-  await turn(shop, "firstword", "u1");
-  await turn(shop, "secondword", undefined, () =>
-    what === "user" ? shop.forget("u1") : client.erase(`${shop.name}/chats/${shop.name}`, "all"),
-  );
-  expect(await shop.having("firstword")).toEqual(["firstword"]);
-  expect(await shop.forget("u1", "elsewhere/")).toMatchObject({ conversations: [], stays: [] });
-  expect(await shop.forget("u1")).toMatchObject({ complete: true, stays: [] });
-  expect(await shop.having("firstword", "secondword")).toEqual([]);
-});
+test.each(["user", "thread"])(
+  "a graph that ran during the erasure of its %s is found again",
+  async (what) => {
+    const shop = newShop();
+    await turn(shop, "firstword", "u1");
+    await turn(shop, "secondword", undefined, () =>
+      what === "user" ? shop.forget("u1") : client.erase(`${shop.name}/chats/${shop.name}`, "all"),
+    );
+    expect(await shop.having("firstword")).toEqual(["firstword"]);
+    expect(await shop.forget("u1", "elsewhere/")).toMatchObject({ conversations: [], stays: [] });
+    expect(await shop.forget("u1")).toMatchObject({ complete: true, stays: [] });
+    expect(await shop.having("firstword", "secondword")).toEqual([]);
+  },
+);
 
 test.each([
   ["another user", "u2", 0],

@@ -69,7 +69,9 @@ test("at another node of a cluster", async () => {
   const seed = /gossip +(\S+) /.exec(one.stdout())?.[1] ?? "";
   await using other = await startServerProcess({ flags: ["--node-name", "b", ...gossip, "--join", seed] });
   for (const { url } of [one, other])
-    await until("both have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 2 }));
+    await until("both have it", () =>
+      createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 2 }),
+    );
   await new Shop(other.url).export(spanOf("before"));
   await eraseDuringTurns(one.url, () => Promise.resolve([one.url, other.url]));
 });

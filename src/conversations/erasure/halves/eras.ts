@@ -34,7 +34,8 @@ export async function storedStateOf(port: ErasurePort, note: Note): Promise<Era[
   const stored = note.halves.find((half) => !isTraced(half));
   if (stored === undefined) return "erased";
   const [first] = await port.read((outlines) => sampleOf(outlines, stored.id, true));
-  if (first !== undefined) return first.sequence <= stored.size || (await isResumedThread(port, note)) ? "intact" : "reused";
+  if (first !== undefined)
+    return first.sequence <= stored.size || (await isResumedThread(port, note)) ? "intact" : "reused";
   const { size = 0n } = (await port.stateOf(stored.id)) ?? {};
   return size <= stored.size + 1 ? "erased" : "reused";
 }

@@ -20,7 +20,8 @@ const uuidEpochMs = 12_219_292_800_000;
 /** Tells if the note's stored half goes on with its erased history, and names no other user. */
 export async function isResumedThread(port: ErasurePort, note: Note): Promise<boolean> {
   const id = note.halves.find((half) => !isTraced(half))?.id;
-  if (id === undefined || !(await port.read((outlines) => buildsOnErased(outlines, id, note.atMs)))) return false;
+  if (id === undefined || !(await port.read((outlines) => buildsOnErased(outlines, id, note.atMs))))
+    return false;
   const users = await usersIn(port, { id, source: "langgraph", parts: [] });
   return new Set(users.map(digestOf)).isSubsetOf(usersOfNote(note));
 }

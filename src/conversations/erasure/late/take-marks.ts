@@ -20,7 +20,14 @@ import { type Plan, usersIn } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import { LateTraces } from "./late-traces.ts";
 import { MarkFollower, unlessLedgerError } from "./mark-follower.ts";
-import { type ChatMark, type ErasureMark, type Lead, markLifetimeMs, type StoredHalf, type UsersLead } from "./mark.ts";
+import {
+  type ChatMark,
+  type ErasureMark,
+  type Lead,
+  markLifetimeMs,
+  type StoredHalf,
+  type UsersLead,
+} from "./mark.ts";
 import { entriesOf } from "./trace-records.ts";
 
 /** Returns the conversations with the name of `id`, also such as the caller may not read, and its own row if asked to. */
@@ -226,7 +233,8 @@ function leadsOf(chat: Chat, mark: ChatMark | undefined, atMs: number): UsersLea
     const members = plan.parts.filter(
       ({ role, ranges, contextId }) => contextId !== plan.id && role !== "feedback" && ranges === undefined,
     );
-    for (const { contextId } of stored === undefined ? [] : ends(members)) leads.push({ contextId, role: "member" });
+    for (const { contextId } of stored === undefined ? [] : ends(members))
+      leads.push({ contextId, role: "member" });
   }
   return users.flatMap((user) => leads.map((lead) => ({ ...lead, user, atMs })));
 }

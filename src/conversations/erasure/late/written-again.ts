@@ -51,7 +51,12 @@ export async function* writtenAgain(
   }
 }
 
-async function follow(port: ErasurePort, lead: Lead, user: string, isInPrefix: boolean): Promise<WrittenAgain> {
+async function follow(
+  port: ErasurePort,
+  lead: Lead,
+  user: string,
+  isInPrefix: boolean,
+): Promise<WrittenAgain> {
   const { contextId: id, role, source, atMs, users = [user] } = lead;
   const state = await port.stateOf(id);
   const hasEntries = state?.isErased === false;
@@ -75,7 +80,9 @@ async function lateHalvesOf(port: ErasurePort, lead: Lead): Promise<Stay[]> {
   const near = role === "stored" ? oppositesOf({ id, source }, rows) : rows.filter((row) => row.id === id);
   return near
     .filter((row) => isTraced(row) && row.users.length === 0 && unrelated?.includes(row.id) !== true)
-    .filter(({ twins, steps }) => twins.every((twin) => twin === id) && steps.some(({ timeMs }) => timeMs < atMs))
+    .filter(
+      ({ twins, steps }) => twins.every((twin) => twin === id) && steps.some(({ timeMs }) => timeMs < atMs),
+    )
     .map((row) => ({ contextId: row.id, why: tracedLate }));
 }
 
@@ -91,6 +98,7 @@ export async function isLeadNeeded(ledger: Pick<LedgerApi, "get">, lead: Lead): 
 /** Tells if the first entry with contents had arrived by a time. */
 async function beginsBy(entries: AsyncIterable<Entry>, timeMs: number): Promise<boolean> {
   for await (const { erased, metadata, appendedAtNs } of entries)
-    if (erased === undefined && !(erasesMetadataName in metadata)) return Number(appendedAtNs) / 1e6 <= timeMs;
+    if (erased === undefined && !(erasesMetadataName in metadata))
+      return Number(appendedAtNs) / 1e6 <= timeMs;
   return false;
 }
