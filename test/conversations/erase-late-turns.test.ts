@@ -157,6 +157,32 @@ test("a span of another user below an erased root is stored, with its children",
   expect(await shop.having("rootword", "mine", "theirs", "theirchild")).toEqual(["theirs", "theirchild"]);
 });
 
+test("in an id that several users share, only the erased user's late records are kept out", async () => {
+  const shop = newShop();
+  const [mine, theirs] = [
+    { chat: "1", user: "u1" },
+    { chat: "1", user: "u2" },
+  ];
+  const batch = spanOf("");
+  const [myPart, theirPart] = [spanOf("mypart", mine, batch), spanOf("theirpart", theirs, batch)];
+  const [myRoot, theirRoot] = [spanOf("myroot", mine), spanOf("theirroot", theirs)];
+  await shop.export(myPart, theirPart);
+  expect(await shop.forget("u1", `otel/${shop.name}/`)).toMatchObject({ complete: true });
+  const parents = { mychild: myPart, theirchild: theirPart, myleaf: myRoot, theirleaf: theirRoot };
+  const children = Object.entries(parents).map(([word, parent]) => spanOf(word, { chat: "1" }, parent));
+  await shop.export(...children, myRoot, theirRoot, batch);
+  const words = ["mypart", "theirpart", "myroot", "theirroot", ...Object.keys(parents)];
+  expect(await shop.having(...words)).toEqual(words.filter((word) => word.startsWith("their")));
+});
+
+test("an erasure of only the traces keeps out the late ones", async () => {
+  const shop = await shopWithChat();
+  const turn = spanOf("third", { chat: "7" });
+  expect(await shop.erase(`/${shop.name}/chats/7?only_traces=true`)).toMatchObject({ complete: true });
+  await shop.export(turn);
+  expect(await shop.having("third")).toEqual([]);
+});
+
 test("the late turn of another member of an erased group chat is kept out", async () => {
   const shop = await shopWithChat();
   await shop.store("7", "third", "u2");

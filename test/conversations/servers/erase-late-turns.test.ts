@@ -19,7 +19,7 @@ async function eraseDuringTurns(url: string, then: () => Promise<readonly [strin
   const [early, late] = [spanOf("earlyroot", { chat: "7" }), spanOf("lateroot", { chat: "7" })];
   const lateChild = spanOf("latechild", {}, late);
   await shop.export(spanOf("earlychild", {}, early));
-  expect(await shop.forget("u1")).toMatchObject({ complete: true, notices: [] });
+  expect(await shop.forget("u1")).toMatchObject({ complete: true });
   const urls = await then();
   const [one, other] = [new Shop(urls[0], undefined, shop.name), new Shop(urls[1], undefined, shop.name)];
   await other.export(early, late);

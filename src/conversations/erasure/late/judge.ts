@@ -26,7 +26,7 @@ export interface Judgement {
   readonly late: ReadonlySet<RecordLinks>;
   /** Those that may be an erased user's. */
   readonly doubtful: ReadonlySet<RecordLinks>;
-  /** The erased users whom the trace may concern. */
+  /** The first of the erased users whom the trace may concern. */
   readonly users: readonly string[];
   /** Missing if no erasure concerns the trace. */
   readonly cause: Cause | undefined;
@@ -88,7 +88,10 @@ export class TraceJudge {
     return {
       late: having("late"),
       doubtful: having("doubtful"),
-      users: [...new Set([...this.#erasedUsers.keys(), ...chats.flatMap(({ users }) => users)])].toSorted(),
+      users: [...new Set([...this.#erasedUsers.keys(), ...chats.flatMap(({ users }) => users)])].slice(
+        0,
+        usersMax,
+      ),
       cause: this.#erasedUsers.values().next().value ?? chats[0]?.cause,
       isShared,
     };

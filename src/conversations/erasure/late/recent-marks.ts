@@ -12,7 +12,7 @@ export interface ErasedChat extends ChatMark {
 }
 
 /** Past these, the oldest go. Each has its own limit, so that a sender of late traces cannot push out the erasures. */
-const erasureMarksMax = 100_000;
+const erasureMarksMax = 300_000;
 const goneRecordsMax = 200_000;
 
 export class RecentMarks {
@@ -27,6 +27,7 @@ export class RecentMarks {
   readonly #chats = new Map<string, Set<ChatMark>>();
   /** All marks of a trace as one, the least recently changed first. */
   readonly #traces = new Map<string, TraceMark>();
+  /** Counts erasures, their chats, and the traces of these. */
   #erasureMarks = 0;
   #goneRecords = 0;
 
@@ -41,7 +42,7 @@ export class RecentMarks {
     const erasure = this.#erasures.get(mark.erasure);
     if (erasure === undefined) return;
     erasure.chats.push(mark);
-    this.#erasureMarks += 1;
+    this.#erasureMarks += keysOf(mark).length;
     for (const key of keysOf(mark)) this.#chats.getOrInsert(key, new Set()).add(mark);
   }
 
@@ -49,9 +50,10 @@ export class RecentMarks {
   dropOld(nowMs: number): boolean {
     const before = this.#erasures.size + this.#traces.size;
     for (const { mark, chats } of this.#erasures.values()) {
-      if (mark.atMs > nowMs - markLifetimeMs && this.#erasureMarks <= erasureMarksMax) break;
+      const hasRoom = this.#erasureMarks <= erasureMarksMax || this.#erasures.size === 1;
+      if (mark.atMs > nowMs - markLifetimeMs && hasRoom) break;
       this.#erasures.delete(mark.id);
-      this.#erasureMarks -= 1 + chats.length;
+      this.#erasureMarks -= 1 + chats.flatMap(keysOf).length;
       remove(this.#erasuresByUser, mark.user ?? "", mark.id);
       for (const chat of chats) for (const key of keysOf(chat)) remove(this.#chats, key, chat);
     }
