@@ -170,8 +170,11 @@ test("in an id that several users share, only the erased user's late records are
   expect(await shop.forget("u1", `otel/${shop.name}/`)).toMatchObject({ complete: true });
   const parents = { mychild: myPart, theirchild: theirPart, myleaf: myRoot, theirleaf: theirRoot };
   const children = Object.entries(parents).map(([word, parent]) => spanOf(word, { chat: "1" }, parent));
+  const mixed = spanOf("");
+  const pending = spanOf("", theirs, mixed);
+  await shop.export(spanOf("", mine, mixed), spanOf("theirorphan", { chat: "1" }, pending), pending);
   await shop.export(...children, myRoot, theirRoot, batch);
-  const words = ["mypart", "theirpart", "myroot", "theirroot", ...Object.keys(parents)];
+  const words = ["mypart", "theirpart", "myroot", "theirroot", "theirorphan", ...Object.keys(parents)];
   expect(await shop.having(...words)).toEqual(words.filter((word) => word.startsWith("their")));
 });
 

@@ -121,7 +121,9 @@ export class TraceJudge {
   #verdictOf(node: Node): Verdict {
     const claims = this.#claims.get(node.conversation ?? this.#onlyConversation) ?? [];
     const isBelowErased = this.#trace.isErased(node.missingId);
-    const users = this.#usersOf(node);
+    const mayHaveOwnUser =
+      isBelowErased || (node.missingId !== "" && claims.some(({ chat }) => chat.isShared));
+    const users = usersNear(node) ?? (mayHaveOwnUser ? [] : this.#usersBeside(node));
     if (users.length === 0) {
       if (isBelowErased && claims.length + this.#erasedWholeWith.length > 0) return "late";
       const verdicts = claims.map((claim) => this.#verdictWithoutUser(node, claim));
@@ -146,11 +148,8 @@ export class TraceJudge {
     return isCertain && !mayGetUser ? "late" : "doubtful";
   }
 
-  /** As in `SpanUsers`, the users around a conversation count only if it names none. */
-  #usersOf({ conversation, innerUser, outerUser, usersBelow }: Node): string[] {
-    if (innerUser !== undefined) return [innerUser];
-    if (usersBelow.size > 0) return [...usersBelow];
-    if (outerUser !== undefined) return [outerUser];
+  /** Returns the users that other branches of its conversation name. */
+  #usersBeside({ conversation }: Node): string[] {
     const own = [...(this.#usersByConversation.get(conversation) ?? [])];
     const isAlone = own.length === 0 && this.#onlyConversation !== undefined;
     return isAlone ? [...(this.#usersByConversation.get(undefined) ?? [])] : own;
@@ -175,6 +174,13 @@ export class TraceJudge {
       if (!verdicts.has(node))
         verdicts.set(node, below.get(node) ?? (node.parent && verdicts.get(node.parent)) ?? ofTop(node));
   }
+}
+
+/** As in `SpanUsers`, the users around a conversation count only if it names none. */
+function usersNear({ innerUser, outerUser, usersBelow }: Node): string[] | undefined {
+  if (innerUser !== undefined) return [innerUser];
+  if (usersBelow.size > 0) return [...usersBelow];
+  return outerUser === undefined ? undefined : [outerUser];
 }
 
 function isUserOf({ users, isShared }: ErasedChat, user: string): boolean {
