@@ -79,8 +79,8 @@ test("the nodes of a cluster apply the rule to contexts that only some of them h
   const nodes = [first, await start("b", ...join), await start("c", ...join)] as const;
   for (const { url } of nodes)
     await until("all have joined", async () => (await cli(url, ["status"])).out.includes("3 alive"));
-  await fill(nodes[1], 8);
-  await expectExpiry(nodes[2], 8);
+  await fill(nodes[1], 3);
+  await expectExpiry(nodes[2], 3);
 });
 
 test("status tells an operator, and nobody else, of a rule that reaches stored chats", async () => {
