@@ -24,6 +24,7 @@ import type { ExportPort } from "./export-port.ts";
 import { type CopyFile, jsonArrayOf, piecesOf } from "./files.ts";
 import { indexFilesOf } from "./index-files.ts";
 import { itemsIn } from "./items.ts";
+import { patiently } from "./patience.ts";
 import { type CopyPlan, partsOf, planCopy, reworded } from "./plan.ts";
 import { readChat, type Subject } from "./read-chat.ts";
 import { recordsIn } from "./records.ts";
@@ -122,8 +123,14 @@ class Copy {
   }
 
   async *#chat(plans: readonly Plan[]): Events {
-    using reader = this.#port.openReader();
-    const chat = await this.#filesOf(reader, plans);
+    using held = new DisposableStack();
+    const [reader, chat] = await patiently(this.#port.signal, async () => {
+      using attempt = new DisposableStack();
+      const opened = attempt.use(this.#port.openReader());
+      const files = await this.#filesOf(opened, plans);
+      held.use(attempt.move());
+      return [opened, files] as const;
+    });
     if (chat === undefined) return;
     this.#listed.push(chat.listed);
     reader.slot.onEndWhileWaiting(chat.drop);

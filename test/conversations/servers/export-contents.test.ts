@@ -1,9 +1,11 @@
 /** What a person's copy has, and what it must not have. */
 
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type Transcript } from "../../../src/client/index.ts";
 import type { JsonObject } from "../../../src/core/json-values.ts";
+import { gauge } from "../../../src/core/memory-gauge.ts";
+import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
 import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
 import { send } from "../../console/recorded-traces.ts";
 import { type Copy, copyOf as recordingFor } from "../../recordings/copies.ts";
@@ -250,6 +252,22 @@ test("a trace without a conversation is one, and a span without messages is a re
   expect(copy.text("conversations/")).toContain("kiteword");
   expect(copy.json("records.json")).toMatchObject([{ kind: "span", name: "GET /basket" }]);
   expect(copy.text()).not.toContain("spansecret");
+});
+
+test("a copy is whole although the server refuses some of its reads", async () => {
+  await send(url, turnOf({ trace: "busy", conversation: "busy", word: "dunlinword", user: "dunlin" }));
+  await new LedgerStore({ client, prefix: "langgraph-store/" }).put(["users"], "dunlin", { text: "kept" });
+  const expected = await copyOf(client, "dunlin");
+  const open = Reflect.get(ScanPool.prototype, "open");
+  let calls = 0;
+  using _ = spyOn(ScanPool.prototype, "open").mockImplementation(function (this: ScanPool, ...given) {
+    if ((calls += 1) % 7 === 0) throw gauge.exceeded();
+    return open.apply(this, given);
+  });
+  const { files: copy, report } = await copyOf(createLedgerClient({ url, attemptsMax: 1 }), "dunlin");
+  expect(calls).toBeGreaterThan(7);
+  expect(report).toMatchObject({ complete: true, conversations: 1, items: 1 });
+  expect(copy.text("conversations/")).toBe(expected.files.text("conversations/"));
 });
 
 test("traces whose pointers have expired are still in the copy", async () => {
