@@ -13,7 +13,9 @@ test.skipIf(lacksPostgres)("another server on the database makes the copy (needs
   await using postgres = await startPostgres();
   const flags = ["--store", await postgres.newDatabase()];
   await using first = await startServerProcess({ flags });
-  await using second = await startServerProcess({ flags });
+  await using second = await startServerProcess({
+    flags: [...flags, "--key-file", `${first.data}/node.key`],
+  });
   await copyBesideNeighbour(
     first.url,
     createLedgerClient({ url: first.url }),
