@@ -172,10 +172,11 @@ function withStepUsers(row: ListedRow): ListedRow {
   if (line.byUser !== undefined) return row;
   const user = copyOfData(first);
   const { firstQuestion, lastAnswer, lastError, waitsFor } = line.summary;
+  const isOneUsers = steps[0]?.user === undefined;
   return {
     ...row,
-    steps: steps.map((step) => ({ ...step, user: userValueOf(user) })),
-    line: { ...line, byUser: [{ user, firstQuestion, lastAnswer, lastError, waitsFor }] },
+    steps: steps.map((step) => ({ ...step, user: step.user ?? userValueOf(user) })),
+    line: { ...line, byUser: isOneUsers ? [{ user, firstQuestion, lastAnswer, lastError, waitsFor }] : [] },
   };
 }
 

@@ -69,7 +69,7 @@ export interface Line {
   readonly otherTimesMs: readonly number[];
   /** Sorted. Missing if there are none. */
   readonly changedFiles?: readonly string[];
-  /** Only of a conversation of several users. A user without messages has none. */
+  /** Only if unrelated users share the conversation, or may do so in a part that was not read. */
   readonly byUser?: readonly UserExcerpts[];
 }
 

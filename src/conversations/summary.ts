@@ -69,7 +69,9 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     unread,
     otherTimesMs,
     ...(changedFiles && { changedFiles }),
-    ...(messages[0]?.user !== undefined && { byUser: excerptsByUser(messages, steps, waitsFor) }),
+    ...(caveats.some(({ kind }) => kind === "shared") && {
+      byUser: excerptsByUser(messages, steps, waitsFor),
+    }),
   };
 }
 

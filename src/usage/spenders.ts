@@ -5,7 +5,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { hasSeveralUsers, linesOfUser } from "../conversations/list/own-part.ts";
+import { isShared, linesOfUser } from "../conversations/list/own-part.ts";
 import { noUser } from "../conversations/message.ts";
 import { excerptsOfUser } from "../conversations/summary.ts";
 import { limits } from "../core/limits.ts";
@@ -110,7 +110,7 @@ export class Spenders {
       const halves = halvesOf(chat.halfIds, byId);
       const owner = user === "" ? chat.user : user;
       const excerpts =
-        owner !== undefined && hasSeveralUsers(halves)
+        owner !== undefined && isShared(halves)
           ? [excerptsOfUser(linesOfUser(halves, owner), owner)]
           : halves.map(({ line }) => line.summary);
       const names = [

@@ -17,8 +17,8 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     prefix: string;
     /**
-     * Only those of this user; empty means all. The summary of a conversation of several users then has the texts and numbers of
-     * this user's turns.
+     * Only those of this user; empty means all. The summary of a conversation of several users then has the numbers of this user's
+     * turns, and if unrelated users share its id, also this user and only their words.
      *
      * @generated from field: string user = 2;
      */
