@@ -6,6 +6,7 @@
 
 import type { JSX } from "preact";
 import type { PlannedConversation, PlannedPart } from "../../src/client/erasure-report.ts";
+import { withoutUserTexts } from "../../src/conversations/erasure/without-user-text.ts";
 import { counted } from "../shell/format.ts";
 import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Text } from "../shell/parts.tsx";
@@ -57,7 +58,7 @@ export function ErasurePlan(props: Props): JSX.Element {
           <ShortList name="Stays" items={stays}>
             {(stay) => <TickBox {...props} stay={stay} />}
           </ShortList>
-          <Remarks name="Limits" tone="muted" texts={plan.notices} />
+          <Remarks name="Limits" tone="muted" texts={[...withoutUserTexts(plan), ...plan.notices]} />
         </section>
       </div>
       {plan.applications.length > 1 && (

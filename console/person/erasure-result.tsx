@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { ErasureReport } from "../../src/client/erasure-report.ts";
+import { withoutUserTexts } from "../../src/conversations/erasure/without-user-text.ts";
 import { counted } from "../shell/format.ts";
 import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Problem } from "../shell/parts.tsx";
@@ -64,8 +65,10 @@ function Erased({ report }: { readonly report: ErasureReport }): JSX.Element {
 
 function Remains({ report }: { readonly report: ErasureReport }): JSX.Element {
   const limits = [
+    ...withoutUserTexts(report),
     ...report.notices,
     ...report.remnants.map(({ place, remedy }) => `${place}: ${remedy}`),
+    "anything that this token may not read stays",
     "exports and saved evidence stay, and so do earlier backups until you back up to the same place again",
   ];
   const stays = report.stays.map((stay) => ({ context: stay.context, note: reasonOf(stay) }));

@@ -112,9 +112,8 @@ test("the command names the chats that mention the user, or have another spellin
   );
 });
 
-test.each(["42", "ab"])("the command says that it has not searched for mentions of %s", async (user) => {
+test.each(["42", "ab"])("the command lists no mentions of %s, which occurs by chance", async (user) => {
   await storeChat(`short/${user}`, user);
-  const { code, err } = await erase(user);
-  expect(err).toContain("mentions in other chats were not searched for");
-  expect(code).toBe(0);
+  await client.append(`short/other-${user}`, "message", { role: "user", content: user, user_id: "other" });
+  expect(await erase(user)).toMatchObject({ code: 0, err: expect.not.stringContaining("mention") });
 });

@@ -5,6 +5,7 @@
  */
 
 import type { ErasureEvent, ErasureRequest } from "../../conversations/erasure/request.ts";
+import { withoutUserTexts } from "../../conversations/erasure/without-user-text.ts";
 import { defined } from "../../core/defined.ts";
 import type {
   ErasureOutcome,
@@ -45,7 +46,7 @@ export async function eraseConversations(session: Session, options: EraseOptions
     await erasures.confirm(subject);
     answer = await run(session, erasures, request, false);
   }
-  await tellLimits(session, answer);
+  await tellLimits(session, request, answer);
   if (request.user !== undefined)
     await tellMentions(session, request.user, request.prefix ?? "", contextsIn(answer));
   if (options.dryRun) {
@@ -162,9 +163,12 @@ function contextsIn({ conversations, plan }: Answer): Set<string> {
   return new Set(named.map(({ contextId }) => contextId));
 }
 
-async function tellLimits(session: Session, answer: Answer): Promise<void> {
+async function tellLimits(session: Session, { user }: ErasureRequest, answer: Answer): Promise<void> {
   const { plan, outcome } = answer;
-  for (const notice of outcome.notices) await notify(session, "limited", escapeText(notice));
+  // In JSON the plan has the number. A server of version 0.5.0 has the same text among its notices.
+  const withoutUser = user === undefined || session.json ? [] : withoutUserTexts(plan);
+  for (const notice of new Set([...withoutUser, ...outcome.notices]))
+    await notify(session, "limited", escapeText(notice));
   if (plan.stays.length > 0)
     await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);
   await tellGaps(session, answer);

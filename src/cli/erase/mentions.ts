@@ -13,8 +13,6 @@ import { countText, escapeText } from "../text.ts";
 const namedMax = 20;
 /** A number or a very short id occurs in texts by chance. */
 const distinctiveId = /^(?=.*\p{L}).{3,}$/u;
-const notSearchedText =
-  'mentions in other chats were not searched for, because such an id occurs by chance; "converge-ledger search WORDS" finds a name or an address';
 
 /** `planned` has the contexts that the plan names already. */
 export async function tellMentions(
@@ -23,7 +21,7 @@ export async function tellMentions(
   prefix: string,
   planned: ReadonlySet<string>,
 ): Promise<void> {
-  if (!distinctiveId.test(user)) return await notify(session, "limited", notSearchedText);
+  if (!distinctiveId.test(user)) return;
   const contexts = (await contextsMentioning(session, user, prefix)).filter(
     (contextId) => !planned.has(contextId) && !contextId.startsWith(reservedPrefix),
   );

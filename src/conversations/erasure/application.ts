@@ -5,6 +5,7 @@
  * @module
  */
 
+import { foldersOf } from "../../catalog/keys.ts";
 import { labelsOf } from "../../catalog/labels.ts";
 import { commonWords } from "../twins/prefixes.ts";
 import { isKindLabel, storeLabelIn, wordsOfLabel } from "./item-owner.ts";
@@ -37,14 +38,40 @@ export class Application {
   ofItems(contextId: string, before: readonly string[]): Belonging {
     if (contextId.startsWith(this.#prefix)) return "own";
     const end = storeLabelIn(before) + 1;
-    const root = before.slice(0, end);
-    const ofStore = namesIn(root.map((label, at) => (at === end - 1 ? withoutStore(label) : label)));
+    const ofStore = namesOfStore(before.slice(0, end));
     const names = [...ofStore, ...namesIn(before.slice(end).filter((label) => !isKindLabel(label)))];
     const own = this.#names;
     // Once a store's path has shown the tenant, further labels are the tenant's choice.
     const hasTenant = end > 0 && own.length > 0 && ofStore.length <= own.length;
     if (!areEqual(own, hasTenant ? names.slice(0, own.length) : names)) return this.#unlessApart(names);
     return own.length > 0 || this.#usesLangGraph ? "own" : "doubtful";
+  }
+
+  /** The folders of the prefix that have all its names: `acme/langgraph/` and `acme/`. */
+  get homes(): string[] {
+    const folders = foldersOf(this.#prefix.replace(/(?<=[^/])$/, "/"));
+    return folders.filter((folder) => areEqual(namesIn(labelsOf(folder)), this.#names));
+  }
+
+  /** Tells if the labels are the whole prefix of one of its stores: they end with a store's label, or with the tenant after it. */
+  isOwnStore(contextId: string, root: readonly string[]): boolean {
+    const at = storeLabelIn(root);
+    if (at < 0) return false;
+    if (at === root.length - 1 && contextId.startsWith(this.#prefix)) return true;
+    const after = root.slice(at + 1);
+    return namesIn(after).length === after.length && areEqual(namesOfStore(root), this.#names);
+  }
+
+  /** Tells if a store that tenants share has it as the tenant of a namespace: in the `fixed` labels of a pattern, or first in the open ones. */
+  isTenantIn(
+    root: readonly string[],
+    namespace: readonly string[],
+    fixed: readonly (string | undefined)[],
+  ): boolean {
+    const own = this.#names;
+    if (namesOfStore(root).length > 0) return false;
+    const open = namespace.slice(0, fixed.length).filter((_, at) => fixed[at] === undefined);
+    return own.every((name) => fixed.includes(name)) || areEqual(open.slice(0, own.length), own);
   }
 
   /** `sessions` is the folder of the user's sessions in the ADK application `app`. */
@@ -82,7 +109,12 @@ function namesIn(labels: readonly string[]): string[] {
   });
 }
 
-function withoutStore(label: string): string {
+function namesOfStore(root: readonly string[]): string[] {
+  const end = storeLabelIn(root);
+  return namesIn(root.map((label, at) => (at === end ? withoutStore(label) : label)));
+}
+
+export function withoutStore(label: string): string {
   return label.replace(/^store(?:[-_.:]|$)|[-_.:]store(?![a-z\d])/, "");
 }
 

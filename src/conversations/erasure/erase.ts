@@ -91,7 +91,7 @@ export async function* eraseConversations(
   const outcome = create(ErasureOutcomeSchema, {
     complete: isFinished && port.gaps.size === 0,
     gaps: [...port.gaps],
-    notices: [...groupChatNotices(chats), ...erasure.notices, ...limitsOf(erasure, plans, plan)],
+    notices: [...groupChatNotices(chats), ...erasure.notices, ...limitsOf(erasure, plans)],
   });
   yield { case: "outcome", value: outcome };
 }

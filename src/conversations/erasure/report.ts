@@ -8,7 +8,6 @@ import { create } from "@bufbuild/protobuf";
 import { onAll } from "../../access/scopes.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import {
-  type ErasurePlan,
   PlannedConversationSchema,
   type PlannedPart,
   PlannedPartSchema,
@@ -63,23 +62,20 @@ export function applicationsOf(chats: readonly Chat[]): string[] {
   return [...new Set(chats.map(folderOf)).difference(new Set(ofTracedHalves))];
 }
 
-export function limitsOf(
-  { port, request }: Erasure,
-  plans: readonly Plan[],
-  { conversationsWithoutUser }: ErasurePlan,
-): string[] {
+/** Returns the limits that this erasure has met. Those that hold for every erasure are in the manual. */
+export function limitsOf({ port, request: { user, prefix } }: Erasure, plans: readonly Plan[]): string[] {
   const limits: string[] = [];
-  if (request.user !== undefined && conversationsWithoutUser !== 0) {
-    const count = conversationsWithoutUser === undefined ? "" : `: ${conversationsWithoutUser}`;
-    limits.push(`conversations that name no user stay${count}; search for the person`);
-  }
-  if (!port.may(onAll("read"))) {
-    limits.push("contexts that this token may not read stay");
-    if (port.gaps.size > 0) limits.push(traceScopesText);
-  }
-  if (plans.some(({ parts }) => parts.length > 0 && parts.every(({ isErased }) => isErased)))
-    limits.push("forks and other copies of a conversation that was erased before cannot be found any more");
-  if (plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined))
+  if (prefix !== undefined && !port.may({ verb: "read", id: prefix, isPrefix: true }))
+    limits.push("this token may read only a part of the prefix; the user's conversations in the rest stay");
+  // With the wrong token, an erasure in all applications would pass for complete.
+  if (prefix === undefined && user !== undefined && plans.length === 0 && !port.may(onAll("read")))
+    limits.push("no conversation names this user, but contexts that this token may not read stay");
+  if (port.gaps.size > 0 && !port.may(onAll("read"))) limits.push(traceScopesText);
+  // The other traces of a user's chat name the user too.
+  if (
+    user === undefined &&
+    plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined)
+  )
     limits.push(loneTraceText);
   if (plans.some(({ source = "" }) => isCodingAgent(source)))
     limits.push(

@@ -6,11 +6,12 @@
 
 import type { EntryReference } from "../../core/causes.ts";
 import { patternPrefix } from "../../core/context-pattern.ts";
-import type { LedgerError } from "../../core/errors.ts";
+import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { checkContextId } from "../../core/validate.ts";
 import { checkReason } from "../../erasure/erasures.ts";
 import type { EraseConversationsResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { parsePattern } from "./namespace-pattern.ts";
 import type { ErasurePort } from "./port.ts";
 
 /** As EraseConversationsRequest. */
@@ -41,6 +42,7 @@ export interface Erasure {
 }
 
 const alsoMax = 2000;
+const namespacesMax = 32;
 
 /** Throws INVALID_ARGUMENT. A variable that is empty by mistake must not erase more. */
 export function checkRequest(request: ErasureRequest): void {
@@ -64,7 +66,37 @@ export function checkRequest(request: ErasureRequest): void {
   if (also.length > alsoMax)
     throw wrongSubject("also", String(also.length), "has too many contexts", `give at most ${alsoMax}`);
   for (const contextId of also) checkContextId(contextId);
+  checkNamespaces(request);
   checkReason(reason);
+}
+
+function checkNamespaces({ namespaces = [], related }: ErasureRequest): void {
+  if (namespaces.length > 0 && related !== true)
+    throw wrongSubject(
+      "namespaces",
+      namespaces[0],
+      "needs related and a user",
+      "add related, or leave it out",
+    );
+  if (namespaces.length > namespacesMax) {
+    const fault = `has ${namespaces.length} patterns, more than ${namespacesMax}`;
+    throw wrongSubject(
+      "namespaces",
+      String(namespaces.length),
+      fault,
+      "use * for a label, or make several calls",
+    );
+  }
+  for (const text of namespaces) {
+    const pattern = parsePattern(text);
+    if ("fault" in pattern)
+      throw wrongSubject(
+        "namespaces",
+        text,
+        `has the pattern ${quote(text)}, which ${pattern.fault}`,
+        pattern.remedy,
+      );
+  }
 }
 
 /** Takes the star off the end of a prefix, as the list does, unless ids begin with that very text. */

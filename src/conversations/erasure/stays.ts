@@ -20,6 +20,7 @@ export type StayKind = keyof typeof kinds;
 export class Stays {
   readonly #erasure: Erasure;
   readonly #settled: Set<string>;
+  readonly #chosen: ReadonlySet<string>;
   readonly #named: Record<StayKind, Stay[]> = { certain: [], doubtful: [], copy: [] };
   readonly #partial = new Map<string, UsersEntries & { readonly reasons: Set<string> }>();
   readonly #cut = new Set<StayKind>();
@@ -28,6 +29,7 @@ export class Stays {
   constructor(erasure: Erasure, settled: Iterable<string>) {
     this.#erasure = erasure;
     this.#settled = new Set(settled);
+    this.#chosen = new Set(erasure.request.also);
   }
 
   get all(): Stay[] {
@@ -39,6 +41,15 @@ export class Stays {
       if (partial === undefined) return stay;
       return { ...stay, why: [...partial.reasons].join("; "), usersEntries: partial };
     });
+  }
+
+  /** True if the request's `also` has the context. It is then named although it seems to be somebody else's, so that it can be chosen. */
+  isChosen(contextId: string): boolean {
+    return this.#chosen.has(contextId);
+  }
+
+  isSettled(contextId: string): boolean {
+    return this.#settled.has(contextId);
   }
 
   isCut(kind: StayKind): boolean {
@@ -76,12 +87,5 @@ export class Stays {
     partial?.reasons.add(why);
     if ("key" in entry) partial?.keys.add(entry.key);
     else partial?.sequences.add(entry.sequence);
-  }
-
-  /** Such contexts are not named, so that nobody erases them by mistake. */
-  addOtherApplication(): void {
-    this.#erasure.notices.add(
-      "other applications have items or records with this user's id, which stay; a dry run without the prefix names them",
-    );
   }
 }

@@ -1,5 +1,6 @@
 /**
  * A user's items in LangGraph's store, and the user's state and memories in ADK. They are erased with `related`, and named otherwise.
+ * If the request declares its namespaces, the guess from a path's words erases nothing, and names only what it is sure of.
  *
  * @module
  */
@@ -9,33 +10,49 @@ import { decodedLabel, labelsOf } from "../../catalog/labels.ts";
 import { adkUserOf } from "../formats/adk/copies.ts";
 import { versionKinds } from "../formats/langgraph/store-words.ts";
 import type { Belonging } from "./application.ts";
+import { mayHaveContents } from "./chat-users.ts";
 import { selectedParts } from "./copies.ts";
-import { keysOf, type Mention, mentionInKey, mentionInNamespace } from "./item-owner.ts";
+import { DeclaredPlaces } from "./declared-places.ts";
+import { keysOf, type Mention, mentionInKey, mentionInNamespace, storeLabelIn } from "./item-owner.ts";
 import type { Part } from "./parts.ts";
+import type { Plan } from "./plan.ts";
 import type { ErasurePort } from "./port.ts";
 import type { StayKind } from "./stays.ts";
+import { mayHoldUserData, UserLabels } from "./user-labels.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
 /** A whole context, or the item of one key in it. */
-interface Items {
+interface Place {
   readonly contextId: string;
+  /** As the entries have it. */
   readonly key?: string;
-  readonly mention: Pick<Mention, "isClear" | "rivals">;
+}
+
+interface Items extends Place {
+  readonly mention: Mention;
   readonly belonging: Belonging;
+  /** True if a declaration or ADK's layout has led to them, and no word of their path. */
+  readonly isKnown?: boolean;
 }
 
 /** The entries that have an item's key: its versions, indexed texts and deletion markers. */
-const ofStore = { "meta.kind": [...versionKinds, "deleteditem"] };
-export const mayHoldUserData = "may hold data of the user";
+export const ofStore = { "meta.kind": [...versionKinds, "deleteditem"] };
+const certain: Mention = { isClear: true, before: [], rivals: [] };
 
 export class StoreItems {
   readonly #search: UserSearch;
+  readonly #declared: DeclaredPlaces;
+  readonly #isDeclared: boolean;
+  readonly #labels: UserLabels;
   /** The items that the paths show to be the user's, by context. */
   readonly #found = new Map<string, Items[]>();
   readonly #areUsers = new Map<string, Promise<boolean>>();
 
-  constructor(search: UserSearch) {
+  constructor(search: UserSearch, plans: readonly Plan[]) {
     this.#search = search;
+    this.#declared = new DeclaredPlaces(search, plans);
+    this.#isDeclared = (search.request.namespaces ?? []).length > 0;
+    this.#labels = new UserLabels(search);
   }
 
   async plan(): Promise<Part[]> {
@@ -48,50 +65,104 @@ export class StoreItems {
   }
 
   async #findNamespaces(): Promise<void> {
-    const { port, user, application, stays } = this.#search;
+    const { port, user, application } = this.#search;
     const name = await nameOf(user);
-    for await (const contextId of port.labelled([...new Set([name, encodeName(user)])])) {
-      const adk = adkUserOf(contextId);
-      const labels = labelsOf(contextId);
-      const mention = contextId.endsWith("/") ? mentionInNamespace(labels, user) : undefined;
-      const at = labels.findIndex((label) => label === user || label === decodedLabel(name));
+    const userAt = (labels: readonly string[]): number =>
+      labels.findIndex((label) => label === user || label === decodedLabel(name));
+    const mentionIn = (contextId: string): Mention | undefined =>
+      contextId.endsWith("/") ? mentionInNamespace(labelsOf(contextId), user) : undefined;
+    const candidates = new Set<string>();
+    const wanted = new Set([name, ...[user, ...this.#declared.labels].map(encodeName)]);
+    for await (const id of port.labelled([...wanted]))
+      if (userAt(labelsOf(id)) >= 0 || mentionIn(id) !== undefined || this.#declared.mayHave(id))
+        candidates.add(id);
+
+    for (const contextId of candidates) {
+      if (await this.#addDeclared({ contextId })) continue;
+      const [adk, labels, mention] = [adkUserOf(contextId), labelsOf(contextId), mentionIn(contextId)];
+      const at = userAt(labels);
       if (adk?.label === name) {
         const belonging = application.ofAdkUser(adk.app, `${adk.app}sessions/${name}/`);
-        await this.#add({ contextId, mention: { isClear: true, rivals: [] }, belonging });
-      } else if (mention !== undefined)
+        await this.#add({ contextId, mention: certain, belonging, isKnown: true });
+      } else if (mention !== undefined) {
+        // A tenant may have the user's number.
+        const isInPrefix = mention.before.length < storeLabelIn(labels);
+        if (isInPrefix && (await this.#labels.isCoincidence(contextId, mention.before.length))) continue;
         await this.#add({ contextId, mention, belonging: application.ofItems(contextId, mention.before) });
-      else if (at >= 0 && application.ofItems(contextId, labels.slice(0, at)) !== "other")
-        await stays.add("doubtful", contextId, mayHoldUserData);
+      } else if (at >= 0 && application.ofItems(contextId, labels.slice(0, at)) !== "other")
+        await this.#labels.name(contextId, at);
     }
   }
 
   async #findKeys(): Promise<void> {
-    const { port, user, application } = this.#search;
-    const keys = new Map<string, string>();
-    for (const key of keysOf(user)) keys.set(await nameOf(key), key);
-    // The kind comes first, so the keys are looked up only in the index segments that have items.
-    for await (const { contextId, entry } of port.scan({ where: { ...ofStore, key: [...keys.keys()] } })) {
-      const mention = mentionInKey(labelsOf(contextId), keys.get(entry.key) ?? "", user);
-      if (mention === undefined || !contextId.endsWith("/")) continue;
-      const belonging = application.ofItems(contextId, mention.before);
-      await this.#add({ contextId, key: entry.key, mention, belonging });
+    const { user, application } = this.#search;
+    for (const [place, key] of await this.#itemsWith(this.#declared.keys))
+      await this.#addDeclared(place, key);
+    for (const [place, key] of await this.#itemsWith(keysOf(user))) {
+      const mention = mentionInKey(labelsOf(place.contextId), key, user);
+      if (mention !== undefined)
+        await this.#add({
+          ...place,
+          mention,
+          belonging: application.ofItems(place.contextId, mention.before),
+        });
     }
   }
 
-  async #add(items: Items): Promise<void> {
-    const { contextId, key, mention, belonging } = items;
+  /** Returns each item of a store that has one of the keys, with that key. */
+  async #itemsWith(keys: readonly string[]): Promise<Iterable<[Place, string]>> {
+    const byName = new Map<string, string>();
+    for (const key of keys) byName.set(await nameOf(key), key);
+    if (keys.length === 0) return [];
+    const items = new Map<string, [Place, string]>();
+    // The kind comes first, so the keys are looked up only in the index segments that have items.
+    const where = { ...ofStore, key: [...byName.keys()] };
+    for await (const { contextId, entry } of this.#search.port.scan({ where })) {
+      const key = byName.get(entry.key);
+      if (key !== undefined && contextId.endsWith("/"))
+        items.set(contextId + entry.key, [{ contextId, key: entry.key }, key]);
+    }
+    return items.values();
+  }
+
+  /** Returns false if no declaration applies. */
+  async #addDeclared(place: Place, key?: string): Promise<boolean> {
+    if (this.#isFound(place)) return true;
+    const match = await this.#declared.match(place.contextId, key);
+    if (match?.belonging === "own")
+      await this.#add({ ...place, mention: certain, belonging: "own", isKnown: true });
+    else if (match !== undefined) {
+      const subject = place.key === undefined ? "is" : `its item with the key ${place.key} is`;
+      const why = `${subject} in a declared place, if ${match.store} is a store of this application; the prefix ${match.store} erases it`;
+      await this.#name("doubtful", place, why);
+    }
+    return match !== undefined;
+  }
+
+  #isFound({ contextId, key }: Place): boolean {
     const known = this.#found.get(contextId) ?? [];
-    if (known.some((each) => each.key === undefined || each.key === key)) return;
-    if (belonging === "other") this.#search.stays.addOtherApplication();
-    else if (belonging === "doubtful" || !mention.isClear) await this.#nameAsDoubtful(items);
-    else if (hasRoom(this.#search, this.#found.size)) this.#found.set(contextId, [...known, items]);
+    return known.some((each) => each.key === key || (each.key === undefined && !this.#isUndeclared(each)));
+  }
+
+  #isUndeclared({ isKnown = false }: Items): boolean {
+    return this.#isDeclared && !isKnown;
+  }
+
+  async #add(items: Items): Promise<void> {
+    const { contextId, mention, belonging } = items;
+    if (this.#isFound(items) || belonging === "other") return;
+    if (belonging === "doubtful" || !mention.isClear) await this.#nameAsDoubtful(items);
+    else if (hasRoom(this.#search, this.#found.size)) this.#found.getOrInsert(contextId, []).push(items);
   }
 
   async #partsOf(items: Items): Promise<Part[]> {
     const { port, request } = this.#search;
     const { contextId, key } = items;
     if (!(await this.#isConfirmed(items))) await this.#nameAsDoubtful(items);
-    else if (request.related !== true) {
+    else if (this.#isUndeclared(items)) {
+      const what = key === undefined ? "the user's items" : `the user's item with the key ${key}`;
+      await this.#name("certain", items, `seems to have ${what}, in a place that is not declared`);
+    } else if (request.related !== true) {
       const why =
         key === undefined
           ? "has the user's items; --related erases them"
@@ -118,19 +189,22 @@ export class StoreItems {
   }
 
   async #nameAsDoubtful(items: Items): Promise<void> {
-    const { key, belonging } = items;
+    if (this.#isUndeclared(items)) return;
+    const { key, belonging, isKnown = false } = items;
     const doubt = belonging === "own" ? "" : ", or of another application's user with this id";
+    const remedy = isKnown ? "" : "; --related with --namespace declares the user's places";
     const why =
       key === undefined
         ? mayHoldUserData + doubt
         : `its item with the key ${key} ${mayHoldUserData}${doubt}; the store's delete erases that item alone`;
-    await this.#name("doubtful", items, why);
+    await this.#name("doubtful", items, why + remedy);
   }
 
-  async #name(kind: StayKind, { contextId, key }: Items, why: string): Promise<void> {
-    const { stays } = this.#search;
-    if (key === undefined) await stays.add(kind, contextId, why);
-    else await stays.addEntry(kind, contextId, why, { key });
+  async #name(kind: StayKind, { contextId, key }: Place, why: string): Promise<void> {
+    const { port, stays } = this.#search;
+    if (key !== undefined) await stays.addEntry(kind, contextId, why, { key });
+    else if (kind === "certain" || (!stays.isCut(kind) && (await mayHaveContents(port, contextId))))
+      await stays.add(kind, contextId, why);
   }
 }
 

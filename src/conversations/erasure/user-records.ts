@@ -13,6 +13,7 @@ import type { PlacedRecord, Span, Trace } from "../formats/otel/trace.ts";
 import { parseJson } from "../formats/values.ts";
 import { unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
+import { DoubtfulRecords } from "./doubtful-records.ts";
 import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
@@ -43,6 +44,7 @@ export async function planUserRecords(search: UserSearch): Promise<Part[]> {
 async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
   const { port, user, application, stays } = search;
   const found = new Map<string, bigint[]>();
+  const doubtful = new DoubtfulRecords(search);
   for await (const { contextId, entry } of port.recordsOf(user)) {
     if (isPlanned(search, contextId, entry.sequence)) continue;
     const record = recordIn(parseJson(entry.payload));
@@ -52,17 +54,17 @@ async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
     const belonging = contextId.startsWith(search.request.prefix ?? "")
       ? "own"
       : application.ofService(folder);
-    if (belonging === "other") stays.addOtherApplication();
-    else if (belonging === "doubtful") {
-      const why = `has records with the user's id that may be another application's; the prefix ${folder} erases them`;
-      await stays.addEntry("doubtful", contextId, why, { sequence: entry.sequence });
+    if (belonging === "other") continue;
+    const named = segmentStartOf(conversationOf(record.attributes, record.resourceAttributes));
+    if (belonging === "doubtful") {
+      doubtful.add({ contextId, folder, named }, entry.sequence);
     } else if (found.has(contextId) || hasRoom(search, found.size)) {
       found.getOrInsert(contextId, []).push(entry.sequence);
-      const named = segmentStartOf(conversationOf(record.attributes, record.resourceAttributes));
       if (named !== undefined)
         await stays.add("doubtful", folder + named, "is named in a record of the user");
     }
   }
+  await doubtful.name();
   return found;
 }
 

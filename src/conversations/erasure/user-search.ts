@@ -1,4 +1,5 @@
 import type { Application } from "./application.ts";
+import type { ChatUsers } from "./chat-users.ts";
 import type { Part } from "./parts.ts";
 import type { Erasure } from "./request.ts";
 import type { Stays } from "./stays.ts";
@@ -10,6 +11,7 @@ export interface UserSearch extends Erasure {
   /** The parts of the conversations, by context. */
   readonly planned: ReadonlyMap<string, readonly Part[]>;
   readonly stays: Stays;
+  readonly chatUsers: ChatUsers;
 }
 
 /** One call takes so many contexts with items, and as many with records. */

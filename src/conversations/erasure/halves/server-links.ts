@@ -11,6 +11,7 @@ import { RelatedRows } from "../../../catalog/related-rows.ts";
 import type { Row } from "../../../catalog/row.ts";
 import { readFailure } from "../../../client/failure.ts";
 import { MarkTaker } from "../late/take-marks.ts";
+import type { ReadingCall } from "../../ledger-port.ts";
 import { type NoteParts, NoteTaker } from "./note-taker.ts";
 import { type HalfLinks, isTraced, namesUser, type Note, type StoredNote, usersOfNote } from "./note.ts";
 
@@ -54,22 +55,30 @@ export class ServerHalfLinks implements HalfLinks {
     return notes.filter((note) => namesUser(note, user));
   }
 
+  /** The catalog has no view for a token that reads other services' traces, as one for `otel/traces/*` does. It then gets the readable ones of all rows. */
   async tracedAloneOf(user: string): Promise<string[] | undefined> {
     const pass = this.#pass;
+    const mayRead = (id: string): boolean => pass.may(onContext("read", id));
     using slot = this.#parts.scans.open(pass.caller, this.#signal);
-    const call = { ...slot.reading, ledger: pass.ledger };
-    const view = await this.#parts.catalog
-      ?.of(pass)
-      .view(call, { prefix: "", by: "main", waitMs: catalogWaitMs });
+    const callOf = ({ ledger }: Pass): ReadingCall => ({ ...slot.reading, ledger });
+    const request = { prefix: "", by: "main", waitMs: catalogWaitMs } as const;
+    const viewOf = (reader: Pass) => this.#parts.catalog?.of(reader).view(callOf(reader), request);
+    const view = (await viewOf(pass)) ?? (await viewOf(pass.readingAll()));
     if (view?.kind !== "view") return undefined;
     const ids: string[] = [];
     let after: RowPosition | undefined;
     do {
       const page = await view.rows({ users: [user], order: "id", after, limit: pageRows });
       for (const { row } of page.rows)
-        if (isTraced(row) && row.twins.length === 0 && row.users.includes(user)) ids.push(row.id);
+        if (
+          isTraced(row) &&
+          row.users.includes(user) &&
+          row.members.every(mayRead) &&
+          !row.twins.some(mayRead)
+        )
+          ids.push(row.id);
       after = page.next;
-      await call.pause();
+      await slot.reading.pause();
     } while (after !== undefined);
     return ids;
   }

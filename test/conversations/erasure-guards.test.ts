@@ -1,0 +1,126 @@
+/** Decisions of an erasure that need a fault, or a state that a server passes only for a moment. */
+
+import { expect, test } from "bun:test";
+import { covers, parseScopes } from "../../src/access/scopes.ts";
+import { labelsOf } from "../../src/catalog/labels.ts";
+import { Application } from "../../src/conversations/erasure/application.ts";
+import { ChatUsers } from "../../src/conversations/erasure/chat-users.ts";
+import type { Chat } from "../../src/conversations/erasure/chats.ts";
+import { reportHiddenTraces } from "../../src/conversations/erasure/hidden-traces.ts";
+import { mentionInKey, mentionInNamespace } from "../../src/conversations/erasure/item-owner.ts";
+import type { ErasurePort } from "../../src/conversations/erasure/port.ts";
+import type { Erasure, ErasureRequest } from "../../src/conversations/erasure/request.ts";
+import { Stays } from "../../src/conversations/erasure/stays.ts";
+import {
+  reportUnlistedConversations,
+  tracesWithoutPointers,
+} from "../../src/conversations/erasure/traces-without-pointers.ts";
+import { readTrace } from "../../src/conversations/read-context.ts";
+import { refused } from "../../src/core/reasons.ts";
+import { portOf } from "./contexts-port.ts";
+import { storedSpans, traceContext } from "./written-traces.ts";
+
+const [traced, stored, trace] = ["otel/shop/chat", "chats/chat", traceContext(1)];
+const outlines = portOf(
+  await storedSpans([{ id: 1, attributes: { "gen_ai.conversation.id": "chat", "user.id": "7" } }]),
+);
+
+/** A port on one trace of the user 7. It has only the methods that these tests reach. */
+function portWith(scopes: readonly string[], methods: Partial<ErasurePort> = {}): ErasurePort {
+  const port: Partial<ErasurePort> = {
+    signal: new AbortController().signal,
+    gaps: new Set(),
+    may: (scope) => covers(parseScopes(scopes), scope),
+    mayReadWithin: () => true,
+    read: (work) => work(outlines),
+    contextsWith: () => Promise.resolve([trace]),
+    chatsOf: ({ prefix }) => {
+      const chats = trace.startsWith(prefix) ? [{ id: trace, twins: [] }] : [];
+      return Promise.resolve({ chats, examined: 0, nextPageToken: "" });
+    },
+    ...methods,
+  };
+  return port as ErasurePort;
+}
+
+function erasureOf(port: ErasurePort, request: ErasureRequest): Erasure {
+  return { port, request, notices: new Set() };
+}
+
+/** Takes a token that may not read traces, and the methods of the server's own reads. */
+async function hiddenReportOf(
+  request: ErasureRequest,
+  methods: Partial<ErasurePort> = {},
+): Promise<{ gaps: string[]; notices: string[] }> {
+  const reads = { port: portWith(["read:*"], methods), callersPrefixes: [] };
+  const erasure = erasureOf(
+    portWith(["read:chats/*", "read:otel/shop/*"], { unrestricted: () => reads }),
+    request,
+  );
+  const chat: Partial<Chat> = {
+    id: request.conversationId ?? "",
+    plans: [{ id: traced, source: "otel", parts: [] }],
+  };
+  await reportHiddenTraces(erasure, [chat as Chat]);
+  return { gaps: [...erasure.port.gaps], notices: [...erasure.notices] };
+}
+
+test.each([
+  [stored, true, "notices"],
+  [stored, false, "gaps"],
+  [traced, true, "gaps"],
+])(
+  "hidden traces of %s with keepDeniedHalves %p are among the %s",
+  async (conversationId, keepDeniedHalves, field) => {
+    expect(await hiddenReportOf({ conversationId, keepDeniedHalves })).toEqual({
+      gaps: [],
+      notices: [],
+      [field]: [expect.stringContaining(`${traced} has spans in traces that this token may not read`)],
+    });
+  },
+);
+
+test.each<[string, Partial<ErasurePort>]>([
+  ["has a gap", { gaps: new Set(["secret/1 is damaged"]), contextsWith: () => Promise.resolve([]) }],
+  ["fails", { contextsWith: () => Promise.reject(refused("CONTEXT_NOT_FOUND", "secret/1 is gone")) }],
+])("if the server's own check %s, the caller gets a gap that names no context", async (_, methods) => {
+  const { gaps } = await hiddenReportOf({ conversationId: traced }, methods);
+  expect(gaps).toEqual([expect.stringContaining("could not all be checked")]);
+  expect(gaps.join()).not.toContain("secret");
+});
+
+test("a trace without a pointer is listed only if its conversation is not", async () => {
+  const erasure = erasureOf(portWith(["read:*"]), { user: "7", prefix: "otel/shop/" });
+  expect(await tracesWithoutPointers(erasure, "7", [])).toEqual([{ id: trace, twins: [] }]);
+  expect(await tracesWithoutPointers(erasure, "7", [{ id: traced, twins: [] }])).toEqual([]);
+  expect(await tracesWithoutPointers(erasure, "7", [{ id: stored, twins: [traced] }])).toEqual([]);
+});
+
+test.each([
+  [true, 1, []],
+  [false, 0, [traced]],
+])(
+  "an unplanned conversation whose pointers are erased (%p) makes %i gaps",
+  async (isErased, gaps, named) => {
+    const port = portWith(["read:*"], { stateOf: () => Promise.resolve({ size: 2n, isErased }) });
+    const erasure = erasureOf(port, { user: "7" });
+    const [stays, application, chatUsers] = [
+      new Stays(erasure, []),
+      new Application("", []),
+      new ChatUsers(port),
+    ];
+    const search = { ...erasure, user: "7", application, planned: new Map(), stays, chatUsers };
+    await reportUnlistedConversations(search, await readTrace(outlines, trace), () => false);
+    expect([port.gaps.size, stays.all.map(({ contextId }) => contextId)]).toEqual([gaps, named]);
+  },
+);
+
+test.each([
+  ["42", "users/guest/blocked/users", "42"],
+  ["42", "customer_7/contacts", "user_42"],
+  ["m5081", "users/guest", "m5081"],
+])("the items of %s below another person, in %s, are in doubt", (user, outer, label) => {
+  const labels = labelsOf(`langgraph-store/${outer}`);
+  const mentions = [mentionInNamespace([...labels, label], user), mentionInKey(labels, label, user)];
+  expect(mentions).toMatchObject([{ isClear: false }, { isClear: false }]);
+});
