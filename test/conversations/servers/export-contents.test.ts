@@ -219,6 +219,16 @@ test("only the current items are copied, with all their digits, also large ones 
   expect(copy.text().match(/outdated|gull/)).toBeNull();
 });
 
+test("a declared namespace is passed to the plan", async () => {
+  const store = new LedgerStore({ client, prefix: "langgraph-store/" });
+  await store.put(["kunden", "skua"], "note", { text: "declared" });
+  const { files: copy } = await copyOf(client, "skua", {
+    allApplications: true,
+    namespaces: ["kunden/{user}"],
+  });
+  expect(copy.text("items.json")).toContain("declared");
+});
+
 test("under a shared id and in a batch's trace it has only the person's turns and their feedback", async () => {
   await say("shared/1", "lark", "larkword stored");
   for (const user of ["finch", "lark", "wren"]) {
