@@ -147,30 +147,6 @@ test("a namespace that has another user below the id is only named", async () =>
   expect(await erase("--user 77 --prefix teams/ --related")).toEqual(["teams/store/memories/77/guest/"]);
 });
 
-test("another user who takes the id during the erasure keeps the new chat", async () => {
-  const say = (user: string) =>
-    client.append("chats/taken", "message", { role: "user", content: user, user_id: user });
-  await say("leaver");
-  const onOutput = (count: number): unknown => count === 2 && say("newcomer");
-  const { code, err } = await cli(url, ["erase", "--user", "leaver"], { onOutput });
-  expect([code, await left("leaver"), await left("newcomer")]).toEqual([1, 0, 1]);
-  expect(err).toContain("another user has written to chats/taken");
-});
-
-test("a trace that gets another user's span after the plan is not erased whole", async () => {
-  const common = {
-    traceId: traceContext("batch").slice(-32),
-    resource: { attributes: { "service.name": "jobs" } },
-  };
-  const work = (at: number, user: string) =>
-    send(url, [{ ...common, spanId: spanIdOf(at), name: "job", attributes: { "user.id": user } }]);
-  await work(1, "earlybird");
-  const args = ["erase", "--user", "earlybird", "--prefix", "otel/jobs/"];
-  expect((await cli(url, args, { onOutput: (count) => count === 1 && work(2, "latecomer") })).code).toBe(1);
-  expect((await cli(url, args)).code).toBe(0);
-  expect([await left("earlybird"), await left("latecomer")]).toEqual([0, 1]);
-});
-
 test("without pointers, another user's traces of the same id stay", async () => {
   for (const user of ["formerword", "latterword"])
     await send(url, turnOf({ trace: user, conversation: "reused", word: user, user }));

@@ -313,29 +313,6 @@ test("several conversations of a user in a shared trace without pointers are nam
   expect([await left("twiceword"), await left("betweenword")]).toEqual([0, before]);
 });
 
-test("records that arrive after the plan are erased, unless they are a neighbour's", async () => {
-  await send(url, turnOf({ trace: "late 1", conversation: "late", word: "lateword" }));
-  let kept = 0;
-  const onOutput = async (count: number): Promise<void> => {
-    if (count > 1) return;
-    await send(url, turnOf({ trace: "late 4", conversation: "late", word: "lateword" }));
-    await send(url, turnOf({ trace: "late 1", conversation: "newcomer", word: "newword" }));
-    kept = await left("newword");
-  };
-  expect(await erase("otel/shop/late", { onOutput })).toMatchObject({ code: 0 });
-  expect([await left("lateword"), await left("newword")]).toEqual([0, kept]);
-});
-
-test("a writer that does not stop is reported", async () => {
-  const onOutput = (count: number): Promise<void> =>
-    send(url, turnOf({ trace: `busy ${count}`, conversation: "busy", word: "busyword" }));
-  await onOutput(0);
-  expect(await erase("otel/shop/busy", { onOutput })).toMatchObject({
-    code: 1,
-    err: expect.stringContaining("keeps getting entries"),
-  });
-});
-
 test("plain erase and export name what they leave out, and --conversation finds it afterwards", async () => {
   using folder = temporaryDirectory();
   await sendChat(url, "plain", "plainword");

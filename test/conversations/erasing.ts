@@ -4,10 +4,11 @@
  * @module
  */
 
-import { expect } from "bun:test";
+import { expect, spyOn } from "bun:test";
 import { createHash } from "node:crypto";
 import { runCli } from "../../src/cli/cli.ts";
 import type { LedgerClient } from "../../src/client/index.ts";
+import { ConversationErasures } from "../../src/conversations/erasure/conversation-erasures.ts";
 import { type JsonObject, objectAt } from "../../src/core/json-values.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send } from "../console/recorded-traces.ts";
@@ -26,6 +27,33 @@ export interface RunOptions extends MemoryIoOptions {
    * the command gets one without the call, and carries out the plan itself.
    */
   readonly onOutput?: (count: number, text: string) => unknown;
+}
+
+/** Is awaited after the plan, and then after each erasure. */
+export type OnStep = (count: number) => unknown;
+
+/** The ways to run a command that erases, and to write between its steps. The server must run in this process. */
+export const racedErasures: [string, (url: string, args: string[], onStep: OnStep) => Promise<Ran>][] = [
+  [
+    "the server's call",
+    async (url, args, onStep) => {
+      using _ = holdingServer(onStep);
+      return await cli(url, args);
+    },
+  ],
+  ["the command's own plan", (url, args, onStep) => cli(url, args, { onOutput: onStep })],
+];
+
+function holdingServer(onStep: OnStep): Disposable {
+  const { prototype } = ConversationErasures;
+  const erase = Reflect.get(prototype, "erase");
+  let count = 0;
+  return spyOn(prototype, "erase").mockImplementation(async function* (this: ConversationErasures, ...args) {
+    for await (const event of erase.apply(this, args)) {
+      if (event.case === "plan" || event.case === "erasure") await onStep((count += 1));
+      yield event;
+    }
+  });
 }
 
 export async function cli(

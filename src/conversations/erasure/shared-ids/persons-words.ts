@@ -15,12 +15,14 @@ export type Verdict = "erased" | "doubtful" | "spared";
 interface Phrase {
   readonly wording: Wording;
   readonly isQuestion: boolean;
-  /** The start of the person's first turn with it. Missing if only a stored chat has it. */
-  sinceNs: bigint | undefined;
+  /** The person's first turn with it. Missing if only a stored chat has it. */
+  first: Pick<Turn, "contextId" | "startNs"> | undefined;
   /** Another user has typed it, or has got it as an answer. */
   isCommon: boolean;
-  /** The application has supplied it, or another turn had it before the person's. */
-  isStock: boolean;
+  /** The instructions or a tool's result of that first turn have it. */
+  isSupplied: boolean;
+  /** Another user's trace had it before. */
+  isOlder: boolean;
 }
 
 /** A message with a phrase of the person. */
@@ -60,14 +62,16 @@ export class PersonsWords {
       const phrase = this.#phrases.getOrInsert(wording, {
         wording,
         isQuestion: questions.has(wording),
-        sinceNs: undefined,
+        first: undefined,
         isCommon: false,
-        isStock: false,
+        isSupplied: false,
+        isOlder: false,
       });
       this.#finder.add(wording);
-      if (turn === undefined || (phrase.sinceNs !== undefined && phrase.sinceNs <= turn.startNs)) continue;
-      phrase.sinceNs = turn.startNs;
-      phrase.isStock = supplied.values().some((text) => isDistinctive(wording) && text.includes(wording));
+      if (turn === undefined || (phrase.first !== undefined && phrase.first.startNs <= turn.startNs))
+        continue;
+      phrase.first = turn;
+      phrase.isSupplied = supplied.values().some((text) => isDistinctive(wording) && text.includes(wording));
     }
     for (const wording of all) this.#history.add(sha256Hex(wording));
     for (const id of turn?.responseIds ?? []) this.#responseIds.add(id);
@@ -121,21 +125,20 @@ export class PersonsWords {
   verdictOfStored({ all }: Texts): Verdict {
     const phrases = [...all].flatMap((message) => this.#phrasesIn(message));
     return gravestOf(
-      phrases.map(({ wording, isQuestion, isCommon, isStock }) => {
-        if (isCommon || isStock) return "spared";
+      phrases.map(({ wording, isQuestion, isCommon, isSupplied, isOlder }) => {
+        if (isCommon || isSupplied || isOlder) return "spared";
         return isQuestion && isDistinctive(wording) ? "erased" : "doubtful";
       }),
     );
   }
 
   #verdictOfMatch({ phrase, isWhole, messageKey }: Match): Verdict {
-    const { wording, isQuestion, isCommon, isStock } = phrase;
-    if (isCommon) {
-      const isLong = wording.split(" ", longQuestionWords).length === longQuestionWords;
-      return isQuestion && isLong && !isStock ? "doubtful" : "spared";
-    }
-    // The senders' clocks decide whether a phrase is stock, and they may be wrong.
-    if (isStock) return isWhole ? "doubtful" : "spared";
+    const { wording, isQuestion, isCommon, isSupplied, isOlder } = phrase;
+    const isLong = isQuestion && wording.split(" ", longQuestionWords).length === longQuestionWords;
+    if (isCommon) return isLong && !isSupplied && !isOlder ? "doubtful" : "spared";
+    if (isSupplied) return isWhole ? "doubtful" : "spared";
+    // The senders' clocks may be wrong.
+    if (isOlder) return isWhole || isLong ? "doubtful" : "spared";
     return this.#inOwnMessages.get(messageKey)?.get(phrase) ?? "erased";
   }
 
@@ -143,8 +146,11 @@ export class PersonsWords {
     return [...this.#finder.phrasesIn(text).add(text)].flatMap((wording) => this.#phrases.get(wording) ?? []);
   }
 
-  #noteAge(phrase: Phrase, { endNs }: Turn): void {
-    if (phrase.sinceNs !== undefined && endNs < phrase.sinceNs) phrase.isStock = true;
+  /** A batch has its questions before its turns, and a span without a user may have received the person's. */
+  #noteAge(phrase: Phrase, { contextId, user, endNs }: Turn): void {
+    const { first } = phrase;
+    if (first === undefined || user === undefined || contextId === first.contextId) return;
+    phrase.isOlder ||= endNs < first.startNs;
   }
 
   #noteOwn(messageKey: string, phrase: Phrase, verdict: Verdict): void {

@@ -19,6 +19,7 @@ export function wordingOf(text: string): Wording {
     .replaceAll(escapes, (_, long?: string, short?: string) =>
       String.fromCodePoint(Number.parseInt(long ?? short ?? "20", 16)),
     )
+    .replaceAll("\\", "")
     .toLowerCase()
     .replaceAll(unspaced, " $& ")
     .replaceAll(separators, " ")

@@ -17,6 +17,7 @@ import { visitRecords } from "./stored-records.ts";
 
 /** A trace of one user, a user's subtree in a batch's trace, or a log record without a span. */
 export interface Turn {
+  readonly contextId: string;
   readonly user: string | undefined;
   /** True for a single span above the spans of other users, such as the root of a batch. */
   readonly isCommon: boolean;
@@ -45,7 +46,16 @@ export async function turnsOf(
     if (record === undefined) return;
     const { startNs, endNs } = factsOf(record, timeNs);
     const sequences = [...alsoIn, sequence];
-    turns.push({ user: userOf(record), isCommon: false, sequences, startNs, endNs, responseIds: [] });
+    const { contextId } = part;
+    turns.push({
+      contextId,
+      user: userOf(record),
+      isCommon: false,
+      sequences,
+      startNs,
+      endNs,
+      responseIds: [],
+    });
   });
   return turns;
 }
@@ -63,13 +73,14 @@ function turnsOfTrace(trace: Trace, part: Part, erasedUsers: ReadonlySet<string>
     ...spans.flatMap((span) => ownUserOf(span) ?? span.outerUser ?? []),
     ...logs.flatMap(({ user }) => user ?? []),
   ]);
-  if (named.size <= 1) return spans.length + logs.length === 0 ? [] : [turnOf([...named][0], spans, logs)];
+  if (named.size <= 1)
+    return spans.length + logs.length === 0 ? [] : [turnOf(trace, [...named][0], spans, logs)];
 
   const looseLogs = Map.groupBy(logs, ({ spanId, user }) => JSON.stringify([spanId, user]));
   return [
-    ...looseLogs.values().map((group) => turnOf(group[0]?.user, [], group)),
+    ...looseLogs.values().map((group) => turnOf(trace, group[0]?.user, [], group)),
     ...subtreesOf(spans, ownUserOf, erasedUsers).map((subtree) => ({
-      ...turnOf(subtree.user, subtree.spans, []),
+      ...turnOf(trace, subtree.user, subtree.spans, []),
       isCommon: subtree.isCommon,
     })),
   ];
@@ -108,7 +119,12 @@ function subtreesOf(
   return [...new Set(subtrees.values())].toReversed();
 }
 
-function turnOf(user: string | undefined, spans: readonly Span[], logs: readonly PlacedRecord[]): Turn {
+function turnOf(
+  { contextId }: Trace,
+  user: string | undefined,
+  spans: readonly Span[],
+  logs: readonly PlacedRecord[],
+): Turn {
   const records = [...logs, ...spans.toReversed().flatMap((span) => [...span.logs, span])];
   const ordered = records.toSorted((a, b) => Number(a.user !== undefined) - Number(b.user !== undefined));
   const times = [
@@ -116,6 +132,7 @@ function turnOf(user: string | undefined, spans: readonly Span[], logs: readonly
     ...logs.map(({ timeNs }) => timeNs),
   ];
   return {
+    contextId,
     user,
     isCommon: false,
     sequences: ordered.flatMap(sequencesOf),

@@ -1,0 +1,353 @@
+/** Unrelated users with one conversation id, or in one trace. */
+
+import { afterAll, describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { createLedgerClient, type ErasureReport } from "../../../src/client/index.ts";
+import { ServerErasurePort } from "../../../src/conversations/erasure/server-port.ts";
+import type { JsonObject } from "../../../src/core/json-values.ts";
+import { refused } from "../../../src/core/reasons.ts";
+import { feedbackKey, sessionFeedbackContext } from "../../../src/feedback/contexts.ts";
+import { send } from "../../console/recorded-traces.ts";
+import { startInProcessServer } from "../../support/in-process-server.ts";
+import { patienceMs } from "../../support/until.ts";
+import { spanOf, storedSpanIds, traceContextOf, type TurnOptions, turnSpans } from "../customer-chats.ts";
+import { cli, entriesWith } from "../erasing.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const { url } = server;
+const client = createLedgerClient({ url });
+
+const own = ["My ferret limps.", "Bring the ferret at nine."];
+const others = ["My parrot sneezes.", "Bring the parrot at ten."];
+const greeting = ["Hi", "Hello, how can I help you today?"];
+let services = 0;
+
+/** A service in which all chats have one id. */
+class Desk {
+  readonly service = `desk${(services += 1)}`;
+  readonly session = `default-${this.service}`;
+  readonly id = `otel/${this.service}/${this.session}`;
+  readonly leaver = `leaver-${this.service}`;
+  readonly other = `other-${this.service}`;
+
+  async turn(user: string | undefined, texts: readonly string[], more: Partial<TurnOptions> = {}) {
+    const spans = turnSpans({ service: this.service, session: this.session, user, texts, ...more });
+    await send(url, spans);
+    return spans;
+  }
+
+  async log(user: string | undefined, body: string, attribute = "gen_ai.conversation.id"): Promise<void> {
+    const attributes = { [attribute]: this.session, ...(user !== undefined && { "user.id": user }) };
+    await send(url, [{ body, attributes, resource: { attributes: { "service.name": this.service } } }]);
+  }
+
+  /** Stores and traces two turns, which join the halves. */
+  async chat(contextId: string, user: string, pet: string, isNamedIn = { stored: true, traced: true }) {
+    const texts = [
+      `My ${pet} limps.`,
+      `Since when does the ${pet} limp?`,
+      `The ${pet} fell today.`,
+      `Bring the ${pet}.`,
+    ];
+    const spans: JsonObject[] = [];
+    for (const end of [2, 4]) {
+      const [question, answer] = texts.slice(end - 2, end);
+      await client.append(contextId, "message", {
+        role: "user",
+        content: question,
+        ...(isNamedIn.stored && { user }),
+      });
+      spans.push(...(await this.turn(isNamedIn.traced ? user : undefined, texts.slice(0, end))));
+      await client.append(contextId, "message", { role: "assistant", content: answer });
+    }
+    return spans;
+  }
+
+  forget(
+    options: { wholeTraces?: boolean; dryRun?: boolean; onlyTraces?: boolean } = {},
+  ): Promise<ErasureReport> {
+    return client.eraseUser(this.leaver, { allApplications: true, ...options });
+  }
+}
+
+/** Returns `whole`, `gone` or `torn` for each list of spans. */
+async function statesOf(...turns: readonly (readonly JsonObject[])[]): Promise<string[]> {
+  const stored = await storedSpanIds(client, turns.flat());
+  return turns.map((spans) => {
+    const { length } = spans.filter(({ spanId }) => stored.has(spanId));
+    return length === 0 ? "gone" : length === spans.length ? "whole" : "torn";
+  });
+}
+
+const messagesIn = async (contextId: string): Promise<number> =>
+  (await Array.fromAsync(client.get(contextId, { key: "message" }))).length;
+
+test("other users' turns stay, with equal greetings too, and the answer is quiet", async () => {
+  const desk = new Desk();
+  const instructions = "You answer for a vet. Most people ask: My ferret limps.";
+  const gone = [await desk.turn(desk.leaver, greeting, { instructions })];
+  const kept = [await desk.turn(desk.other, greeting, { instructions })];
+  gone.push(await desk.turn(desk.leaver, [...greeting, ...own], { instructions }));
+  kept.push(await desk.turn(desk.other, [...greeting, ...others], { instructions }));
+  kept.push(await desk.turn(desk.other, ["My ferret?", "Please bring the ferret at nine or ten."]));
+  const { out } = await cli(url, ["erase", "--user", desk.leaver, "--dry-run"]);
+  expect(out).toContain("spared: 3 turns of other users");
+  expect(await desk.forget()).toMatchObject({
+    complete: true,
+    otherUsers: [],
+    conversations: [{ id: desk.id, otherUsers: [], sparedTurns: 3 }],
+    stays: [],
+    notices: [],
+  });
+  expect(await statesOf(...gone, ...kept)).toEqual(["gone", "gone", "whole", "whole", "whole"]);
+  expect((await client.conversations({ user: desk.leaver })).conversations).toEqual([]);
+  expect((await client.conversations({ user: desk.other })).conversations).toMatchObject([{ id: desk.id }]);
+  expect(await desk.forget()).toMatchObject({ complete: true, conversations: [], erased: [] });
+});
+
+test("wholeTraces takes all turns of the id", async () => {
+  const desk = new Desk();
+  const turns = [await desk.turn(desk.leaver, own), await desk.turn(desk.other, others)];
+  expect(await desk.forget({ wholeTraces: true })).toMatchObject({ otherUsers: [desk.other] });
+  expect(await statesOf(...turns)).toEqual(["gone", "gone"]);
+});
+
+describe("another user's turn goes, and the report says so first, if it has the user's words", () => {
+  const [question = "", answer = ""] = own;
+  const toolCall = {
+    role: "assistant",
+    parts: [{ type: "tool_call", id: "1", name: "book", arguments: {} }],
+  };
+  const resumed = [{ role: "user", parts: [{ type: "text", content: question }] }, toolCall];
+  test.each<[string, string[], string[], Partial<TurnOptions>]>([
+    ["in its history", own, [...own, ...others], {}],
+    ["that are short, in its history", ["4711", "Noted."], ["4711", "Noted.", ...others], {}],
+    ["in a window of its history", own, ["…", answer, ...others], {}],
+    ["in one prompt", own, [`Before:\n- ${question}\nNow: ${others[0]}`, "Yes."], {}],
+    ["in its instructions", own, others, { instructions: `A customer said "${question.toUpperCase()}"` }],
+    [
+      "in a run that it resumes",
+      own,
+      others,
+      { attributes: { "gen_ai.input.messages": JSON.stringify(resumed) } },
+    ],
+    [
+      "escaped in an attribute",
+      ["Mein Frettchen hat Flöhe.", "Ja."],
+      others,
+      { attributes: { memory: String.raw`{"facts":"\nMein Frettchen hat Fl\u00f6he."}` } },
+    ],
+    [
+      "without spaces",
+      ["我的雪貂走路一瘸一拐", "好"],
+      others,
+      { instructions: "摘要我的雪貂走路一瘸一拐等等" },
+    ],
+  ])("%s", async (_name, said, repeated, more) => {
+    const desk = new Desk();
+    const turns = [
+      await desk.turn(desk.leaver, said),
+      await desk.turn(desk.other, repeated, more),
+      await desk.turn(`third-${desk.service}`, ["My gecko sleeps.", "That is normal."]),
+    ];
+    const report = await desk.forget();
+    expect(await statesOf(...turns)).toEqual(["gone", "gone", "whole"]);
+    expect(report).toMatchObject({ complete: true, otherUsers: [desk.other] });
+    expect(report.notices[0]).toStartWith(`group chat: the messages of "${desk.other}"`);
+  });
+});
+
+test("a group chat goes with its pointers, and the command says so in its first line", async () => {
+  const desk = new Desk();
+  const turns = [await desk.turn(desk.leaver, own), await desk.turn(desk.other, [...own, ...others])];
+  const { code, out } = await cli(url, ["erase", "--user", desk.leaver]);
+  expect([code, out.split("\n")[0]]).toEqual([
+    0,
+    `group chat: this also erases the messages of ${desk.other}`,
+  ]);
+  expect(await statesOf(...turns)).toEqual(["gone", "gone"]);
+  expect(await Array.fromAsync(client.list({ prefix: desk.id }))).toEqual([]);
+});
+
+test("a text that another turn had before the user is not the user's", async () => {
+  const desk = new Desk();
+  const attributes = { suggestions: JSON.stringify([own[0]]) };
+  const turns = [
+    await desk.turn(desk.other, others, { attributes }),
+    await desk.turn(desk.leaver, own),
+    await desk.turn(desk.other, others, { attributes }),
+  ];
+  expect((await desk.forget()).stays).toEqual([]);
+  expect(await statesOf(...turns)).toEqual(["whole", "gone", "whole"]);
+});
+
+test("doubtful turns stay and are named, and also erases them", async () => {
+  const desk = new Desk();
+  const long = "My ferret has been limping since it fell off the sofa.";
+  const beforeSignIn = await desk.turn(undefined, own);
+  const named = await desk.turn(desk.leaver, [...own, long, "I see."]);
+  const doubtful = [
+    await desk.turn(undefined, ["My gecko sleeps.", "That is normal."]),
+    await desk.turn(desk.other, [long, "Come by."]),
+    await desk.turn(desk.other, [`${own[0]} And so does my parrot.`, "Come by."]),
+  ];
+  const { stays } = await desk.forget({ dryRun: true });
+  expect(stays.map(({ context }) => context).toSorted()).toEqual(
+    doubtful.map(([span]) => traceContextOf(span)).toSorted(),
+  );
+  const also = doubtful.slice(0, 1).map(([span]) => traceContextOf(span));
+  await Array.fromAsync(client.erasureEvents({ user: desk.leaver, also }));
+  expect(await statesOf(beforeSignIn, named, ...doubtful)).toEqual([
+    "gone",
+    "gone",
+    "gone",
+    "whole",
+    "whole",
+  ]);
+});
+
+describe.each(["one id", "no id"])("a batch's trace with %s", (ids) => {
+  test.each([
+    ["names nobody", () => ({}), "whole"],
+    ["names an operator", () => ({ "user.id": "operator" }), "whole"],
+    ["names the user", ({ leaver }: Desk) => ({ "user.id": leaver }), "gone"],
+    ["lists the questions", () => ({ questions: JSON.stringify([own[0], others[0]]) }), "gone"],
+  ])("keeps the other users' parts below a root that %s", async (_name, attributesOf, rootState) => {
+    const desk = new Desk();
+    const parent = spanOf(desk.service, attributesOf(desk));
+    const more = { parent, ...(ids === "no id" && { session: undefined }) };
+    const turns = [await desk.turn(desk.other, others, more), await desk.turn(desk.leaver, own, more)];
+    await send(url, [parent]);
+    expect(await desk.forget()).toMatchObject({ complete: true, otherUsers: [] });
+    expect(await statesOf(...turns, [parent])).toEqual(["whole", "gone", rootState]);
+  });
+});
+
+test("log records and feedback go with their user alone", async () => {
+  const desk = new Desk();
+  await desk.turn(desk.leaver, own);
+  await desk.turn(desk.other, others);
+  for (const attribute of ["gen_ai.conversation.id", "session.id"]) {
+    await desk.log(desk.leaver, `${desk.service}gone`, attribute);
+    await desk.log(undefined, `${desk.service}gone: ${own[0]}`, attribute);
+    await desk.log(desk.other, `${desk.service}kept`, attribute);
+  }
+  for (const message of (await client.conversation(desk.id)).messages) {
+    const word = JSON.stringify(message.parts).includes("ferret") ? "gone" : "kept";
+    await client.addFeedback(desk.id, { message, note: `${desk.service}${word}` });
+  }
+  await client.append(sessionFeedbackContext("otel/", desk.session), feedbackKey, {
+    note: `${desk.service}kept`,
+  });
+  const { notices } = await desk.forget();
+  expect(await entriesWith(client, `${desk.service}gone`)).toBe(0);
+  expect(await entriesWith(client, `${desk.service}kept`)).toBe(5);
+  expect(notices).toEqual([expect.stringContaining(`notes on the whole of ${desk.id} stay`)]);
+});
+
+describe("a stored chat that is joined to a shared id", () => {
+  test.each([true, false])("stays if it is another's; it names its user: %p", async (stored) => {
+    const desk = new Desk();
+    const contextId = `chats/${desk.session}`;
+    const kept = await desk.chat(contextId, desk.other, "parrot", { stored, traced: true });
+    const gone = await desk.turn(desk.leaver, own);
+    expect((await client.halves(contextId)).halves).toHaveLength(2);
+    for (const _ of ["first", "repeated"]) expect(await desk.forget()).toMatchObject({ complete: true });
+    expect([...(await statesOf(gone, kept)), await messagesIn(contextId)]).toEqual(["gone", "whole", 4]);
+  });
+
+  test.each([
+    ["user", { stored: true, traced: true }],
+    ["user", { stored: false, traced: true }],
+    ["id", { stored: true, traced: true }],
+  ])("goes by its %s without the other users' traces: %j", async (subject, isNamedIn) => {
+    const desk = new Desk();
+    const contextId = `chats/${desk.session}`;
+    const gone = await desk.chat(contextId, desk.leaver, "ferret", isNamedIn);
+    const kept = await desk.turn(desk.other, others);
+    for (const _ of ["first", "repeated"]) {
+      await (subject === "id" ? client.eraseConversation(contextId) : desk.forget());
+      expect([...(await statesOf(gone, kept)), await messagesIn(contextId)]).toEqual(["gone", "whole", 0]);
+    }
+  });
+});
+
+test.each([1, 2, 3])(
+  "an erasure that ends after %d contexts finds the repeated words again",
+  async (allowed) => {
+    const desk = new Desk();
+    const later = ["The ferret fell today.", "Keep the ferret warm."];
+    const gone = [
+      await desk.turn(desk.leaver, own),
+      await desk.turn(desk.other, [...own, ...others]),
+      await desk.turn(desk.leaver, later),
+      await desk.turn(desk.other, [...later, ...others]),
+    ];
+    const kept = await desk.turn(`third-${desk.service}`, ["My gecko sleeps.", "That is normal."]);
+    const { prototype } = ServerErasurePort;
+    const erase = Reflect.get(prototype, "erase");
+    const started: Promise<unknown>[] = [];
+    {
+      using _ = spyOn(prototype, "erase").mockImplementation(async function (
+        this: ServerErasurePort,
+        ...args
+      ) {
+        const erasing = started.length < allowed ? erase.apply(this, args) : undefined;
+        if (erasing !== undefined && started.push(erasing) < allowed) return await erasing;
+        await Promise.all(started);
+        throw refused("ERASURE_UNFINISHED", "interrupted");
+      });
+      await expect(Array.fromAsync(client.erasureEvents({ user: desk.leaver }))).rejects.toThrow(
+        "interrupted",
+      );
+    }
+    await desk.forget();
+    expect(await statesOf(gone.flat(), kept)).toEqual(["gone", "whole"]);
+  },
+);
+
+describe("onlyTraces", () => {
+  test.each(["the user", "the stored id", "the traced id"])(
+    "of %s leaves the stored chat and its feedback",
+    async (subject) => {
+      const desk = new Desk();
+      const contextId = `chats/${desk.session}`;
+      const spans = await desk.chat(contextId, desk.leaver, "ferret");
+      await client.addFeedback(contextId, { note: "helpful" });
+      await desk.log(undefined, `${desk.service}gone`);
+      const id = subject === "the stored id" ? contextId : desk.id;
+      for (const _ of ["first", "repeated"]) {
+        const options = { onlyTraces: true };
+        const report = await (subject === "the user"
+          ? desk.forget(options)
+          : client.eraseConversation(id, options));
+        expect(report).toMatchObject({ complete: true, stays: [] });
+        expect([...(await statesOf(spans)), await messagesIn(contextId)]).toEqual(["gone", 4]);
+      }
+      expect(await entriesWith(client, `${desk.service}gone`)).toBe(0);
+      expect(await client.feedback(contextId)).toMatchObject([{ note: "helpful" }]);
+      await desk.forget();
+      expect(await messagesIn(contextId)).toBe(0);
+    },
+  );
+
+  test("leaves messages that are stored among the pointers", async () => {
+    const desk = new Desk();
+    const spans = await desk.turn(desk.leaver, own);
+    await client.append(desk.id, "message", { role: "user", content: "Hello" });
+    expect(await cli(url, ["erase", "--conversation", desk.id, "--only-traces"])).toMatchObject({ code: 0 });
+    expect([...(await statesOf(spans)), await messagesIn(desk.id)]).toEqual(["gone", 1]);
+  });
+
+  test("is refused beside options that take more", async () => {
+    const answer = await fetch(`${url}/v1/conversations?user=7&only_traces=true&related=true`, {
+      method: "DELETE",
+    });
+    expect([answer.status, await answer.text()]).toEqual([
+      400,
+      expect.stringContaining("only_traces excludes"),
+    ]);
+    expect(await cli(url, ["erase", "chats/7", "--only-traces"])).toMatchObject({ code: 2 });
+  });
+});
