@@ -49,7 +49,8 @@ export async function outlineOf(
   return { members, users: users.size > 0 || owner === undefined ? [...users] : [owner] };
 }
 
-async function* stretchesOf(
+/** Reads a stored context of any size, piece by piece. */
+export async function* stretchesOf(
   port: ConversationPort,
   contextId: string,
   format: Format,

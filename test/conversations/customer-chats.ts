@@ -73,5 +73,5 @@ export async function storedSpanIds(
   const traces = await Array.fromAsync(new Set(spans.map(traceContextOf)), (id) =>
     Array.fromAsync(client.get(id, { key: "span" })),
   );
-  return new Set(traces.flat().map((entry) => (entry.json() as JsonObject)["spanId"]));
+  return new Set(traces.flat().map((entry) => entry.json<JsonObject>()["spanId"]));
 }

@@ -10,8 +10,14 @@ import { cli, entriesWith, type OnStep, racedErasures, traceContext, turnOf } fr
 
 setDefaultTimeout(4 * patienceMs);
 
-describe.each(racedErasures)("with %s", async (_way, race) => {
-  const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
+const ways = await Array.fromAsync(racedErasures, async ([name, race]) => ({
+  name,
+  race,
+  server: await startInProcessServer(workerUrl),
+}));
+
+describe.each(ways)("with $name", ({ race, server }) => {
   afterAll(() => server[Symbol.asyncDispose]());
   const { url } = server;
   const client = createLedgerClient({ url });

@@ -45,7 +45,7 @@ export async function withoutOtherPeople(
 
   const person = new Person(
     ownUsers,
-    own.map(({ plan }) => plan.id),
+    own.map(({ plan }) => plan),
   );
   const halves: PlannedHalf[] = [...own];
   for (const half of traced)
@@ -57,7 +57,7 @@ export async function withoutOtherPeople(
     const namesUsers = users.get(half)?.length !== 0;
     const verdict =
       isShared && parts.some(({ isErased }) => isErased !== true)
-        ? await port.read((outlines) => person.judgeStored(outlines, id, namesUsers))
+        ? await port.read((outlines) => person.judgeStored(outlines, half.plan, namesUsers))
         : "erased";
     if (verdict === "erased") halves.push(half);
     else if (verdict === "doubtful") stays.push({ contextId: id, why: doubtfulStored });

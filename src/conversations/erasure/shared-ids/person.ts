@@ -7,6 +7,7 @@
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import type { ConversationPort } from "../../conversation.ts";
 import type { Part } from "../parts.ts";
+import type { Plan } from "../plan.ts";
 import { type Finding, PersonsWords, type Verdict } from "./persons-words.ts";
 import { type Texts, textsOfStoredChat, textsOfTurns, visitTurns } from "./turn-texts.ts";
 import type { Turn } from "./turns.ts";
@@ -25,14 +26,13 @@ export interface Judgement {
 export class Person {
   /** The request's user, and the users of a stored chat that is erased whole. */
   readonly users: ReadonlySet<string>;
-  readonly #unreadChats: string[];
+  readonly #unreadChats: Plan[];
   readonly #words = new PersonsWords();
   #isCompared = false;
 
-  /** `storedIds` are the person's stored halves. */
-  constructor(users: Iterable<string>, storedIds: readonly string[]) {
+  constructor(users: Iterable<string>, storedHalves: readonly Plan[]) {
     this.users = new Set(users);
-    this.#unreadChats = [...storedIds];
+    this.#unreadChats = [...storedHalves];
   }
 
   /** True once the words have been read. */
@@ -63,8 +63,8 @@ export class Person {
   }
 
   /** Takes a stored half that does not name the person, after the turns of the traced halves. */
-  async judgeStored(outlines: ConversationPort, id: string, namesUsers: boolean): Promise<Verdict> {
-    const texts = await textsOfStoredChat(outlines, id);
+  async judgeStored(outlines: ConversationPort, plan: Plan, namesUsers: boolean): Promise<Verdict> {
+    const texts = await textsOfStoredChat(outlines, plan);
     const verdict = this.#words.verdictOfStored(texts);
     if (namesUsers || verdict === "erased") return verdict;
     return this.#words.repeats(texts) ? "erased" : "doubtful";
@@ -78,7 +78,7 @@ export class Person {
       words.add(texts, turn);
       judgements.set(turn, { verdict: "erased", isPersons: true, hasTexts: texts.all.size > 0 });
     };
-    for (const id of this.#unreadChats.splice(0)) words.add(await textsOfStoredChat(outlines, id));
+    for (const plan of this.#unreadChats.splice(0)) words.add(await textsOfStoredChat(outlines, plan));
     const namesPerson = ({ user }: Turn): boolean => user !== undefined && this.users.has(user);
     for await (const [turn, texts] of textsOf(outlines, turns, namesPerson)) take(turn, texts);
     for await (const [turn, texts] of textsOf(outlines, turns, ({ user }) => user === undefined))

@@ -5,6 +5,7 @@
  */
 
 import { decodeUtf8 } from "../../../core/utf8.ts";
+import { stretchesOf } from "../../conversation-users.ts";
 import type { ConversationPort } from "../../conversation.ts";
 import type { StoredValue } from "../../formats/format-reader.ts";
 import { contentsOfLog } from "../../formats/otel/log-contents.ts";
@@ -13,8 +14,8 @@ import { spanKindOf } from "../../formats/otel/span-kind.ts";
 import { recordIn } from "../../formats/otel/telemetry-record.ts";
 import { parseJson } from "../../formats/values.ts";
 import type { Message } from "../../message.ts";
-import { readConversation } from "../../read-conversation.ts";
 import type { Part } from "../parts.ts";
+import type { Plan } from "../plan.ts";
 import { type Wording, wordingOf } from "./phrases.ts";
 import { visitRecords } from "./stored-records.ts";
 import type { Turn } from "./turns.ts";
@@ -58,16 +59,14 @@ export async function visitTurns(
   });
 }
 
-export async function textsOfStoredChat(outlines: ConversationPort, id: string): Promise<Texts> {
-  const { messages = [] } = (await readConversation(outlines, id, { marksWithheld: true })) ?? {};
-  const ofRole = (role: string): Set<Wording> =>
-    wordingsOf(messages.filter((message) => message.role === role).flatMap(proseOf));
-  return {
-    questions: ofRole("user"),
-    answers: ofRole("assistant"),
-    supplied: wordingsOf(messages.flatMap(suppliedOf)),
-    all: wordingsOf(messages.flatMap(proseOf)),
-  };
+export async function textsOfStoredChat(outlines: ConversationPort, { source, parts }: Plan): Promise<Texts> {
+  const collector = new TextCollector();
+  if (source === undefined || source === "otel") return collector.texts();
+  for (const { contextId, role, isWithheld } of parts)
+    if ((role === "main" || role === "history") && isWithheld !== true)
+      for await (const { messages } of stretchesOf(outlines, contextId, source))
+        for (const message of messages) collector.addStored(message);
+  return collector.texts();
 }
 
 class TextCollector {
@@ -92,10 +91,13 @@ class TextCollector {
     // The output of a graph has its whole history.
     const answer = answered.at(-1);
     for (const text of answer?.role === "assistant" ? proseOf(answer) : []) this.#answers.add(text);
-    for (const message of [...asked, ...answered, ...history]) {
-      for (const text of proseOf(message)) this.#all.add(text);
-      for (const text of suppliedOf(message)) this.#supplied.add(text);
-    }
+    for (const message of [...asked, ...answered, ...history]) this.#add(message);
+  }
+
+  addStored(message: Message): void {
+    if (message.role === "user") this.#questions.set(this.#questions.size, proseOf(message));
+    if (message.role === "assistant") for (const text of proseOf(message)) this.#answers.add(text);
+    this.#add(message);
   }
 
   texts(): Texts {
@@ -105,6 +107,11 @@ class TextCollector {
       supplied: wordingsOf(this.#supplied),
       all: wordingsOf(this.#all),
     };
+  }
+
+  #add(message: Message): void {
+    for (const text of proseOf(message)) this.#all.add(text);
+    for (const text of suppliedOf(message)) this.#supplied.add(text);
   }
 }
 
