@@ -25,7 +25,7 @@ interface JudgedPart {
 
 const namedDoubtsMax = 100;
 
-/** Returns the plan itself, with its other users, unless a turn of another user stays. */
+/** The plan keeps its parts unless a turn of another user stays. */
 export async function withoutOthersTurns(erasure: Erasure, plan: Plan, person: Person): Promise<Plan> {
   const { port } = erasure;
   // A plan with a withheld part is refused.
@@ -37,16 +37,16 @@ export async function withoutOthersTurns(erasure: Erasure, plan: Plan, person: P
     ...new Set(turns.flatMap(({ user }) => (person.isOther(user) ? [user] : []))),
   ];
   const sparedTurns = judged.reduce((sum, { kept }) => sum + othersOf(kept).length, 0);
-  if (sparedTurns === 0) return plan;
+  const speakers = othersOf(judged.flatMap(({ erased }) => erased.filter(({ hasTexts }) => hasTexts)));
+  const named = (plan.otherUsers ?? []).filter((user) => sparedTurns === 0 || !person.isOther(user));
+  const otherUsers = [...new Set([...named, ...speakers])];
+  if (sparedTurns === 0) return { ...plan, otherUsers };
 
   const parts = erasedParts(judged);
-  const erasedOthers = othersOf(judged.flatMap(({ erased }) => erased));
   return {
     ...plan,
     parts: [...(await feedbackOnTurns(erasure, plan.id, parts)), ...parts],
-    otherUsers: [
-      ...new Set([...(plan.otherUsers ?? []).filter((user) => !person.isOther(user)), ...erasedOthers]),
-    ],
+    otherUsers,
     keepsTraces: true,
     sparedTurns,
     doubtfulTurns: doubtsOf(erasure, plan, judged, person),
