@@ -274,17 +274,19 @@ test.each([
   "the erased traces of %s without a user are not counted as staying: %j",
   async (user, options) => {
     await send(url, turnOf({ trace: `beside ${user}`, conversation: "", word: "userless" }));
-    const noticesOf = async (name: string) =>
-      (await client.eraseUser(name, options)).notices.filter((notice) => /stay: \d/.test(notice));
-    const before = await noticesOf("nobody");
-    expect(before).not.toBeEmpty();
+    const remarksOf = async (name: string) => {
+      const { conversationsWithoutUser, notices } = await client.eraseUser(name, options);
+      return { conversationsWithoutUser, notices };
+    };
+    const before = await remarksOf("nobody");
+    expect(before).toEqual({ conversationsWithoutUser: expect.any(Number), notices: [] });
     for (const named of [user, undefined])
       await send(
         url,
         turnOf({ trace: `${user} ${named}`, conversation: user, word: "firstword", user: named }),
       );
     await client.erase(`otel/shop/${user}`, "all");
-    expect(await noticesOf(user)).toEqual(before);
+    expect(await remarksOf(user)).toEqual(before);
     expect(await left("firstword")).toBe(0);
   },
 );

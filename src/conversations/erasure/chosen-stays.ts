@@ -8,7 +8,7 @@ import { quote } from "../../core/errors.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { usersOfSpans } from "../formats/otel/trace.ts";
-import { identify, unlessDenied } from "../members.ts";
+import { identify, type Identity, unlessDenied } from "../members.ts";
 import { readTrace } from "../read-context.ts";
 import { type Chat, chatOfId } from "./chats.ts";
 import type { Part, Stay, UsersEntries } from "./parts.ts";
@@ -69,7 +69,7 @@ export class ChosenStays {
     if (usersEntries !== undefined) return await this.#chooseEntries(contextId, usersEntries);
     const apart = conversationSegmentOf(contextId);
     const owner = await unlessDenied(port.read((outlines) => identify(outlines, contextId), { apart }));
-    if (owner?.id === contextId) return await this.#chooseChat(contextId);
+    if (owner?.id === contextId) return await this.#chooseChat(owner);
     if (owner !== undefined) this.#addUsers(await usersIn(port, { ...owner, parts: [] }));
     await this.#chooseWhole(contextId, owner === undefined ? [] : [owner.id]);
   }
@@ -93,8 +93,14 @@ export class ChosenStays {
     parts.push({ contextId, role: "chosen", entries, sharedWith });
   }
 
-  async #chooseChat(id: string): Promise<void> {
-    const chat = await chatOfId(this.erasure, id, { sparesOthers: true });
+  /** Of a traced id that the user shares with others, it takes the user's turns. */
+  async #chooseChat({ id, source }: Identity): Promise<void> {
+    const { port, request } = this.erasure;
+    const traced = source === "otel" ? await usersIn(port, { id, source, parts: [] }) : [];
+    const user = traced.length > 1 ? traced.find((each) => each === this.#user) : undefined;
+    const chat = await chatOfId({ ...this.erasure, request: { ...request, user } }, id, {
+      sparesOthers: true,
+    });
     const plans = await Array.fromAsync(chat.plans, async (plan) => {
       const users =
         plan.sparedTurns === undefined ? await usersIn(this.erasure.port, plan) : (plan.otherUsers ?? []);

@@ -24,7 +24,7 @@ import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "./user-search.ts";
 
 export interface Related {
-  /** They are erased before the conversations, and not planned again. */
+  /** They are erased before the conversations, except those with `isLast`. */
   readonly parts: readonly Part[];
   readonly stays: readonly Stay[];
   readonly conversationsWithoutUser?: number | undefined;
@@ -39,7 +39,9 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   const planned = plans.flatMap((plan) => plan.parts);
   const erased = wholeContextsOf(planned);
   const ofChats = chats.flatMap((chat) => chat.stays);
-  const stays = new Stays(erasure, [...erased, ...ofChats.map(({ contextId }) => contextId)]);
+  // Nobody should be led to erase an id that other people keep.
+  const shared = plans.filter(({ sparedTurns }) => sparedTurns !== undefined).map(({ id }) => id);
+  const stays = new Stays(erasure, [...erased, ...shared, ...ofChats.map(({ contextId }) => contextId)]);
   const chatUsers = new ChatUsers(erasure.port);
   const sameIds = new SameIds(erasure, chats, chatUsers);
 

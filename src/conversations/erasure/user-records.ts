@@ -17,6 +17,7 @@ import { DoubtfulRecords } from "./doubtful-records.ts";
 import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
+import { leavesUsersWords } from "./shared-ids/leftovers.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "./traces-without-pointers.ts";
 import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
 
@@ -106,6 +107,13 @@ async function partsOfTrace(search: UserSearch, contextId: string): Promise<Part
     rest.length === 0 || (spans.some(namesUser) && rest.every((record) => record.user === undefined));
   const isWhole = own.length > 0 && isUsers && conversations.length === 0;
   const parts: Part[] = isWhole ? [{ contextId, role: "trace", ...state }] : partsOf(own);
+  if (
+    !isWhole &&
+    own.length > 0 &&
+    conversations.length === 0 &&
+    (await leavesUsersWords(search, contextId, parts))
+  )
+    await search.stays.add("doubtful", contextId, "has the user's words in spans that do not name the user");
   if (!rest.some(namesUser)) return parts;
 
   await reportUnlistedConversations(search, trace, isInPlan);

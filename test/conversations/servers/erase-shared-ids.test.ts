@@ -224,6 +224,31 @@ describe.each(["one id", "no id"])("a batch's trace with %s", (ids) => {
   });
 });
 
+test("a batch outside the prefix's conversations is named if its root keeps the user's words", async () => {
+  for (const questions of [[own[0]], []]) {
+    const desk = new Desk();
+    const parent = spanOf(desk.service, { questions: JSON.stringify(questions) });
+    const more = { parent, session: undefined };
+    const turns = [await desk.turn(desk.other, others, more), await desk.turn(desk.leaver, own, more)];
+    await send(url, [parent]);
+    const { stays } = await client.eraseUser(desk.leaver, { prefix: `otel/${desk.service}/` });
+    expect(stays.map(({ context }) => context)).toEqual(questions.map(() => traceContextOf(parent)));
+    expect(await statesOf(...turns, [parent])).toEqual(["whole", "gone", "whole"]);
+  }
+});
+
+test("a shared id that is chosen with also loses only the user's turns", async () => {
+  const desk = new Desk();
+  const turns = [await desk.turn(desk.leaver, own), await desk.turn(desk.other, others)];
+  await client.append(`chats/${desk.session}`, "message", {
+    role: "user",
+    content: "Hello",
+    user: desk.leaver,
+  });
+  await Array.fromAsync(client.erasureEvents({ user: desk.leaver, prefix: "chats/", also: [desk.id] }));
+  expect(await statesOf(...turns)).toEqual(["gone", "whole"]);
+});
+
 test("log records and feedback go with their user alone", async () => {
   const desk = new Desk();
   await desk.turn(desk.leaver, own);
