@@ -5,7 +5,6 @@
  * @module
  */
 
-import { hash } from "node:crypto";
 import { idempotentId } from "../../../core/entry-id.ts";
 import { asObject, firstText } from "../../../core/json-values.ts";
 import { limits } from "../../../core/limits.ts";
@@ -24,7 +23,7 @@ interface Piece {
   readonly callId: string;
 }
 
-const hasher = { sha256: (bytes: Uint8Array): Uint8Array => hash("sha256", bytes, "buffer") };
+const hasher = { sha256: (bytes: Uint8Array): Uint8Array => Bun.CryptoHasher.hash("sha256", bytes) };
 
 export async function longOutputsOf(
   port: LedgerPort,
