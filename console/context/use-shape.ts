@@ -67,8 +67,9 @@ export function useShape(
   const hasSplitValue = found.shape === undefined && entries.some((entry) => partListIn(entry) !== undefined);
   const { value: own } = useLoaded(
     async (signal) => {
-      const { halves = [] } = hasSplitValue ? await ledger.halves(contextId, { signal }) : {};
-      return halves.find(({ id }) => id === contextId);
+      if (!hasSplitValue) return undefined;
+      const first = { prefix: contextId, byId: true, limit: 1, pagesMax: 1, signal };
+      return (await ledger.conversations(first)).conversations[0];
     },
     [contextId, hasSplitValue],
   );
