@@ -1,8 +1,7 @@
 import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { ErasureReportBuilder, incompleteText, } from "./erasure-report.js";
-import { streamEvents } from "./event-stream.js";
-import { explainUnimplemented } from "./failure.js";
+import { streamErasure } from "./erasure-stream.js";
 import { checkedNamespaces, checkTypes, requireApplications, } from "./strict-options.js";
 export class IncompleteErasureError extends LedgerError {
     report;
@@ -33,19 +32,10 @@ const requestTypes = {
     also: ["object"],
 };
 const callTypes = { signal: ["object", "undefined"] };
-const explain = explainUnimplemented('the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"');
 export function conversationErasureCalls(service, policy) {
     function eventsOf(request, signal, restarts) {
         checkTypes(request, requestTypes);
-        return streamEvents({
-            name: "erasure",
-            remedy: "repeat it to erase the rest",
-            open: (cut) => service.eraseConversations(request, { signal: cut }),
-            explain,
-            isProgress: (event) => event.case === "erasure" && event.value.result?.duplicate === false,
-            policy,
-            restarts,
-        }, signal);
+        return streamErasure({ open: (cut) => service.eraseConversations(request, { signal: cut }), policy, restarts }, signal);
     }
     async function erase(request, signal) {
         const builder = new ErasureReportBuilder(request.dryRun === true);

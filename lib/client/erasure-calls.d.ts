@@ -14,9 +14,13 @@ export interface EraseOptions {
     readonly reason?: string;
     readonly signal?: AbortSignal;
 }
+export interface EraseRangeOptions extends EraseOptions {
+    /** Also erases the feedback and the long outputs of this entry, as `eraseValue` does. The range must be the entry, or parts of it. */
+    readonly attachmentsOf?: bigint | undefined;
+}
 export interface ErasureCalls {
     /** Destroys the contents of entries, and keeps their hashes. `pending` of the answer names nodes that may still have them. */
-    erase(contextId: string, entries: ErasedEntries, options?: EraseOptions): Promise<EraseResponse>;
+    erase(contextId: string, entries: ErasedEntries, options?: EraseRangeOptions): Promise<EraseResponse>;
     /** Gives free space in the storage of the server that answers back to its disk. */
     compact(options?: Pick<EraseOptions, "signal">): Promise<CompactResponse>;
 }

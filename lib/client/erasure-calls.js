@@ -2,12 +2,13 @@ import { defined } from "../core/defined.js";
 import { randomKey } from "./random-id.js";
 export function erasureCalls(service, call, callOneNode) {
     return {
-        async erase(contextId, entries, { reason = "", signal } = {}) {
+        async erase(contextId, entries, { reason = "", signal, attachmentsOf } = {}) {
             const request = {
                 contextId,
                 reason,
                 idempotencyKey: randomKey(),
                 ...rangeOf(entries),
+                ...defined({ attachmentsOf }),
             };
             return await call(signal, (how) => service.erase(request, how));
         },

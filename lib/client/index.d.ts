@@ -16,7 +16,7 @@ export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.js
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.js";
 export type { NewPrice, Price, PriceList } from "./price-calls.js";
 export type { SavedPosition } from "./consumer-calls.js";
-export type { ErasedEntries, EraseOptions } from "./erasure-calls.js";
+export type { ErasedEntries, EraseOptions, EraseRangeOptions } from "./erasure-calls.js";
 export { type EraseConversationOptions, type EraseUserOptions, IncompleteErasureError, } from "./erase-conversations.js";
 export type { ErasedRange, ErasureReport, PlannedConversation, PlannedPart } from "./erasure-report.js";
 export { type ExportReport, IncompleteExportError } from "./export-report.js";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.js";
+import type { ErasedAttachment, PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.js";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { LedgerEntry } from "./entry.js";
 import type { EraseOptions } from "./erasure-calls.js";
@@ -27,6 +27,8 @@ export interface ErasedValue {
     readonly pending: readonly PendingNode[];
     /** Places in the storage where its bytes can stay; set on PostgreSQL. */
     readonly remnants?: readonly Remnant[];
+    /** The feedback and the long outputs of the entry, if it has any. Those with `whyStays` are not erased. */
+    readonly attachments?: readonly ErasedAttachment[];
 }
 export interface ValueCalls {
     /** Like `append`, for a value of any size, also from a stream. The receipt is that of the entry with the key. */
@@ -38,7 +40,7 @@ export interface ValueCalls {
     putBatch(contextId: string, values: Iterable<NewValue>, options?: AppendOptions): Promise<Receipt[]>;
     /** Returns the value of an entry: its payload, or its joined parts. Makes no call for a given entry that was not split. */
     read(contextId: string, entry: ValueEntry, options?: CallOptions): StoredValue;
-    /** Erases an entry together with its parts. */
+    /** Erases an entry together with its parts, the feedback on its messages, and its long outputs. */
     eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
 }
 type Calls = Pick<LedgerClient, "get" | "erase">;

@@ -108,12 +108,19 @@ async function eraseValue(ledger, contextId, given, options) {
     const entry = await entryOf(ledger, contextId, given, how);
     const pending = [];
     let remnants = [];
-    for (const range of await rangesOfValue(ledger, contextId, entry, how)) {
-        const answer = await ledger.erase(contextId, range, options);
+    const attachments = [];
+    for (const [at, range] of (await rangesOfValue(ledger, contextId, entry, how)).entries()) {
+        const attachmentsOf = at === 0 ? entry.sequence : undefined;
+        const answer = await ledger.erase(contextId, range, { ...options, attachmentsOf });
         pending.push(...answer.pending);
+        attachments.push(...answer.attachments);
         ({ remnants } = answer);
     }
-    return remnants.length === 0 ? { pending } : { pending, remnants };
+    return {
+        pending,
+        ...(remnants.length > 0 && { remnants }),
+        ...(attachments.length > 0 && { attachments }),
+    };
 }
 export async function rangesOfValue(ledger, contextId, entry, how) {
     const list = partListOf(entry);

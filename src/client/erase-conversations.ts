@@ -18,8 +18,7 @@ import {
   ErasureReportBuilder,
   incompleteText,
 } from "./erasure-report.ts";
-import { streamEvents } from "./event-stream.ts";
-import { explainUnimplemented } from "./failure.ts";
+import { streamErasure } from "./erasure-stream.ts";
 import type { RetryPolicy } from "./retry.ts";
 import {
   type Applications,
@@ -96,10 +95,6 @@ const requestTypes: OptionTypes = {
 };
 const callTypes: OptionTypes = { signal: ["object", "undefined"] };
 
-const explain = explainUnimplemented(
-  'the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"',
-);
-
 export function conversationErasureCalls(
   service: Client<typeof ErasureService>,
   policy: RetryPolicy,
@@ -110,16 +105,8 @@ export function conversationErasureCalls(
     restarts: boolean,
   ): AsyncGenerator<ErasureEvent, void> {
     checkTypes(request, requestTypes);
-    return streamEvents<ErasureEvent>(
-      {
-        name: "erasure",
-        remedy: "repeat it to erase the rest",
-        open: (cut) => service.eraseConversations(request, { signal: cut }),
-        explain,
-        isProgress: (event) => event.case === "erasure" && event.value.result?.duplicate === false,
-        policy,
-        restarts,
-      },
+    return streamErasure(
+      { open: (cut) => service.eraseConversations(request, { signal: cut }), policy, restarts },
       signal,
     );
   }

@@ -42,6 +42,13 @@ export type EraseRequest = Message<"converge.ledger.v1.EraseRequest"> & {
      * @generated from field: string idempotency_key = 6;
      */
     idempotencyKey: string;
+    /**
+     * The sequence of an entry whose attachments are erased first: the feedback on its messages, unless another entry repeats them, and
+     * the long outputs of a transcript's line. The range must be that entry, or parts of it. Servers up to version 0.5.0 ignore it.
+     *
+     * @generated from field: optional uint64 attachments_of = 7;
+     */
+    attachmentsOf?: bigint | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.EraseRequest.
@@ -87,12 +94,62 @@ export type EraseResponse = Message<"converge.ledger.v1.EraseResponse"> & {
      * @generated from field: repeated converge.ledger.v1.Remnant remnants = 6;
      */
     remnants: Remnant[];
+    /**
+     * What attachments_of has led to.
+     *
+     * @generated from field: repeated converge.ledger.v1.ErasedAttachment attachments = 7;
+     */
+    attachments: ErasedAttachment[];
 };
 /**
  * Describes the message converge.ledger.v1.EraseResponse.
  * Use `create(EraseResponseSchema)` to create a new message.
  */
 export declare const EraseResponseSchema: GenMessage<EraseResponse>;
+/**
+ * @generated from message converge.ledger.v1.ErasedAttachment
+ */
+export type ErasedAttachment = Message<"converge.ledger.v1.ErasedAttachment"> & {
+    /**
+     * "feedback" or "tool-output".
+     *
+     * @generated from field: string kind = 1;
+     */
+    kind: string;
+    /**
+     * Empty if it is not known, or the caller may neither erase nor read it.
+     *
+     * @generated from field: string context_id = 2;
+     */
+    contextId: string;
+    /**
+     * Both inclusive.
+     *
+     * @generated from field: uint64 from_sequence = 3;
+     */
+    fromSequence: bigint;
+    /**
+     * @generated from field: uint64 to_sequence = 4;
+     */
+    toSequence: bigint;
+    /**
+     * The entry that records their erasure; 0 if they stay.
+     *
+     * @generated from field: uint64 record_sequence = 5;
+     */
+    recordSequence: bigint;
+    /**
+     * Empty if they are erased.
+     *
+     * @generated from field: string why_stays = 6;
+     */
+    whyStays: string;
+};
+/**
+ * Describes the message converge.ledger.v1.ErasedAttachment.
+ * Use `create(ErasedAttachmentSchema)` to create a new message.
+ */
+export declare const ErasedAttachmentSchema: GenMessage<ErasedAttachment>;
 /**
  * @generated from message converge.ledger.v1.Remnant
  */
