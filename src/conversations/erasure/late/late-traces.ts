@@ -77,15 +77,15 @@ export class LateTraces {
       for (const record of arriving.filter((each) => isLate(each.links)))
         for (const position of record.sequences) positions.add(Number(position));
 
-      const isDoubtful = links.some((record) => judgement.doubtful.has(record) && !isLate(record));
+      const doubtful = links.find((record) => judgement.doubtful.has(record) && !isLate(record));
       const fresh = new Map(links.filter(isLate).map((record) => [keyOf(record), record]));
       const mark = {
         contextId,
         beganMs,
         gone: [...fresh].flatMap(([key, record]) => (goneIds.has(key) ? [] : record)),
-        doubtfulUsers: isDoubtful ? judgement.users : [],
+        doubtfulUsers: doubtful === undefined ? [] : judgement.users,
       };
-      if ((await this.#remember(mark, cause, earlier)) && !hasMarked) continue;
+      if ((await this.#remember(mark, doubtful?.service, cause, earlier)) && !hasMarked) continue;
       const lists = [...arrival.lists, ...stored.records.flatMap((record) => record.links.list ?? [])];
       const kept = links.filter((record) => !isLate(record));
       await this.#erasePointers(contextId, lists, kept, judgement, cause, signal);
@@ -97,6 +97,7 @@ export class LateTraces {
   /** Returns false if the marks have it all. */
   async #remember(
     mark: Omit<TraceMark, keyof Cause | "kind">,
+    service: string | undefined,
     { by, reason }: Cause,
     earlier: TraceMark | undefined,
   ): Promise<boolean> {
@@ -105,7 +106,7 @@ export class LateTraces {
     const atMs = Date.now();
     const [before, now] = [new Set(earlier?.doubtfulUsers), new Set(doubtfulUsers)];
     const leads = Array.from(before.symmetricDifference(now), (user): UsersLead => {
-      return { user, atMs, contextId, role: now.has(user) ? "trace" : "settled" };
+      return { user, atMs, contextId, service, role: now.has(user) ? "trace" : "settled" };
     });
     if (gone.length + leads.length === 0) return false;
     const marks = Array.from({ length: Math.ceil(gone.length / gonePerMark) || 1 }, (_, at): TraceMark => {

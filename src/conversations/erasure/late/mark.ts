@@ -106,6 +106,8 @@ export interface Lead {
   readonly contextId: string;
   /** `member`: of a stored half, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased. */
   readonly role: "stored" | "member" | "traced" | "trace" | "settled";
+  /** Of a trace: the context of the service whose records are in doubt. */
+  readonly service?: string | undefined;
   /** The users of a stored half, unless it had very many. */
   readonly users?: readonly string[] | undefined;
   /** Of a stored half, as in `StoredHalf`. */

@@ -42,9 +42,10 @@ export async function* writtenAgain(
 ): AsyncGenerator<WrittenAgain, void> {
   const application = new Application(prefix, []);
   for (const lead of (await port.links?.marks.leadsOf(digestOf(user), port.gaps)) ?? []) {
-    const { contextId, role } = lead;
+    const { contextId, role, service } = lead;
+    const folder = service === undefined ? contextId.replace(/[^/]*$/, "") : `${service}/`;
     const isInPrefix = contextId.startsWith(prefix);
-    const isNear = isInPrefix || application.ofService(contextId.replace(/[^/]*$/, "")) !== "other";
+    const isNear = isInPrefix || application.ofService(folder) !== "other";
     if (role === "settled" || !isNear) continue;
     const found = await unlessDenied(follow(port, lead, digestOf(user), isInPrefix));
     if (found !== undefined && (found.note !== undefined || found.stays.length > 0)) yield found;
