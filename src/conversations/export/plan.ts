@@ -4,7 +4,7 @@
  * @module
  */
 
-import { onAll, onContext } from "../../access/scopes.ts";
+import { onContext } from "../../access/scopes.ts";
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { feedbackContextOf } from "../../feedback/contexts.ts";
@@ -18,6 +18,7 @@ import { findRelated } from "../erasure/related.ts";
 import { checkRequest, type Erasure, type ErasureRequest, withListedPrefix } from "../erasure/request.ts";
 import { missingScopes } from "../erasure/scopes.ts";
 import { withStrayTraces } from "../erasure/stray-traces.ts";
+import { usualStoresOf } from "../erasure/unreadable-store.ts";
 
 export interface CopyPlan {
   readonly chats: readonly Chat[];
@@ -41,13 +42,15 @@ export async function* planCopy(port: ErasurePort, given: ErasureRequest): Async
   const { parts, stays, conversationsWithoutUser } = await findRelated(erasure, chats);
   await reportHiddenTraces(erasure, chats);
   await reportUnreadable(port, [...partsOf(chats), ...parts]);
+  await reportUnreadableStores(erasure, chats);
 
   const notices = Array.from(erasure.notices, reworded);
   if (conversationsWithoutUser !== 0) {
     const count = conversationsWithoutUser === undefined ? "" : `: ${conversationsWithoutUser}`;
     notices.push(`conversations that name no user are left out${count}`);
   }
-  if (!port.may(onAll("read"))) notices.push("contexts that this token may not read were not searched");
+  if (!port.may({ verb: "read", id: request.prefix ?? "", isPrefix: true }))
+    notices.push("contexts that this token may not read were not searched");
   const doubtful = stays.map(({ contextId, why }) => ({ contextId, why: reworded(why) }));
   return { chats: chats.filter((chat) => isSeparated(erasure, chat)), otherParts: parts, doubtful, notices };
 }
@@ -73,12 +76,23 @@ export function partsOf(chats: readonly Chat[]): Part[] {
 
 /** The plan's texts are a cause, a semicolon, and advice on erasing, which nobody should follow to make a copy. */
 export function reworded(text: string): string {
-  const [cause = "", ...advice] = text.split("; ");
-  const scopes = advice.join(" ").match(/\bread:\S+/g);
-  const fact = cause.replace(/\b(may )?stay(s)?(?=$|[ ,:])/, (_, may?: string, singular?: string) =>
+  const [, cause = text, advice = ""] = /^(.*); (.*)$/s.exec(text) ?? [];
+  const scopes = advice.match(/\bread:\S+/g);
+  const fact = cause.replace(/(?<= )(may )?stay(s)?(?=$|[ ,:])/, (_, may?: string, singular?: string) =>
     may ? "may be left out" : `${singular ? "is" : "are"} left out`,
   );
   return scopes === null ? fact : `${fact}; the export needs the scopes ${scopes.join(" ")}`;
+}
+
+/** The server tells only that the store exists, not whether the user has items there. */
+async function reportUnreadableStores({ port, request }: Erasure, chats: readonly Chat[]): Promise<void> {
+  const plans = chats.flatMap((chat) => chat.plans);
+  for (const store of usualStoresOf(request, plans).filter((each) => !port.mayReadWithin(each)))
+    await port.unrestricted?.().port.read(async (outlines) => {
+      for await (const _ of outlines.contexts(store))
+        return port.gaps.add(`the user's items need the scope read:${store}*`);
+      return undefined;
+    });
 }
 
 /** An erasure takes a context's feedback without the scope for it, so its plan does not name that. */
