@@ -125,6 +125,7 @@ const longFiles = [
   "conversations/erase-late-turns",
   "conversations/erase-related",
   "conversations/erase-written-again",
+  "conversations/mark-upkeep",
   "conversations/evidence",
   "conversations/evidence-edits",
   "conversations/evidence-pinned",

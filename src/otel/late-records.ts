@@ -74,9 +74,9 @@ export class LateRecords {
 
   /** Begins a request. Returns what to call once its records and pointers are written, for the erasures that have overtaken it. */
   async begin(signal: AbortSignal): Promise<(delivered: readonly Delivered[]) => Promise<void>> {
-    const version = await this.#turns.refresh(signal);
+    const version = await this.#turns.refresh();
     return async (delivered) => {
-      const hasNewErasure = (await this.#turns.refresh(signal)) !== version;
+      const hasNewErasure = (await this.#turns.refresh()) !== version;
       for (const each of delivered.filter(({ items }) => items.length > 0))
         if (each.traceId !== "")
           await this.#turns.settle(each, hasNewErasure || each.isOvertaken, this.#erasedSpans(each), signal);

@@ -45,9 +45,8 @@ export class LateTurns {
   }
 
   /** Reads the new marks. Returns a number that changes with each erasure. */
-  async refresh(signal: AbortSignal): Promise<number> {
+  async refresh(): Promise<number> {
     await this.#follower.refresh();
-    await this.#follower.eraseExpired(signal);
     return this.#follower.marks.version;
   }
 

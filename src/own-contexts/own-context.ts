@@ -19,17 +19,18 @@ export interface NewRecord {
   readonly value: unknown;
   readonly metadata?: Entry["metadata"];
   readonly author?: string;
+  readonly idempotencyKey?: string;
 }
 
 /** Appends a record, and returns its sequence. Rejects with LedgerError. */
 export async function appendOwnRecord(
   ledger: Pick<LedgerApi, "append">,
   contextId: string,
-  { key, value, metadata = [], author }: NewRecord,
+  { key, value, metadata = [], author, idempotencyKey = randomUUID() }: NewRecord,
 ): Promise<number> {
   const payload = encodeUtf8(JSON.stringify(value));
   // The idempotency key lets a cluster send the append again.
-  const input = { key, payload, metadata, receivedLamport: 0n, idempotencyKey: randomUUID() };
+  const input = { key, payload, metadata, receivedLamport: 0n, idempotencyKey };
   return (await ledger.append(contextId, input, { minCopies: 0, author })).sequence;
 }
 

@@ -18,7 +18,7 @@ const tagBytes = 16;
 /** Methods reject with LedgerError. */
 export class Seal {
   readonly #ledger: Pick<LedgerApi, "get" | "append">;
-  /** By fingerprint, the oldest first. Servers that began at once, or on two sides of a partition, have each added one. */
+  /** By fingerprint, the oldest first. Servers on two sides of a partition may each have added one. */
   #secrets = new Map<string, Buffer>();
 
   constructor(ledger: Pick<LedgerApi, "get" | "append">) {
@@ -49,9 +49,18 @@ export class Seal {
     return tagOf(secret, text).equals(tag) ? text.toString() : undefined;
   }
 
+  /** Of the calls that add one at once, the idempotency key lets only the first succeed. */
   async #add(): Promise<Buffer> {
     const secret = randomBytes(64);
-    await appendOwnRecord(this.#ledger, secretContextId, { key: "secret", value: secret.toHex() });
+    const record = { key: "secret", value: secret.toHex(), idempotencyKey: "secret" };
+    try {
+      await appendOwnRecord(this.#ledger, secretContextId, record);
+    } catch (error) {
+      await this.#load();
+      const [oldest] = this.#secrets.values();
+      if (oldest === undefined) throw error;
+      return oldest;
+    }
     this.#secrets.set(fingerprintOf(secret), secret);
     return secret;
   }

@@ -2,6 +2,7 @@ import type { RecordCharges } from "../access/record-charges.ts";
 import { withAttachments } from "../conversations/erasure/attachments/eraser.ts";
 import { ConversationErasures } from "../conversations/erasure/conversation-erasures.ts";
 import { notingEraser } from "../conversations/erasure/halves/noting-eraser.ts";
+import { startMarkExpiry } from "../conversations/erasure/late/mark-expiry.ts";
 import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import type { RetentionPeers } from "../erasure/retention.ts";
@@ -64,6 +65,7 @@ export function erasureFeature(
           allJobs([
             startUpkeep({ local, peers, rules, clock, notices, log }),
             startRelisting({ local, peers, clock }),
+            startMarkExpiry({ ledger, erasures, clock, notices }),
             warnings.startCheckingEntries(ledger, clock),
             ...startConversationRetention(
               server,

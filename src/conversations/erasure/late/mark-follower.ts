@@ -10,11 +10,12 @@ import { isReplacedHistory } from "../../../own-contexts/own-context.ts";
 import { SerialQueue } from "../../../tasks/serial.ts";
 import { type MarkParts, MarkStore, type Position } from "./mark-store.ts";
 import { RecentMarks } from "./recent-marks.ts";
-import { isLeadNeeded } from "./written-again.ts";
 
 /** After this wait for the home of the marks in a cluster, copies answer for a while. */
 const homeWaitMs = 2000;
 const homeRestMs = 10_000;
+/** While the secret is damaged, each read would fetch a page of marks in vain. */
+const damageRestMs = 10_000;
 
 const followers = new WeakMap<object, MarkFollower>();
 
@@ -27,7 +28,7 @@ export class MarkFollower {
   /** The read that has not begun yet, and so serves everyone who asks. */
   #next: Promise<void> | undefined;
   #homeRestsUntilMs = 0;
-  #hasExpired = false;
+  #damageRestsUntilMs = 0;
 
   /** Returns the one for a ledger. */
   static of(parts: MarkParts): MarkFollower {
@@ -53,18 +54,13 @@ export class MarkFollower {
       // Lets the assignment come first.
       await Promise.resolve();
       this.#next = undefined;
-      await this.#readNew().catch(unlessLedgerError);
+      if (performance.now() < this.#damageRestsUntilMs) return;
+      await this.#readNew().catch((error: unknown) => {
+        if (!(error instanceof LedgerError)) throw error;
+        if (error.code === "DATA_LOSS") this.#damageRestsUntilMs = performance.now() + damageRestMs;
+      });
     });
     await this.#next;
-  }
-
-  /** Erases the marks that reads have found expired. What fails is done with the next that expire. */
-  async eraseExpired(signal: AbortSignal): Promise<void> {
-    if (!this.#hasExpired) return;
-    this.#hasExpired = false;
-    await this.store
-      .eraseExpired(Date.now(), (lead) => isLeadNeeded(this.#parts.ledger, lead), signal)
-      .catch(unlessLedgerError);
   }
 
   async #readNew(): Promise<void> {
@@ -72,7 +68,7 @@ export class MarkFollower {
       for await (const { marks, next } of this.store.marksAfter(this.#position)) {
         for (const mark of marks) this.marks.add(mark);
         this.#position = next;
-        if (this.marks.dropOld(Date.now())) this.#hasExpired = true;
+        this.marks.dropOld(Date.now());
       }
     } catch (error) {
       // A copy may only be behind.
@@ -100,8 +96,4 @@ export class MarkFollower {
     }
     return await ledger.get({ ...request, anyCopy: true });
   }
-}
-
-export function unlessLedgerError(error: unknown): undefined {
-  if (!(error instanceof LedgerError)) throw error;
 }

@@ -9,7 +9,8 @@ import { LedgerError } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
 import { lateContextId } from "../../../core/own-contexts.ts";
 import { dayMs } from "../../../core/time-text.ts";
-import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
+import { jsonIfValid } from "../../../core/unless-thrown.ts";
+import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { AppendInput } from "../../../core/validate.ts";
 import type { Erasures } from "../../../erasure/erasures.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../ledger/ledger-api.ts";
@@ -55,7 +56,7 @@ export class MarkStore {
     let bytes = 0;
     for (const value of [...marks, ...leads]) {
       const key = "kind" in value ? markKey : leadKeyOf(await this.#seal.seal(value.user));
-      const payload = encodeUtf8(await this.#seal.seal(JSON.stringify(value)));
+      const payload = encodeUtf8(JSON.stringify(await this.#seal.seal(JSON.stringify(value))));
       bytes += payload.length;
       if (batch.length === limits.batchEntriesMax || (batch.length > 0 && bytes > limits.payloadBytesMax)) {
         await flush();
@@ -82,7 +83,7 @@ export class MarkStore {
     return [...new Map(inOrder.map((lead) => [lead.contextId, lead])).values()];
   }
 
-  /** Erases the expired entries, those of a day together. The leads that `isNeeded` accepts are added again. */
+  /** Erases the expired entries, those of a day together. The newest lead to a context is added again if `isNeeded` accepts it. */
   async eraseExpired(
     nowMs: number,
     isNeeded: (lead: Lead) => Promise<boolean>,
@@ -95,12 +96,14 @@ export class MarkStore {
     const ageOf = (row: StoredEntry): number => nowMs - Number(entryOf(row)?.appendedAtNs ?? 0n) / 1e6;
     let to: bigint | undefined;
     for await (const page of this.#pages({ afterSequence, limit: 16 })) {
+      signal.throwIfAborted();
       const entries = page.entries.filter((row) => erasureIn(row) === undefined);
       if (to === undefined && entries[0] !== undefined && ageOf(entries[0]) < markLifetimeMs + dayMs) return;
       const end = entries.findIndex((row) => ageOf(row) < markLifetimeMs);
       const expired = end === -1 ? entries : entries.slice(0, end);
       for (const value of await this.#opened<Mark | UsersLead>(expired))
-        if (!("kind" in value) && (await isNeeded(value))) await this.add([], [value]);
+        if (!("kind" in value) && (await isNeeded(value)) && (await this.#isNewest(value)))
+          await this.add([], [value]);
       for (const { sequence } of expired) to = BigInt(sequence);
       if (end !== -1) break;
     }
@@ -108,10 +111,16 @@ export class MarkStore {
     if (to !== undefined) await erasures.erase({ ...input, from: afterSequence + 1n, to }, signal);
   }
 
+  async #isNewest({ user, contextId: id, atMs, role }: UsersLead): Promise<boolean> {
+    const leads = await this.leadsOf(user);
+    return leads.some((lead) => lead.contextId === id && lead.atMs === atMs && lead.role === role);
+  }
+
   async #opened<Value>(entries: readonly StoredEntry[]): Promise<Value[]> {
     const values: Value[] = [];
     for (const row of entries) {
-      const text = await this.#seal.open(decodeUtf8(entryOf(row)?.payload ?? new Uint8Array(0)));
+      const sealed = jsonIfValid(entryOf(row)?.payload ?? new Uint8Array(0));
+      const text = typeof sealed === "string" ? await this.#seal.open(sealed) : undefined;
       if (text !== undefined) values.push(JSON.parse(text) as Value);
     }
     return values;

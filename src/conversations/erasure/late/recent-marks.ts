@@ -46,9 +46,7 @@ export class RecentMarks {
     for (const key of keysOf(mark)) this.#chats.getOrInsert(key, new Set()).add(mark);
   }
 
-  /** Returns true if it has dropped a mark. */
-  dropOld(nowMs: number): boolean {
-    const before = this.#erasures.size + this.#traces.size;
+  dropOld(nowMs: number): void {
     for (const { mark, chats } of this.#erasures.values()) {
       const hasRoom = this.#erasureMarks <= erasureMarksMax || this.#erasures.size === 1;
       if (mark.atMs > nowMs - markLifetimeMs && hasRoom) break;
@@ -61,7 +59,6 @@ export class RecentMarks {
       if (atMs > nowMs - markLifetimeMs && this.#goneRecords <= goneRecordsMax) break;
       this.#takeTrace(contextId);
     }
-    return this.#erasures.size + this.#traces.size < before;
   }
 
   erasuresOf(user: string): ErasureMark[] {

@@ -8,6 +8,7 @@ import type { Caller } from "../../../access/caller.ts";
 import type { Row } from "../../../catalog/row.ts";
 import { readFailure } from "../../../client/failure.ts";
 import { entryOf, retentionAuthor } from "../../../core/erasure.ts";
+import { LedgerError } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { getDefaults, type LedgerApi } from "../../../ledger/ledger-api.ts";
 import { pointedTrace } from "../../formats/otel/pointers.ts";
@@ -19,7 +20,7 @@ import { digestOf, hasHalf, isTraced, randomIdMarksOf, usersOfNote } from "../ha
 import { type Plan, usersIn } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import { LateTraces } from "./late-traces.ts";
-import { MarkFollower, unlessLedgerError } from "./mark-follower.ts";
+import { MarkFollower } from "./mark-follower.ts";
 import {
   type ChatMark,
   type ErasureMark,
@@ -96,7 +97,6 @@ export class MarkTaker {
     await this.#follower.store.add([{ ...mark, atMs: this.#nowMs() }]);
     await this.#follower.refresh();
     for (const chat of chats) await this.#settleNewHalves(chat);
-    await this.#follower.eraseExpired(this.#signal);
   }
 
   /** Takes the hash of a user. A failure becomes a gap. */
@@ -252,4 +252,8 @@ async function edgeMsOf(ledger: LedgerApi, contextId: string, newestFirst: boole
   const read = ledger.get({ ...getDefaults, contextId, limit: 1, newestFirst, isCheck: true });
   const [row] = (await read.catch(unlessLedgerError))?.entries ?? [];
   return Number((row && entryOf(row))?.appendedAtNs ?? 0n) / 1e6;
+}
+
+function unlessLedgerError(error: unknown): undefined {
+  if (!(error instanceof LedgerError)) throw error;
 }

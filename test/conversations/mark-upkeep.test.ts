@@ -1,0 +1,88 @@
+/** The marks of erasures expire, and their secret survives a race and damage. */
+
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { digestOf } from "../../src/conversations/erasure/halves/note.ts";
+import { startMarkExpiry } from "../../src/conversations/erasure/late/mark-expiry.ts";
+import { MarkFollower } from "../../src/conversations/erasure/late/mark-follower.ts";
+import { type MarkParts, MarkStore } from "../../src/conversations/erasure/late/mark-store.ts";
+import { lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
+import { dayMs } from "../../src/core/time-text.ts";
+import { entryDamaged } from "../../src/ledger/data-loss.ts";
+import { Seal } from "../../src/own-contexts/seal.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { patienceMs } from "../support/until.ts";
+import { Shop, spanOf } from "./late-turns.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+
+const parts = await (async (): Promise<MarkParts> => {
+  using of = spyOn(MarkFollower, "of");
+  await new Shop(server.url).forget("nobody");
+  return of.mock.calls[0]?.[0] as MarkParts;
+})();
+
+/** Lets the job run once, so many days from now. */
+async function expireAfter(days: number): Promise<void> {
+  const { promise: hasRun, resolve } = Promise.withResolvers<void>();
+  const callbacks: (() => void)[] = [];
+  const clock = {
+    nowNs: () => BigInt(Date.now() + days * dayMs) * 1_000_000n,
+    after: (_: number, callback: () => void) => (callbacks.push(callback) > 1 && resolve(), () => {}),
+  };
+  const job = startMarkExpiry({ ...parts, clock, notices: { raise() {}, clear() {} } });
+  callbacks[0]?.();
+  await hasRun;
+  await job.stop();
+}
+
+async function marksOf({ client }: Shop): Promise<unknown[]> {
+  return await Array.fromAsync(client.get(lateContextId, { key: "mark" }), (entry) => entry.json());
+}
+
+test("marks are JSON, like the other entries that a follower of all contexts gets, and go after eight days", async () => {
+  const shop = new Shop(server.url);
+  for (const user of ["u1", "u2"]) {
+    await shop.forget(user);
+    await expireAfter(7);
+    expect(await marksOf(shop)).not.toEqual([]);
+    await expireAfter(9);
+    expect(await marksOf(shop)).toEqual([]);
+  }
+});
+
+test("a doubt outlasts the marks, unless the trace has turned out to be another user's", async () => {
+  const shop = new Shop(server.url);
+  await shop.export(spanOf("first", { chat: "b", user: "u3" }), spanOf("other", { chat: "b", user: "u4" }));
+  const [open, settled] = [spanOf("", { chat: "b", user: "u3" }), spanOf("", { chat: "b", user: "u4" })];
+  const children = [spanOf("mine", { chat: "b" }, open), spanOf("theirs", { chat: "b" }, settled)];
+  await shop.forget("u3", `otel/${shop.name}/`);
+  await shop.export(...children, settled);
+  await expireAfter(9);
+  const leads = await new MarkStore(parts).leadsOf(digestOf("u3"));
+  expect(leads).toMatchObject([{ role: "trace", contextId: `otel/traces/${open.traceId}` }]);
+});
+
+test("a damaged secret does not make each export read the marks again", async () => {
+  await new Shop(server.url).forget("u5");
+  const reads: string[] = [];
+  const get: MarkParts["ledger"]["get"] = (request) => {
+    reads.push(request.contextId);
+    return request.contextId === secretContextId
+      ? Promise.reject(entryDamaged(1))
+      : parts.ledger.get(request);
+  };
+  const follower = MarkFollower.of({ ...parts, ledger: { ...parts.ledger, get } });
+  using _ = spyOn(performance, "now").mockReturnValue(performance.now());
+  for (let request = 0; request < 3; request += 1) await follower.refresh();
+  expect(reads).toEqual([lateContextId, secretContextId]);
+});
+
+test("many calls that need the first secret at once agree on one", async () => {
+  const { ledger } = ledgerWorld();
+  const texts = await Promise.all(Array.from({ length: 200 }, () => new Seal(ledger).seal("user")));
+  expect(await new Seal(ledger).open(texts.at(-1) ?? "")).toBe("user");
+  expect([new Set(texts).size, (await entriesOf(ledger, secretContextId)).length]).toEqual([1, 1]);
+});
