@@ -14,10 +14,12 @@ import { TraceRetention } from "../../src/conversations/retention/traces/trace-r
 import { limits } from "../../src/core/limits.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../../src/core/retention.ts";
 import { ContextSchedule } from "../../src/erasure/context-schedule.ts";
+import { feedbackKey } from "../../src/feedback/contexts.ts";
 import { entryEraser } from "../../src/rpc/erasure-service.ts";
 import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { Searcher } from "../../src/search/searcher.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
+import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { never } from "../erasure/erasing.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startListeners } from "../support/ledger-listeners.ts";
@@ -241,6 +243,32 @@ test("a trace goes in one piece, unless it grows for longer than a day", async (
   expect(await having("parrot")).toEqual([]);
 });
 
+test("the log records of a span that runs for weeks go one by one, each at its age", async () => {
+  await using world = await startWorld();
+  const { url, pass, having } = world;
+  const ids = { traceId: traceContext("worker").slice(-32), spanId: spanIdOf(1) };
+  for (const body of ["ferret", "parrot"]) {
+    await send(url, [{ ...ids, body, resource: { attributes: { "service.name": "shop" } } }]);
+    await pass(20);
+  }
+  expect([await having("ferret"), await having("parrot")]).toEqual([[], [traceContext("worker")]]);
+  await pass(11);
+  expect(await world.contexts()).toEqual([]);
+});
+
+test("a chat whose first span is split is listed, and expires with the span's parts", async () => {
+  await using world = await startWorld();
+  await world.span({ trace: "a", chat: "a", user: "user-1", word: "x".repeat(limits.payloadBytesMax / 2) });
+  expect(await Array.fromAsync(world.client.get(traceContext("a"), { limit: 1 }))).toMatchObject([
+    { key: expect.stringMatching(/^parts:/) },
+  ]);
+  expect((await world.client.conversations({ user: "user-1" })).conversations).toMatchObject([
+    { id: "otel/shop/a", turns: 1 },
+  ]);
+  await world.pass(31);
+  expect(await world.contexts()).toEqual([]);
+});
+
 describe("a trace of two services", () => {
   async function sendBoth({ span }: { span: (spec: SpanSpec) => Promise<void> }): Promise<void> {
     await span({ trace: "t", id: 3, parent: 2, service: "billing", word: "parrot" });
@@ -267,6 +295,22 @@ describe("a trace of two services", () => {
       expect([await world.having("parrot"), await world.having("user-1")]).toEqual([[], []]);
     },
   );
+
+  test("loses the scores of expired spans, and that of the whole only with its last record", async () => {
+    await using world = await startWorld({ traces: ["otel/*=30d", "otel/billing/*=90d"] });
+    await sendBoth(world);
+    const contextId = `${traceContext("t")}/@feedback`;
+    for (const [note, spanId] of [["on shop", spanIdOf(2)], ["on billing", spanIdOf(3)], ["on all"]])
+      await world.client.append(contextId, feedbackKey, { note, spanId });
+    for (const days of [31, 1]) await world.pass(days);
+    expect(await Array.fromAsync(["on shop", "on billing", "on all"], world.having)).toEqual([
+      [],
+      [contextId],
+      [contextId],
+    ]);
+    await world.pass(60);
+    expect(await world.contexts()).toEqual([]);
+  });
 
   test("goes with its links at the longer age", async () => {
     await using world = await startWorld({ traces: ["otel/*=30d", "otel/billing/*=90d"] });

@@ -44,6 +44,8 @@ export interface ParsedRecord extends Source {
   readonly readContents: ReadContents;
   /** Set if the record stands for the log records up to this sequence, each of which only repeats a message. */
   readonly repeatsThrough?: bigint;
+  /** The time of the last of these. */
+  readonly repeatsUntilNs?: bigint;
 }
 
 export type RecordHead = Omit<ParsedRecord, "readContents">;
@@ -51,13 +53,15 @@ export type RecordHead = Omit<ParsedRecord, "readContents">;
 /** Consecutive log records of one span, whose messages are kept already, or not wanted. */
 interface Repeats {
   readonly head: RecordHead;
-  through: bigint;
+  last: RecordHead;
   readonly messages: Message[];
 }
 
 /** The plain input and output of such spans are a request or a state, which has the whole history once more. */
 const kindsWithoutValues: ReadonlySet<string | undefined> = new Set(["llm", "agent", "chain", "other"]);
 const shortLogBytes = 4096;
+/** Repeats expire together, and a span may log for weeks. */
+const repeatsNsMax = 60_000_000_000n;
 const noContents = contentsOf({ record: {}, attributes: {}, resourceAttributes: {} }, []);
 const readNothing: ReadContents = () => noContents;
 
@@ -140,8 +144,8 @@ export class TraceReader implements FormatReader {
 
   #addRepeat(head: RecordHead, message?: Message): void {
     if (this.#repeats !== undefined && !continues(this.#repeats, head)) this.#endRepeats();
-    this.#repeats ??= { head, through: head.sequence, messages: [] };
-    this.#repeats.through = head.sequence;
+    this.#repeats ??= { head, last: head, messages: [] };
+    this.#repeats.last = head;
     if (message !== undefined) this.#repeats.messages.push(message);
   }
 
@@ -153,10 +157,10 @@ export class TraceReader implements FormatReader {
 
   #endRepeats(): void {
     if (this.#repeats === undefined) return;
-    const { head, through, messages } = this.#repeats;
+    const { head, last, messages } = this.#repeats;
     this.#repeats = undefined;
     this.#keep(
-      { ...head, repeatsThrough: through },
+      { ...head, repeatsThrough: last.sequence, repeatsUntilNs: last.timeNs },
       this.#shared.packed({ ...noContents, input: { ...noContents.input, messages } }),
     );
   }
@@ -217,9 +221,10 @@ function onlyMessageOf({ input, output, failures, caveats }: SpanContents): Mess
   return input.messages.length === 1 && others === 0 ? input.messages[0] : undefined;
 }
 
-function continues({ head, through }: Repeats, next: RecordHead): boolean {
+function continues({ head, last }: Repeats, next: RecordHead): boolean {
   return (
-    next.sequence === through + 1n &&
+    next.sequence === last.sequence + 1n &&
+    next.timeNs - head.timeNs <= repeatsNsMax &&
     next.spanId === head.spanId &&
     next.user === head.user &&
     next.conversationName === head.conversationName &&

@@ -7,9 +7,10 @@
 import { retentionOf, type RetentionRule } from "../../../core/retention.ts";
 import { dayMs } from "../../../core/time-text.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { markerKey } from "../../../feedback/contexts.ts";
+import { feedbackContextOf, markerKey } from "../../../feedback/contexts.ts";
+import { readAllFeedback } from "../../../feedback/read.ts";
 import { feedbackPartsOf } from "../../erasure/feedback-parts.ts";
-import type { Part } from "../../erasure/parts.ts";
+import { hasEntry, type Part } from "../../erasure/parts.ts";
 import { rangesOf } from "../../erasure/ranges.ts";
 import { conversationSegmentOf } from "../../formats/otel/pointers.ts";
 import { sequencesOf } from "../../formats/otel/trace-reader.ts";
@@ -34,6 +35,10 @@ function dueMsOf(atNs: bigint, lastAtNs: bigint, rule: RetentionRule): number {
   return Math.min(expiryMs(lastAtNs, rule), expiryMs(atNs, rule) + waitMs);
 }
 
+function arrivalNsOf({ timeNs, repeatsUntilNs = timeNs }: PlacedRecord): bigint {
+  return repeatsUntilNs;
+}
+
 /** Rejects with LedgerError. */
 export async function traceExpiry(planning: Planning, trace: ReadTrace): Promise<Expiry> {
   const { port, nowMs } = planning;
@@ -56,12 +61,26 @@ export async function traceExpiry(planning: Planning, trace: ReadTrace): Promise
   if (!isWhole && expired.size === 0) return { dueMs };
   const sequences = [...expired].flatMap(sequencesOf).toSorted((a, b) => Number(a - b));
   const part: Part = { contextId, role: "trace", ...(isWhole ? { size } : { ranges: rangesOf(sequences) }) };
-  const parts = [...(await feedbackPartsOf(port, [part], true)), part];
+  const feedback = await (later.length === 0
+    ? feedbackPartsOf(port, [part], true)
+    : feedbackOnRecords(planning, trace, part));
   const names = await namesBySegment(trace);
   const links = linking
     .filter((span) => !isLink(span))
     .map((span) => linkOf(span, names.get(span.conversation)));
-  return { dueMs, work: { rule, size, links, parts, chats: chatsLosing(trace, due) } };
+  return { dueMs, work: { rule, size, links, parts: [...feedback, part], chats: chatsLosing(trace, due) } };
+}
+
+/** Feedback on the whole trace waits for its last record. */
+async function feedbackOnRecords({ port }: Planning, trace: ReadTrace, part: Part): Promise<Part[]> {
+  const contextId = feedbackContextOf(trace.contextId);
+  const spanIds = new Set(trace.spans.filter(({ sequence }) => hasEntry(part, sequence)).map(({ id }) => id));
+  const items = await port.read((outlines) => readAllFeedback(outlines, contextId));
+  const own = items.filter(({ anchor, spanId = "" }) =>
+    anchor === undefined ? spanIds.has(spanId) : hasEntry(part, BigInt(anchor.sequence)),
+  );
+  const ranges = rangesOf(own.map(({ sequence }) => sequence));
+  return ranges.length === 0 ? [] : [{ contextId, role: "feedback", ranges }];
 }
 
 async function datedRecords({ rules, chats, nowMs }: Planning, trace: ReadTrace): Promise<DatedRecord[]> {
@@ -77,10 +96,10 @@ async function datedRecords({ rules, chats, nowMs }: Planning, trace: ReadTrace)
     for (const log of span.logs) conversations.set(log, log.named ?? span.conversation);
   }
   const records = [...conversations.keys()];
-  const lastAtNs = latestOf(records.filter((record) => !isLink(record)).map(({ timeNs }) => timeNs));
+  const lastAtNs = latestOf(records.filter((record) => !isLink(record)).map(arrivalNsOf));
   const dueOf = (record: PlacedRecord, rule: RetentionRule | undefined): number => {
     if (rule === undefined) return Infinity;
-    return isLink(record) ? 0 : dueMsOf(record.timeNs, lastAtNs, rule);
+    return isLink(record) ? 0 : dueMsOf(arrivalNsOf(record), lastAtNs, rule);
   };
   const dated: DatedRecord[] = [];
   for (const group of Map.groupBy(
