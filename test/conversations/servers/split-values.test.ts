@@ -7,6 +7,8 @@ import { shares } from "../../../src/core/memory-shares.ts";
 import { allRecordings } from "../../console/recording.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { patienceMs } from "../../support/until.ts";
+import { cli, traceContext } from "../erasing.ts";
+import { sendSpan } from "../expiring-traces.ts";
 
 setDefaultTimeout(patienceMs);
 const worker = new URL("../../../src/server/store-writer.ts", import.meta.url);
@@ -53,6 +55,18 @@ test.each([
     expect(await isErased(id)).toBe(true);
   },
 );
+
+test.each(["conversation", "user"])("split values and spans go with their %s", async (subject) => {
+  const [prefix, user] = [`by-${subject}/`, `gil-${subject}`];
+  await client.put(`${prefix}chats/1`, "messages", { messages: [question, answer], userId: user });
+  await sendSpan(server.url, { trace: subject, chat: "2", user, word: "x".repeat(2_200_000) }, prefix);
+  const ids = [`${prefix}chats/1`, `${prefix}shop/2`];
+  expect((await idsOf(user, prefix)).toSorted()).toEqual(ids);
+  for (const args of subject === "user" ? [[user, "--prefix", prefix]] : ids.map((id) => [id]))
+    expect((await cli(server.url, ["erase", `--${subject}`, ...args])).code).toBe(0);
+  for (const id of [...ids, `${prefix}traces/${traceContext(subject).slice(-32)}`])
+    expect(await isErased(id)).toBe(true);
+});
 
 test("a split file, and split JSON without messages, are no conversations", async () => {
   await client.put("files/1", "photo", new Uint8Array(4_300_000).fill(0xff), { metadata: { userId: "bo" } });
