@@ -3,8 +3,10 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { outputKey, toolOutputKey } from "../../src/conversations/formats/claude/tool-output.ts";
+import { refused } from "../../src/core/reasons.ts";
 import { LocalErasures } from "../../src/erasure/local-erasures.ts";
 import { feedbackKey } from "../../src/feedback/contexts.ts";
+import { ScanPool } from "../../src/search/scan/scan-pool.ts";
 import { startWithTokens } from "../console/signed-in.ts";
 import { cli, type Ran, store, traceContext, turnOf } from "../conversations/erasing.ts";
 import { patienceMs } from "../support/until.ts";
@@ -95,6 +97,19 @@ test("the notes go first, and a refused range costs none", async () => {
   using erase = spyOn(LocalErasures.prototype, "erase");
   await admin.eraseValue("chats/6", 2);
   expect(erase.mock.calls.map(([{ contextId }]) => contextId)).toEqual(["chats/6/@feedback", "chats/6"]);
+});
+
+test("the search for notes waits for a busy server", async () => {
+  await admin.append("chats/busy", "message", question);
+  await note("chats/busy", 1, "quote");
+  const open = Reflect.get(ScanPool.prototype, "open");
+  let refusals = 2;
+  using _ = spyOn(ScanPool.prototype, "open").mockImplementation(function (this: ScanPool, ...args) {
+    if ((refusals -= 1) >= 0) throw refused("OVERLOADED", "the server has reached its limit of scans");
+    return open.apply(this, args);
+  });
+  expect((await admin.eraseValue("chats/busy", 1)).attachments).toMatchObject([{ whyStays: "" }]);
+  expect(await notesOf("chats/busy")).toEqual([]);
 });
 
 test("the note on a subagent's message needs the scope of its conversation", async () => {

@@ -7,15 +7,19 @@
 import { readFailure } from "../../client/failure.ts";
 import { pause } from "../../client/pause.ts";
 
-const attemptsMax = 25;
+const usualAttempts = 25;
 const stepMs = 100;
 
-export async function patiently<Result>(signal: AbortSignal, read: () => Promise<Result>): Promise<Result> {
+export async function patiently<Result>(
+  signal: AbortSignal,
+  read: () => Promise<Result>,
+  attemptsMax = usualAttempts,
+): Promise<Result> {
   for (let attempts = 1; ; attempts += 1) {
     try {
       return await read();
     } catch (error) {
-      await waitAfter(error, attempts, signal);
+      await waitAfter(error, attempts, signal, attemptsMax);
     }
   }
 }
@@ -41,7 +45,12 @@ export async function* patientScan<Item>(
   }
 }
 
-async function waitAfter(error: unknown, attempts: number, signal: AbortSignal): Promise<void> {
+async function waitAfter(
+  error: unknown,
+  attempts: number,
+  signal: AbortSignal,
+  attemptsMax = usualAttempts,
+): Promise<void> {
   if (attempts === attemptsMax || readFailure(error).reason !== "OVERLOADED") throw error;
   await pause(attempts * stepMs, signal);
 }

@@ -18,6 +18,7 @@ import {
   type PendingNode,
 } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 import { noPrices } from "../../../prices/pricer.ts";
+import { patiently } from "../../export/patience.ts";
 import { ScanReader } from "../../scan-reader.ts";
 import type { EraseEntries, ServerPortParts } from "../server-port.ts";
 import type { Attachment, Subject } from "./attachment.ts";
@@ -34,6 +35,8 @@ export type EraseWithAttachments = (
   signal: AbortSignal,
 ) => Promise<EraseResponse>;
 
+/** On a busy server. They take 2 s, so that the erasure itself still comes before the caller's deadline. */
+const searchAttempts = 7;
 const finders = [
   ["tool-output", longOutputsOf],
   ["feedback", feedbackOf],
@@ -92,8 +95,11 @@ class Sweep {
     for (const [kind, find] of finders) {
       let found: readonly Attachment[] = [];
       try {
-        using reader = this.#openReader();
-        found = await find(reader, subject);
+        const search = async (): Promise<Attachment[]> => {
+          using reader = this.#openReader();
+          return await find(reader, subject);
+        };
+        found = await patiently(this.#parts.signal, search, searchAttempts);
       } catch (error) {
         this.#parts.signal.throwIfAborted();
         const cause = error instanceof LedgerError ? error.message : "the entries cannot be decoded";
