@@ -102,6 +102,19 @@ test("--context collects the chats of imports, but joins no live chat of another
   expect(await desk.import(of("bo"), "--context", "live")).toEqual(refusal("another user"));
 });
 
+test.each([
+  ["--key", "line"],
+  ["--key-field", "topic"],
+  ["--key-prefix", "log:"],
+])("--context with %s collects files whose records have different members", async (flag, value) => {
+  const desk = new Desk();
+  const of = (user: string): Record<string, string> => ({
+    [`${user}.jsonl`]: lines({ ...parrot, user, topic: "birds", [user]: 1 }),
+  });
+  await desk.import(of("bo"), "--context", "all", flag, value);
+  expect((await desk.import(of("cy"), "--context", "all", flag, value)).code).toBe(0);
+});
+
 test("two files that give one id to different users are both refused", async () => {
   const desk = new Desk();
   expect(await desk.import({ "a.csv": tickets, "b.csv": table("7,cy,Customer,Hi") })).toEqual(
@@ -183,6 +196,13 @@ test("a dry run without a server says that it has not checked", async () => {
     input: tickets,
   });
   expect([code, err]).toEqual([0, expect.stringMatching(/not checked.*\n2 conversations/)]);
+});
+
+test("a dry run without a server still compares its files", async () => {
+  const paths = ["bo", "cy"].map((user) => `${folder}/offline-${user}.csv`);
+  for (const [at, path] of paths.entries()) await Bun.write(path, table(`7,user-${at},Customer,Hi`));
+  const { code, err } = await cli(`http://127.0.0.1:${await freePort()}`, ["import", "--dry-run", ...paths]);
+  expect([code, err]).toEqual([1, expect.stringContaining("give it to different users")]);
 });
 
 test("a token that may only append imports as before, and is told what was not checked", async () => {

@@ -41,7 +41,8 @@ async function checkWith(
   const unchecked = new Set<Source>();
   // Earlier imports decide where the records go.
   const quiet = { ...run, options: { ...run.options, dryRun: !asksServer }, isQuiet: true };
-  for (const source of sources)
+  // Without a server, inputs can collide only with each other.
+  for (const source of asksServer || sources.length > 1 ? sources : [])
     try {
       if (!(await addClaims(quiet, source, check))) unchecked.add(source);
     } catch (error) {

@@ -14,6 +14,7 @@ import { identify } from "../../../conversations/members.ts";
 import { outlinePort } from "../../../conversations/read-context.ts";
 import { isJsonText, utf8Of } from "../../../core/readable-payload.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
+import type { ImportOptions } from "../../commands/import.ts";
 import type { Session } from "../../session.ts";
 import { placeKey } from "../entry-maker.ts";
 import { hasEntries, isStored, storedAs } from "../is-stored.ts";
@@ -24,8 +25,7 @@ export interface Target {
   readonly claims: readonly Claim[];
   /** As in `Claims`. */
   readonly forms: ReadonlySet<string>;
-  /** True if a flag names this context for all entries, so that it is meant to collect those of several imports. */
-  readonly isChosen: boolean;
+  readonly options: ImportOptions;
 }
 
 type Reading = Pick<Session, "client" | "signal">;
@@ -36,9 +36,14 @@ interface Stored {
   readonly isImported: boolean;
 }
 
+/** True if a flag names the context for all entries, so that it is meant to collect those of several imports. */
+function isChosen({ options }: Target): boolean {
+  return options.context !== undefined;
+}
+
 /** Returns why the inputs collide with each other, if they do. */
-export function collisionOfInputs({ claims, isChosen }: Target): string | undefined {
-  const [first, ...later] = isChosen ? [] : claims.filter(({ users }) => users.length > 0);
+export function collisionOfInputs(target: Target): string | undefined {
+  const [first, ...later] = isChosen(target) ? [] : target.claims.filter(({ users }) => users.length > 0);
   const known = new Set(first?.users);
   for (const { users, input } of later) {
     if (!users.some((user) => known.has(user)))
@@ -50,10 +55,10 @@ export function collisionOfInputs({ claims, isChosen }: Target): string | undefi
 
 /** Returns why the inputs collide with what is stored, if they do. Rejects with the failure of a call. */
 export async function collisionWithStored(reading: Reading, target: Target): Promise<string | undefined> {
-  const { contextId, claims, isChosen } = target;
+  const { contextId, claims } = target;
   if (!claims.some(({ users, mayShareId }) => users.length > 0 || mayShareId)) return undefined;
   const stored = await readStored(reading, target);
-  if (stored === undefined || (isChosen && stored.isImported)) return undefined;
+  if (stored === undefined) return undefined;
   for (const claim of claims) {
     const { sourceId } = claim.input;
     if (claim.users.length > 0 && stored.users.length > 0) {
@@ -85,7 +90,7 @@ async function isErased(reading: Reading, contextId: string, { input, entries }:
   return await hasEntries(reading, contextId, (entry) => entry.erased !== undefined && isLast(entry));
 }
 
-/** Returns undefined unless the context is a conversation, or a part of one. Most take one call. */
+/** Returns undefined for a context that is no conversation or part of one, or that collects imports. Most take one call. */
 async function readStored({ client, signal }: Reading, target: Target): Promise<Stored | undefined> {
   const { contextId } = target;
   const head = await Array.fromAsync(client.get(contextId, { limit: sampleEntries, signal }));
@@ -93,13 +98,15 @@ async function readStored({ client, signal }: Reading, target: Target): Promise<
   const port = outlinePort(withHead(clientPort(client, { signal }), contextId, head));
   const identity = await identify(port, contextId);
   if (identity === undefined) return undefined;
+  const first = head.find(({ erased }) => erased === undefined);
+  const isImported = identity.source === "plain" && first !== undefined && looksImported(first, target);
+  if (isImported && isChosen(target)) return undefined;
   const reader = readerOf(identity.source);
   for (const entry of head) reader.add(entry);
-  const first = head.find(({ erased }) => erased === undefined);
   return {
     users: await usersOf(port, identity),
     opening: addToOpening([], reader.conversation().messages),
-    isImported: identity.source === "plain" && first !== undefined && looksImported(first, target),
+    isImported,
   };
 }
 
@@ -116,17 +123,22 @@ function withHead(port: ConversationPort, contextId: string, head: readonly Entr
 }
 
 /**
- * An entry does not say that another input has stored it. But an import takes the role as the key, and keeps the cell with the id of
+ * An entry does not say that another input has stored it. But an import takes the role as the key, unless flags give one, and keeps the cell with the id of
  * the conversation.
  */
-function looksImported(entry: Entry, { contextId, forms, isChosen }: Target): boolean {
+function looksImported(entry: Entry, target: Target): boolean {
+  const { contextId, forms, options } = target;
   if (forms.has(formOf(entry))) return true;
   const json = utf8Of(entry.payload) ?? "";
   const fields = new Fields(isJsonText(json) ? json : "");
-  if (![conversationKey, "record", messageKeyOf(fields)].includes(entry.key)) return false;
+  const { key, keyField, keyPrefix = "" } = options;
+  const usualKeys = [conversationKey, "record", messageKeyOf(fields)];
+  const givenKey = keyField === undefined ? key : fields.text(keyField);
+  const ownKeys = (givenKey === undefined ? usualKeys : [givenKey]).map((each) => keyPrefix + each);
+  if (![...usualKeys, ...ownKeys].includes(entry.key)) return false;
   const namesContext = (name: string): boolean => {
     const text = fields.text(name)?.trim() ?? "";
     return text !== "" && contextId.endsWith(text);
   };
-  return isChosen || fields.members.keys().some(namesContext);
+  return isChosen(target) || fields.members.keys().some(namesContext);
 }

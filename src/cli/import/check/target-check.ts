@@ -22,13 +22,13 @@ const [callsMax, namedMax] = [32, 5];
 export class TargetCheck {
   readonly claims = new Claims();
   readonly #session: Session;
-  readonly #isChosen: boolean;
+  readonly #options: ImportOptions;
   /** The contexts that the token may not read. */
   readonly #unread = new Set<string>();
 
   constructor(session: Session, options: ImportOptions) {
     this.#session = session;
-    this.#isChosen = options.context !== undefined;
+    this.#options = options;
   }
 
   /** Undefined if all could be checked. */
@@ -66,7 +66,7 @@ export class TargetCheck {
 
   async #collisionIn(contextId: string, asksServer: boolean): Promise<string | undefined> {
     const { byContext, forms } = this.claims;
-    const target = { contextId, claims: byContext.get(contextId) ?? [], forms, isChosen: this.#isChosen };
+    const target = { contextId, claims: byContext.get(contextId) ?? [], forms, options: this.#options };
     const why = collisionOfInputs(target);
     if (why !== undefined || !asksServer) return why;
     try {
