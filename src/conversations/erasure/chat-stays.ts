@@ -7,7 +7,7 @@
 import type { Row } from "../../catalog/row.ts";
 import type { Chat } from "./chats.ts";
 import { doubtfulOf } from "./halves/namesakes.ts";
-import type { Note } from "./halves/note.ts";
+import { isTraced, type Note } from "./halves/note.ts";
 import type { Stay } from "./parts.ts";
 import type { Plan } from "./plan.ts";
 import type { Erasure } from "./request.ts";
@@ -42,9 +42,12 @@ export function staysOfDoubt(
     }
   return namesakes
     .filter(({ id }) => doubtful.has(id))
-    .map(({ id }) => ({
-      contextId: id,
-      why: "may be the other half of the chat; erase it by its id if it is",
+    .map((row) => ({
+      contextId: row.id,
+      why:
+        isTraced(row) && row.users.length > 1
+          ? "may have turns of the chat beside those of other users; erase its user, because its id takes them all"
+          : "may be the other half of the chat; erase it by its id if it is",
     }));
 }
 

@@ -218,7 +218,8 @@ async function chatOf(
   const { port, request } = erasure;
   const currentIds = current.map(({ plan }) => plan.id);
   const found = [...current, ...(await notedHalvesOf(erasure, kin, eras, currentIds))];
-  const spared = await withoutOtherPeople(erasure, found);
+  const namedNotes = eras.filter(({ isNamed }) => isNamed).map(({ note }) => note);
+  const { notes, ...spared } = await withoutOtherPeople(erasure, found, namedNotes);
   const halves = request.onlyTraces === true ? await tracedHalvesOf(port, spared.halves) : spared.halves;
   const rankOf = ({ plan, isNamed }: PlannedHalf): number => (plan.source !== "otel" ? 1 : isNamed ? 2 : 0);
   const plans = new Map<string, Plan>();
@@ -230,7 +231,6 @@ async function chatOf(
       stays.push({ contextId: plan.id, why: "the other half of the chat, which this token may not erase" });
     else plans.set(plan.id, plan);
   }
-  const notes = eras.filter(({ isNamed }) => isNamed).map(({ note }) => note);
   const namesPlanned = (note: Note): boolean =>
     plans
       .keys()

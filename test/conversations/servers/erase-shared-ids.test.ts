@@ -296,6 +296,97 @@ describe("a stored chat that is joined to a shared id", () => {
       expect([...(await statesOf(gone, kept)), await messagesIn(contextId)]).toEqual(["gone", "whole", 0]);
     }
   });
+
+  test.each(["whole", "deleted"])("that is %s loses only its user's traces by its id", async (state) => {
+    const desk = new Desk();
+    const contextId = `${desk.service}/chats/${desk.session}`;
+    const kept = [await desk.turn(desk.other, greeting)];
+    const gone = await desk.chat(contextId, desk.leaver, "ferret");
+    kept.push(await desk.turn(desk.other, others));
+    await client.append(contextId, "message", { role: "user", content: "Thanks.", user: desk.leaver });
+    const running = turnSpans({
+      service: desk.service,
+      session: desk.session,
+      user: desk.other,
+      texts: others,
+    });
+    if (state === "deleted") await client.erase(contextId, "all");
+    for (const _ of ["first", "repeated"]) {
+      expect(await client.eraseConversation(contextId)).toMatchObject({ complete: true, stays: [] });
+      expect(await statesOf(gone, ...kept)).toEqual(["gone", "whole", "whole"]);
+    }
+    await send(url, running);
+    expect(await statesOf(running)).toEqual(["whole"]);
+  });
+
+  test("that is deleted still leads to its traces after another user's erasure", async () => {
+    const desk = new Desk();
+    const contextId = `chats/${desk.session}`;
+    const turns = [await desk.chat(contextId, desk.other, "parrot"), await desk.turn(desk.leaver, own)];
+    turns.push(await desk.turn(`third-${desk.service}`, greeting));
+    await client.erase(contextId, "all");
+    await desk.forget();
+    expect(await statesOf(...turns)).toEqual(["whole", "gone", "whole"]);
+    await client.eraseConversation(contextId);
+    expect(await statesOf(...turns)).toEqual(["gone", "gone", "whole"]);
+  });
+
+  test.each([true, false])("stays if it is another's, and has lost its traces; named: %p", async (stored) => {
+    const desk = new Desk();
+    const contextId = `chats/${desk.session}`;
+    await desk.chat(contextId, desk.other, "parrot", { stored, traced: true });
+    const gone = await desk.turn(desk.leaver, own);
+    await client.eraseUser(desk.other, { allApplications: true, onlyTraces: true });
+    for (const _ of ["first", "repeated"]) {
+      expect(await desk.forget()).toMatchObject({ complete: true });
+      expect([...(await statesOf(gone)), await messagesIn(contextId)]).toEqual(["gone", 4]);
+    }
+    expect((await desk.forget()).stays).toMatchObject([{ context: contextId }]);
+  });
+
+  test("goes by its user without another user's stored chat, and its id leads to no erasure of both", async () => {
+    const desk = new Desk();
+    const [ours, theirs] = [`chats/${desk.session}`, `threads/${desk.session}`];
+    const turns = [
+      await desk.chat(ours, desk.leaver, "ferret"),
+      await desk.chat(theirs, desk.other, "parrot"),
+    ];
+    const { stays } = await client.eraseConversation(ours, { dryRun: true });
+    expect(stays).toMatchObject([{ context: desk.id, why: expect.stringContaining("erase its user") }]);
+    for (const _ of ["first", "repeated"]) {
+      await desk.forget();
+      expect([await messagesIn(ours), await messagesIn(theirs)]).toEqual([0, 4]);
+      expect(await statesOf(...turns)).toEqual(["gone", "whole"]);
+    }
+  });
+});
+
+test("a group chat that goes whole loses the turns that repeat the user's words first", async () => {
+  const desk = new Desk();
+  const later = ["The ferret fell today.", "Keep the ferret warm."];
+  const turns = [await desk.turn(desk.leaver, own)];
+  // Its exporter is faster than that of the turn that it repeats.
+  turns.push(await desk.turn(desk.other, [...later, ...others], { attributes: { memory: own[0] } }));
+  turns.push(await desk.turn(desk.leaver, later));
+  const { erased } = await desk.forget();
+  expect(erased[0]?.context).toBe(traceContextOf(turns[1]?.[0] ?? {}));
+  expect(await statesOf(turns.flat())).toEqual(["gone"]);
+});
+
+test("a question that only the history of a failed run has is the user's", async () => {
+  const desk = new Desk();
+  const [question = ""] = own;
+  const history = JSON.stringify([{ role: "user", parts: [{ type: "text", content: question }] }]);
+  const attributes = {
+    "session.id": desk.session,
+    "user.id": desk.leaver,
+    "pydantic_ai.all_messages": history,
+  };
+  const failed = [spanOf(desk.service, attributes)];
+  await send(url, failed);
+  const repeating = await desk.turn(desk.other, others, { instructions: `Still open: ${question}` });
+  await desk.forget();
+  expect(await statesOf(failed, repeating)).toEqual(["gone", "gone"]);
 });
 
 test.each([1, 2, 3])(

@@ -76,8 +76,13 @@ export async function releaseNotes(
   await unlessMarkFails(erasure, port.links?.marks.end());
   const notes = [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added];
   const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
+  const shared = chats.flatMap(({ plans }) => plans).filter(({ sparedTurns }) => sparedTurns !== undefined);
   try {
-    await port.links?.release(notes, new Set(settled));
+    await port.links?.release(
+      notes,
+      new Set(settled),
+      shared.map(({ id }) => id),
+    );
     await port.links?.release(
       chats.flatMap(({ otherNotes }) => otherNotes.filter(isStored)),
       new Set(),

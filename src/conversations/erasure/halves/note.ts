@@ -56,8 +56,12 @@ export interface HalfLinks {
   /** Tells if the note has a further half that the caller may not read, and that is not erased. */
   hasHiddenHalf(note: StoredNote): Promise<boolean>;
   add(note: Note): Promise<StoredNote>;
-  /** Erases those of the notes that lead to nothing any more. Nothing of their chats is left in the conversations `settled`. */
-  release(notes: readonly StoredNote[], settled: ReadonlySet<string>): Promise<void>;
+  /** Erases those of the notes that lead to nothing any more. Nothing of their chats is left in the conversations `settled`. Those that are also `shared` have other users' chats. */
+  release(
+    notes: readonly StoredNote[],
+    settled: ReadonlySet<string>,
+    shared?: readonly string[],
+  ): Promise<void>;
 }
 
 /** Anyone can test guesses against it, so that of a user is stored only sealed. */
@@ -67,6 +71,10 @@ export function digestOf(text: string): string {
 
 export function usersOfNote({ halves }: Note): Set<string> {
   return new Set(halves.flatMap(({ users }) => users));
+}
+
+export function storedUsersOf({ halves }: Note): string[] {
+  return halves.flatMap((half) => (isTraced(half) ? [] : half.users));
 }
 
 export function namesUser(note: Note, user: string): boolean {

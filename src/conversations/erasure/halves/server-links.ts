@@ -13,7 +13,15 @@ import { readFailure } from "../../../client/failure.ts";
 import { MarkTaker } from "../late/take-marks.ts";
 import type { ReadingCall } from "../../ledger-port.ts";
 import { type NoteParts, NoteTaker } from "./note-taker.ts";
-import { type HalfLinks, isTraced, namesUser, type Note, type StoredNote, usersOfNote } from "./note.ts";
+import {
+  type HalfLinks,
+  hasHalf,
+  isTraced,
+  namesUser,
+  type Note,
+  type StoredNote,
+  usersOfNote,
+} from "./note.ts";
 
 const catalogWaitMs = 5000;
 const pageRows = 200;
@@ -98,17 +106,33 @@ export class ServerHalfLinks implements HalfLinks {
     return this.#restricted(await this.#taker.store.add(note));
   }
 
-  async release(notes: readonly StoredNote[], settled: ReadonlySet<string>): Promise<void> {
+  async release(
+    notes: readonly StoredNote[],
+    settled: ReadonlySet<string>,
+    shared: readonly string[] = [],
+  ): Promise<void> {
     const { store } = this.#taker;
     const spent: StoredNote[] = [];
     for (const note of new Set(notes.flatMap(({ sequence }) => this.#whole.get(sequence) ?? []))) {
-      const { halves, doubtful, unrelated = [] } = note;
+      const { halves, doubtful } = note;
+      const spared = shared.filter((id) => hasHalf(note, id));
+      const unrelated = spared.length === 0 ? note.unrelated : [...(note.unrelated ?? []), ...spared];
       if (!(await this.#areGone([...halves.map(({ id }) => id), ...doubtful], settled))) continue;
       // Without any note, a repeated erasure would judge the other chats of this name by their times alone.
-      if (!(await this.#areGone(unrelated, settled)) && !halves.every(isTraced)) {
+      if (
+        (spared.length > 0 || !(await this.#areGone(unrelated ?? [], settled))) &&
+        !halves.every(isTraced)
+      ) {
         if (halves.length === 1 && usersOfNote(note).size === 0) continue;
         const stored = halves.filter((half) => !isTraced(half)).map((half) => ({ ...half, users: [] }));
-        await store.add({ ...note, halves: stored, doubtful: [], marks: [], cachedMarks: undefined });
+        await store.add({
+          ...note,
+          halves: stored,
+          doubtful: [],
+          unrelated,
+          marks: [],
+          cachedMarks: undefined,
+        });
       }
       spent.push(note);
       this.#whole.delete(note.sequence);

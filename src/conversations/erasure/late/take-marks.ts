@@ -16,7 +16,7 @@ import { chatNameOf } from "../../twins/chat-name.ts";
 import { Application } from "../application.ts";
 import type { Chat } from "../chats.ts";
 import type { NoteParts } from "../halves/note-taker.ts";
-import { digestOf, hasHalf, isTraced, randomIdMarksOf, usersOfNote } from "../halves/note.ts";
+import { digestOf, hasHalf, isTraced, randomIdMarksOf, storedUsersOf, usersOfNote } from "../halves/note.ts";
 import { type Plan, usersIn } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import { LateTraces } from "./late-traces.ts";
@@ -113,7 +113,10 @@ export class MarkTaker {
   async #markOf({ port, request }: Erasure, chat: Chat, erasure: string): Promise<ChatMark> {
     const { plans, notes, otherNotes, currentId } = chat;
     const isShared = plans.some(({ keepsTraces }) => keepsTraces === true);
-    const users = new Set(request.user === undefined ? notes.flatMap((note) => [...usersOfNote(note)]) : []);
+    // The traced half of a note also has the users whose turns are spared.
+    const sparesOthers = plans.some(({ sparedTurns }) => sparedTurns !== undefined);
+    const noted = notes.flatMap((note) => (sparesOthers ? storedUsersOf(note) : [...usersOfNote(note)]));
+    const users = new Set(request.user === undefined ? noted : []);
     if (request.user !== undefined) users.add(digestOf(request.user));
     let needsUser = false;
     for (const plan of plans) {

@@ -25,12 +25,17 @@ interface JudgedPart {
 
 const namedDoubtsMax = 100;
 
-/** The plan keeps its parts unless a turn of another user stays. */
-export async function withoutOthersTurns(erasure: Erasure, plan: Plan, person: Person): Promise<Plan> {
+/** The plan keeps its parts unless a turn of another user stays. With `needsWords`, the person's words are read even without one. */
+export async function withoutOthersTurns(
+  erasure: Erasure,
+  plan: Plan,
+  person: Person,
+  { needsWords = false } = {},
+): Promise<Plan> {
   const { port } = erasure;
   // A plan with a withheld part is refused.
   if (plan.parts.some(({ isWithheld }) => isWithheld === true)) return plan;
-  const judged = await port.read((outlines) => judgeParts(outlines, plan, person), {
+  const judged = await port.read((outlines) => judgeParts(outlines, plan, person, needsWords), {
     apart: conversationSegmentOf(plan.id),
   });
   const othersOf = (turns: readonly Turn[]): string[] => [
@@ -40,7 +45,7 @@ export async function withoutOthersTurns(erasure: Erasure, plan: Plan, person: P
   const speakers = othersOf(judged.flatMap(({ erased }) => erased.filter(({ hasTexts }) => hasTexts)));
   const named = (plan.otherUsers ?? []).filter((user) => sparedTurns === 0 || !person.isOther(user));
   const otherUsers = [...new Set([...named, ...speakers])];
-  if (sparedTurns === 0) return { ...plan, otherUsers };
+  if (sparedTurns === 0) return { ...plan, parts: withOthersFirst(plan, judged), otherUsers };
 
   const parts = erasedParts(judged);
   return {
@@ -53,8 +58,13 @@ export async function withoutOthersTurns(erasure: Erasure, plan: Plan, person: P
   };
 }
 
-/** Returns none if the conversation names no other user. */
-async function judgeParts(outlines: ConversationPort, plan: Plan, person: Person): Promise<JudgedPart[]> {
+/** Returns none if the conversation names no other user, unless `needsWords`. */
+async function judgeParts(
+  outlines: ConversationPort,
+  plan: Plan,
+  person: Person,
+  needsWords: boolean,
+): Promise<JudgedPart[]> {
   const parts = partsWithRecords(plan);
   const turns = new Map<Part, Turn[]>();
   const readTurns = async (part: Part): Promise<void> => {
@@ -65,7 +75,7 @@ async function judgeParts(outlines: ConversationPort, plan: Plan, person: Person
   const users = parts.flatMap(
     (part) => part.users ?? turns.get(part)?.flatMap(({ user }) => user ?? []) ?? [],
   );
-  if (!users.some((user) => person.isOther(user))) return [];
+  if (!needsWords && !users.some((user) => person.isOther(user))) return [];
   for (const part of parts) await readTurns(part);
   const ordered: TurnsByPart = new Map(parts.map((part) => [part, turns.get(part) ?? []]));
   const judgements = await person.judgeTurns(outlines, ordered);
@@ -95,6 +105,24 @@ function judgedPart(part: Part, turns: readonly JudgedTurn[]): JudgedPart {
   const isFrame = kept.every(({ isCommon, hasTexts }) => isCommon && !hasTexts);
   if (isFrame) return { part, erased: turns, kept: [] };
   return { part, erased: turns.filter(({ verdict }) => verdict === "erased"), kept };
+}
+
+/** As `erasedParts`, for a conversation that goes whole. Only the traces that lead to nothing else change their places. */
+function withOthersFirst({ parts }: Plan, judged: readonly JudgedPart[]): readonly Part[] {
+  const others = new Set(
+    judged
+      .filter(({ part }) => part.role === "trace" && part.leadsToRest !== true)
+      .filter(({ erased }) => erased.length > 0 && !erased.some(({ isPersons }) => isPersons))
+      .map(({ part }) => part),
+  );
+  if (others.size === 0) return parts;
+  const firstTrace = parts.findIndex(({ role }) => role === "trace");
+  const rest = parts.slice(firstTrace).filter((part) => !others.has(part));
+  return [
+    ...parts.slice(0, firstTrace),
+    ...others,
+    ...rest.map((part, at) => (at === 0 ? { ...part, leadsToRest: true } : part)),
+  ];
 }
 
 /** A repetition needs the person's turns to judge the others, so they come last. */

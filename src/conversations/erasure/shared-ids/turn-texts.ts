@@ -84,10 +84,11 @@ class TextCollector {
     const [asked, answered] = [messagesOf(input, "user", hasData), messagesOf(output, "assistant", hasData)];
     const spanId = stored.record["spanId"];
     // A question before a tool call may be that of an earlier turn, which this one only resumes.
-    for (const message of input.isCut === true ? [] : asked)
+    // A run that has failed before its first answer may have the question only at the end of its history.
+    for (const message of [...(input.isCut === true ? [] : asked), ...history.slice(-1).filter(isQuestion)])
       if (message.parts.some(({ kind }) => kind === "call" || kind === "result"))
         this.#questions.delete(spanId);
-      else if (message.role === "user") this.#questions.set(spanId, proseOf(message));
+      else if (isQuestion(message)) this.#questions.set(spanId, proseOf(message));
     // The output of a graph has its whole history.
     const answer = answered.at(-1);
     for (const text of answer?.role === "assistant" ? proseOf(answer) : []) this.#answers.add(text);
@@ -95,7 +96,7 @@ class TextCollector {
   }
 
   addStored(message: Message): void {
-    if (message.role === "user") this.#questions.set(this.#questions.size, proseOf(message));
+    if (isQuestion(message)) this.#questions.set(this.#questions.size, proseOf(message));
     if (message.role === "assistant") for (const text of proseOf(message)) this.#answers.add(text);
     this.#add(message);
   }
@@ -118,6 +119,10 @@ class TextCollector {
 function messagesOf({ messages, value }: Side, role: string, hasData: boolean): readonly Message[] {
   if (messages.length > 0 || hasData || typeof value !== "string") return messages;
   return [{ role, parts: [{ kind: "text", text: value }] }];
+}
+
+function isQuestion({ role }: Message): boolean {
+  return role === "user";
 }
 
 function proseOf({ parts }: Message): string[] {
