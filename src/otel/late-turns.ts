@@ -144,13 +144,11 @@ export class LateTurns {
     const { marks } = this.#follower;
     const users = new Set(records.flatMap(({ user }) => user ?? []));
     const lists = new Set(records.flatMap(({ list }) => list ?? []));
-    const causes = [
-      ...users.values().flatMap((user) => marks.erasuresOf(user)),
-      ...lists
-        .values()
-        .flatMap((list) => marks.chatsOf(digestOf(chatNameOf(list))).map(({ cause }) => cause)),
+    const timesMs = [
+      ...users.values().flatMap((user) => marks.erasuresOf(user).map(({ atMs }) => atMs)),
+      ...lists.values().map((list) => marks.erasedMsOf(digestOf(chatNameOf(list)))),
     ];
-    return causes.reduce((latest, { atMs }) => Math.max(latest, atMs), 0);
+    return timesMs.reduce((latest, atMs) => Math.max(latest, atMs), 0);
   }
 
   #keep(contextId: string, summary: Summary, size: number): void {

@@ -2,6 +2,7 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { MarkStore } from "../../src/conversations/erasure/late/mark-store.ts";
+import { RecentMarks } from "../../src/conversations/erasure/late/recent-marks.ts";
 import { attributes } from "../adapters/otel/requests.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
@@ -249,6 +250,61 @@ test("a tenant's erasure keeps out nothing beyond its scopes", async () => {
   await shop.export(mine);
   await other.export(theirs);
   expect([await shop.having("mine"), await other.having("theirs")]).toEqual([[], ["theirs"]]);
+});
+
+test("the erasure of a thread keeps out no trace that its token may not erase", async () => {
+  const shop = newShop();
+  await shop.store("7", "beyond", "u1");
+  const turn = spanOf("beyond", { chat: "7" });
+  await (await shopWith(shop, `read:${shop.name}/*`, `erase:${shop.name}/*`)).forget("u1");
+  await shop.export(turn);
+  expect(await shop.having("beyond")).toEqual(["beyond"]);
+});
+
+test("a namesake from long before the thread is stored and named, and another tenant's is only stored", async () => {
+  const [shop, other] = [newShop(), newShop()];
+  await shop.store("9", "mine", "u9");
+  const old = spanOf("old", { chat: "9" }, undefined, { startTimeUnixNano: "1000000000000000000" });
+  const theirs = spanOf("theirs", { chat: "9" });
+  await shop.forget("u9");
+  await shop.export(old);
+  await other.export(theirs);
+  expect([await shop.having("old"), await other.having("theirs")]).toEqual([["old"], ["theirs"]]);
+  const stays = (await shop.forget("u9")).stays.map(({ context }) => context);
+  expect(stays).toContain(`otel/traces/${old.traceId}`);
+  expect(stays).not.toContain(`otel/traces/${theirs.traceId}`);
+});
+
+test("a later turn stays in a batch that is late for another user", async () => {
+  const shop = await shopWithChat({ chat: "7", user: "u1" });
+  await shop.forget("u1");
+  const root = spanOf("");
+  const parts = [spanOf("later", { chat: "7", user: "u1" }, root), spanOf("gone", { user: "u2" }, root)];
+  await shop.erase(`?user=u2&prefix=otel/${shop.name}/`);
+  await shop.export(...parts, root);
+  expect(await shop.having("later", "gone")).toEqual(["later"]);
+});
+
+test("a later turn costs no pass over the erased chats of its id", async () => {
+  const shop = await shopWithChat();
+  await shop.forget("u1");
+  using chatsOf = spyOn(RecentMarks.prototype, "chatsOf");
+  await shop.export(spanOf("later", { chat: "7" }));
+  expect(chatsOf).not.toHaveBeenCalled();
+});
+
+test("a turn that begins while its chat is being erased is kept out", async () => {
+  const shop = await shopWithChat();
+  const turns: TestSpan[] = [];
+  using add = spyOn(MarkStore.prototype, "add");
+  add.mockImplementationOnce(async function (this: MarkStore, ...call) {
+    turns.push(spanOf("meanwhile", { chat: "7" }));
+    await nextMillisecond();
+    await this.add(...call);
+  });
+  await shop.forget("u1");
+  await shop.export(...turns);
+  expect([turns.length, await shop.having("meanwhile")]).toEqual([1, []]);
 });
 
 test("a dry run and a deleted thread keep nothing out", async () => {

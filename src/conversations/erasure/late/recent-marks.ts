@@ -25,6 +25,8 @@ export class RecentMarks {
   readonly #erasuresByUser = new Map<string, Set<string>>();
   /** By name, and by the contexts of their traces. */
   readonly #chats = new Map<string, Set<ChatMark>>();
+  /** By the names of chats. Thousands of erased users may have shared one, and each of its traces asks. */
+  readonly #erasedMs = new Map<string, number>();
   /** All marks of a trace as one, the least recently changed first. */
   readonly #traces = new Map<string, TraceMark>();
   /** Counts erasures, their chats, and the traces of these. */
@@ -42,6 +44,7 @@ export class RecentMarks {
     const erasure = this.#erasures.get(mark.erasure);
     if (erasure === undefined) return;
     erasure.chats.push(mark);
+    this.#noteErased(mark, erasure.mark);
     this.#erasureMarks += keysOf(mark).length;
     for (const key of keysOf(mark)) this.#chats.getOrInsert(key, new Set()).add(mark);
   }
@@ -53,7 +56,10 @@ export class RecentMarks {
       this.#erasures.delete(mark.id);
       this.#erasureMarks -= 1 + chats.flatMap(keysOf).length;
       remove(this.#erasuresByUser, mark.user ?? "", mark.id);
-      for (const chat of chats) for (const key of keysOf(chat)) remove(this.#chats, key, chat);
+      for (const chat of chats) {
+        for (const key of keysOf(chat)) remove(this.#chats, key, chat);
+        if (!this.#chats.has(chat.name)) this.#erasedMs.delete(chat.name);
+      }
     }
     for (const { atMs, contextId } of this.#traces.values()) {
       if (atMs > nowMs - markLifetimeMs && this.#goneRecords <= goneRecordsMax) break;
@@ -73,6 +79,11 @@ export class RecentMarks {
     });
   }
 
+  /** Returns the time of the latest erasure of a chat with the name, or 0. */
+  erasedMsOf(name: string): number {
+    return this.#erasedMs.get(name) ?? 0;
+  }
+
   trace(contextId: string): TraceMark | undefined {
     return this.#traces.get(contextId);
   }
@@ -84,8 +95,14 @@ export class RecentMarks {
   #addErasure(mark: ErasureMark): void {
     this.newestMs = Math.max(this.newestMs, mark.atMs);
     if (!this.#erasures.has(mark.id)) this.#erasureMarks += 1;
-    this.#erasures.getOrInsert(mark.id, { mark, chats: [] }).mark = mark;
+    const erasure = this.#erasures.getOrInsert(mark.id, { mark, chats: [] });
+    erasure.mark = mark;
+    for (const chat of erasure.chats) this.#noteErased(chat, mark);
     if (mark.user !== undefined) this.#erasuresByUser.getOrInsert(mark.user, new Set()).add(mark.id);
+  }
+
+  #noteErased({ name }: ChatMark, { atMs }: ErasureMark): void {
+    this.#erasedMs.set(name, Math.max(this.erasedMsOf(name), atMs));
   }
 
   #addTrace(mark: TraceMark): void {
