@@ -37,6 +37,8 @@ export interface Erasure {
   readonly request: ErasureRequest;
   /** Its limits. Unlike gaps, a repetition does not remove them. */
   readonly notices: Set<string>;
+  /** True if the plan is for a copy that the person gets, so that a chance likeness must add nobody's turn. */
+  readonly discloses?: boolean;
   /** Notes a record that a node has not confirmed, for the repetition of a user's erasure. */
   readonly notePending?: (record: EntryReference) => Promise<void>;
 }

@@ -34,7 +34,7 @@ export async function* planCopy(port: ErasurePort, given: ErasureRequest): Async
   const request = await withListedPrefix(port, given);
   if (request.prefix !== undefined && !port.mayReadWithin(request.prefix))
     throw refused("SCOPE_MISSING", `the export needs the scope ${quote(`read:${request.prefix}*`)}`);
-  const erasure: Erasure = { port, request, notices: new Set() };
+  const erasure: Erasure = { port, request, notices: new Set(), discloses: true };
   const planning = planChats(erasure);
   let step = await planning.next();
   for (; step.done !== true; step = await planning.next()) yield;

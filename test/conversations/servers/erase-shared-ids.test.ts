@@ -125,6 +125,7 @@ describe("another user's turn goes, and the report says so first, if it has the 
     ["that are short, in its history", ["4711", "Noted."], ["4711", "Noted.", ...others], {}],
     ["in a window of its history", own, ["…", answer, ...others], {}],
     ["in one prompt", own, [`Before:\n- ${question}\nNow: ${others[0]}`, "Yes."], {}],
+    ["in running text", own, [`Before, ${question} We said: ${answer} Now ${others[0]}`, "Yes."], {}],
     ["in its instructions", own, others, { instructions: `A customer said "${question.toUpperCase()}"` }],
     [
       "in a run that it resumes",
@@ -168,6 +169,42 @@ test("a group chat goes with its pointers, and the command says so in its first 
   ]);
   expect(await statesOf(...turns)).toEqual(["gone", "gone"]);
   expect(await Array.fromAsync(client.list({ prefix: desk.id }))).toEqual([]);
+});
+
+/** Returns the text of all files in the user's copy. */
+async function copyOf(user: string): Promise<string> {
+  const texts: string[] = [];
+  await client.exportUser(user, (_, data) => texts.push(new TextDecoder().decode(data)), {
+    allApplications: true,
+  });
+  return texts.join();
+}
+
+test("a stranger whose question has the user's common phrase is neither erased nor in the copy", async () => {
+  const desk = new Desk();
+  const gone = await desk.turn(desk.leaver, ["Where is my order?", "It left the depot today."]);
+  const first = ["I live in Elmroad, where is my order with the cage?", "It comes tomorrow."];
+  const kept = [
+    await desk.turn(desk.other, first),
+    await desk.turn(desk.other, [...first, ...others], { attributes: { topic: "where is my order" } }),
+  ];
+  expect(await copyOf(desk.leaver)).not.toContain("Elmroad");
+  const { otherUsers, stays } = await desk.forget();
+  expect([otherUsers, stays.length]).toEqual([[], 2]);
+  expect(await statesOf(gone, ...kept)).toEqual(["gone", "whole", "whole"]);
+});
+
+test("a copy has another turn only if that shares the user's history", async () => {
+  const desk = new Desk();
+  await desk.turn(desk.leaver, own);
+  await desk.turn(desk.other, [...own, ...others]);
+  await desk.turn(`third-${desk.service}`, ["My gecko sleeps.", "Yes."], {
+    instructions: `Asked before: ${own[0]}`,
+  });
+  await desk.turn(undefined, ["My gerbil bites.", "Yes.", own[0] ?? "", "Again?"]);
+  expect((await copyOf(desk.leaver)).match(/parrot|gecko|gerbil/g)?.every((pet) => pet === "parrot")).toBe(
+    true,
+  );
 });
 
 test("a text that another turn had before the user is not the user's", async () => {
@@ -219,7 +256,7 @@ describe.each(["one id", "no id"])("a batch's trace with %s", (ids) => {
     const more = { parent, ...(ids === "no id" && { session: undefined }) };
     const turns = [await desk.turn(desk.other, others, more), await desk.turn(desk.leaver, own, more)];
     await send(url, [parent]);
-    expect(await desk.forget()).toMatchObject({ complete: true, otherUsers: [] });
+    expect(await desk.forget()).toMatchObject({ complete: true, otherUsers: [], stays: [] });
     expect(await statesOf(...turns, [parent])).toEqual(["whole", "gone", rootState]);
   });
 });

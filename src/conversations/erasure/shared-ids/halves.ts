@@ -55,6 +55,7 @@ export async function withoutOtherPeople(
   const person = new Person(
     ownUsers,
     own.map(({ plan }) => plan),
+    { isStrict: erasure.discloses === true },
   );
   const ownDigests = noted.union(new Set(ownUsers.map(digestOf)));
   // The other users' traces may be gone already, as after an erasure of only those.

@@ -27,10 +27,12 @@ export class Person {
   /** The request's user, and the users of a stored chat that is erased whole. */
   readonly users: ReadonlySet<string>;
   readonly #unreadChats: Plan[];
-  readonly #words = new PersonsWords();
+  readonly #words: PersonsWords;
   #isCompared = false;
 
-  constructor(users: Iterable<string>, storedHalves: readonly Plan[]) {
+  /** With `isStrict`, only a shared history ties another turn to the person. */
+  constructor(users: Iterable<string>, storedHalves: readonly Plan[], { isStrict = false } = {}) {
+    this.#words = new PersonsWords(isStrict);
     this.users = new Set(users);
     this.#unreadChats = [...storedHalves];
   }

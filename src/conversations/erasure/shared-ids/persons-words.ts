@@ -19,6 +19,8 @@ interface Phrase {
   first: Pick<Turn, "contextId" | "startNs"> | undefined;
   /** Another user has typed it, or has got it as an answer. */
   isCommon: boolean;
+  /** Another user has typed it within a longer question. */
+  isEchoed: boolean;
   /** The instructions or a tool's result of that first turn have it. */
   isSupplied: boolean;
   /** Another user's trace had it before. */
@@ -37,6 +39,7 @@ interface Match {
 export interface Finding {
   readonly matches: readonly Match[];
   readonly isCopy: boolean;
+  readonly hasUser: boolean;
   readonly hasTexts: boolean;
 }
 
@@ -49,8 +52,15 @@ export class PersonsWords {
   /** The hashes of all messages in the person's turns. */
   readonly #history = new Set<string>();
   readonly #responseIds = new Set<string>();
-  /** The verdict on a phrase inside another user's own message, by the message and the phrase. Other quotes are erased. */
-  readonly #inOwnMessages = new Map<string, Map<Phrase, Verdict>>();
+  /** The hashes of the answers to other users that have a phrase. */
+  readonly #othersAnswers = new Set<string>();
+  /** The verdict on a turn that quotes a phrase, but is not certain to share a history with the person. */
+  readonly #ofQuote: Verdict;
+
+  /** With `isStrict`, a quote is only doubtful. */
+  constructor(isStrict: boolean) {
+    this.#ofQuote = isStrict ? "doubtful" : "erased";
+  }
 
   get isEmpty(): boolean {
     return this.#phrases.size === 0;
@@ -64,6 +74,7 @@ export class PersonsWords {
         isQuestion: questions.has(wording),
         first: undefined,
         isCommon: false,
+        isEchoed: false,
         isSupplied: false,
         isOlder: false,
       });
@@ -85,7 +96,7 @@ export class PersonsWords {
 
   /** Takes another turn, after all of the person's. */
   compare(turn: Turn, texts: Texts): Finding {
-    const { questions, answers, all } = texts;
+    const { questions, answers, listed, all } = texts;
     const matches: Match[] = [];
     for (const message of all) {
       const isOwn = questions.has(message) || answers.has(message);
@@ -98,18 +109,24 @@ export class PersonsWords {
         matches.push({ phrase, isWhole, messageKey });
         if (!isOwn || turn.user === undefined) continue;
         if (isWhole) phrase.isCommon = true;
-        else if (answers.has(message)) this.#noteOwn(messageKey, phrase, "spared");
-        else if (message.startsWith(phrase.wording)) this.#noteOwn(messageKey, phrase, "doubtful");
+        else if (answers.has(message)) this.#othersAnswers.add(messageKey);
+        else if (!listed.has(phrase.wording)) phrase.isEchoed = true;
       }
     }
     const hasResponse = turn.responseIds.some((id) => this.#responseIds.has(id));
     const isCopy = hasResponse && questions.values().some(isDistinctive) && this.repeats(texts);
-    return { matches, isCopy, hasTexts: all.size > 0 };
+    return { matches, isCopy, hasUser: turn.user !== undefined, hasTexts: all.size > 0 };
   }
 
   /** Takes a finding, after all turns have been compared. */
-  verdictOf({ matches, isCopy }: Finding): Verdict {
-    return isCopy ? "erased" : gravestOf(matches.map((match) => this.#verdictOfMatch(match)));
+  verdictOf({ matches, isCopy, hasUser }: Finding): Verdict {
+    const telling = matches.filter(({ messageKey }) => !this.#othersAnswers.has(messageKey));
+    const own = telling.map(({ phrase }) => phrase).filter(isPersonsOwn);
+    const hasExchange = own.some(({ isQuestion }) => isQuestion) && own.some(({ isQuestion }) => !isQuestion);
+    const verdict = hasExchange ? "erased" : gravestOf(telling.map((match) => this.#verdictOfMatch(match)));
+    // A visitor without a name may have typed the same.
+    if (verdict === "erased") return hasUser ? verdict : this.#ofQuote;
+    return isCopy ? this.#ofQuote : verdict;
   }
 
   /** Adds to a finding the phrases that a record has outside its messages, as in metadata or an unknown dialect. */
@@ -121,25 +138,25 @@ export class PersonsWords {
     return { ...finding, matches: [...finding.matches, ...matches] };
   }
 
-  /** Takes another's stored chat, after all turns. Only a distinctive question of the person costs it all its messages. */
+  /** Takes another's stored chat, after all turns. Only a whole question of the person costs it all its messages. */
   verdictOfStored({ all }: Texts): Verdict {
-    const phrases = [...all].flatMap((message) => this.#phrasesIn(message));
+    const phrases = [...all].flatMap((message) => this.#phrasesIn(message)).filter(isPersonsOwn);
     return gravestOf(
-      phrases.map(({ wording, isQuestion, isCommon, isSupplied, isOlder }) => {
-        if (isCommon || isSupplied || isOlder) return "spared";
-        return isQuestion && isDistinctive(wording) ? "erased" : "doubtful";
-      }),
+      phrases.map(({ wording, isQuestion }) =>
+        isQuestion && isDistinctive(wording) && all.has(wording) ? "erased" : "doubtful",
+      ),
     );
   }
 
-  #verdictOfMatch({ phrase, isWhole, messageKey }: Match): Verdict {
-    const { wording, isQuestion, isCommon, isSupplied, isOlder } = phrase;
+  #verdictOfMatch({ phrase, isWhole }: Match): Verdict {
+    const { wording, isQuestion, isCommon, isEchoed, isSupplied, isOlder } = phrase;
     const isLong = isQuestion && wording.split(" ", longQuestionWords).length === longQuestionWords;
     if (isCommon) return isLong && !isSupplied && !isOlder ? "doubtful" : "spared";
     if (isSupplied) return isWhole ? "doubtful" : "spared";
     // The senders' clocks may be wrong.
     if (isOlder) return isWhole || isLong ? "doubtful" : "spared";
-    return this.#inOwnMessages.get(messageKey)?.get(phrase) ?? "erased";
+    if (isWhole) return isDistinctive(wording) ? "erased" : this.#ofQuote;
+    return isEchoed ? "doubtful" : this.#ofQuote;
   }
 
   #phrasesIn(text: Wording): Phrase[] {
@@ -152,10 +169,10 @@ export class PersonsWords {
     if (first === undefined || user === undefined || contextId === first.contextId) return;
     phrase.isOlder ||= endNs < first.startNs;
   }
+}
 
-  #noteOwn(messageKey: string, phrase: Phrase, verdict: Verdict): void {
-    this.#inOwnMessages.getOrInsert(messageKey, new Map()).set(phrase, verdict);
-  }
+function isPersonsOwn({ isCommon, isSupplied, isOlder }: Phrase): boolean {
+  return !(isCommon || isSupplied || isOlder);
 }
 
 function gravestOf(verdicts: readonly Verdict[]): Verdict {

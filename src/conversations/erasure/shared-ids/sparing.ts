@@ -137,7 +137,9 @@ function erasedParts(judged: readonly JudgedPart[]): Part[] {
       (isPersons ? own : others).push({ ...part, role: "trace", leadsToRest: false });
       continue;
     }
-    const commonSpans = kept.filter(({ user }) => user === undefined).length;
+    const commonSpans = kept.filter(
+      ({ user, isCommon, hasTexts }) => user === undefined && (hasTexts || !isCommon),
+    ).length;
     (isPersons ? mixed : others).push({
       contextId: part.contextId,
       ...(isTrace ? { ...part, otherUsers: [], commonSpans: commonSpans + (part.commonSpans ?? 0) } : {}),

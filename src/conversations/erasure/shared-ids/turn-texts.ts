@@ -24,6 +24,8 @@ export interface Texts {
   /** The user's messages that are new in the turn. */
   readonly questions: ReadonlySet<Wording>;
   readonly answers: ReadonlySet<Wording>;
+  /** The lines of the questions that have a label or a bullet, without it, as in a history that is folded into one prompt. */
+  readonly listed: ReadonlySet<Wording>;
   /** Of instructions and of tools' results. */
   readonly supplied: ReadonlySet<Wording>;
   /** Of all messages, with the history. */
@@ -32,6 +34,8 @@ export interface Texts {
 
 /** The plain input and output of other spans are a question and an answer. */
 const kindsWithData: ReadonlySet<string> = new Set(["tool", "embedding", "retriever", "reranker"]);
+
+const listedLine = /^[ \t]{0,8}(?:[-*>•]|[^:\n]{1,40}:) (.+)$/gmu;
 
 /** Takes turns of the part. */
 export async function textsOfTurns(
@@ -102,8 +106,10 @@ class TextCollector {
   }
 
   texts(): Texts {
+    const questions = new Set([...this.#questions.values()].flat());
     return {
-      questions: wordingsOf([...this.#questions.values()].flat()),
+      questions: wordingsOf(questions),
+      listed: wordingsOf(questions.values().flatMap(listedLinesOf)),
       answers: wordingsOf(this.#answers),
       supplied: wordingsOf(this.#supplied),
       all: wordingsOf(this.#all),
@@ -123,6 +129,11 @@ function messagesOf({ messages, value }: Side, role: string, hasData: boolean): 
 
 function isQuestion({ role }: Message): boolean {
   return role === "user";
+}
+
+function listedLinesOf(text: string): string[] {
+  if (!text.trim().includes("\n")) return [];
+  return Array.from(text.matchAll(listedLine), ([, line = ""]) => line);
 }
 
 function proseOf({ parts }: Message): string[] {
