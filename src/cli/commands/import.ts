@@ -126,7 +126,9 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     for (const source of sources) await importSource(run, source);
   } catch (error) {
     const { added, present } = totals;
-    const message = `stopped with ${countsText(totals)}; run the command again to continue`;
+    const { CollisionError } = await import("../import/check/target-check.ts");
+    const advice = error instanceof CollisionError ? "" : "; run the command again to continue";
+    const message = `stopped with ${countsText(totals)}${advice}`;
     const warning = report.notices.get("several-users");
     if (warning !== undefined) await notify(session, "several-users", escapeText(warning));
     if (added + present > 0 && !dryRun) await notify(session, "stopped", message, { added, present });

@@ -191,6 +191,14 @@ test("a piped log stops before another user's conversation", async () => {
   expect(await desk.sizes()).toEqual({ 7: 2 });
 });
 
+test("a piped log that has stopped is not told to run again", async () => {
+  const desk = new Desk();
+  await desk.chat("7", "ann");
+  const own = Array.from({ length: 1500 }, (_, at) => ({ ...parrot, id: at, chat_id: 8, user_id: "bo" }));
+  const { err } = await desk.pipe(lines(...own, { ...parrot, chat_id: 7, user_id: "bo" }));
+  expect(err).toMatch(/stopped with \d+ entries added, 0 already present\n.*--prefix/s);
+});
+
 test("a dry run without a server says that it has not checked", async () => {
   const { code, err } = await cli(`http://127.0.0.1:${await freePort()}`, ["import", "--dry-run"], {
     input: tickets,
