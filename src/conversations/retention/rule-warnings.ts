@@ -4,6 +4,7 @@
  * @module
  */
 
+import { coverageOf } from "./traces/rule-coverage.ts";
 import { pointedTrace } from "../formats/otel/pointers.ts";
 import { entryOf } from "../../core/erasure.ts";
 import type { Log } from "../../core/log.ts";
@@ -65,7 +66,25 @@ export class RuleWarnings {
       };
       return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
     });
-    return allJobs(jobs);
+    const ofTraces = (this.#rules.traces ?? []).filter(erases);
+    return allJobs([...jobs, ...ofTraces.map((rule) => this.#startCheckingCoverage(rule, ledger, clock))]);
+  }
+
+  /** The list shows a joined chat under its stored id, which a rule for traces does not match. */
+  #startCheckingCoverage(rule: RetentionRule, ledger: SampledLedger, clock: Clock): BackgroundJob {
+    let isDecided = false;
+    const run = async (signal: AbortSignal): Promise<number> => {
+      if (isDecided) return roundMs(rule);
+      const coverage = await coverageOf(rule, ledger, signal);
+      isDecided = coverage !== "nothing";
+      if (coverage === "other contexts")
+        this.#log.warn(
+          "a rule of --retain-traces erases nothing, because its pattern has no context of a traced service; name the service, as in otel/SERVICE/*, and not the stored chats",
+          { rule: ruleText(rule) },
+        );
+      return roundMs(rule);
+    };
+    return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
   }
 
   /** Returns the prefix of the traces that the first contexts of a rule point to. */
