@@ -20,20 +20,27 @@ const droppedLabels: Readonly<Record<string, string>> = {
   branch: "(on an abandoned branch)",
 };
 
-export function transcriptText(transcript: Transcript): string {
-  const head = `${summaryLine(transcript)}\n${feedbackText(transcript.generalFeedback)}`;
-  return [head, ...transcript.messages.map(messageText)].join("\n");
+export interface TextOptions {
+  /** Leaves out the addresses of entries and the counts of tokens, which only an operator can use. */
+  readonly isPlain?: boolean;
+  /** Stands after the role. */
+  readonly speakerNote?: string | undefined;
 }
 
-function summaryLine(summary: Transcript): string {
+export function transcriptText(transcript: Transcript, options: TextOptions = {}): string {
+  const head = `${summaryLine(transcript, options)}\n${feedbackText(transcript.generalFeedback)}`;
+  return [head, ...transcript.messages.map((message) => messageText(message, options))].join("\n");
+}
+
+function summaryLine(summary: Transcript, { isPlain }: TextOptions): string {
   const { id, source, title, user, turns, toolCalls, failures, problem } = summary;
   const counts = [counted(turns, "turn"), counted(toolCalls, "tool call"), counted(failures, "failure")];
   const facts = [
-    summary.twins.length === 0 ? "" : `traced in ${summary.twins.join(", ")}`,
+    isPlain || summary.twins.length === 0 ? "" : `traced in ${summary.twins.join(", ")}`,
     title && JSON.stringify(title),
     user && `user ${user}`,
     counts.join(", "),
-    tokensText(summary),
+    isPlain ? "" : tokensText(summary),
     costText(summary),
   ];
   return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);
@@ -47,16 +54,19 @@ function costText({ cost, spend }: Transcript): string {
   return `cost ${Number(total.toPrecision(6))} USD${note && ` (${note})`}`;
 }
 
-export function messageText(message: TranscriptMessage): string {
-  const { context, sequence, time, model, dropped, parts, earlier } = message;
+export function messageText(message: TranscriptMessage, options: TextOptions = {}): string {
+  const { isPlain, speakerNote } = options;
+  const partsText = (own: readonly TranscriptPart[]): string =>
+    own.map((part) => partText(part, options)).join("");
+  const { context, time, model, dropped, parts, earlier } = message;
   const [first] = parts;
-  if (first?.kind === "gap") return `[${safe(`${context}: ${first.text}`)}]\n`;
+  if (first?.kind === "gap") return `[${safe(isPlain ? first.text : `${context}: ${first.text}`)}]\n`;
   const heading = joined([
-    speakerText(message),
+    speakerText(message, speakerNote),
     time === undefined ? "" : `${time.toISOString().slice(0, -".000Z".length)}Z`,
-    `${context}@${sequence}`,
+    addressText(message, options),
     model,
-    tokensText(message),
+    isPlain ? "" : tokensText(message),
     message.spend?.total === undefined ? "" : moneyText(message.spend),
     durationText(message.durationMs),
     droppedLabels[dropped] ?? dropped,
@@ -64,22 +74,32 @@ export function messageText(message: TranscriptMessage): string {
   ]);
   const wordings = earlier.map(
     (wording) =>
-      `  earlier wording  ${safe(wording.context)}@${wording.sequence}\n${wording.parts.map(partText).join("")}`,
+      `  ${joined(["earlier wording", addressText(wording, options)])}\n${partsText(wording.parts)}`,
   );
   const replaced = wordings.length === 0 ? "" : `${wordings.join("")}  rewritten as\n`;
-  return `${heading}\n${replaced}${parts.map(partText).join("")}${feedbackText(message.feedback)}`;
+  return `${heading}\n${replaced}${partsText(parts)}${feedbackText(message.feedback)}`;
 }
 
 function feedbackText(items: readonly Feedback[]): string {
   return items.map((item) => `  feedback: ${safe(ratingText(item))}\n${indented(item.note)}`).join("");
 }
 
-function speakerText({ role, agent, sideCall }: TranscriptMessage): string {
-  const within = [sideCall ? "side call" : "", agent].filter(Boolean).join(": ");
-  return within === "" ? role : `${role} (${within})`;
+function addressText(
+  { context, sequence }: Pick<TranscriptMessage, "context" | "sequence">,
+  { isPlain }: TextOptions,
+): string {
+  return isPlain ? "" : `${context}@${sequence}`;
 }
 
-function partText({ kind, text, name, failed, rejected, result }: TranscriptPart): string {
+function speakerText({ role, agent, sideCall }: TranscriptMessage, note: string | undefined): string {
+  const within = [sideCall ? "side call" : "", agent].filter(Boolean).join(": ");
+  return [role, within && `(${within})`, note && `(${note})`].filter(Boolean).join(" ");
+}
+
+function partText(
+  { kind, text, name, failed, rejected, result }: TranscriptPart,
+  options: TextOptions,
+): string {
   if (kind === "text") return indented(text);
   const outcome = failed ? "FAILED" : rejected ? "REJECTED" : undefined;
   const label = `  ${safe(`${kind === "call" ? kind : (outcome ?? kind)} ${name}`).trimEnd()}\n`;
@@ -88,7 +108,7 @@ function partText({ kind, text, name, failed, rejected, result }: TranscriptPart
   if (result === undefined) return `${own}  no result here\n`;
   const heading = joined([
     outcome ?? "result",
-    `${result.context}@${result.sequence}`,
+    addressText(result, options),
     durationText(result.durationMs),
   ]);
   return `${own}  ${heading}\n${indented(result.text)}`;

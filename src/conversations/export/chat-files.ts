@@ -1,5 +1,5 @@
 /**
- * Writes one chat as text and as JSON, without what belongs to the operator: instructions, costs and the authors of feedback.
+ * Writes one chat as text and as JSON, without what belongs to the operator: instructions, costs, advice and the authors of feedback.
  *
  * @module
  */
@@ -17,6 +17,7 @@ import {
   type MessagePart,
   MessagePartSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { Caveat } from "../caveat.ts";
 import type { Conversation } from "../conversation.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
 import { percentDecoded } from "../formats/values.ts";
@@ -24,6 +25,7 @@ import { messageText, transcriptText } from "../transcript-text.ts";
 import { responsesOf } from "../transcript.ts";
 import { Attachments } from "./attachments.ts";
 import { type CopyFile, slugOf } from "./files.ts";
+import type { TurnOwner } from "./group-chats.ts";
 
 /** A conversation as `index.json` lists it. */
 export interface ListedConversation {
@@ -47,20 +49,31 @@ const leftOut = create(MessagePartSchema, {
   kind: "notice",
   text: "The application's instructions are left out.",
 });
-const groupChatText = "GROUP CHAT: this conversation also has messages of other people.\n\n";
+const groupChatText =
+  "GROUP CHAT: other people have written in this conversation too. Messages that are not yours, or may not be, are marked.\n\n";
+const speakerNotes: Partial<Record<`${string} ${TurnOwner}`, string>> = {
+  "user other": "another person",
+  "user unknown": "perhaps another person",
+  "assistant other": "to another person",
+  "assistant unknown": "perhaps to another person",
+};
+const lacksWords: ReadonlySet<Caveat["kind"]> = new Set(["cut", "encrypted", "unknown"]);
 
-/** `number` is unique in the copy. Returns undefined for no halves. */
+type CopiedMessage = TranscriptMessage & { readonly turn?: TurnOwner | undefined };
+
+/** `owners` is the result of `turnOwnersOf`, and `number` is unique in the copy. Returns undefined for no halves. */
 export async function chatFilesOf(
   halves: readonly Conversation[],
   user: string,
+  owners: readonly (TurnOwner | undefined)[] | undefined,
   number: number,
   pause: () => Promise<void> | undefined,
 ): Promise<ChatFiles | undefined> {
   const digits = String(number).padStart(4, "0");
   const attachments = new Attachments(`files/${digits}`);
-  const messages: TranscriptMessage[] = [];
+  const messages: CopiedMessage[] = [];
   let head: Transcript | undefined;
-  for (const response of responsesOf(halves) ?? []) {
+  for (const response of responsesOf(halves.map(withoutAdvice)) ?? []) {
     for (const feedback of response.generalFeedback) feedback.author = "";
     head ??= {
       ...readableTranscript([{ ...response, messages: [] }]),
@@ -68,12 +81,14 @@ export async function chatFilesOf(
       cost: undefined,
       spend: undefined,
     };
-    for (const message of response.messages) messages.push(readable(forPerson(message, attachments)));
+    for (const message of response.messages)
+      messages.push(readable({ turn: owners?.[messages.length], ...forPerson(message, attachments) }));
     await pause();
   }
   if (head === undefined) return undefined;
   const { id, title, firstQuestion, started } = head;
-  const groupChat = halves.some(({ users }) => users.some((other) => other !== user));
+  const groupChat = owners !== undefined;
+  const isCut = halves.some(({ caveats }) => caveats.some(({ kind }) => lacksWords.has(kind)));
   const words = slugOf(percentDecoded(conversationSegmentOf(id)));
   const stem = `conversations/${[digits, ...words, ...(groupChat ? ["group-chat"] : [])].join("-")}`;
   const listed = {
@@ -86,8 +101,17 @@ export async function chatFilesOf(
   };
   return {
     listed,
-    files: filesOf(listed, head, messages, attachments),
+    files: filesOf(listed, head, isCut, messages, attachments),
     drop: dropperOf(messages, attachments),
+  };
+}
+
+/** Keeps the cause of each caveat. That of a shared id is about turns that the copy lacks or marks. */
+function withoutAdvice(half: Conversation): Conversation {
+  const caveats = half.caveats.filter(({ kind }) => kind !== "shared");
+  return {
+    ...half,
+    caveats: caveats.map((caveat) => ({ ...caveat, text: caveat.text.replace(/: .*/s, "") })),
   };
 }
 
@@ -122,12 +146,17 @@ function forPerson(message: ConversationMessage, attachments: Attachments): Conv
 function* filesOf(
   { text, json, groupChat }: ListedConversation,
   head: Transcript,
-  messages: readonly TranscriptMessage[],
+  isCut: boolean,
+  messages: readonly CopiedMessage[],
   attachments: Attachments,
 ): Generator<CopyFile, void> {
   function* textChunks(): Generator<string, void> {
-    yield (groupChat ? groupChatText : "") + transcriptText(head);
-    for (const message of messages) yield `\n${messageText(message)}`;
+    const problem = isCut ? "parts of it are cut off or cannot be read" : "";
+    yield (groupChat ? groupChatText : "") + transcriptText({ ...head, problem }, { isPlain: true });
+    for (const message of messages) {
+      const speakerNote = speakerNotes[`${message.role} ${message.turn ?? "own"}`];
+      yield `\n${messageText(message, { isPlain: true, speakerNote })}`;
+    }
   }
   function* jsonChunks(): Generator<string, void> {
     // The messages are the last field.

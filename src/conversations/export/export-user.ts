@@ -22,11 +22,12 @@ import type { ScanReader } from "../scan-reader.ts";
 import { type ChatFiles, chatFilesOf, type ListedConversation } from "./chat-files.ts";
 import type { ExportPort } from "./export-port.ts";
 import { type CopyFile, jsonArrayOf, piecesOf } from "./files.ts";
+import { mayBeGroupChat, turnOwnersOf } from "./group-chats.ts";
 import { indexFilesOf } from "./index-files.ts";
 import { itemsIn } from "./items.ts";
 import { patiently } from "./patience.ts";
 import { type CopyPlan, partsOf, planCopy, reworded } from "./plan.ts";
-import { readChat, type Subject } from "./read-chat.ts";
+import { readChat, type ReadChat, type Subject } from "./read-chat.ts";
 import { recordsIn } from "./records.ts";
 
 /** As ExportUserRequest. */
@@ -60,6 +61,7 @@ class Copy {
   readonly #records: Part[] = [];
   /** Beside those of the port, which are worded for an erasure. */
   readonly #chatGaps = new Set<string>();
+  #hasAttachments = false;
 
   constructor(port: ExportPort, request: ExportRequest, plan: CopyPlan) {
     this.#port = port;
@@ -77,10 +79,18 @@ class Copy {
     ];
     const parts = [...partsOf(chats), ...otherParts];
     const withRole = (...roles: Part["role"][]): Part[] => parts.filter(({ role }) => roles.includes(role));
-    yield { case: "plan", value: create(ExportPlanSchema, { gaps: this.#gaps() }) };
+    const loneTraces = this.#loneTraces();
+    let groupChats = 0;
+    for (const plans of [...chats.map((chat) => chat.plans), ...loneTraces.map((plan) => [plan])]) {
+      if (!mayBeGroupChat(plans)) continue;
+      if (await this.#isGroupChat(plans)) groupChats += 1;
+      yield { case: undefined };
+    }
+    const plan = { gaps: this.#gaps(), groupChats, doubtful: doubtful.length };
+    yield { case: "plan", value: create(ExportPlanSchema, plan) };
 
     for (const { plans } of chats) yield* this.#chat(plans);
-    yield* this.#otherTraces();
+    yield* this.#otherTraces(loneTraces);
     let [items, records] = [0, 0];
     yield* eventsOf({
       path: "items.json",
@@ -105,21 +115,38 @@ class Copy {
       applications: applicationsOf(chats),
       notices: [...notices],
     });
-    for (const file of indexFilesOf(user, this.#listed, outcome)) yield* eventsOf(file);
+    for (const file of indexFilesOf(user, this.#listed, outcome, this.#hasAttachments)) yield* eventsOf(file);
     yield { case: "outcome", value: outcome };
   }
 
   /** A trace without a conversation may have messages. The spans above a planned conversation only repeat it, or a batch. */
-  async *#otherTraces(): Events {
+  #loneTraces(): Plan[] {
     const { chats, otherParts } = this.#plan;
     const ofChats = new Set(partsOf(chats).map(({ contextId }) => contextId));
     const byOwner = Map.groupBy(otherParts, ({ contextId }) => feedbackOwnerOf(contextId) ?? contextId);
-    for (const [id, parts] of byOwner) {
-      const traces = parts.filter(({ role }) => role === "trace");
+    return [...byOwner]
+      .filter(([id, parts]) => !ofChats.has(id) && parts.some(({ role }) => role === "trace"))
+      .map(([id, parts]) => ({ id, source: "otel", parts }));
+  }
+
+  async *#otherTraces(loneTraces: readonly Plan[]): Events {
+    const listed = new Set<string>();
+    for (const plan of loneTraces) {
       const before = this.#listed.length;
-      if (traces.length > 0 && !ofChats.has(id)) yield* this.#chat([{ id, source: "otel", parts }]);
-      if (this.#listed.length === before) this.#records.push(...traces);
+      yield* this.#chat([plan]);
+      if (this.#listed.length > before) listed.add(plan.id);
     }
+    for (const part of this.#plan.otherParts)
+      if (part.role === "trace" && !listed.has(part.contextId)) this.#records.push(part);
+  }
+
+  /** Reads the chat ahead, so that the number of group chats is known before the first file. */
+  #isGroupChat(plans: readonly Plan[]): Promise<boolean> {
+    return patiently(this.#port.signal, async () => {
+      using reader = this.#port.openReader();
+      const { halves = [] } = (await this.#read(reader, plans)) ?? {};
+      return hasContents(halves) && turnOwnersOf(halves, plans, this.#request.user) !== undefined;
+    });
   }
 
   async *#chat(plans: readonly Plan[]): Events {
@@ -134,35 +161,38 @@ class Copy {
     if (chat === undefined) return;
     this.#listed.push(chat.listed);
     reader.slot.onEndWhileWaiting(chat.drop);
-    for (const file of chat.files)
+    for (const file of chat.files) {
+      this.#hasAttachments ||= file.path.startsWith("files/");
       for await (const event of eventsOf(file)) {
         reader.slot.waitForClient();
         yield event;
         await reader.slot.pause();
       }
+    }
   }
 
-  /** Returns undefined if there is nothing to read, and after a failure that a repetition would meet again. */
+  /** Returns undefined if there is nothing to read. */
   async #filesOf(reader: ScanReader, plans: readonly Plan[]): Promise<ChatFiles | undefined> {
+    const read = await this.#read(reader, plans);
+    if (read === undefined) return undefined;
+    const { halves, logs, gaps, keptBytes } = read;
+    for (const gap of gaps) this.#chatGaps.add(gap);
+    for (const part of logs) this.#records.push(part);
+    if (!hasContents(halves)) return undefined;
+    const { user } = this.#request;
+    const owners = turnOwnersOf(halves, plans, user);
+    const chat = await chatFilesOf(halves, user, owners, this.#listed.length + 1, reader.options.pause);
+    for (const { contextId } of halves.flatMap(({ members }) => members)) this.#told.add(contextId);
+    // A slow client must not keep the turn from other large reads.
+    reader.release();
+    reader.slot.hold("value", keptBytes);
+    return chat;
+  }
+
+  /** Returns undefined after a failure that a repetition would meet again. */
+  async #read(reader: ScanReader, plans: readonly Plan[]): Promise<ReadChat | undefined> {
     try {
-      const { halves, logs, gaps, keptBytes } = await readChat(reader, plans, this.#subject);
-      for (const gap of gaps) this.#chatGaps.add(gap);
-      for (const part of logs) this.#records.push(part);
-      const hasContents = halves.some(
-        ({ source, messages, feedback = [] }) => source !== "otel" || messages.length + feedback.length > 0,
-      );
-      if (!hasContents) return undefined;
-      const chat = await chatFilesOf(
-        halves,
-        this.#request.user,
-        this.#listed.length + 1,
-        reader.options.pause,
-      );
-      for (const { contextId } of halves.flatMap(({ members }) => members)) this.#told.add(contextId);
-      // A slow client must not keep the turn from other large reads.
-      reader.release();
-      reader.slot.hold("value", keptBytes);
-      return chat;
+      return await readChat(reader, plans, this.#subject);
     } catch (error) {
       const { code, reason, message } = readFailure(error);
       if (reason !== "CONVERSATION_TOO_LARGE" && code !== "DATA_LOSS") throw error;
@@ -186,6 +216,12 @@ class Copy {
     const facts = { field: "user", value: user.slice(0, 64) };
     return refused("USER_NOT_FOUND", `no data of the user ${quote(user)} was found${place}${doubt}`, facts);
   }
+}
+
+function hasContents(halves: ReadChat["halves"]): boolean {
+  return halves.some(
+    ({ source, messages, feedback = [] }) => source !== "otel" || messages.length + feedback.length > 0,
+  );
 }
 
 async function* eventsOf(file: CopyFile): Events {

@@ -14,6 +14,7 @@ export function indexFilesOf(
   user: string,
   listed: readonly ListedConversation[],
   outcome: ExportOutcome,
+  hasAttachments: boolean,
 ): CopyFile[] {
   const { complete, items, records } = outcome;
   const [gaps, doubtful, made] = [outcome.gaps.length, outcome.doubtful.length, new Date()];
@@ -22,7 +23,7 @@ export function indexFilesOf(
   const readme = [
     `The data of the user ${safeJson(user)}, copied at ${made.toISOString()}\n`,
     ...(complete ? [] : [warning]),
-    contentsText(outcome),
+    contentsText(outcome, hasAttachments),
     limitsText(doubtful),
   ];
   return [
@@ -32,17 +33,23 @@ export function indexFilesOf(
   ];
 }
 
-function contentsText({ conversations, groupChats, items, records }: ExportOutcome): string {
+function contentsText(
+  { conversations, groupChats, items, records }: ExportOutcome,
+  hasAttachments: boolean,
+): string {
   const groups = `Group chats, which also have other people's messages: ${groupChats.length}.\nTheir files end in -group-chat.\n`;
+  const lines = [
+    conversations > 0 &&
+      `conversations/  ${counted(conversations, "conversation")}, each as text (.txt) and for programs (.json), with
+                  feedback, tool calls, subagents, and edited or retried messages`,
+    hasAttachments && "files/          the photos and files in these conversations",
+    items > 0 && `items.json      ${counted(items, "item")} that the application remembers`,
+    records > 0 && `records.json    ${counted(records, "record")} from the application's logs`,
+    "index.json      the list of the conversations, with their titles",
+  ];
   return `In this copy
 
-  conversations/  ${counted(conversations, "conversation")}, each as text (.txt) and for programs (.json), with
-                  feedback, tool calls, subagents, and edited or retried messages
-  files/          the photos and files in these conversations, if any
-  items.json      ${counted(items, "item")} that the application remembers, if any
-  records.json    ${counted(records, "record")} from its logs, if any
-  index.json      the list of the conversations, with their titles
-
+${lines.map((line) => (line === false ? "" : `  ${line}\n`)).join("")}
 ${groupChats.length === 0 ? "There is no group chat.\n" : groups}`;
 }
 

@@ -56,7 +56,11 @@ async function sendTurn(conversation: string, user: string, more = {}): Promise<
 test("a tenant's token that may only read gets the same files as a folder and as a zip file", async () => {
   const directory = join(folder.path, "copy");
   const ran = await run(["--user", "42", "--prefix", "acme/", directory]);
-  expect(ran).toMatchObject({ code: 0, out: expect.stringContaining("wrote a copy with 3 conversations") });
+  expect(ran).toMatchObject({
+    code: 0,
+    err: "",
+    out: expect.stringContaining("wrote a copy with 3 conversations"),
+  });
   const answer = await get("?user=42&prefix=acme/");
   expect(answer.headers.get("content-disposition")).toBe('attachment; filename="personal-data-42.zip"');
   const files = await unzipped(await answer.bytes());

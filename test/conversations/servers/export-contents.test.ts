@@ -172,6 +172,7 @@ test("photos become files, and hostile ids and names give safe and distinct path
     "files/0001-2-con.bin",
   ]);
   expect(copy.get("files/0001-1.png")?.toString("base64")).toBe(photo);
+  expect(copy.text("README")).toContain("files/");
   expect(copy.text("0001-first.txt")).toContain("files/0001-1.png");
 });
 
@@ -181,10 +182,13 @@ test("a group chat is marked, and the index names neither its other users nor do
   await client.append("team/orders/ibis", "order", "maybe anothers");
   const { files: copy, report } = await copyOf(client, "ibis", { prefix: "team/" });
   expect(report).toMatchObject({ groupChats: ["team/standup"], doubtful: [{ context: "team/orders/ibis" }] });
-  expect(copy.text("0001-standup-group-chat.txt")).toMatch(/^GROUP CHAT[^]*Good morning[^]*Morning/);
+  expect(copy.text("0001-standup-group-chat.txt")).toMatch(
+    /^GROUP CHAT[^]*^user {2}.*\n +Good morning[^]*^user \(another person\).*\n +Morning/m,
+  );
   expect(copy.json("conversations/0001-standup-group-chat.json")).toMatchObject({
     groupChat: true,
     user: "ibis",
+    messages: [{ turn: "own" }, { turn: "other" }],
   });
   expect(copy.text("README")).toContain("1 place with data that may be");
   expect(copy.text()).not.toMatch(/orders|anothers|stork/);

@@ -628,6 +628,16 @@ export type ExportPlan = Message<"converge.ledger.v1.ExportPlan"> & {
      * @generated from field: repeated string gaps = 1;
      */
     gaps: string[];
+    /**
+     * The numbers of those that ExportOutcome names.
+     *
+     * @generated from field: uint32 group_chats = 2;
+     */
+    groupChats: number;
+    /**
+     * @generated from field: uint32 doubtful = 3;
+     */
+    doubtful: number;
 };
 /**
  * Describes the message converge.ledger.v1.ExportPlan.
