@@ -119,6 +119,7 @@ describe("pages of other origins", () => {
       });
       expect([bad.status, bad.headers.get("access-control-allow-origin")]).toEqual([400, origin]);
       expect(bad.headers.get("access-control-expose-headers")?.toLowerCase()).toContain("grpc-status");
+      expect(bad.headers.get("access-control-expose-headers")).toContain("Ledger-Group-Chats");
     }
     const good = await fetch(`${server.url}/${append}`, {
       method: "POST",

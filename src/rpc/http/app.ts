@@ -16,6 +16,7 @@ import { afterBody, allOf, BodyReader, type ReceivedBody } from "./received-body
 import { type Parameter, readQuery, SlipReports } from "./query.ts";
 import { tellEndOf } from "./event-stream.ts";
 import { inWords, methodWrong, plainText, rawPath, refuseGrpc, refusePath, withAllow } from "./refusals.ts";
+import { exportHeaders } from "./rest/export-routes.ts";
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
 import { langfusePath, scorePaths } from "./rest/otlp.ts";
@@ -258,6 +259,7 @@ function corsFor(origins: readonly string[]): ReturnType<typeof cors> {
     allowHeaders: [],
     exposeHeaders: [
       ...connectCors.exposedHeaders,
+      ...Object.values(exportHeaders),
       "ETag",
       "Mcp-Session-Id",
       "Retry-After",

@@ -3,9 +3,10 @@ import { incompleteCopyText } from "../../../client/export-report.ts";
 import type { ExportEvent } from "../../../conversations/export/export-user.ts";
 import { slugOf } from "../../../conversations/export/files.ts";
 import { refused } from "../../../core/reasons.ts";
-import type { FilePiece } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ExportPlan, FilePiece } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { PartlyDone } from "./answers.ts";
+import { exportHeaders } from "./export-routes.ts";
 import type { Asked } from "./routes.ts";
 
 /** The plan is made before the answer begins, so its failures and gaps have their status. */
@@ -26,12 +27,17 @@ export async function answerExport({ conversationErasures, pass, query, request 
     stopWatching();
     events.return().catch(reportError);
   });
-  const pieces = piecesOf(events, allowsGaps);
+  const counts: Record<string, string> = {};
+  const pieces = piecesOf(events, allowsGaps, ({ groupChats, doubtful }) => {
+    counts[exportHeaders.groupChats] = String(groupChats);
+    counts[exportHeaders.doubtful] = String(doubtful);
+  });
   const first = await pieces.next().catch((error: unknown) => {
     ended.abort();
     throw error;
   });
   const headers = {
+    ...counts,
     "content-type": "application/zip",
     "content-disposition": `attachment; filename="${["personal-data", ...slugOf(user)].join("-")}.zip"`,
     "cache-control": "no-store",
@@ -45,8 +51,13 @@ export async function answerExport({ conversationErasures, pass, query, request 
 
 type Pieces = AsyncGenerator<FilePiece, void>;
 
-async function* piecesOf(events: AsyncIterable<ExportEvent>, allowsGaps: boolean): Pieces {
+async function* piecesOf(
+  events: AsyncIterable<ExportEvent>,
+  allowsGaps: boolean,
+  onPlan: (plan: ExportPlan) => void,
+): Pieces {
   for await (const { case: kind, value } of events) {
+    if (kind === "plan") onPlan(value);
     if (kind === "piece") yield value;
     else if (kind !== undefined && value.gaps.length > 0 && !allowsGaps) {
       const remedy = "remove the cause, or accept an incomplete copy with allow_gaps=true";

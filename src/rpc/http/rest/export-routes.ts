@@ -7,6 +7,11 @@
 import { flag } from "./parameters.ts";
 import type { Route } from "./routes.ts";
 
+export const exportHeaders = {
+  groupChats: "Ledger-Group-Chats",
+  doubtful: "Ledger-Doubtful-Contexts",
+} as const;
+
 export const exportRoutes: readonly Route[] = [
   {
     method: "GET",
@@ -33,7 +38,16 @@ export const exportRoutes: readonly Route[] = [
         description: "true: also send an incomplete copy, which has the file INCOMPLETE.txt",
       },
     ],
-    answers: { 200: { description: "The copy.", content: { "application/zip": undefined } } },
+    answers: {
+      200: {
+        description: "The copy.",
+        content: { "application/zip": undefined },
+        counts: {
+          [exportHeaders.groupChats]: "The conversations in the copy that also have other people's messages.",
+          [exportHeaders.doubtful]: "The contexts that are left out, although they may be about the person.",
+        },
+      },
+    },
     answer: async (asked) => await (await import("./export-answer.ts")).answerExport(asked),
   },
 ];

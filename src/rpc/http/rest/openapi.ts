@@ -64,14 +64,27 @@ function operationOf({ name, template, summary, description, parameters, body, a
     ...(body === undefined ? {} : { requestBody: { required: false, content: contentOf(body) } }),
     responses: {
       ...Object.fromEntries(
-        Object.entries(answers).map(([status, { description, content }]) => [
+        Object.entries(answers).map(([status, { description, content, counts }]) => [
           status,
-          { description, ...(content === undefined ? {} : { content: contentOf(content) }) },
+          {
+            description,
+            ...(counts && { headers: countHeaders(counts) }),
+            ...(content === undefined ? {} : { content: contentOf(content) }),
+          },
         ]),
       ),
       ...failures({ "application/problem+json": "Problem" }),
     },
   };
+}
+
+function countHeaders(counts: Readonly<Record<string, string>>): Json {
+  return Object.fromEntries(
+    Object.entries(counts).map(([name, description]) => [
+      name,
+      { description, required: true, schema: whole },
+    ]),
+  );
 }
 
 function failures(body: Content): Json {

@@ -111,7 +111,15 @@ export interface Route {
   readonly body?: Content;
   /** By status, without refusals. */
   readonly answers: Readonly<
-    Record<string, { readonly description: string; readonly content?: Content | undefined }>
+    Record<
+      string,
+      {
+        readonly description: string;
+        readonly content?: Content | undefined;
+        /** The descriptions of the headers that hold a number, by name. */
+        readonly counts?: Readonly<Record<string, string>>;
+      }
+    >
   >;
   /** As metrics count it. */
   readonly operation: Operation;
