@@ -17,13 +17,18 @@ import { batchesOf, entriesOf, type Run, runsOf } from "./runs.ts";
 const lanesMax = 128;
 /** Half of the time that exporters wait for an answer by default. */
 const patienceMs = 5000;
+/** How long an aborted request may go on. */
+const graceMs = 60_000;
 
 interface Target {
   readonly contextId: string;
   readonly written: Written[];
 }
 
-/** Appends the records of one request. Traces are listed after they are stored, so a reader who follows a list finds them. */
+/**
+ * Appends the records of one request. Traces are listed after they are stored, so a reader who follows a list finds them. After an
+ * abort it begins no further context, but finishes and lists the others, because the exporter may never send them again.
+ */
 export async function deliver(
   all: readonly Destination[],
   { ledger, late }: { readonly ledger: LedgerApi; readonly late: LateRecords },
@@ -36,14 +41,16 @@ export async function deliver(
   /** Appends that a rate has refused take turns. */
   const slowed = new SerialQueue();
   let overQuota: LedgerError | undefined;
-  const settle = await late.begin(signal);
-  const kept = await fill(all);
+  const overdue = afterGrace(signal);
+  const settle = await late.begin(overdue);
+  const kept = await fill(all, signal);
   if (reached.size === 0 && overQuota !== undefined) throw overQuota;
-  await fill(listingsOf(kept.filter(({ contextId }) => reached.has(contextId))));
+  await fill(listingsOf(kept.filter(({ contextId }) => reached.has(contextId))), overdue);
   await settle(kept);
+  if (signal.aborted) throw abortError(signal);
 
   /** Returns the destinations without their late records. */
-  async function fill(destinations: readonly Destination[]): Promise<Delivered[]> {
+  async function fill(destinations: readonly Destination[], stop: AbortSignal): Promise<Delivered[]> {
     let largest = 1;
     for (const { items } of destinations)
       largest = Math.max(
@@ -52,13 +59,14 @@ export async function deliver(
       );
     const lanes = Math.min(lanesMax, Math.max(4, Math.floor(limits.payloadBytesMax / largest)));
     return await inLanes(destinations, lanes, async (destination) => {
+      if (stop.aborted) return { ...destination, items: [], written: [], isOvertaken: false };
       const write = async (items: readonly Item[], written: Written[]): Promise<void> => {
         for (const runs of batchesOf(runsOf(items)))
           await store({ contextId: destination.contextId, written }, runs, 0);
       };
       const delivered = await (destination.traceId === ""
         ? late.keepOutLogs(destination, write)
-        : late.keepOut(destination, write, signal));
+        : late.keepOut(destination, write, overdue));
       // Without an append, nothing else gives the event loop a turn.
       if (delivered.items.length === 0) await nextTurn();
       return delivered;
@@ -96,7 +104,7 @@ export async function deliver(
     const send = async (): Promise<void> => {
       // Duplicates and refusals are answered without a turn of the event loop.
       await nextTurn();
-      if (signal.aborted) throw abortError(signal);
+      if (overdue.aborted) throw abortError(overdue);
       const receipts = await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
       for (const [index, { sequence, duplicate }] of receipts.entries()) {
         if (duplicate) continue;
@@ -112,6 +120,13 @@ export async function deliver(
       await slowed.run(() => atRate(send, deadlineMs));
     }
   }
+}
+
+function afterGrace(signal: AbortSignal): AbortSignal {
+  const overdue = new AbortController();
+  const start = (): unknown => setTimeout(() => overdue.abort(signal.reason), graceMs).unref();
+  signal.addEventListener("abort", start, { once: true });
+  return overdue.signal;
 }
 
 /** A request is many appends and may use up a rate by itself. Exporters retry only a few times, so short waits are done here. */
