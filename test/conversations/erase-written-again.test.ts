@@ -57,6 +57,35 @@ test("a late trace that a server has stored without a check is named", async () 
   expect(staysOf(await shop.forget("u1"))).toEqual([`otel/${shop.name}/c`]);
 });
 
+test.each(["root", "child"])(
+  "a stored chat whose only link was a late trace is named, %s first",
+  async (first) => {
+    const shop = newShop();
+    const [chat, user] = [`${shop.name}-1`, `${shop.name}-user`];
+    const contextId = `${shop.name}/chats/${chat}`;
+    await shop.store(chat, shop.name);
+    await client.append(`${shop.name}/threads/${chat}`, "message", {
+      role: "user",
+      content: "Hello",
+      user: "u9",
+    });
+    const root = spanOf("", { user });
+    const spans = [root, spanOf("lateword", { chat }, root)];
+    await shop.forget(user, `otel/${shop.name}/`);
+    await shop.export(...(first === "root" ? spans : spans.toReversed()));
+    expect(await shop.having("lateword")).toEqual([]);
+
+    for (const prefix of [`&prefix=otel/${shop.name}/`, `&prefix=${shop.name}/`, ""])
+      expect(staysOf(await shop.erase(`?user=${user}${prefix}`))).toEqual([contextId]);
+    expect(staysOf(await shop.forget(user, "globex/"))).toEqual([]);
+    expect(staysOf(await shop.forget("u8"))).toEqual([]);
+    expect(await shop.having(shop.name)).toEqual([shop.name]);
+    await shop.erase(`?user=${user}&also=${contextId}`);
+    expect(await client.last(contextId, { key: "message" })).toEqual([]);
+    expect(staysOf(await shop.forget(user))).toEqual([]);
+  },
+);
+
 test("no record of the server has a user's id or its plain hash, and only operators get the secret", async () => {
   const shop = newShop();
   for (const chat of ["d", "e"]) await shop.store(chat, "mine", "guessable");

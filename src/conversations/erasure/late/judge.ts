@@ -28,6 +28,8 @@ export interface Judgement {
   readonly doubtful: ReadonlySet<RecordLinks>;
   /** The first of the erased users whom the trace may concern. */
   readonly users: readonly string[];
+  /** By erased user: the conversations that the user's late records name. */
+  readonly conversations: ReadonlyMap<string, ReadonlySet<string>>;
   /** Missing if no erasure concerns the trace. */
   readonly cause: Cause | undefined;
   /** True if other people have the id of an erased chat. Their spans may still need the pointer to this trace. */
@@ -92,9 +94,21 @@ export class TraceJudge {
         0,
         usersMax,
       ),
+      conversations: this.#conversationsOf(this.#nodes.filter((node) => verdicts.get(node) === "late")),
       cause: this.#erasedUsers.values().next().value ?? chats[0]?.cause,
       isShared,
     };
+  }
+
+  #conversationsOf(late: readonly Node[]): Map<string, Set<string>> {
+    const lists = new Map<string, Set<string>>();
+    for (const node of late) {
+      const { list } = node.record;
+      if (list === undefined) continue;
+      for (const user of usersNear(node) ?? this.#usersBeside(node))
+        if (this.#erasedUsers.has(user)) lists.getOrInsert(user, new Set()).add(list);
+    }
+    return lists;
   }
 
   #findClaims(marks: RecentMarks, signs: TraceSigns): void {

@@ -85,7 +85,7 @@ export class LateTraces {
         gone: [...fresh].flatMap(([key, record]) => (goneIds.has(key) ? [] : record)),
         doubtfulUsers: doubtful === undefined ? [] : judgement.users,
       };
-      if ((await this.#remember(mark, doubtful?.service, cause, earlier)) && !hasMarked) continue;
+      if ((await this.#remember(mark, doubtful?.service, judgement, cause, earlier)) && !hasMarked) continue;
       const lists = [...arrival.lists, ...stored.records.flatMap((record) => record.links.list ?? [])];
       const kept = links.filter((record) => !isLate(record));
       await this.#erasePointers(contextId, lists, kept, judgement, cause, signal);
@@ -98,6 +98,7 @@ export class LateTraces {
   async #remember(
     mark: Omit<TraceMark, keyof Cause | "kind">,
     service: string | undefined,
+    { conversations }: Judgement,
     { by, reason }: Cause,
     earlier: TraceMark | undefined,
   ): Promise<boolean> {
@@ -108,6 +109,11 @@ export class LateTraces {
     const leads = Array.from(before.symmetricDifference(now), (user): UsersLead => {
       return { user, atMs, contextId, service, role: now.has(user) ? "trace" : "settled" };
     });
+    const known = new Set(earlier?.gone.map(namesOf));
+    // The trace may have been the only link from its user to a stored chat.
+    if (gone.some((record) => !known.has(namesOf(record))))
+      for (const [user, lists] of conversations)
+        for (const list of lists) leads.push({ user, atMs, contextId: list, role: "kept-out" });
     if (gone.length + leads.length === 0) return false;
     const marks = Array.from({ length: Math.ceil(gone.length / gonePerMark) || 1 }, (_, at): TraceMark => {
       const part = gone.slice(at * gonePerMark, (at + 1) * gonePerMark);
@@ -197,6 +203,10 @@ export class LateTraces {
     }
     for (const range of ranges) await erase(range);
   }
+}
+
+function namesOf({ user, list }: RecordLinks): string {
+  return `${user} ${list}`;
 }
 
 /** Log records have no id, and one stands for all with the same names. */

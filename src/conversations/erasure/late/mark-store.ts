@@ -80,7 +80,8 @@ export class MarkStore {
       for await (const { entries } of this.#pages({ key: leadKeyOf(form) }))
         leads.push(...(await this.#opened<Lead>(entries)));
     const inOrder = leads.toSorted((a, b) => a.atMs - b.atMs);
-    return [...new Map(inOrder.map((lead) => [lead.contextId, lead])).values()];
+    const keyOf = ({ role, contextId: id }: Lead): string => `${role === "kept-out"} ${id}`;
+    return [...new Map(inOrder.map((lead) => [keyOf(lead), lead])).values()];
   }
 
   /** Erases the expired entries, those of a day together. The newest lead to a context is added again if `isNeeded` accepts it. */

@@ -104,8 +104,11 @@ export type Mark = ErasureMark | ChatMark | TraceMark;
 export interface Lead {
   readonly atMs: number;
   readonly contextId: string;
-  /** `member`: of a stored half, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased. */
-  readonly role: "stored" | "member" | "traced" | "trace" | "settled";
+  /**
+   * `member`: of a stored half, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased.
+   * `kept-out`: the traced conversation that a late trace has named. It counts beside the other leads to that context.
+   */
+  readonly role: "stored" | "member" | "traced" | "trace" | "settled" | "kept-out";
   /** Of a trace: the context of the service whose records are in doubt. */
   readonly service?: string | undefined;
   /** The users of a stored half, unless it had very many. */

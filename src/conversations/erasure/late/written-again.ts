@@ -1,6 +1,6 @@
 /**
  * Finds the places that have got a user's words again since an erasure, without the user's name: a run that was under way has stored
- * its history once more, or a late trace could not be judged.
+ * its history once more, a late trace could not be judged, or one that was kept out was the only link to a stored chat.
  *
  * @module
  */
@@ -35,6 +35,8 @@ const storedAgain =
   "has got entries since the user's erasure, perhaps from a run that was under way; erase it by its id if they are the user's";
 const tracedLate =
   "has spans that began before the user's erasure and arrived after it; erase it by its id if they are the user's";
+const namedLate =
+  "names no user, and has the id of a trace of the user that arrived after the erasure and was kept out; erase it by its id if it is the user's";
 
 export async function* writtenAgain(
   { port, request: { prefix = "" } }: Erasure,
@@ -46,6 +48,13 @@ export async function* writtenAgain(
     const folder = service === undefined ? contextId.replace(/[^/]*$/, "") : `${service}/`;
     const isInPrefix = contextId.startsWith(prefix);
     const isNear = isInPrefix || application.ofService(folder) !== "other";
+    if (role === "kept-out") {
+      const isOwn = (id: string): boolean =>
+        isInPrefix || application.ofService(id.replace(/[^/]*$/, "")) !== "other";
+      for (const id of (await unlessDenied(storedChatsOf(port, lead))) ?? [])
+        if (isOwn(id)) yield { id, stays: [{ contextId: id, why: namedLate }] };
+      continue;
+    }
     if (role === "settled" || !isNear) continue;
     const found = await unlessDenied(follow(port, lead, digestOf(user), isInPrefix));
     if (found !== undefined && (found.note !== undefined || found.stays.length > 0)) yield found;
@@ -87,11 +96,24 @@ async function lateHalvesOf(port: ErasurePort, lead: Lead): Promise<Stay[]> {
     .map((row) => ({ contextId: row.id, why: tracedLate }));
 }
 
+/** Returns the stored chats that have the name and tenant of a traced conversation, name no user, and are no later use of the id. */
+async function storedChatsOf(port: ErasurePort, { contextId, atMs }: Lead): Promise<string[]> {
+  const rows = (await port.links?.namesakesOf(contextId)) ?? [];
+  const ids: string[] = [];
+  for (const { id, users } of oppositesOf({ id: contextId, source: "otel" }, rows))
+    if (
+      users.length === 0 &&
+      (await port.read((outlines) => beginsBy(outlines.entries(id, 0n), atMs + runMsMax)))
+    )
+      ids.push(id);
+  return ids;
+}
+
 /** Tells if a lead must outlast the marks, because its context has entries that nothing else may lead to. */
 export async function isLeadNeeded(ledger: Pick<LedgerApi, "get">, lead: Lead): Promise<boolean> {
   const { contextId, role, atMs } = lead;
   const newest = { ...getDefaults, contextId, limit: 1, newestFirst: true, isCheck: true };
-  const [row] = role === "settled" ? [] : (await ledger.get(newest)).entries;
+  const [row] = role === "settled" || role === "kept-out" ? [] : (await ledger.get(newest)).entries;
   if (row === undefined || erasureIn(row)?.isWhole === true) return false;
   return await beginsBy(entriesOf(ledger, contextId, 0n), atMs + runMsMax);
 }
