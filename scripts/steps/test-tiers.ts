@@ -124,6 +124,7 @@ const longFiles = [
   "conversations/erase-chosen",
   "conversations/erase-late-turns",
   "conversations/erase-related",
+  "conversations/erase-traced-outside",
   "conversations/erase-written-again",
   "conversations/mark-upkeep",
   "conversations/evidence",

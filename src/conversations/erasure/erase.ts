@@ -33,6 +33,7 @@ import {
 import { requireReadablePrefix, requireScopes } from "./scopes.ts";
 import { withoutErasedStays } from "./chat-stays.ts";
 import { withStrayTraces } from "./stray-traces.ts";
+import { noteTracedOutside } from "./traced-outside.ts";
 
 /** It may be ended after any event, and a repetition erases the rest. */
 export async function* eraseConversations(
@@ -47,6 +48,7 @@ export async function* eraseConversations(
     port,
     request,
     notices: new Set(),
+    tracedOutside: new Set(),
     async notePending(record) {
       if (user !== undefined) await port.unconfirmed?.add(user, { ...record, prefix });
     },
@@ -59,6 +61,7 @@ export async function* eraseConversations(
   const plans = [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
   const ownParts = plans.flatMap(({ parts }) => parts);
   const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
+  await noteTracedOutside(erasure, [...chosen.chats, ...chats], otherParts);
   const groupUsers = chats.flatMap((chat) => chat.plans).flatMap(({ otherUsers = [] }) => otherUsers);
   const plan = create(ErasurePlanSchema, {
     otherParts: otherParts.map(plannedPart),

@@ -19,6 +19,7 @@ import type { Erasure } from "./request.ts";
 import { SameIds } from "./same-ids.ts";
 import { Stays } from "./stays.ts";
 import { StoreItems } from "./store-items.ts";
+import { nameUnlinkedTraces } from "./traced-outside.ts";
 import { noteUnreadableStore } from "./unreadable-store.ts";
 import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "./user-search.ts";
@@ -45,6 +46,7 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   const chatUsers = new ChatUsers(erasure.port);
   const sameIds = new SameIds(erasure, chats, chatUsers);
 
+  if (user !== undefined) await nameUnlinkedTraces(erasure, chats, stays);
   const ofUser = user === undefined ? [] : await partsOfUser(erasure, plans, { user, stays, chatUsers });
   const parts = [...ofUser, ...(await planOutsideEvaluations(erasure.port, [...planned, ...ofUser], stays))];
   await nameAdkUsers(erasure.port, plans, stays);

@@ -39,6 +39,8 @@ export interface Erasure {
   readonly notices: Set<string>;
   /** True if the plan is for a copy that the person gets, so that a chance likeness must add nobody's turn. */
   readonly discloses?: boolean;
+  /** The plan adds the user's traced conversations and lone traces that lack the prefix, and are no half of a chat. */
+  readonly tracedOutside?: Set<string>;
   /** Notes a record that a node has not confirmed, for the repetition of a user's erasure. */
   readonly notePending?: (record: EntryReference) => Promise<void>;
 }

@@ -18,6 +18,7 @@ import { findRelated } from "../erasure/related.ts";
 import { checkRequest, type Erasure, type ErasureRequest, withListedPrefix } from "../erasure/request.ts";
 import { missingScopes } from "../erasure/scopes.ts";
 import { withStrayTraces } from "../erasure/stray-traces.ts";
+import { noteTracedOutside } from "../erasure/traced-outside.ts";
 import { usualStoresOf } from "../erasure/unreadable-store.ts";
 
 export interface CopyPlan {
@@ -34,12 +35,13 @@ export async function* planCopy(port: ErasurePort, given: ErasureRequest): Async
   const request = await withListedPrefix(port, given);
   if (request.prefix !== undefined && !port.mayReadWithin(request.prefix))
     throw refused("SCOPE_MISSING", `the export needs the scope ${quote(`read:${request.prefix}*`)}`);
-  const erasure: Erasure = { port, request, notices: new Set(), discloses: true };
+  const erasure: Erasure = { port, request, notices: new Set(), tracedOutside: new Set(), discloses: true };
   const planning = planChats(erasure);
   let step = await planning.next();
   for (; step.done !== true; step = await planning.next()) yield;
   const chats = await withStrayTraces(erasure, withoutErasedStays(step.value));
   const { parts, stays, conversationsWithoutUser } = await findRelated(erasure, chats);
+  await noteTracedOutside(erasure, chats, parts);
   await reportHiddenTraces(erasure, chats);
   await reportUnreadable(port, [...partsOf(chats), ...parts]);
   await reportUnreadableStores(erasure, chats);
@@ -81,6 +83,7 @@ export function reworded(text: string): string {
   const fact = cause.replace(/(?<= )(may )?stay(s)?(?=$|[ ,:])/, (_, may?: string, singular?: string) =>
     may ? "may be left out" : `${singular ? "is" : "are"} left out`,
   );
+  if (advice.startsWith("repeat the call ")) return `${fact}; ${advice}`;
   return scopes === null ? fact : `${fact}; the export needs the scopes ${scopes.join(" ")}`;
 }
 

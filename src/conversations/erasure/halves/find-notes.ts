@@ -14,7 +14,6 @@ import type { Stay } from "../parts.ts";
 import type { ErasurePort } from "../port.ts";
 import type { Erasure } from "../request.ts";
 import { noteOfTombstones, withLateHalves } from "./late-halves.ts";
-import { haveOneTenant } from "./namesakes.ts";
 import { hasHalf, namesUser, type Note } from "./note.ts";
 
 /** All that is known about the chats of one name. */
@@ -89,10 +88,7 @@ export async function* notedChatsOf(
     const name = await nameOf(nameIn(tracedId));
     const storedIds = Array.from(folders, (folder) => folder + name);
     yield* newChatsIn(await kinOf(port, tracedId, storedIds));
-    if (!met.has(tracedId) && haveOneTenant({ id: prefix }, { id: tracedId, source: "otel" }))
-      notices.add(
-        `traced conversations in ${folderOf(tracedId)} name this user too, and stay: they lack the prefix`,
-      );
+    if (!met.has(tracedId)) erasure.tracedOutside?.add(tracedId);
   }
 }
 
