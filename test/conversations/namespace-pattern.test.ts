@@ -64,7 +64,11 @@ test.each([
 test("patterns need related, and are at most 32", () => {
   const namespaces = Array.from({ length: 33 }, (_, at) => `${at}/{user}`);
   checkRequest({ user: "42", related: true, namespaces: namespaces.slice(1) });
-  expect(() => checkRequest({ user: "42", related: true, namespaces })).toThrow("more than 32");
+  expect(() => checkRequest({ user: "42", related: true, namespaces })).toThrow(
+    "33 namespace patterns, more than 32",
+  );
   for (const subject of [{ user: "42" }, { conversationId: "chats/1" }])
-    expect(() => checkRequest({ ...subject, namespaces: ["{user}"] })).toThrow("needs related and a user");
+    expect(() => checkRequest({ ...subject, namespaces: ["{user}"] })).toThrow(
+      "a namespace pattern needs related and a user",
+    );
 });

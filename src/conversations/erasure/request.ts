@@ -74,32 +74,24 @@ export function checkRequest(request: ErasureRequest): void {
   checkReason(reason);
 }
 
+/** The texts do not name the field, because the command and HTTP call it `namespace`. */
 function checkNamespaces({ namespaces = [], related }: ErasureRequest): void {
+  const wrong = (value: string | undefined, text: string, remedy: string): LedgerError =>
+    invalid("namespaces", value, text, remedy);
   if (namespaces.length > 0 && related !== true)
-    throw wrongSubject(
-      "namespaces",
+    throw wrong(
       namespaces[0],
-      "needs related and a user",
-      "add related, or leave it out",
+      "a namespace pattern needs related and a user",
+      "add related, or leave the pattern out",
     );
   if (namespaces.length > namespacesMax) {
-    const fault = `has ${namespaces.length} patterns, more than ${namespacesMax}`;
-    throw wrongSubject(
-      "namespaces",
-      String(namespaces.length),
-      fault,
-      "use * for a label, or make several calls",
-    );
+    const text = `there are ${namespaces.length} namespace patterns, more than ${namespacesMax}`;
+    throw wrong(String(namespaces.length), text, "use * for a label, or make several calls");
   }
   for (const text of namespaces) {
     const pattern = parsePattern(text);
     if ("fault" in pattern)
-      throw wrongSubject(
-        "namespaces",
-        text,
-        `has the pattern ${quote(text)}, which ${pattern.fault}`,
-        pattern.remedy,
-      );
+      throw wrong(text, `the namespace pattern ${quote(text)} ${pattern.fault}`, pattern.remedy);
   }
 }
 
@@ -115,6 +107,9 @@ export async function withListedPrefix(port: ErasurePort, request: ErasureReques
 }
 
 function wrongSubject(field: string, value: string | undefined, fault: string, remedy: string): LedgerError {
-  const facts = { field, value: value?.slice(0, 64) ?? "", remedy };
-  return refused("ERASURE_SUBJECT_INVALID", `${field} ${fault}`, facts);
+  return invalid(field, value, `${field} ${fault}`, remedy);
+}
+
+function invalid(field: string, value: string | undefined, text: string, remedy: string): LedgerError {
+  return refused("ERASURE_SUBJECT_INVALID", text, { field, value: value?.slice(0, 64) ?? "", remedy });
 }

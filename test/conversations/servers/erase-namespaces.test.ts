@@ -189,5 +189,8 @@ test("a wrong pattern is refused with its field, value and remedy", async () => 
     expect.stringMatching(/^(?=.*"namespaces")(?=.*users\/\{id\})(?=.*use \{user\})/s),
   ]);
   const args = ["erase", "--user", "1", "--related", "--namespace", "users"];
-  expect(await cli(url, args)).toMatchObject({ code: 2, err: expect.stringContaining("lacks {user}") });
+  expect(await cli(url, args)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('the namespace pattern "users" lacks {user}'),
+  });
 });
