@@ -2,41 +2,22 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { digestOf } from "../../src/conversations/erasure/halves/note.ts";
-import { startMarkExpiry } from "../../src/conversations/erasure/late/mark-expiry.ts";
 import { MarkFollower } from "../../src/conversations/erasure/late/mark-follower.ts";
 import { type MarkParts, MarkStore } from "../../src/conversations/erasure/late/mark-store.ts";
 import { lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
-import { dayMs } from "../../src/core/time-text.ts";
 import { entryDamaged } from "../../src/ledger/data-loss.ts";
 import { Seal } from "../../src/own-contexts/seal.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
 import { patienceMs } from "../support/until.ts";
+import { expireMarks, markPartsOf } from "./expiring-marks.ts";
 import { Shop, spanOf } from "./late-turns.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
 afterAll(() => server[Symbol.asyncDispose]());
 
-const parts = await (async (): Promise<MarkParts> => {
-  using of = spyOn(MarkFollower, "of");
-  await new Shop(server.url).forget("nobody");
-  return of.mock.calls[0]?.[0] as MarkParts;
-})();
-
-/** Lets the job run once, so many days from now. */
-async function expireAfter(days: number): Promise<void> {
-  const { promise: hasRun, resolve } = Promise.withResolvers<void>();
-  const callbacks: (() => void)[] = [];
-  const clock = {
-    nowNs: () => BigInt(Date.now() + days * dayMs) * 1_000_000n,
-    after: (_: number, callback: () => void) => (callbacks.push(callback) > 1 && resolve(), () => {}),
-  };
-  const job = startMarkExpiry({ ...parts, clock, notices: { raise() {}, clear() {} } });
-  callbacks[0]?.();
-  await hasRun;
-  await job.stop();
-}
+const parts = await markPartsOf(new Shop(server.url));
 
 async function marksOf({ client }: Shop): Promise<unknown[]> {
   return await Array.fromAsync(client.get(lateContextId, { key: "mark" }), (entry) => entry.json());
@@ -46,9 +27,9 @@ test("marks are JSON, like the other entries that a follower of all contexts get
   const shop = new Shop(server.url);
   for (const user of ["u1", "u2"]) {
     await shop.forget(user);
-    await expireAfter(7);
+    await expireMarks(parts, 7);
     expect(await marksOf(shop)).not.toEqual([]);
-    await expireAfter(9);
+    await expireMarks(parts, 9);
     expect(await marksOf(shop)).toEqual([]);
   }
 });
@@ -60,7 +41,7 @@ test("a doubt outlasts the marks, unless the trace has turned out to be another 
   const children = [spanOf("mine", { chat: "b" }, open), spanOf("theirs", { chat: "b" }, settled)];
   await shop.forget("u3", `otel/${shop.name}/`);
   await shop.export(...children, settled);
-  await expireAfter(9);
+  await expireMarks(parts, 9);
   const leads = await new MarkStore(parts).leadsOf(digestOf("u3"));
   expect(leads).toMatchObject([{ role: "trace", contextId: `otel/traces/${open.traceId}` }]);
 });

@@ -10,6 +10,7 @@ import { lateContextId } from "../../../src/core/own-contexts.ts";
 import { dayMs } from "../../../src/core/time-text.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { patienceMs } from "../../support/until.ts";
+import { expireMarks, markPartsOf } from "../../conversations/expiring-marks.ts";
 import { type Report, Shop, spanOf } from "../../conversations/late-turns.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -71,14 +72,16 @@ test.each([
 
 test("marks expire and are erased, but not the lead to a thread that was stored again", async () => {
   const shop = newShop();
+  const parts = await markPartsOf(shop);
   await turn(shop, "firstword", "u9");
   const old = spanOf("oldword", { user: "u9" });
   await turn(shop, "secondword", undefined, () => shop.forget("u9"));
   setSystemTime(Date.now() + markLifetimeMs + 2 * dayMs);
   await shop.export(old);
   expect(await shop.having("oldword")).toEqual(["oldword"]);
-  expect(await client.last(lateContextId, { key: "mark" })).toEqual([]);
   setSystemTime();
+  await expireMarks(parts, 9);
+  expect(await client.last(lateContextId, { key: "mark" })).toEqual([]);
   await shop.forget("u9");
   expect(await shop.having("firstword")).toEqual([]);
 });

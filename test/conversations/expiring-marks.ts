@@ -1,0 +1,32 @@
+/**
+ * Runs the expiry of the marks of a server in this process.
+ *
+ * @module
+ */
+
+import { spyOn } from "bun:test";
+import { startMarkExpiry } from "../../src/conversations/erasure/late/mark-expiry.ts";
+import { MarkFollower } from "../../src/conversations/erasure/late/mark-follower.ts";
+import type { MarkParts } from "../../src/conversations/erasure/late/mark-store.ts";
+import { dayMs } from "../../src/core/time-text.ts";
+import type { Shop } from "./late-turns.ts";
+
+export async function markPartsOf(shop: Shop): Promise<MarkParts> {
+  using of = spyOn(MarkFollower, "of");
+  await shop.forget("nobody");
+  return of.mock.calls[0]?.[0] as MarkParts;
+}
+
+/** Lets the job run once, so many days from now. */
+export async function expireMarks(parts: MarkParts, days: number): Promise<void> {
+  const { promise: hasRun, resolve } = Promise.withResolvers<void>();
+  const callbacks: (() => void)[] = [];
+  const clock = {
+    nowNs: () => BigInt(Date.now() + days * dayMs) * 1_000_000n,
+    after: (_: number, callback: () => void) => (callbacks.push(callback) > 1 && resolve(), () => {}),
+  };
+  const job = startMarkExpiry({ ...parts, clock, notices: { raise() {}, clear() {} } });
+  callbacks[0]?.();
+  await hasRun;
+  await job.stop();
+}
