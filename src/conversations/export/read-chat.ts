@@ -49,7 +49,9 @@ export async function readChat(
       bytes: reader.options.bytes - keptBytes,
       apart: conversationSegmentOf(plan.id),
     });
-    const traces = await Array.fromAsync(tracedContextsOf(plan), (contextId) => reads.trace(contextId));
+    const traces = await Array.fromAsync(tracedContextsOf(plan), async (contextId) =>
+      withPlannedConversation(await reads.trace(contextId), plan),
+    );
     const own = [
       ...(plan.source === "otel" ? [] : await storedHalfOf(reads, plan, subject)),
       ...(traces.length === 0 ? [] : [await tracedHalfOf(reader, plan.id, traces)]),
@@ -71,6 +73,13 @@ function tracedContextsOf({ id, source, parts }: Plan): Set<string> {
     role === "trace" || (source === "otel" && (contextId === id || role === "service"));
   const traced = parts.filter((part) => hasRecords(part) && part.isWithheld !== true);
   return new Set(traced.map(({ contextId }) => contextId).reverse());
+}
+
+/** A batch's root may be the only span that names the conversation, and is not read if it is common to several users. */
+function withPlannedConversation(trace: ReadTrace, { id, parts }: Plan): ReadTrace {
+  if (parts.some(({ contextId, ranges }) => contextId === trace.contextId && ranges !== undefined))
+    for (const span of trace.spans) span.conversation ??= conversationSegmentOf(id);
+  return trace;
 }
 
 async function tracedHalfOf(
