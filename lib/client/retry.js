@@ -16,7 +16,8 @@ export async function withRetries(policy, signal, call) {
     let limited = 0;
     const failover = failoverOf(policy, timeoutMs);
     for (let attempt = 1;; attempt += 1) {
-        const beganMs = performance.now();
+        // Appends of one turn are sent together only if their limits are equal.
+        const beganMs = attempt === 1 ? firstMs : performance.now();
         const giveUpMs = firstMs + timeoutMs;
         try {
             const leftMs = Math.max(1, Math.ceil(giveUpMs - beganMs));

@@ -26,6 +26,15 @@ test("withRetries() gives each attempt what is left of the time, and tells why t
   expect([limits[0], (limits.at(-1) ?? 100) < 60]).toEqual([100, true]);
 });
 
+test("withRetries() gives the first attempt all the time, even if the process is held up", async () => {
+  let nowMs = 0;
+  using _ = spyOn(performance, "now").mockImplementation(() => (nowMs += 5));
+  const limit = await withRetries({ ...policy, timeoutMs: 100 }, undefined, (given) =>
+    Promise.resolve(given),
+  );
+  expect(limit).toEqual({ timeoutMs: 100 });
+});
+
 test("withRetries() does without a limit unless one is given", async () => {
   let attempts = 0;
   const answer = await withRetries(policy, undefined, async (limit) => {
