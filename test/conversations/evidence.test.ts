@@ -22,7 +22,9 @@ import { withRepeats } from "../support/release-tier.ts";
 import { savedText } from "../support/saved-text.ts";
 import { cli, storeRecording, storeSession, storeTraces, subagentOf, verify } from "./evidence-data.ts";
 
-const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
+// A context that the log has taken meanwhile is signed at that size, and not at its newest.
+const server = await startInProcessServer(workerUrl, { logIntervalMs: "3600000" });
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const client = createLedgerClient({ url });
