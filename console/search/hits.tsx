@@ -4,7 +4,7 @@ import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
 import { frameworkOf } from "../../src/conversations/formats/recognise.ts";
 import { parseCauses, parseReference } from "../../src/core/causes.ts";
 import { authorMetadataName, causesMetadataName } from "../../src/core/entry.ts";
-import type { StepFields } from "../../src/search/documents/step-fields.ts";
+import type { StepFields } from "../../src/search/steps/step-field-names.ts";
 import { parseQueryText } from "../../src/search/text/query-text.ts";
 import { duration } from "../payload/spans.ts";
 import { count } from "../shell/format.ts";

@@ -13,7 +13,7 @@ import { asObject, firstText, isJsonObject } from "../core/json-values.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { utf8Length } from "../core/utf8.ts";
-import type { LateRecordParts } from "../otel/late-records.ts";
+import type { LateRecordParts } from "../erasure/late-record-parts.ts";
 import { segmentOf } from "../otel/layout.ts";
 import { servicesUnder } from "../otel/services.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";

@@ -20,20 +20,14 @@ import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { utf8Length } from "../core/utf8.ts";
-import type { Erasures } from "../erasure/erasures.ts";
-import { getDefaults, type GetRequest, type LedgerApi } from "../ledger/ledger-api.ts";
+import type { LateRecordParts } from "../erasure/late-record-parts.ts";
+import { getDefaults, type GetRequest } from "../ledger/ledger-api.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
 import { type ErasedSpans, LateTurns } from "./late-turns.ts";
 import type { Destination, Item } from "./layout.ts";
 import { batchesOf, entriesOf, runsOf } from "./runs.ts";
 import { servicesUnder } from "./services.ts";
-
-export interface LateRecordParts {
-  /** Unguarded, because the token of an exporter may only append. */
-  readonly ledger: Pick<LedgerApi, "get" | "list" | "append" | "appendBatch">;
-  readonly erasures: Pick<Erasures, "erase">;
-}
 
 /** An entry that a request has added. */
 export interface Written {

@@ -13,6 +13,7 @@ import type { ConversationCall } from "../conversations/scan-reader.ts";
 import { decimalText } from "../core/decimal.ts";
 import { isAddedUpByServer, type Totals } from "../core/tally.ts";
 import { vectorFromBytes } from "../core/vector.ts";
+import type { LateRecordParts } from "../erasure/late-record-parts.ts";
 import { LinkState as LinkStateMessage } from "../gen/converge/ledger/v1/causes_pb.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
@@ -25,7 +26,6 @@ import {
   type Totals as TotalsMessage,
   TotalsSchema,
 } from "../gen/converge/ledger/v1/search_pb.ts";
-import type { LateRecordParts } from "../otel/late-records.ts";
 import type { Prices } from "../prices/prices.ts";
 import type { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
 import type { ScanPool } from "../search/scan/scan-pool.ts";

@@ -7,8 +7,8 @@
 import type { Entry } from "../core/entry.ts";
 import type { Vector } from "../core/vector.ts";
 import type { StoredEntry } from "../ledger/store-port.ts";
-import type { StepFields } from "./documents/step-fields.ts";
 import type { Selection } from "./selection.ts";
+import type { StepFields } from "./steps/step-field-names.ts";
 
 export interface SearchRequest {
   readonly selection: Selection;

@@ -29,11 +29,11 @@ import { cosignedMessage, timeBytes } from "../proofs/tlog/cosignature.ts";
 import { type HashedOrigin, parseHashedOrigin } from "../proofs/tlog/hashed-origin.ts";
 import { formatNote, type Note, parseNote } from "../proofs/tlog/signed-note.ts";
 import { formatVerifierKey, keyIdOf, keyTypes, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
-import type { WitnessAnswer } from "../rpc/http/witness-routes.ts";
 import { KeyedSerialQueue } from "../tasks/serial.ts";
 import { ContextStates } from "./context-states.ts";
 import { keyFile, type WitnessFiles } from "./files.ts";
 import { witnessLines } from "./metrics.ts";
+import type { WitnessAnswer } from "./witness-answer.ts";
 import type { WitnessedLogs } from "./witnessed-logs.ts";
 
 export interface WitnessParts {

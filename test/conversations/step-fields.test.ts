@@ -9,7 +9,7 @@ import { conversationIdOf } from "../../src/conversations/members.ts";
 import { readConversation } from "../../src/conversations/read-conversation.ts";
 import { stepsOf } from "../../src/conversations/steps.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
-import { stepFieldNames } from "../../src/search/documents/step-fields.ts";
+import { stepFieldNames } from "../../src/search/steps/step-field-names.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send, spanIdOf } from "../console/recorded-traces.ts";
 import { allRecordings, readRecording } from "../console/recording.ts";

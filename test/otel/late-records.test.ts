@@ -1,9 +1,9 @@
 import { beforeEach, expect, spyOn, test } from "bun:test";
 import { entryOf, retentionAuthor } from "../../src/core/erasure.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
+import type { LateRecordParts } from "../../src/erasure/late-record-parts.ts";
 import { getDefaults, type LedgerApi } from "../../src/ledger/ledger-api.ts";
 import type { Ledger } from "../../src/ledger/ledger.ts";
-import type { LateRecordParts } from "../../src/otel/late-records.ts";
 import { createReceiver } from "../../src/otel/receive.ts";
 import { attributes, line, logsOf, newId, span, spansOf } from "../adapters/otel/requests.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";

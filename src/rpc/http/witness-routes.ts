@@ -7,14 +7,9 @@
 import { limits } from "../../core/limits.ts";
 import { textIfUtf8 } from "../../core/utf8.ts";
 import { sizeType } from "../../proofs/tlog/add-checkpoint.ts";
+import type { WitnessAnswer } from "../../witness/witness-answer.ts";
 import { announcedLength, type BodyReader, letPass } from "./received-body.ts";
 import { plainText } from "./refusals.ts";
-
-export interface WitnessAnswer {
-  readonly status: number;
-  /** One line, without its end. */
-  readonly text: string;
-}
 
 export interface WitnessDoors {
   /** Set if this node is a witness. */

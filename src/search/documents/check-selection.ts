@@ -3,11 +3,12 @@ import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { readCause } from "../../json-lines/line-causes.ts";
 import type { Selection } from "../selection.ts";
+import { stepFieldNames } from "../steps/step-field-names.ts";
 import { parseQueryText } from "../text/query-text.ts";
 import { documentLimits } from "../../core/document-limits.ts";
 import { canonicalNumber } from "./numbers.ts";
 import { spanFieldNames } from "../../conversations/formats/otel/span-fields.ts";
-import { isStepField, stepFieldNames, stepValues } from "./step-fields.ts";
+import { isStepField, stepValues } from "./step-fields.ts";
 
 export const filterLimits = {
   filtersMax: 16,

@@ -6,35 +6,10 @@
 
 import type { FieldFilter, Selection } from "../selection.ts";
 
-export const stepFieldNames = [
-  "step.conversation",
-  "step.user",
-  "step.source",
-  "step.kind",
-  "step.status",
-  "step.tool",
-  "step.model",
-  "step.agent",
-  "step.input_tokens",
-  "step.output_tokens",
-  "step.cached_tokens",
-  "step.cache_write_tokens",
-  "step.reasoning_tokens",
-  "step.total_tokens",
-  "step.cost",
-  "step.spend",
-  "step.time",
-  "step.duration_ms",
-  "step.error",
-] as const;
-
 export const stepValues: ReadonlyMap<string, readonly string[]> = new Map([
   ["step.kind", ["user", "model", "tool", "retrieval", "run"]],
   ["step.status", ["error", "ok", "pending", "rejected"]],
 ]);
-
-/** A step lacks the fields that its source does not report. */
-export type StepFields = Readonly<Record<string, string>>;
 
 export function isStepField(name: string): boolean {
   return name.startsWith("step.");

@@ -10,7 +10,7 @@ import { stepsOf } from "../../conversations/steps.ts";
 import type { Entry } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { beginningOf } from "../documents/gist.ts";
-import type { StepFields } from "../documents/step-fields.ts";
+import type { StepFields } from "./step-field-names.ts";
 
 const payloadBytesMax = 64 * 1024;
 

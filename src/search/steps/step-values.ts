@@ -7,7 +7,7 @@
 import type { Row } from "../../catalog/row.ts";
 import { noUser } from "../../conversations/message.ts";
 import { type Pricer, roundedCost } from "../../prices/pricer.ts";
-import { type StepFields, stepFieldNames } from "../documents/step-fields.ts";
+import { type StepFields, stepFieldNames } from "./step-field-names.ts";
 import type { StepRow } from "./step-rows.ts";
 
 /** The values that all steps of a conversation share. */

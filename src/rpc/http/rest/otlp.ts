@@ -10,8 +10,8 @@ import type { Pass } from "../../../access/pass.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import type { Log } from "../../../core/log.ts";
 import { withoutControls } from "../../../core/utf8.ts";
+import type { LateRecordParts } from "../../../erasure/late-record-parts.ts";
 import { StatusSchema } from "../../../gen/google/rpc/status_pb.ts";
-import type { LateRecordParts } from "../../../otel/late-records.ts";
 import { toConnectError } from "../../connect-error.ts";
 import { problem } from "./answers.ts";
 

@@ -1,0 +1,9 @@
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { Erasures } from "./erasures.ts";
+
+/** The parts with which a receiver keeps out records that arrive after an erasure. */
+export interface LateRecordParts {
+  /** Unguarded, because the token of an exporter may only append. */
+  readonly ledger: Pick<LedgerApi, "get" | "list" | "append" | "appendBatch">;
+  readonly erasures: Pick<Erasures, "erase">;
+}
