@@ -17,7 +17,7 @@ export interface WasmModule {
 
 export const wasmModules: readonly WasmModule[] = [
   { entry: "module.ts", output: "src/hash/core-bytes.ts" },
-  { entry: "vectors.ts", output: "src/search/segments/query/vector-kernel-bytes.ts" },
+  { entry: "vectors.ts", output: "src/indexes/search/segments/query/vector-kernel-bytes.ts" },
 ];
 const sources = [`${projectRoot}/wasm`, `${projectRoot}/scripts/wasm.ts`];
 

@@ -11,21 +11,21 @@ import { ownCommand, processIo } from "./cli/cli-io.ts";
 import { runCli } from "./cli/cli.ts";
 import { readSettingsFile } from "./cli/options.ts";
 import type { Tools } from "./cli/tools.ts";
-import { ConfigError, formatHostPort, portFlag, type Resolved, type ServerConfig } from "./config.ts";
+import { ConfigError, formatHostPort, portFlag, type Resolved, type ServerConfig } from "./system/config.ts";
 import { asError } from "./core/errors.ts";
 import type { Hasher } from "./core/hasher.ts";
 import type { Log } from "./core/log.ts";
 import { memoryBytesMin } from "./core/memory-shares.ts";
 import { withoutPassword } from "./core/postgres-url.ts";
-import type { DemoOptions } from "./demo/demo.ts";
-import type { OpenStore } from "./ledger/store-port.ts";
-import type { LocalMemory } from "./mcp/local-memory.ts";
+import type { DemoOptions } from "./server/demo/demo.ts";
+import type { OpenStore } from "./record/ledger/store-port.ts";
+import type { LocalMemory } from "./api/mcp/local-memory.ts";
 import { NoticeBoard } from "./server/notice-board.ts";
 import type { Server, ServerOptions } from "./server/server.ts";
-import { dataPaths } from "./store/data-directory.ts";
-import type { Postgres, PostgresOptions } from "./store/postgres/postgres-store.ts";
-import { openSqliteStore } from "./store/sqlite-store.ts";
-import type { Within } from "./supervisor/spec.ts";
+import { dataPaths } from "./record/store/data-directory.ts";
+import type { Postgres, PostgresOptions } from "./record/store/postgres/postgres-store.ts";
+import { openSqliteStore } from "./record/store/sqlite-store.ts";
+import type { Within } from "./system/supervisor/spec.ts";
 import { keepWithinMemory } from "./system/keep-within-memory.ts";
 import { endWithLauncher } from "./system/launcher.ts";
 import { createLog, lineOutput, logStyle } from "./system/log.ts";
@@ -49,17 +49,17 @@ function tools(): Tools {
     localMemory,
     loadHasher,
     async *verifyData(directory) {
-      const { verifyData } = await import("./damage/verify-data.ts");
+      const { verifyData } = await import("./record/damage/verify-data.ts");
       yield* verifyData(directory, await loadHasher());
     },
     async *verifyDatabase(url, passwordFile) {
-      const { verifyStore } = await import("./damage/verify-data.ts");
+      const { verifyStore } = await import("./record/damage/verify-data.ts");
       await using store = await (await postgresAt(url, passwordFile, { mayCreate: false })).open();
       yield* verifyStore(store, await loadHasher());
     },
     storeAccess,
     async copy(request) {
-      const { copyLedger } = await import("./copy/copy-ledger.ts");
+      const { copyLedger } = await import("./record/copy/copy-ledger.ts");
       return await copyLedger(request, storeAccess(request.passwordFile), await loadHasher());
     },
     async changeKeys(config, change) {
@@ -81,7 +81,7 @@ async function postgresAt(
   passwordFile: string | undefined,
   use: PostgresUse,
 ): Promise<Postgres> {
-  const { Postgres } = await import("./store/postgres/postgres-store.ts");
+  const { Postgres } = await import("./record/store/postgres/postgres-store.ts");
   return new Postgres({ ...use, address: { url, passwordFile, env: process.env } });
 }
 
@@ -126,7 +126,7 @@ async function demo(options: DemoOptions): Promise<void> {
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const)
     process.on(signal, () => (stopping.signal.aborted ? process.exit(1) : stopping.abort()));
-  const { runDemo } = await import("./demo/demo.ts");
+  const { runDemo } = await import("./server/demo/demo.ts");
   await runDemo(options, {
     start(config, clock) {
       const log = createProcessLog(config);
@@ -139,7 +139,7 @@ async function demo(options: DemoOptions): Promise<void> {
 
 async function localMemory(): Promise<LocalMemory> {
   const [{ LocalMemory }, { memoryConfig }] = await Promise.all([
-    import("./mcp/local-memory.ts"),
+    import("./api/mcp/local-memory.ts"),
     import("./server/memory-settings.ts"),
   ]);
   const directory = memoryDirectory();

@@ -8,7 +8,7 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { WhyResult } from "../../src/client/why.ts";
-import { ConversationLinks } from "../../src/conversations/links.ts";
+import { ConversationLinks } from "../../src/answers/causes/links.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { partsOf, type Row, traceOf } from "../context/rows.ts";
 import type { TranscriptState } from "../context/transcript.ts";

@@ -7,8 +7,8 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { TranscriptMessage } from "../../src/client/conversations.ts";
-import { type Message, type Part, type ToolCall, toolDurationOf } from "../../src/conversations/message.ts";
-import { messagesOfTurn, type Turn, turnOf } from "../../src/conversations/turns.ts";
+import { type Message, type Part, type ToolCall, toolDurationOf } from "../../src/readers/message.ts";
+import { messagesOfTurn, type Turn, turnOf } from "../../src/readers/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { Content, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";

@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { isFailure } from "../../src/conversations/turns.ts";
+import { isFailure } from "../../src/readers/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type Place, placeOf } from "../context/place.ts";

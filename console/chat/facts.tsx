@@ -7,7 +7,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
-import { isFailure } from "../../src/conversations/turns.ts";
+import { isFailure } from "../../src/readers/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { spendNote } from "../../src/core/money.ts";
 import { traceOf } from "../context/rows.ts";

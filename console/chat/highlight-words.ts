@@ -1,4 +1,4 @@
-import { visitWords } from "../../src/search/text/words.ts";
+import { visitWords } from "../../src/indexes/search/text/words.ts";
 import { termsOf } from "../context/place.ts";
 
 const rangesMax = 200;

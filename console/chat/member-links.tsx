@@ -6,9 +6,9 @@
 
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import { clientPort } from "../../src/conversations/client-port.ts";
-import type { ConversationPort, Member } from "../../src/conversations/conversation.ts";
-import { conversationIdOf, membersOf } from "../../src/conversations/members.ts";
+import { clientPort } from "../../src/readers/client-port.ts";
+import type { ConversationPort, Member } from "../../src/readers/conversation.ts";
+import { conversationIdOf, membersOf } from "../../src/readers/members.ts";
 import { type Loaded, useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";

@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { transcriptText } from "../../src/conversations/transcript-text.ts";
+import { transcriptText } from "../../src/readers/transcript-text.ts";
 import { findTraces } from "../context/find-traces.ts";
 import { Export, linkTo, type ToolProps } from "../context/tools.tsx";
 import { ConversationEvidence } from "../proof/conversation-evidence.tsx";

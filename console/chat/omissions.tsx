@@ -5,7 +5,7 @@
  */
 
 import type { JSX } from "preact";
-import type { Caveat } from "../../src/conversations/caveat.ts";
+import type { Caveat } from "../../src/readers/caveat.ts";
 import type { Traced, TranscriptState } from "../context/transcript.ts";
 import { count, counted } from "../shell/format.ts";
 

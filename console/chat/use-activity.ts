@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Message } from "../../src/conversations/message.ts";
+import type { Message } from "../../src/readers/message.ts";
 import { dateOf } from "../shell/format.ts";
 
 export interface Activity {

@@ -1,7 +1,7 @@
 import { useRef, useState } from "preact/hooks";
 import { readFailure } from "../../src/client/failure.ts";
 import type { Feedback, FeedbackOptions } from "../../src/client/feedback.ts";
-import { feedbackContextOf } from "../../src/feedback/contexts.ts";
+import { feedbackContextOf } from "../../src/readers/feedback/contexts.ts";
 import type { TranscriptState } from "../context/transcript.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger, may } from "../shell/server.ts";

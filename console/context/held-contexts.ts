@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ConversationPort } from "../../src/conversations/conversation.ts";
+import type { ConversationPort } from "../../src/readers/conversation.ts";
 import { erasesMetadataName } from "../../src/core/erasure.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { clientPort } from "../../src/conversations/client-port.ts";
-import { conversationIdOf } from "../../src/conversations/members.ts";
+import { clientPort } from "../../src/readers/client-port.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem } from "../shell/parts.tsx";
 import { address, contextLink, go, parameter } from "../shell/router.ts";

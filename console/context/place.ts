@@ -6,8 +6,8 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { visitWords } from "../../src/search/text/words.ts";
-import type { Part } from "../../src/conversations/message.ts";
+import { visitWords } from "../../src/indexes/search/text/words.ts";
+import type { Part } from "../../src/readers/message.ts";
 import { partsOf, type Row, textsOf } from "./rows.ts";
 import { textMatcher } from "./stretch.ts";
 

@@ -5,8 +5,8 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Message, Part } from "../../src/conversations/message.ts";
-import { messagesOfTurn, type Turn, turnsOf } from "../../src/conversations/turns.ts";
+import type { Message, Part } from "../../src/readers/message.ts";
+import { messagesOfTurn, type Turn, turnsOf } from "../../src/readers/turns.ts";
 import { type Filter, matcher, textMatcher } from "./stretch.ts";
 import type { TranscriptState } from "./transcript.ts";
 

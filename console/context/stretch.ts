@@ -4,7 +4,7 @@
  * @module
  */
 
-import { sizeOf } from "../../src/conversations/entry-size.ts";
+import { sizeOf } from "../../src/readers/entry-size.ts";
 import { readFailure } from "../../src/client/failure.ts";
 import type { PageRange } from "../../src/client/read-pages.ts";
 import { SearchedText, spellingsOf } from "../../src/core/text-search.ts";

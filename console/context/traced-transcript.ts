@@ -6,9 +6,9 @@
  */
 
 import { signal } from "@preact/signals";
-import type { ConversationPort } from "../../src/conversations/conversation.ts";
-import { conversationIdOf } from "../../src/conversations/members.ts";
-import { joinedChat, readHalves } from "../../src/conversations/twins/chat.ts";
+import type { ConversationPort } from "../../src/readers/conversation.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
+import { joinedChat, readHalves } from "../../src/readers/twins/chat.ts";
 import { HeldContexts } from "./held-contexts.ts";
 import type { TranscriptState } from "./transcript.ts";
 

@@ -5,15 +5,15 @@
  */
 
 import { signal } from "@preact/signals";
-import type { Conversation as WholeConversation } from "../../src/conversations/conversation.ts";
-import { sizeOf } from "../../src/conversations/entry-size.ts";
+import type { Conversation as WholeConversation } from "../../src/readers/conversation.ts";
+import { sizeOf } from "../../src/readers/entry-size.ts";
 import { erasesMetadataName } from "../../src/core/erasure.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type {
   Conversation,
   ConversationReader as Reader,
-} from "../../src/conversations/formats/conversation-reader.ts";
+} from "../../src/readers/formats/conversation-reader.ts";
 import { type Bound, type Get, type Range, readStretch, walk } from "./stretch.ts";
 
 export interface TranscriptSource {

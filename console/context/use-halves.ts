@@ -1,4 +1,4 @@
-import type { ConversationSource } from "../../src/conversations/conversation.ts";
+import type { ConversationSource } from "../../src/readers/conversation.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";
 

@@ -1,9 +1,9 @@
 import { useMemo } from "preact/hooks";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { ConversationSource } from "../../src/conversations/conversation.ts";
-import { pointedTrace } from "../../src/conversations/formats/otel/pointers.ts";
-import { formatOf } from "../../src/conversations/formats/recognise.ts";
-import { partListIn } from "../../src/conversations/formats/split-value.ts";
+import type { ConversationSource } from "../../src/readers/conversation.ts";
+import { pointedTrace } from "../../src/readers/formats/otel/pointers.ts";
+import { formatOf } from "../../src/readers/formats/recognise.ts";
+import { partListIn } from "../../src/readers/formats/split-value.ts";
 import { isTrace } from "../payload/reading.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";

@@ -1,9 +1,9 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
-import { clientPort } from "../../src/conversations/client-port.ts";
-import type { ConversationSource } from "../../src/conversations/conversation.ts";
-import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
-import { readerOf } from "../../src/conversations/formats/recognise.ts";
+import { clientPort } from "../../src/readers/client-port.ts";
+import type { ConversationSource } from "../../src/readers/conversation.ts";
+import { readLimits } from "../../src/readers/formats/conversation-reader.ts";
+import { readerOf } from "../../src/readers/formats/recognise.ts";
 import { hasMarkdown, loadParser } from "../markdown/markdown.tsx";
 import { explain, ledger } from "../shell/server.ts";
 import type { Feed } from "./feed.ts";

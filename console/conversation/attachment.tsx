@@ -5,7 +5,7 @@ import { shortened } from "../../src/core/json-view.ts";
 import { imageFormatOf } from "../payload/reading.ts";
 import { size } from "../shell/format.ts";
 import { Badge, Text } from "../shell/parts.tsx";
-import type { Attachment } from "../../src/conversations/message.ts";
+import type { Attachment } from "../../src/readers/message.ts";
 
 /** An image is shown only if the message holds its bytes. */
 export function Attached({

@@ -3,9 +3,9 @@ import { useMemo } from "preact/hooks";
 import { Paged } from "../payload/bounded.tsx";
 import { shortened } from "../../src/core/json-view.ts";
 import { type Parent, Text } from "../shell/parts.tsx";
-import type { Message } from "../../src/conversations/message.ts";
+import type { Message } from "../../src/readers/message.ts";
 import { TurnView } from "./turn.tsx";
-import { turnsOf } from "../../src/conversations/turns.ts";
+import { turnsOf } from "../../src/readers/turns.ts";
 
 /** Messages in their order, oldest first, `step` at a time. */
 export function Messages({

@@ -13,8 +13,8 @@ import { Branch } from "../payload/tree.tsx";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Attached } from "./attachment.tsx";
-import type { Part, ToolCall, ToolResult } from "../../src/conversations/message.ts";
-import type { Turn } from "../../src/conversations/turns.ts";
+import type { Part, ToolCall, ToolResult } from "../../src/readers/message.ts";
+import type { Turn } from "../../src/readers/turns.ts";
 import { ToolSides } from "./value.tsx";
 
 const partsStep = 30;

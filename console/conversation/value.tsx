@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { ToolCall, ToolResult } from "../../src/conversations/message.ts";
+import type { ToolCall, ToolResult } from "../../src/readers/message.ts";
 import type { Json } from "../../src/core/json-view.ts";
 import { hasMembers, lineOf, membersOf, unquoted } from "../payload/json.ts";
 import { Branch, Tree } from "../payload/tree.tsx";

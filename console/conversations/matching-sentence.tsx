@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { parseQueryText } from "../../src/search/text/query-text.ts";
+import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
 import { plainLine } from "../home/plain-line.ts";
 import { markedPieces } from "../search/marks.ts";
 import { Text } from "../shell/parts.tsx";

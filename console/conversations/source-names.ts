@@ -1,4 +1,4 @@
-import type { ConversationSource } from "../../src/conversations/conversation.ts";
+import type { ConversationSource } from "../../src/readers/conversation.ts";
 
 const sourceNames: Readonly<Record<string, string>> = {
   langgraph: "LangGraph",

@@ -10,7 +10,7 @@ import { checkQuorum } from "../../src/client/cosigners.ts";
 import type { Hasher } from "../../src/core/hasher.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { cosignaturesOf } from "../../src/proofs/tlog/cosignature.ts";
+import { cosignaturesOf } from "../../src/core/tlog/cosignature.ts";
 import {
   type EvidenceMismatch,
   formatEvidence,
@@ -18,12 +18,12 @@ import {
   type OpenedEvidence,
   openEvidence,
   parseEvidence,
-} from "../../src/proofs/tlog/evidence.ts";
-import { openTwoSteps } from "../../src/proofs/tlog/open-two-steps.ts";
-import { parsePolicy } from "../../src/proofs/tlog/policy.ts";
-import { parseNote } from "../../src/proofs/tlog/signed-note.ts";
-import { parseTwoSteps } from "../../src/proofs/tlog/two-steps.ts";
-import { parseVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+} from "../../src/core/tlog/evidence.ts";
+import { openTwoSteps } from "../../src/core/tlog/open-two-steps.ts";
+import { parsePolicy } from "../../src/core/tlog/policy.ts";
+import { parseNote } from "../../src/core/tlog/signed-note.ts";
+import { parseTwoSteps } from "../../src/core/tlog/two-steps.ts";
+import { parseVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import { isIntact } from "../proof/check-window.ts";
 import { pageHasher } from "../proof/hasher.ts";
 import { ledger } from "../shell/server.ts";

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import type { Sender, SenderLack } from "../../src/client/conversations.ts";
-import { lackHeadings } from "../../src/conversations/senders/lack-headings.ts";
+import { lackHeadings } from "../../src/answers/senders/lack-headings.ts";
 import { sourceName } from "../conversations/source-names.ts";
 import { useLive } from "../conversations/use-live.ts";
 import { Gaps } from "../home/gaps.tsx";

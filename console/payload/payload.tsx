@@ -9,7 +9,7 @@ import { useMemo, useState } from "preact/hooks";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { Messages } from "../conversation/messages.tsx";
-import { messagesIn } from "../../src/conversations/formats/plain/reader.ts";
+import { messagesIn } from "../../src/readers/formats/plain/reader.ts";
 import { save } from "../proof/save.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Hex, Picture } from "./binary.tsx";

@@ -7,8 +7,8 @@
 import { hex } from "../../src/core/hex.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Part } from "../../src/conversations/message.ts";
-import { messagesIn } from "../../src/conversations/formats/plain/reader.ts";
+import type { Part } from "../../src/readers/message.ts";
+import { messagesIn } from "../../src/readers/formats/plain/reader.ts";
 import { count, size } from "../shell/format.ts";
 import { isJson } from "./is-json.ts";
 import { shortened } from "../../src/core/json-view.ts";

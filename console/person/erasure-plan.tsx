@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import type { PlannedConversation, PlannedPart } from "../../src/client/erasure-report.ts";
-import { withoutUserTexts } from "../../src/conversations/erasure/without-user-text.ts";
+import { withoutUserTexts } from "../../src/answers/erasure/without-user-text.ts";
 import { counted } from "../shell/format.ts";
 import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Text } from "../shell/parts.tsx";

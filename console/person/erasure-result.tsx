@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { ErasureReport } from "../../src/client/erasure-report.ts";
-import { withoutUserTexts } from "../../src/conversations/erasure/without-user-text.ts";
+import { withoutUserTexts } from "../../src/answers/erasure/without-user-text.ts";
 import { counted } from "../shell/format.ts";
 import { Remarks, ShortList } from "../shell/lists.tsx";
 import { Problem } from "../shell/parts.tsx";

@@ -11,12 +11,12 @@ import type { Hasher } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { type Checkpoint, parseCheckpoint } from "../../src/proofs/tlog/checkpoint.ts";
-import { parseContextOrigin } from "../../src/proofs/tlog/origin.ts";
-import { matchKeys, parseNote } from "../../src/proofs/tlog/signed-note.ts";
-import type { VerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { type Checkpoint, parseCheckpoint } from "../../src/core/tlog/checkpoint.ts";
+import { parseContextOrigin } from "../../src/core/tlog/origin.ts";
+import { matchKeys, parseNote } from "../../src/core/tlog/signed-note.ts";
+import type { VerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import { count } from "../shell/format.ts";
-import { keysFor, signerOf } from "../../src/proofs/tlog/node-key.ts";
+import { keysFor, signerOf } from "../../src/core/tlog/node-key.ts";
 import { openTree, type SignedTree } from "./signed-tree.ts";
 import { Mismatch, type ProofState } from "./state.ts";
 

@@ -110,9 +110,9 @@ async function prepare(id: string, options: Attempt & Choices): Promise<Prepared
     throw new Error(
       `The file cannot be checked here: ${noWebCrypto}, or use converge-ledger prove --conversation.`,
     );
-  const { proveConversation } = await import("../../src/conversations/evidence/make.ts");
-  const { beyondPageLines } = await import("../../src/conversations/evidence/beyond-page.ts");
-  const { entryCountsOf } = await import("../../src/conversations/evidence/page.ts");
+  const { proveConversation } = await import("../../src/answers/evidence/make.ts");
+  const { beyondPageLines } = await import("../../src/answers/evidence/beyond-page.ts");
+  const { entryCountsOf } = await import("../../src/answers/evidence/page.ts");
   const made = await proveConversation(ledger, id, { ...options, hasher: await pageHasher() });
   const { text, reading, contexts, missing, keys } = made;
   const { all, withheld } = entryCountsOf(made);

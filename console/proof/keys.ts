@@ -1,6 +1,6 @@
 import type { Hasher } from "../../src/core/hasher.ts";
-import { signerOf } from "../../src/proofs/tlog/node-key.ts";
-import { formatVerifierKey, parseVerifierKey, type VerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { signerOf } from "../../src/core/tlog/node-key.ts";
+import { formatVerifierKey, parseVerifierKey, type VerifierKey } from "../../src/core/tlog/verifier-key.ts";
 
 export const keysMax = 100;
 

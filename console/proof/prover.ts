@@ -1,7 +1,7 @@
 import { readFailure } from "../../src/client/failure.ts";
 import { pause } from "../../src/client/pause.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { parseVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { parseVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import { checkWindow, isIntact, type WindowParts } from "./check-window.ts";
 import { pageHasher } from "./hasher.ts";
 import { Mismatch, type ProofState } from "./state.ts";

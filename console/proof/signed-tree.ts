@@ -1,8 +1,8 @@
 import { type Hash, hashBytes, type Hasher } from "../../src/core/hasher.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
-import { emptyRoot, rfc6962 } from "../../src/proofs/merkle/tree-profile.ts";
-import type { Checkpoint } from "../../src/proofs/tlog/checkpoint.ts";
-import { formatTilePath, tileWidth } from "../../src/proofs/tlog/tile-path.ts";
+import { emptyRoot, rfc6962 } from "../../src/core/merkle/tree-profile.ts";
+import type { Checkpoint } from "../../src/core/tlog/checkpoint.ts";
+import { formatTilePath, tileWidth } from "../../src/core/tlog/tile-path.ts";
 import { Mismatch } from "./state.ts";
 
 /** Everything that it returns is proven by the root. Rejects with Mismatch if a tile is not. */

@@ -7,7 +7,7 @@
 import { signal } from "@preact/signals";
 import { hex } from "../../src/core/hex.ts";
 import type { CheckpointMemory } from "./check-window.ts";
-import { signerOf } from "../../src/proofs/tlog/node-key.ts";
+import { signerOf } from "../../src/core/tlog/node-key.ts";
 import { keysMax } from "./keys.ts";
 
 const checkpointsMax = 500;

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import { parseVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { parseVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import { useAction, useLoaded } from "../shell/loading.ts";
 import { Problem, submitted, Text } from "../shell/parts.tsx";
 import { ledger } from "../shell/server.ts";

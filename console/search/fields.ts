@@ -7,9 +7,9 @@
 import type { SearchHit } from "../../src/client/search.ts";
 import type { Entry } from "../../src/core/entry.ts";
 import type { Entry as EntryMessage } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { stepValues } from "../../src/search/documents/step-fields.ts";
-import { indexedFieldsOf } from "../../src/search/documents/fields.ts";
-import { spanFieldsOf } from "../../src/conversations/formats/otel/span-fields.ts";
+import { stepValues } from "../../src/indexes/search/documents/step-fields.ts";
+import { indexedFieldsOf } from "../../src/indexes/search/documents/fields.ts";
+import { spanFieldsOf } from "../../src/readers/formats/otel/span-fields.ts";
 
 /** The values of each field. */
 export type Suggestions = ReadonlyMap<string, ReadonlySet<string>>;

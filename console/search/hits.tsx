@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
-import { frameworkOf } from "../../src/conversations/formats/recognise.ts";
+import { frameworkOf } from "../../src/readers/formats/recognise.ts";
 import { parseCauses, parseReference } from "../../src/core/causes.ts";
 import { authorMetadataName, causesMetadataName } from "../../src/core/entry.ts";
-import type { StepFields } from "../../src/search/steps/step-field-names.ts";
-import { parseQueryText } from "../../src/search/text/query-text.ts";
+import type { StepFields } from "../../src/readers/rows/step-field-names.ts";
+import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
 import { duration } from "../payload/spans.ts";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";

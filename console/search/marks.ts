@@ -4,7 +4,7 @@
  * @module
  */
 
-import { visitWords } from "../../src/search/text/words.ts";
+import { visitWords } from "../../src/indexes/search/text/words.ts";
 
 /** Returns the pieces of a text. Those at odd positions have one of the terms, which are `words` of `parseQueryText`. */
 export function markedPieces(text: string, terms: ReadonlySet<string>): string[] {

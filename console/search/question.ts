@@ -7,7 +7,7 @@
 
 import type { SelectionOptions } from "../../src/client/selection.ts";
 import { parseFilter, whereOf, type WrittenFilter } from "../../src/core/filter-text.ts";
-import { isStepField } from "../../src/search/documents/step-fields.ts";
+import { isStepField } from "../../src/indexes/search/documents/step-fields.ts";
 
 /** The values of each parameter. None is empty. */
 export type Question = ReadonlyMap<string, readonly string[]>;

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { SearchResult } from "../../src/client/search.ts";
-import { parseQueryText } from "../../src/search/text/query-text.ts";
+import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem } from "../shell/parts.tsx";
 import { address, searchLink } from "../shell/router.ts";

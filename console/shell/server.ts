@@ -19,7 +19,7 @@ export const caller = signal<WhoAmIResponse | undefined>(undefined);
 /** Set while the server wants a token: why the last one does not count, or empty. */
 export const tokenWanted = signal<string | undefined>(undefined);
 
-/** What src/console/smaller-client.ts leaves in the page. */
+/** What src/api/console/smaller-client.ts leaves in the page. */
 type Client = Omit<
   LedgerClient,
   "consume" | "groups" | "erase" | "compact" | "eraseValue" | "exportUser" | "watchAll" | "membership"

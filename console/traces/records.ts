@@ -13,14 +13,14 @@ import {
   objectAt,
   scalarText,
 } from "../../src/core/json-values.ts";
-import { fieldsOfSpan } from "../../src/conversations/formats/otel/span-fields.ts";
+import { fieldsOfSpan } from "../../src/readers/formats/otel/span-fields.ts";
 import {
   nanosecondsOf,
   recordIn,
   type TelemetryRecord,
-} from "../../src/conversations/formats/otel/telemetry-record.ts";
-import { parseJson } from "../../src/conversations/formats/values.ts";
-import { factsOf, type SpanFacts } from "../../src/conversations/formats/otel/span.ts";
+} from "../../src/readers/formats/otel/telemetry-record.ts";
+import { parseJson } from "../../src/readers/formats/values.ts";
+import { factsOf, type SpanFacts } from "../../src/readers/formats/otel/span.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { trimmed } from "../payload/json.ts";
 import { readingOf } from "../payload/reading.ts";

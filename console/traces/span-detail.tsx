@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { jsonOf } from "../../src/conversations/message.ts";
+import { jsonOf } from "../../src/readers/message.ts";
 import { Messages } from "../conversation/messages.tsx";
 import { Fold, LongText } from "../payload/bounded.tsx";
 import { duration } from "../payload/spans.ts";
@@ -14,7 +14,7 @@ import { conversationLink, entryLink, whyLink } from "../shell/router.ts";
 import { tracePrefixOf } from "./links.ts";
 import { Logs } from "./entry-lists.tsx";
 import { recordOf, type TraceLog, type TraceSpan } from "./records.ts";
-import { contentsOf, type Side } from "../../src/conversations/formats/otel/span-contents.ts";
+import { contentsOf, type Side } from "../../src/readers/formats/otel/span-contents.ts";
 
 interface DetailProps {
   readonly contextId: string;

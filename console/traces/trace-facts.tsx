@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { repeatingSpans } from "../../src/conversations/formats/otel/calls.ts";
+import { repeatingSpans } from "../../src/readers/formats/otel/calls.ts";
 import { duration } from "../payload/spans.ts";
 import { counted } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";

@@ -7,7 +7,7 @@
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { CountGroup } from "../../src/core/counts.ts";
 import { shortened } from "../../src/core/json-view.ts";
-import { nanosecondsOf } from "../../src/conversations/formats/otel/telemetry-record.ts";
+import { nanosecondsOf } from "../../src/readers/formats/otel/telemetry-record.ts";
 
 export interface TraceSummary {
   readonly contextId: string;

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
 import type { ProvenEvidence } from "../../src/client/evidence.ts";
 import { hex } from "../../src/core/hex.ts";
-import type { Words } from "../../src/proofs/tlog/in-words.ts";
-import { signerName } from "../../src/proofs/tlog/verifier-key.ts";
+import type { Words } from "../../src/core/tlog/in-words.ts";
+import { signerName } from "../../src/core/tlog/verifier-key.ts";
 import { Fact } from "../proof/facts.tsx";
 import { count } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";

@@ -1,7 +1,7 @@
 import type { AcceptedGeneration } from "../../src/client/accepted-generation.ts";
 import { parseReference } from "../../src/core/causes.ts";
 import { quote } from "../../src/core/errors.ts";
-import { parseDecimal } from "../../src/proofs/tlog/checkpoint.ts";
+import { parseDecimal } from "../../src/core/tlog/checkpoint.ts";
 
 /** Reads the values of `--accept-generation`, one on each line. Returns undefined if there is none. */
 export function generationsIn(text: string): AcceptedGeneration | undefined {

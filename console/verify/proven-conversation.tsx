@@ -1,5 +1,5 @@
 import { h, type JSX } from "preact";
-import type { Markup } from "../../src/conversations/evidence/markup.ts";
+import type { Markup } from "../../src/answers/evidence/markup.ts";
 import { Badge } from "../shell/parts.tsx";
 import type { ConversationVerdict } from "./verdict.ts";
 

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { ProvenEvidence } from "../../src/client/evidence.ts";
 import { hex } from "../../src/core/hex.ts";
-import { inWords } from "../../src/proofs/tlog/in-words.ts";
+import { inWords } from "../../src/core/tlog/in-words.ts";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
 import { noWebCrypto } from "../proof/trusted-key.tsx";
 import { count, size } from "../shell/format.ts";

@@ -3,7 +3,7 @@ import { proveChain } from "../../src/client/make-chain.ts";
 import type { LinkedEntry } from "../../src/client/why.ts";
 import { referenceText } from "../../src/core/causes.ts";
 import { hex } from "../../src/core/hex.ts";
-import { claimInWords } from "../../src/proofs/tlog/chain-in-words.ts";
+import { claimInWords } from "../../src/core/tlog/chain-in-words.ts";
 import { chainCounts } from "../proof/chain-counts.ts";
 import { pageHasher } from "../proof/hasher.ts";
 import {

@@ -1,5 +1,5 @@
 import { LedgerError } from "../core/errors.js";
-import { beganAgain, parseHashedOrigin } from "../proofs/tlog/hashed-origin.js";
+import { beganAgain, parseHashedOrigin } from "../core/tlog/hashed-origin.js";
 export function checkGeneration({ contextId, generation, origin }, choice = {}) {
     if (choice === "any")
         return;

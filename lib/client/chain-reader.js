@@ -1,7 +1,7 @@
 import { referenceText } from "../core/causes.js";
 import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.js";
 import { limits } from "../core/limits.js";
-import { checkChainBound } from "../proofs/tlog/chain-file.js";
+import { checkChainBound } from "../core/tlog/chain-file.js";
 import { storedFields } from "./entry.js";
 const gapMax = 8;
 const callsMax = 8;

@@ -7,8 +7,8 @@
  * @module
  */
 import type { Hasher } from "../core/hasher.js";
-import { type ChainFile } from "../proofs/tlog/chain-file.js";
-import { type ContextTree, type OpenedChain } from "../proofs/tlog/open-chain.js";
+import { type ChainFile } from "../core/tlog/chain-file.js";
+import { type ContextTree, type OpenedChain } from "../core/tlog/open-chain.js";
 import { type ProvenEvidence, type VerifyEvidenceOptions } from "./evidence.js";
 /** Keys, policy and generation apply to every context. `payload` is compared with that of the subject. */
 export interface VerifyChainOptions extends VerifyEvidenceOptions {

@@ -3,11 +3,11 @@ import { LedgerError, quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { refused } from "../core/reasons.js";
 import { unlessThrown } from "../core/unless-thrown.js";
-import { checkChainBound, parseChain } from "../proofs/tlog/chain-file.js";
-import { parseEvidence, payloadFault } from "../proofs/tlog/evidence.js";
-import { openChain } from "../proofs/tlog/open-chain.js";
-import { parseEntryRecord } from "../proofs/tlog/records.js";
-import { hasTwoSteps, parseTwoSteps } from "../proofs/tlog/two-steps.js";
+import { checkChainBound, parseChain } from "../core/tlog/chain-file.js";
+import { parseEvidence, payloadFault } from "../core/tlog/evidence.js";
+import { openChain } from "../core/tlog/open-chain.js";
+import { parseEntryRecord } from "../core/tlog/records.js";
+import { hasTwoSteps, parseTwoSteps } from "../core/tlog/two-steps.js";
 import { verifyEvidence } from "./evidence.js";
 const namesShownMax = 10;
 export async function verifyChain(text, { acceptIncomplete = false, payload, ...options }) {

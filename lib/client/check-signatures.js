@@ -1,5 +1,5 @@
 import { refused } from "../core/reasons.js";
-import { signerName } from "../proofs/tlog/verifier-key.js";
+import { signerName } from "../core/tlog/verifier-key.js";
 import { verifyEd25519 } from "./ed25519.js";
 export async function checkSignatures(signatures) {
     for (const { key, ...signed } of signatures) {

@@ -1,6 +1,6 @@
 import type { IntegrityCalls } from "./integrity-calls.js";
 import type { Hasher } from "../core/hasher.js";
-import type { Checkpoint } from "../proofs/tlog/checkpoint.js";
+import type { Checkpoint } from "../core/tlog/checkpoint.js";
 /** Remembers the newest checkpoint of each log, so that a fork shows also between two visits. */
 export interface CheckpointStore {
     get(origin: string): Promise<string | undefined>;

@@ -4,8 +4,8 @@ import { VerificationError } from "./verification-error.js";
 import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { sameBytes } from "../core/same-bytes.js";
-import { verifyConsistency } from "../proofs/merkle/consistency-proof.js";
-import { generationsText } from "../proofs/tlog/origin.js";
+import { verifyConsistency } from "../core/merkle/consistency-proof.js";
+import { generationsText } from "../core/tlog/origin.js";
 export function memoryCheckpoints() {
     const known = new Map();
     return {

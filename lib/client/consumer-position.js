@@ -1,4 +1,4 @@
-import { SerialQueue } from "../tasks/serial.js";
+import { SerialQueue } from "../system/tasks/serial.js";
 import { readFailure } from "./failure.js";
 import { pause } from "./pause.js";
 const finishMs = 5000;

@@ -31,7 +31,7 @@ export interface ContextsCursor {
  * out if it is not known.
  */
 export declare function formatContextsCursor({ positions, onlyNew }: ContextsCursor): string;
-/** Tells if a text is a cursor that a server has made, of format 2: `ledger/order/order-cursor.ts`. */
+/** Tells if a text is a cursor that a server has made, of format 2: `record/ledger/order/order-cursor.ts`. */
 export declare function isOrderCursor(text: string): boolean;
 /** Returns what a cursor stands for. Throws TypeError for any other text. */
 export declare function parseContextsCursor(text: string): ContextsCursor;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Policy } from "../proofs/tlog/policy.js";
-import type { VerifierKey } from "../proofs/tlog/verifier-key.js";
+import { type Policy } from "../core/tlog/policy.js";
+import type { VerifierKey } from "../core/tlog/verifier-key.js";
 /** Throws POLICY_INVALID if policy and keys would admit two histories, CONTEXT_NOT_COSIGNED if `origin` is no hashed origin. */
 export declare function checkCosignedContext(origin: string, policy: Policy, keys: readonly VerifierKey[]): void;

@@ -1,7 +1,7 @@
 import { quote } from "../core/errors.js";
 import { refused } from "../core/reasons.js";
-import { ledgerNameOf, parseHashedOrigin } from "../proofs/tlog/hashed-origin.js";
-import { canBeMetTwice } from "../proofs/tlog/policy.js";
+import { ledgerNameOf, parseHashedOrigin } from "../core/tlog/hashed-origin.js";
+import { canBeMetTwice } from "../core/tlog/policy.js";
 export function checkCosignedContext(origin, policy, keys) {
     if (canBeMetTwice(policy))
         throw refused("POLICY_INVALID", `the quorum ${policy.quorum} can be met for two histories at once`, {

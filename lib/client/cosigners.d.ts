@@ -1,5 +1,5 @@
-import { type Policy } from "../proofs/tlog/policy.js";
-import type { VerifierKey } from "../proofs/tlog/verifier-key.js";
+import { type Policy } from "../core/tlog/policy.js";
+import type { VerifierKey } from "../core/tlog/verifier-key.js";
 /** A witness whose cosignature was verified. */
 export interface Cosigner {
     /** What the policy calls it. */

@@ -1,7 +1,7 @@
 import { refused } from "../core/reasons.js";
-import { cosignaturesOf } from "../proofs/tlog/cosignature.js";
-import { meetsQuorum } from "../proofs/tlog/policy.js";
-import { parseNote } from "../proofs/tlog/signed-note.js";
+import { cosignaturesOf } from "../core/tlog/cosignature.js";
+import { meetsQuorum } from "../core/tlog/policy.js";
+import { parseNote } from "../core/tlog/signed-note.js";
 import { checkSignatures } from "./check-signatures.js";
 export async function checkQuorum(checkpoint, policy) {
     const cosignatures = cosignaturesOf(parseNote(checkpoint), policy.witnesses);

@@ -11,10 +11,10 @@ import { type AcceptedGeneration } from "./accepted-generation.js";
 import { type Cosigner } from "./cosigners.js";
 import type { EntryRecord } from "../core/entry.js";
 import type { Hasher } from "../core/hasher.js";
-import type { Checkpoint } from "../proofs/tlog/checkpoint.js";
-import { type EvidencePart, type EvidenceSubject } from "../proofs/tlog/evidence.js";
-import { type OpenedTwoSteps } from "../proofs/tlog/open-two-steps.js";
-import { type VerifierKey } from "../proofs/tlog/verifier-key.js";
+import type { Checkpoint } from "../core/tlog/checkpoint.js";
+import { type EvidencePart, type EvidenceSubject } from "../core/tlog/evidence.js";
+import { type OpenedTwoSteps } from "../core/tlog/open-two-steps.js";
+import { type VerifierKey } from "../core/tlog/verifier-key.js";
 export interface VerifyEvidenceOptions {
     /** Verifier keys of those who are trusted to sign; keys of other logs do no harm. */
     readonly keys?: readonly string[];

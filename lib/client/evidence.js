@@ -4,11 +4,11 @@ import { checkCosignedContext } from "./cosigned-context.js";
 import { checkQuorum } from "./cosigners.js";
 import { defined } from "../core/defined.js";
 import { refused } from "../core/reasons.js";
-import { leafHash, openEvidence, parseEvidence, } from "../proofs/tlog/evidence.js";
-import { openTwoSteps } from "../proofs/tlog/open-two-steps.js";
-import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.js";
-import { hasTwoSteps } from "../proofs/tlog/two-steps.js";
-import { parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.js";
+import { leafHash, openEvidence, parseEvidence, } from "../core/tlog/evidence.js";
+import { openTwoSteps } from "../core/tlog/open-two-steps.js";
+import { noWitnesses, parsePolicy } from "../core/tlog/policy.js";
+import { hasTwoSteps } from "../core/tlog/two-steps.js";
+import { parseVerifierKey, signerName } from "../core/tlog/verifier-key.js";
 export async function verifyEvidence(text, { keys = [], policy: policyText, acceptGeneration, requireCosignedContext, payload, hasher, }) {
     const file = parseEvidence(text);
     const policy = policyText === undefined ? noWitnesses : parsePolicy(policyText, hasher);

@@ -1,6 +1,6 @@
 import type { Hash, Hasher } from "../core/hasher.js";
-import { type Checkpoint } from "../proofs/tlog/checkpoint.js";
-import { type VerifierKey } from "../proofs/tlog/verifier-key.js";
+import { type Checkpoint } from "../core/tlog/checkpoint.js";
+import { type VerifierKey } from "../core/tlog/verifier-key.js";
 export interface VerifyGrowthOptions {
     /** Verifier keys of those who are trusted to sign. */
     readonly keys: readonly string[];

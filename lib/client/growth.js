@@ -1,9 +1,9 @@
 import { refused } from "../core/reasons.js";
 import { checkSignatures } from "./check-signatures.js";
-import { checkCheckpointPair, parseCheckpoint } from "../proofs/tlog/checkpoint.js";
-import { generationsText } from "../proofs/tlog/origin.js";
-import { parseNote } from "../proofs/tlog/signed-note.js";
-import { parseVerifierKey } from "../proofs/tlog/verifier-key.js";
+import { checkCheckpointPair, parseCheckpoint } from "../core/tlog/checkpoint.js";
+import { generationsText } from "../core/tlog/origin.js";
+import { parseNote } from "../core/tlog/signed-note.js";
+import { parseVerifierKey } from "../core/tlog/verifier-key.js";
 export function readCheckpoint(text) {
     return parseCheckpoint(parseNote(text).text);
 }

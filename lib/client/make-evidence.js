@@ -1,7 +1,7 @@
 import { refused } from "../core/reasons.js";
-import { formatEvidence } from "../proofs/tlog/evidence.js";
-import { parseHashedOrigin } from "../proofs/tlog/hashed-origin.js";
-import { formatVerifierKey } from "../proofs/tlog/verifier-key.js";
+import { formatEvidence } from "../core/tlog/evidence.js";
+import { parseHashedOrigin } from "../core/tlog/hashed-origin.js";
+import { formatVerifierKey } from "../core/tlog/verifier-key.js";
 import { verifyEvidence } from "./evidence.js";
 import { readFailure } from "./failure.js";
 export async function entryName({ client, signal }, contextId, asked) {

@@ -1,4 +1,4 @@
-import { orAborted } from "../tasks/or-aborted.js";
+import { orAborted } from "../system/tasks/or-aborted.js";
 export async function pause(delayMs, signal) {
     signal?.throwIfAborted();
     let timer;

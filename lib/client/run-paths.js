@@ -1,6 +1,6 @@
 import { assert } from "../core/assert.js";
-import { inclusionPath } from "../proofs/merkle/inclusion-proof.js";
-import { rfc6962 } from "../proofs/merkle/tree-profile.js";
+import { inclusionPath } from "../core/merkle/inclusion-proof.js";
+import { rfc6962 } from "../core/merkle/tree-profile.js";
 export async function runPaths({ first, leaves }, size, hasher, pathOf) {
     const nodes = new Map();
     const keyOf = ({ level, index }) => `${level}/${index}`;

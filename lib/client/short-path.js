@@ -3,7 +3,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.js";
 import { asError } from "../core/errors.js";
 import { ContextService } from "../gen/converge/context/v1/context_pb.js";
-import { orAborted } from "../tasks/or-aborted.js";
+import { orAborted } from "../system/tasks/or-aborted.js";
 import { AppendQueue } from "./append-queue.js";
 import { envelope } from "./envelope-reader.js";
 import { askForToken } from "./token.js";

@@ -1,7 +1,7 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.js";
 import { asError } from "../core/errors.js";
-import { orAborted } from "../tasks/or-aborted.js";
+import { orAborted } from "../system/tasks/or-aborted.js";
 export function sendToken(token) {
     const fixed = typeof token === "function" ? "" : bearerText(token);
     return (next) => async (request) => {

@@ -8,7 +8,7 @@ import { defined } from "../core/defined.js";
 import { causesMetadataName, clientMetadata } from "../core/entry.js";
 import { hashBytes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
-import { emptyFrontier } from "../proofs/merkle/frontier.js";
+import { emptyFrontier } from "../core/merkle/frontier.js";
 const checkpointEveryDefault = 1000;
 export function createVerifiedClient(client, options) {
     const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;

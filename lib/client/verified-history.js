@@ -3,8 +3,8 @@ import { VerificationError } from "./verification-error.js";
 import { contentHash } from "../core/entry.js";
 import { hashBytes, packHashes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
-import { emptyFrontier, frontierRoot, oneBits } from "../proofs/merkle/frontier.js";
-import { verifyInclusion } from "../proofs/merkle/inclusion-proof.js";
+import { emptyFrontier, frontierRoot, oneBits } from "../core/merkle/frontier.js";
+import { verifyInclusion } from "../core/merkle/inclusion-proof.js";
 export class VerifiedHistory {
     #contextId;
     #hasher;

@@ -1,7 +1,7 @@
 import { assert } from "../core/assert.js";
 import { hashBytes } from "../core/hasher.js";
 import { scalarCore, simdCore } from "./core-bytes.js";
-import { oneBits } from "../proofs/merkle/frontier.js";
+import { oneBits } from "../core/merkle/frontier.js";
 const profileCodes = { seed: 0, rfc6962: 1 };
 export function fittingBuild() {
     return WebAssembly.validate(simdProbe) ? "simd" : "scalar";

@@ -2,8 +2,8 @@ import { hashBytes } from "../core/hasher.js";
 import { hex } from "../core/hex.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { encodeUtf8 } from "../core/utf8.js";
-import { batchHashing } from "../proofs/merkle/batch-hashing.js";
-import { emptyFrontier } from "../proofs/merkle/frontier.js";
+import { batchHashing } from "../core/merkle/batch-hashing.js";
+import { emptyFrontier } from "../core/merkle/frontier.js";
 export function selfCheck(hasher) {
     for (const [message, expected] of published) {
         const bytes = encodeUtf8(message);

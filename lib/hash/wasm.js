@@ -1,5 +1,5 @@
 import { createSHA256 } from "hash-wasm";
-import { batchHashing } from "../proofs/merkle/batch-hashing.js";
+import { batchHashing } from "../core/merkle/batch-hashing.js";
 export async function loadWasmHasher() {
     const [oneShot, shared] = await Promise.all([createSHA256(), createSHA256()]);
     const streams = new SharedStreams(shared);

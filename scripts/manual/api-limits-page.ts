@@ -4,24 +4,24 @@
  * @module
  */
 
-import { sliceMs as walkSliceMs } from "../../src/causes/walk-reader.ts";
-import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
+import { sliceMs as walkSliceMs } from "../../src/answers/causes/walk-reader.ts";
+import { readLimits } from "../../src/readers/formats/conversation-reader.ts";
 import { limits } from "../../src/core/limits.ts";
 import { fullBytes } from "../../src/core/memory-shares.ts";
-import { idleFramesPerUseful } from "../../src/http2/connection.ts";
-import { blockBytesMax, blockFramesMax } from "../../src/http2/frame-reader.ts";
-import { keepaliveMs, readingMsMax, stalledMs } from "../../src/http2/keepalive.ts";
-import { lagPageChanges, lagPagesMax } from "../../src/ledger/order/local-order.ts";
-import { shortPage, usualPage } from "../../src/ledger/order/untaken-pages.ts";
-import { largeRead } from "../../src/ledger/reader.ts";
-import { subtreeWidth } from "../../src/proofs/completed-subtrees.ts";
-import { callSilenceMs } from "../../src/rpc/http/vanished-clients.ts";
-import { largeContextBytes, refusalKeptMs } from "../../src/rpc/large/whole-snapshots.ts";
-import { defaultBounds } from "../../src/search/overview/folders.ts";
-import { decodedBytesMax } from "../../src/search/overview/preview.ts";
-import { rowBytes } from "../../src/search/scan/cursor-table.ts";
-import { silenceMs, sliceMs as scanSliceMs } from "../../src/search/scan/scan-pool.ts";
-import { sliceMs as searchSliceMs } from "../../src/search/search-run.ts";
+import { idleFramesPerUseful } from "../../src/api/http2/connection.ts";
+import { blockBytesMax, blockFramesMax } from "../../src/api/http2/frame-reader.ts";
+import { keepaliveMs, readingMsMax, stalledMs } from "../../src/api/http2/keepalive.ts";
+import { lagPageChanges, lagPagesMax } from "../../src/record/ledger/order/local-order.ts";
+import { shortPage, usualPage } from "../../src/record/ledger/order/untaken-pages.ts";
+import { largeRead } from "../../src/record/ledger/reader.ts";
+import { subtreeWidth } from "../../src/record/proofs/completed-subtrees.ts";
+import { callSilenceMs } from "../../src/api/rpc/http/vanished-clients.ts";
+import { largeContextBytes, refusalKeptMs } from "../../src/api/rpc/large/whole-snapshots.ts";
+import { defaultBounds } from "../../src/answers/search/overview/folders.ts";
+import { decodedBytesMax } from "../../src/answers/search/overview/preview.ts";
+import { rowBytes } from "../../src/answers/scan/cursor-table.ts";
+import { silenceMs, sliceMs as scanSliceMs } from "../../src/answers/scan/scan-pool.ts";
+import { sliceMs as searchSliceMs } from "../../src/answers/search/search-run.ts";
 import { count, power, size, time } from "./amounts.ts";
 import { generatedNotice } from "./markdown.ts";
 

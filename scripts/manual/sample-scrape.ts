@@ -4,11 +4,11 @@
  * @module
  */
 
-import { backupLines } from "../../src/backup/server/verified-backups.ts";
+import { backupLines } from "../../src/api/rpc/verified-backups.ts";
 import { membershipLines, replicationLines } from "../../src/cluster/cluster-metrics.ts";
-import { units } from "../../src/quotas/amount.ts";
-import type { Quotas } from "../../src/quotas/quotas.ts";
-import { accessLines, PrometheusMetrics } from "../../src/rpc/metrics.ts";
+import { units } from "../../src/record/quotas/amount.ts";
+import type { Quotas } from "../../src/record/quotas/quotas.ts";
+import { accessLines, PrometheusMetrics } from "../../src/api/rpc/metrics.ts";
 import { catalogLines } from "../../src/server/catalog.ts";
 import { consumerLines } from "../../src/server/consumers.ts";
 import { indexLines } from "../../src/server/derived-indexes.ts";
@@ -16,7 +16,12 @@ import { endpointLines } from "../../src/server/embeddings.ts";
 import type { Foundation } from "../../src/server/foundation.ts";
 import { postgresFeature } from "../../src/server/on-postgres.ts";
 import { quotaLines } from "../../src/server/tenant-limits.ts";
-import { contextRoundLines, cosigningLines, stampLines, witnessLines } from "../../src/witness/metrics.ts";
+import {
+  contextRoundLines,
+  cosigningLines,
+  stampLines,
+  witnessLines,
+} from "../../src/record/witness/metrics.ts";
 import { fakeCluster } from "../../test/cluster/support/fake-cluster.ts";
 import { replicationReading } from "../../test/cluster/support/replication-reading.ts";
 

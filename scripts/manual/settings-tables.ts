@@ -1,10 +1,10 @@
 /**
- * Makes the tables of docs/reference/configuration.md from the settings in src/config.
+ * Makes the tables of docs/reference/configuration.md from the settings in src/system/config.
  *
  * @module
  */
 
-import { configFileField, type Field, fields, type Scope } from "../../src/config.ts";
+import { configFileField, type Field, fields, type Scope } from "../../src/system/config.ts";
 import { code, literal, table } from "./markdown.ts";
 
 export function settingsTables(): Record<string, string> {

@@ -9,11 +9,11 @@ import { checkSignatures } from "../../src/client/check-signatures.ts";
 import { verifyEvidence } from "../../src/client/evidence.ts";
 import type { Hasher } from "../../src/core/hasher.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { verifyConsistency } from "../../src/proofs/merkle/consistency-proof.ts";
-import { type Checkpoint, parseCheckpoint } from "../../src/proofs/tlog/checkpoint.ts";
-import { formatEvidence } from "../../src/proofs/tlog/evidence.ts";
-import { matchKeys, parseNote } from "../../src/proofs/tlog/signed-note.ts";
-import { formatVerifierKey, parseVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { verifyConsistency } from "../../src/core/merkle/consistency-proof.ts";
+import { type Checkpoint, parseCheckpoint } from "../../src/core/tlog/checkpoint.ts";
+import { formatEvidence } from "../../src/core/tlog/evidence.ts";
+import { matchKeys, parseNote } from "../../src/core/tlog/signed-note.ts";
+import { formatVerifierKey, parseVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import type { Call, Calls } from "./calls.ts";
 
 export class Auditor {

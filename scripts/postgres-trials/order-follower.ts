@@ -5,9 +5,9 @@
  */
 
 import { sameBytes } from "../../src/core/same-bytes.ts";
-import { type Store, StoreError } from "../../src/ledger/store-port.ts";
-import { Postgres } from "../../src/store/postgres/postgres-store.ts";
-import { StoreOpenError } from "../../src/store/sqlite-failure.ts";
+import { type Store, StoreError } from "../../src/record/ledger/store-port.ts";
+import { Postgres } from "../../src/record/store/postgres/postgres-store.ts";
+import { StoreOpenError } from "../../src/record/store/sqlite-failure.ts";
 import { sleepUpTo } from "./chance.ts";
 import type { FollowedOrder } from "./history.ts";
 import type { World } from "./world.ts";

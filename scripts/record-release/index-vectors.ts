@@ -9,6 +9,7 @@ import { encodeEntry } from "../../src/core/entry-wire.ts";
 import type { Entry } from "../../src/core/entry.ts";
 import { writeJson } from "./recording.ts";
 import type { Release } from "./release.ts";
+import { sourcePath } from "./source-path.ts";
 
 export interface IndexVectors {
   readonly vocabulary: string;
@@ -16,8 +17,8 @@ export interface IndexVectors {
 }
 
 export async function computeIndexVectors(checkout: string, vocabulary: string): Promise<IndexVectors> {
-  const { buildSegment }: typeof import("../../src/search/segments/write/build.ts") = await import(
-    `${checkout}/src/search/segments/write/build.ts`
+  const { buildSegment }: typeof import("../../src/indexes/search/segments/write/build.ts") = await import(
+    sourcePath(checkout, "indexes/search/segments/write/build.ts")
   );
   const hashOf = async (texts: readonly string[], metadata: Entry["metadata"] = []): Promise<string> => {
     const entries = texts.map((text, index) => ({
@@ -65,7 +66,7 @@ function entryOf(text: string, index: number): Entry {
 export async function recordIndexVectors({ checkout }: Release, folder: string): Promise<void> {
   const sources = await Promise.all(
     ["stem", "irregular-forms", "stop-words"].map((name) =>
-      Bun.file(`${checkout}/src/search/text/${name}.ts`).text(),
+      Bun.file(sourcePath(checkout, `indexes/search/text/${name}.ts`)).text(),
     ),
   );
   const vocabulary = [...new Set(sources.join(" ").match(/[a-z]+/g))].sort().join(" ");

@@ -9,10 +9,11 @@ import type { Entry } from "../../src/core/entry.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { writeJson } from "./recording.ts";
 import type { Release } from "./release.ts";
+import { sourcePath } from "./source-path.ts";
 
 interface Modules {
-  "access/summary.ts": typeof import("../../src/access/summary.ts");
-  "access/ticket-text.ts": typeof import("../../src/access/ticket-text.ts");
+  "record/access/summary.ts": typeof import("../../src/record/access/summary.ts");
+  "record/access/ticket-text.ts": typeof import("../../src/record/access/ticket-text.ts");
   "client/context-positions.ts": typeof import("../../src/client/context-positions.ts");
   "cluster/rules/digest.ts": typeof import("../../src/cluster/rules/digest.ts");
   "cluster/rules/placement.ts": typeof import("../../src/cluster/rules/placement.ts");
@@ -20,26 +21,26 @@ interface Modules {
   "core/entry.ts": typeof import("../../src/core/entry.ts");
   "core/own-contexts.ts": typeof import("../../src/core/own-contexts.ts");
   "core/vector.ts": typeof import("../../src/core/vector.ts");
-  "identity/outside-caller.ts": typeof import("../../src/identity/outside-caller.ts");
-  "search/scan/tokens.ts": typeof import("../../src/search/scan/tokens.ts");
-  "search/segments/format/vector-records.ts": typeof import("../../src/search/segments/format/vector-records.ts");
+  "record/identity/outside-caller.ts": typeof import("../../src/record/identity/outside-caller.ts");
+  "answers/scan/tokens.ts": typeof import("../../src/answers/scan/tokens.ts");
+  "indexes/search/segments/format/vector-records.ts": typeof import("../../src/indexes/search/segments/format/vector-records.ts");
   "server/saved-schedules.ts": typeof import("../../src/server/saved-schedules.ts");
-  "store/data-directory.ts": typeof import("../../src/store/data-directory.ts");
-  "store/heap/pointers.ts": typeof import("../../src/store/heap/pointers.ts");
+  "record/store/data-directory.ts": typeof import("../../src/record/store/data-directory.ts");
+  "record/store/heap/pointers.ts": typeof import("../../src/record/store/heap/pointers.ts");
 }
 
 /** Returns the vectors by name, as the source of a checkout computes them. */
 export async function computeVectors(checkout: string): Promise<Record<string, unknown>> {
   const load = <Path extends keyof Modules>(path: Path): Promise<Modules[Path]> =>
-    import(`${checkout}/src/${path}`);
+    import(sourcePath(checkout, path));
   const hasher = await loadHasher();
   const nodeIds = ["1", "2", "3", "4", "5"].map((digit) => digit.repeat(32));
   const hash = Uint8Array.from({ length: 32 }, (_, at) => at);
 
   const pointer = new Uint8Array(14);
-  (await load("store/heap/pointers.ts")).putPointer(pointer, 0, 0x1234_5678_9abc, -2, 3);
+  (await load("record/store/heap/pointers.ts")).putPointer(pointer, 0, 0x1234_5678_9abc, -2, 3);
   const signs = new Uint8Array(2);
-  (await load("search/segments/format/vector-records.ts")).writeSigns(
+  (await load("indexes/search/segments/format/vector-records.ts")).writeSigns(
     Int8Array.of(1, 0, -1, 5, -5, 0, 0, 0, 127),
     signs,
     0,
@@ -54,7 +55,7 @@ export async function computeVectors(checkout: string): Promise<Record<string, u
   const { saltMetadataName, movedMetadataName } = await load("core/entry.ts");
   const { timestampsPrefix, progressContextId } = await load("core/own-contexts.ts");
   const { randomKeyPrefix } = await load("core/entry-id.ts");
-  const { moved, unfinishedCopy } = (await load("store/data-directory.ts")).dataPaths("data");
+  const { moved, unfinishedCopy } = (await load("record/store/data-directory.ts")).dataPaths("data");
   return {
     "reserved names": [
       saltMetadataName,
@@ -65,7 +66,7 @@ export async function computeVectors(checkout: string): Promise<Record<string, u
     ],
     "record of saved progress": await progressRecord(await load("server/saved-schedules.ts")),
     "files that prevent a start": [basename(moved), basename(unfinishedCopy)],
-    "resume token of a scan": (await load("search/scan/tokens.ts")).formatScanToken({
+    "resume token of a scan": (await load("answers/scan/tokens.ts")).formatScanToken({
       horizonNs: 9n,
       last: { timeNs: 5n, contextId: "app/é", sequence: 2 },
     }),
@@ -76,12 +77,15 @@ export async function computeVectors(checkout: string): Promise<Record<string, u
     "digest item of a replica": (await load("cluster/rules/digest.ts"))
       .digestItem("app/é", position, hasher)
       .toHex(),
-    "key for tickets": (await load("access/ticket-text.ts")).ticketKey("a".repeat(52)),
-    "digest in a summary of tokens": (await load("access/summary.ts")).digestOf([
+    "key for tickets": (await load("record/access/ticket-text.ts")).ticketKey("a".repeat(52)),
+    "digest in a summary of tokens": (await load("record/access/summary.ts")).digestOf([
       { sequence: 1, id: "a", appendedAtNs: 2n },
     ]),
-    "names of an outside caller": (await load("identity/outside-caller.ts")).outsideNames("oidc", "planner"),
-    "page token of a count": (await load("search/scan/tokens.ts")).formatCountToken({
+    "names of an outside caller": (await load("record/identity/outside-caller.ts")).outsideNames(
+      "oidc",
+      "planner",
+    ),
+    "page token of a count": (await load("answers/scan/tokens.ts")).formatCountToken({
       sinceNs: 1n,
       untilNs: 5n,
       unread,

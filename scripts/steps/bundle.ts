@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { buildConsole } from "../../src/console/build-console.ts";
+import { buildConsole } from "../../src/api/console/build-console.ts";
 import { projectRoot } from "./project.ts";
 import type { Stamp } from "./stamp.ts";
 
@@ -19,7 +19,7 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
       `${projectRoot}/src/main.ts`,
       `${projectRoot}/src/server/store-writer.ts`,
       `${projectRoot}/src/server/reader-thread-entry.ts`,
-      `${projectRoot}/src/search/index/engine-worker-entry.ts`,
+      `${projectRoot}/src/indexes/search/index/engine-worker-entry.ts`,
     ],
     root: `${projectRoot}/src`,
     format: "esm",

@@ -7,7 +7,7 @@
 import { dirname } from "node:path/posix";
 import { changedFiles } from "./changed-files.ts";
 import { type Module, readModules, withDependents } from "./module-graph.ts";
-import { testsElsewhere } from "./test-coverage.ts";
+import { mirrorOf, testsElsewhere } from "./test-coverage.ts";
 import { testFiles } from "./test-tiers.ts";
 
 export interface ChosenTests {
@@ -61,7 +61,7 @@ export class TestFinder {
     const pytestFolder = /^python\/tests\/([^/]+)\//.exec(path)?.[1];
     if (pytestFolder !== undefined) return this.matching(`python/${pytestFolder.replaceAll("_", "-")}`);
     if (!/^(?:src|test)\//.test(path)) return [];
-    for (let folder = dirname(path).replace(/^src/, "test"); folder !== "test"; folder = dirname(folder)) {
+    for (let folder = dirname(mirrorOf(path)); folder !== "test"; folder = dirname(folder)) {
       const files = this.#files.filter((file) => file.startsWith(`${folder}/`));
       if (files.length > 0) return files;
     }

@@ -10,7 +10,7 @@ import { projectRoot } from "./project.ts";
 import { outputOf } from "./run.ts";
 
 export const frozenCommit = "74a3728d0789";
-export const frozenFile: string = `${projectRoot}/src/conversations/evidence/page-1/frozen.js`;
+export const frozenFile: string = `${projectRoot}/src/answers/evidence/page-1/frozen.js`;
 
 const entry = `export { openConversation } from "./conversations/evidence/open.ts";
 export { pageOf } from "./conversations/evidence/page.ts";

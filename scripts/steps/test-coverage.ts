@@ -1,8 +1,31 @@
 /**
- * The tests of the files and folders that test/ does not mirror, or not fully.
+ * The tests of the files and folders that test/ does not mirror, or not fully. It mirrors the folders within the layers of src/.
  *
  * @module
  */
+
+/** The folders of test/ that mirror folders of src/ under another name. The first row that matches applies. */
+const mirrors: readonly (readonly [source: RegExp, test: string])[] = [
+  [/^core\/(merkle|tlog)\//, "proofs/$1/"],
+  [/^core\/(json-lines)\//, "$1/"],
+  [/^system\/(config|supervisor|tasks)\//, "$1/"],
+  [/^readers\/(feedback|prices)\//, "$1/"],
+  [/^readers\//, "conversations/"],
+  [/^answers\/(causes|feedback|latest|search|usage)\//, "$1/"],
+  [/^answers\/(scan|steps)\//, "search/$1/"],
+  [/^answers\//, "conversations/"],
+  [/^(?:record|indexes|api)\/(?=.+\/)/, ""],
+  [/^api\//, "server/"],
+  [/^server\/(demo)\//, "$1/"],
+];
+
+/** Returns the path in test/ that corresponds to a path in src/. Other paths stay as they are. */
+export function mirrorOf(path: string): string {
+  if (!path.startsWith("src/")) return path;
+  const inside = path.slice("src/".length);
+  const row = mirrors.find(([source]) => source.test(inside));
+  return `test/${row === undefined ? inside : inside.replace(row[0], row[1])}`;
+}
 
 const sourceRules = ["project/conventions", "project/imports"];
 const manual = ["docs", "project/{manual,generated-pages,commands-page,benchmarks-page}", "*/registry-name"];
@@ -70,35 +93,47 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/wasm.ts": ["hash", "search/vectors"],
 
   src: sourceRules,
-  "src/{adapters,client}": ["package/package"],
   "src/adapters": ["released/adapters"],
-  "src/causes": ["{e2e,examples,adapters/mcp}/causes", "conversations/why*"],
+  "src/{adapters,client}": ["package/package"],
+  "src/answers/causes": ["{e2e,examples,adapters/mcp}/causes", "conversations/why*"],
+  "src/answers/causes/link{s,s-*,-*}.ts": ["conversations", "recordings"],
+  "src/answers/evidence": ["**/evidence*"],
+  "src/answers/search/fused-source.ts": ["search/meaning"],
+  "src/api/{http2,rpc}": ["interop/*.test.ts"],
+  "src/api/mcp": ["adapters/mcp", "{conversations,fuzz}/mcp"],
+  "src/api/otel": ["adapters/otel", "fuzz/otlp", "tracers"],
+  "src/api/otel/langfuse-receiver.ts": ["feedback"],
+  "src/api/rpc/{backup-service,verified-backups}.ts": ["backup"],
+  "src/api/rpc/discovery-service.ts": ["groups"],
+  "src/cli/{*-conversation.ts,commands/conversation*}": ["conversations"],
   "src/cli/commands": ["project/commands-page"],
   "src/cli/commands/{backup,restore}*": ["backup"],
-  "src/cli/{erase,commands/erase*}": ["conversations/**/erase*", "erasure/executable", "cli/import/erased"],
   "src/cli/commands/mcp.ts": ["adapters/mcp"],
   "src/cli/commands/serve.ts": ["config", "server"],
-  "src/cli/{export/export-user.ts,commands/export*}": ["{client,conversations/servers}/export*"],
   "src/cli/commands/why*": ["causes", "conversations/why*"],
-  "src/cli/{*-conversation.ts,commands/conversation*}": ["conversations"],
-  "src/cli/{verify-*,proofs.ts,commands/prove*,commands/verify*}": ["**/evidence*", "chains"],
+  "src/cli/{erase,commands/erase*}": ["conversations/**/erase*", "erasure/executable", "cli/import/erased"],
   "src/cli/export": ["released/export"],
+  "src/cli/{export/export-user.ts,commands/export*}": ["{client,conversations/servers}/export*"],
   "src/cli/{hook,import}": ["coding-agents"],
+  "src/cli/{verify-*,proofs.ts,commands/prove*,commands/verify*}": ["**/evidence*", "chains"],
   "src/cluster": ["sim", "e2e/{cluster*,groups,leave,lost-majority,membership-part,minority-dead,repair}"],
   "src/cluster/{membership,swim}": ["interop/{membership,memberlist,serf}", "fuzz/gossip"],
-  "src/{config,config.ts}": ["config", "project/generated-pages"],
-  "src/conversations": ["recordings"],
-  "src/conversations/evidence": ["**/evidence*"],
-  "src/copy": ["{consumers,postgres}/copy*", "postgres/offline-commands"],
   "src/core/reasons.ts": ["project/error-reasons"],
-  "src/groups": ["cluster/groups", "e2e/groups"],
   "src/main.ts": ["cli/executable", "e2e/{defaults,hang-up,start-refused,stop}"],
-  "src/mcp": ["adapters/mcp", "{conversations,fuzz}/mcp"],
-  "src/otel": ["adapters/otel", "fuzz/otlp", "tracers"],
-  "src/{http2,rpc}": ["interop/*.test.ts"],
-  "src/server": ["e2e"],
-  "src/store/{migrations,migrations.ts}": ["released"],
-  "src/store/postgres": ["postgres"],
+  "src/{readers/{*.ts,files,formats,twins},answers/{*.ts,count,erasure,evidence,export,list,retention,senders}}":
+    ["recordings"],
+  "src/readers/rows": ["search"],
+  "src/{readers/rows/row.ts,record/store/catalog-store.ts}": ["catalog"],
+  "src/record/copy": ["{consumers,postgres}/copy*", "postgres/offline-commands"],
+  "src/{record/groups,api/rpc/discovery-service.ts}": ["cluster/groups", "e2e/groups"],
+  "src/record/store/index-store.ts": ["derived"],
+  "src/record/store/{migrations,migrations.ts}": ["released"],
+  "src/record/store/postgres": ["postgres"],
+  "src/{api,server}/*.ts": ["e2e"],
+  "src/system/{config,config.ts}": ["config", "project/generated-pages"],
+  "src/system/exposition.ts": ["rpc", "interop/*.test.ts"],
+  "src/system/lines.ts": ["json-lines"],
+  "src/system/repeatedly.ts": ["server", "e2e"],
 
   "test/{allowed-skips,timings}.json": ["project/tiers"],
   "test/**/*.test.ts": ["project/{conventions,tiers}"],

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import { parseReference } from "../core/causes.ts";
-import { parseDecimal } from "../proofs/tlog/checkpoint.ts";
+import { parseDecimal } from "../core/tlog/checkpoint.ts";
 
 /** The value of `--accept-generation`: one generation for every context, or generations by context id. */
 export type GenerationFlag = number | Readonly<Record<string, number>>;

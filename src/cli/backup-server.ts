@@ -1,5 +1,5 @@
 import { createClient, type Transport } from "@connectrpc/connect";
-import type { BackupServer } from "../backup/backup-tools.ts";
+import type { BackupServer } from "../record/backup/backup-tools.ts";
 import { defaultBackoff } from "../client/backoff.ts";
 import { readFailure } from "../client/failure.ts";
 import { withRetries } from "../client/retry.ts";

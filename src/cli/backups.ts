@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { BackupServer, BackupSummary, Progress, Waiting } from "../backup/backup-tools.ts";
+import type { BackupServer, BackupSummary, Progress, Waiting } from "../record/backup/backup-tools.ts";
 import { isPostgresUrl } from "../core/postgres-url.ts";
 import type { CliIo } from "./cli-io.ts";
 import { Ended, interruptedExitCode, UsageError } from "./errors.ts";

@@ -8,10 +8,10 @@ import { type ProvenChain, treeOf } from "../client/chain.ts";
 import { type Cause, type EntryReference, referenceText } from "../core/causes.ts";
 import { causesMetadataName, withoutSalt } from "../core/entry.ts";
 import { hex } from "../core/hex.ts";
-import type { UnprovenCause } from "../proofs/tlog/chain-file.ts";
-import { chainInWords, claimInWords } from "../proofs/tlog/chain-in-words.ts";
-import type { ChainEntry, ErasedCause } from "../proofs/tlog/open-chain.ts";
-import { signerName } from "../proofs/tlog/verifier-key.ts";
+import type { UnprovenCause } from "../core/tlog/chain-file.ts";
+import { chainInWords, claimInWords } from "../core/tlog/chain-in-words.ts";
+import type { ChainEntry, ErasedCause } from "../core/tlog/open-chain.ts";
+import { signerName } from "../core/tlog/verifier-key.ts";
 import { countText, escapeText, metadataText, payloadText, row, textOrDash, timeText } from "./text.ts";
 import type { TimedEvidence } from "./verify-evidence.ts";
 

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { unlessThrown } from "../core/unless-thrown.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
-import type { LocalMemory } from "../mcp/local-memory.ts";
+import type { LocalMemory } from "../api/mcp/local-memory.ts";
 
 /** Where a command's output goes. */
 export interface Sink {

@@ -8,11 +8,17 @@ import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import type { Fetch } from "../client/foreign-answer.ts";
-import { type ClientConfig, ConfigError, isLoopbackHost, type Resolved, tokenVariable } from "../config.ts";
+import {
+  type ClientConfig,
+  ConfigError,
+  isLoopbackHost,
+  type Resolved,
+  tokenVariable,
+} from "../system/config.ts";
 import { bearerText } from "../core/bearer-text.ts";
 import { asError, quote } from "../core/errors.ts";
 import { asWritten } from "../core/text-file.ts";
-import type { LocalMemory } from "../mcp/local-memory.ts";
+import type { LocalMemory } from "../api/mcp/local-memory.ts";
 import { adminPort } from "../system/admin-port.ts";
 import { fileStamp, whyUnreadable } from "../system/file-access.ts";
 import { keyFileText } from "../system/replace-file.ts";

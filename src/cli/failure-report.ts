@@ -1,6 +1,6 @@
 import { CommanderError } from "commander";
 import type { Failure } from "../client/failure.ts";
-import { ConfigError } from "../config.ts";
+import { ConfigError } from "../system/config.ts";
 import { defined } from "../core/defined.ts";
 import { LedgerError } from "../core/errors.ts";
 import { ClosedPipeError } from "./cli-io.ts";

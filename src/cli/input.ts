@@ -1,5 +1,5 @@
 import { createReadStream } from "node:fs";
-import { readAll } from "../tasks/read-all.ts";
+import { readAll } from "../system/tasks/read-all.ts";
 import type { CliIo } from "./cli-io.ts";
 import { InputError } from "./errors.ts";
 import { limits } from "../core/limits.ts";

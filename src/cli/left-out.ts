@@ -1,7 +1,7 @@
-import { clientErasurePort } from "../conversations/erasure/client-port.ts";
-import { copiesOf } from "../conversations/erasure/copies.ts";
-import type { Part } from "../conversations/erasure/parts.ts";
-import { identify, membersOfKnown } from "../conversations/members.ts";
+import { clientErasurePort } from "../answers/erasure/client-port.ts";
+import { copiesOf } from "../answers/erasure/copies.ts";
+import type { Part } from "../answers/erasure/parts.ts";
+import { identify, membersOfKnown } from "../readers/members.ts";
 import { notify } from "./notices.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText, wordText } from "./text.ts";

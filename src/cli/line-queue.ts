@@ -2,7 +2,7 @@ import type { EntryReference } from "../core/causes.ts";
 import { causesBytes } from "../core/check-causes.ts";
 import { entryBytes } from "../core/entry.ts";
 import { limits } from "../core/limits.ts";
-import type { EntryLine } from "../json-lines/entry-line.ts";
+import type { EntryLine } from "../core/json-lines/entry-line.ts";
 
 /** An entry and the line it came from. */
 export interface ReadLine {

@@ -7,8 +7,8 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
-import { normalPath, projectNameOf } from "../conversations/files/paths.ts";
-import { distantProject, type Project } from "../conversations/files/project.ts";
+import { normalPath, projectNameOf } from "../readers/files/paths.ts";
+import { distantProject, type Project } from "../readers/files/project.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
 
 export function localProject(given: string): Project {

@@ -7,7 +7,7 @@
 
 import { existsSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
-import { configFile, configFileField, type Resolved, type Setting, tokenVariable } from "../config.ts";
+import { configFile, configFileField, type Resolved, type Setting, tokenVariable } from "../system/config.ts";
 import { assert } from "../core/assert.ts";
 import type { CliIo } from "./cli-io.ts";
 import { findTls, loadCredentials, refuseServerFlags } from "./credentials.ts";

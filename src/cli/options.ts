@@ -10,7 +10,7 @@ import {
   type Resolved,
   type Scope,
   type SettingsFile,
-} from "../config.ts";
+} from "../system/config.ts";
 import { type EntryReference, parseReference } from "../core/causes.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";

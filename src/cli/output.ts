@@ -4,7 +4,7 @@ import { isatty } from "node:tty";
 import { asError, errorCode } from "../core/errors.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import { inheritRights, linkTarget } from "../system/replace-file.ts";
-import { orAborted } from "../tasks/or-aborted.ts";
+import { orAborted } from "../system/tasks/or-aborted.ts";
 import { OutputError, UsageError } from "./errors.ts";
 import type { OutputOptions } from "./options.ts";
 import type { Session } from "./session.ts";

@@ -1,11 +1,11 @@
-import { beyondPageLines } from "../conversations/evidence/beyond-page.ts";
+import { beyondPageLines } from "../answers/evidence/beyond-page.ts";
 import {
   type ConversationOptions,
   type MadeConversation,
   proveConversation,
-} from "../conversations/evidence/make.ts";
-import { entryCountsOf } from "../conversations/evidence/page.ts";
-import { isGap, withheldMessagesOf } from "../conversations/evidence/reading.ts";
+} from "../answers/evidence/make.ts";
+import { entryCountsOf } from "../answers/evidence/page.ts";
+import { isGap, withheldMessagesOf } from "../answers/evidence/reading.ts";
 import type { WrittenText } from "./output.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText } from "./text.ts";

@@ -1,10 +1,10 @@
-import type { Access } from "../backup/backup-tools.ts";
-import type { Resolved, ServerConfig } from "../config.ts";
-import type { CopyRequest, CopyResult } from "../copy/copy-ledger.ts";
+import type { Access } from "../record/backup/backup-tools.ts";
+import type { Resolved, ServerConfig } from "../system/config.ts";
+import type { CopyRequest, CopyResult } from "../record/copy/copy-ledger.ts";
 import type { Hasher } from "../core/hasher.ts";
-import type { DemoOptions } from "../demo/demo.ts";
-import type { LocalMemory } from "../mcp/local-memory.ts";
-import type { ChangedKeys, DataStep, KeyChange, LogKeys } from "../proofs/integrity.ts";
+import type { DemoOptions } from "../server/demo/demo.ts";
+import type { LocalMemory } from "../api/mcp/local-memory.ts";
+import type { ChangedKeys, DataStep, KeyChange, LogKeys } from "../record/proofs/integrity.ts";
 
 /** What commands use of the rest of the program; the entry file hands it in. */
 export interface Tools {

@@ -1,14 +1,9 @@
 import type { VerifyChainOptions } from "../client/chain.ts";
 import type { ProvenEvidence } from "../client/evidence.ts";
-import { plainTextOf } from "../conversations/evidence/markup.ts";
-import { entryCountsOf } from "../conversations/evidence/page.ts";
-import { reportOf } from "../conversations/evidence/report.ts";
-import {
-  type Acceptance,
-  isDisputed,
-  refusalOf,
-  verifyConversation,
-} from "../conversations/evidence/verify.ts";
+import { plainTextOf } from "../answers/evidence/markup.ts";
+import { entryCountsOf } from "../answers/evidence/page.ts";
+import { reportOf } from "../answers/evidence/report.ts";
+import { type Acceptance, isDisputed, refusalOf, verifyConversation } from "../answers/evidence/verify.ts";
 import { contextFacts } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
 import { Ended, UsageError } from "./errors.ts";

@@ -7,9 +7,9 @@ import { LedgerError } from "../core/errors.ts";
 import { hex } from "../core/hex.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import { keysFor } from "../proofs/tlog/node-key.ts";
-import { parseContextOrigin, parseNodeOrigin } from "../proofs/tlog/origin.ts";
-import { formatVerifierKey, parseVerifierKey, signerName } from "../proofs/tlog/verifier-key.ts";
+import { keysFor } from "../core/tlog/node-key.ts";
+import { parseContextOrigin, parseNodeOrigin } from "../core/tlog/origin.ts";
+import { formatVerifierKey, parseVerifierKey, signerName } from "../core/tlog/verifier-key.ts";
 import {
   type ProveConsistencyResponse,
   ProveConsistencyResponseSchema,

@@ -5,7 +5,7 @@
  */
 
 import { LedgerError } from "../core/errors.ts";
-import { beganAgain, parseHashedOrigin } from "../proofs/tlog/hashed-origin.ts";
+import { beganAgain, parseHashedOrigin } from "../core/tlog/hashed-origin.ts";
 
 /** One generation for every context, or generations by context id. `any` turns the check off. */
 export type AcceptedGeneration = number | Readonly<Record<string, number>> | "any";

@@ -9,7 +9,7 @@ import type { Entry, ErasedMark } from "../core/entry.ts";
 import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.ts";
 import type { Hash } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
-import { checkChainBound } from "../proofs/tlog/chain-file.ts";
+import { checkChainBound } from "../core/tlog/chain-file.ts";
 import { type LedgerEntry, storedFields } from "./entry.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { Run } from "./run-paths.ts";

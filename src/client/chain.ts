@@ -13,11 +13,11 @@ import type { Hasher } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
-import { type ChainFile, checkChainBound, parseChain } from "../proofs/tlog/chain-file.ts";
-import { parseEvidence, payloadFault } from "../proofs/tlog/evidence.ts";
-import { type ContextTree, openChain, type OpenedChain } from "../proofs/tlog/open-chain.ts";
-import { parseEntryRecord } from "../proofs/tlog/records.ts";
-import { hasTwoSteps, parseTwoSteps } from "../proofs/tlog/two-steps.ts";
+import { type ChainFile, checkChainBound, parseChain } from "../core/tlog/chain-file.ts";
+import { parseEvidence, payloadFault } from "../core/tlog/evidence.ts";
+import { type ContextTree, openChain, type OpenedChain } from "../core/tlog/open-chain.ts";
+import { parseEntryRecord } from "../core/tlog/records.ts";
+import { hasTwoSteps, parseTwoSteps } from "../core/tlog/two-steps.ts";
 import { type ProvenEvidence, verifyEvidence, type VerifyEvidenceOptions } from "./evidence.ts";
 
 /** Keys, policy and generation apply to every context. `payload` is compared with that of the subject. */

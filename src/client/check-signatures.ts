@@ -1,6 +1,6 @@
 import { refused } from "../core/reasons.ts";
-import type { SignatureToVerify } from "../proofs/tlog/signed-note.ts";
-import { signerName } from "../proofs/tlog/verifier-key.ts";
+import type { SignatureToVerify } from "../core/tlog/signed-note.ts";
+import { signerName } from "../core/tlog/verifier-key.ts";
 import { verifyEd25519 } from "./ed25519.ts";
 
 /** Rejects with LedgerError SIGNATURE_INVALID unless every signature is right. */

@@ -6,9 +6,9 @@ import { defined } from "../core/defined.ts";
 import { LedgerError } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import { verifyConsistency } from "../proofs/merkle/consistency-proof.ts";
-import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
-import { generationsText } from "../proofs/tlog/origin.ts";
+import { verifyConsistency } from "../core/merkle/consistency-proof.ts";
+import type { Checkpoint } from "../core/tlog/checkpoint.ts";
+import { generationsText } from "../core/tlog/origin.ts";
 
 /** Remembers the newest checkpoint of each log, so that a fork shows also between two visits. */
 export interface CheckpointStore {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { SerialQueue } from "../tasks/serial.ts";
+import { SerialQueue } from "../system/tasks/serial.ts";
 import { readFailure } from "./failure.ts";
 import { pause } from "./pause.ts";
 

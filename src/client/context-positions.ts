@@ -99,7 +99,7 @@ export function formatContextsCursor({ positions, onlyNew }: ContextsCursor): st
   return base64(writer.copy()).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-/** Tells if a text is a cursor that a server has made, of format 2: `ledger/order/order-cursor.ts`. */
+/** Tells if a text is a cursor that a server has made, of format 2: `record/ledger/order/order-cursor.ts`. */
 export function isOrderCursor(text: string): boolean {
   return /^A[g-v][\w-]{53,}$/.test(text);
 }

@@ -6,9 +6,9 @@
 
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
-import { ledgerNameOf, parseHashedOrigin } from "../proofs/tlog/hashed-origin.ts";
-import { canBeMetTwice, type Policy } from "../proofs/tlog/policy.ts";
-import type { VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { ledgerNameOf, parseHashedOrigin } from "../core/tlog/hashed-origin.ts";
+import { canBeMetTwice, type Policy } from "../core/tlog/policy.ts";
+import type { VerifierKey } from "../core/tlog/verifier-key.ts";
 
 /** Throws POLICY_INVALID if policy and keys would admit two histories, CONTEXT_NOT_COSIGNED if `origin` is no hashed origin. */
 export function checkCosignedContext(origin: string, policy: Policy, keys: readonly VerifierKey[]): void {

@@ -1,8 +1,8 @@
 import { refused } from "../core/reasons.ts";
-import { cosignaturesOf } from "../proofs/tlog/cosignature.ts";
-import { meetsQuorum, type Policy } from "../proofs/tlog/policy.ts";
-import { parseNote } from "../proofs/tlog/signed-note.ts";
-import type { VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { cosignaturesOf } from "../core/tlog/cosignature.ts";
+import { meetsQuorum, type Policy } from "../core/tlog/policy.ts";
+import { parseNote } from "../core/tlog/signed-note.ts";
+import type { VerifierKey } from "../core/tlog/verifier-key.ts";
 import { checkSignatures } from "./check-signatures.ts";
 
 /** A witness whose cosignature was verified. */

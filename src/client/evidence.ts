@@ -17,18 +17,18 @@ import { defined } from "../core/defined.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { Hasher } from "../core/hasher.ts";
 import { refused } from "../core/reasons.ts";
-import type { Checkpoint } from "../proofs/tlog/checkpoint.ts";
+import type { Checkpoint } from "../core/tlog/checkpoint.ts";
 import {
   type EvidencePart,
   type EvidenceSubject,
   leafHash,
   openEvidence,
   parseEvidence,
-} from "../proofs/tlog/evidence.ts";
-import { type OpenedTwoSteps, openTwoSteps } from "../proofs/tlog/open-two-steps.ts";
-import { noWitnesses, parsePolicy } from "../proofs/tlog/policy.ts";
-import { hasTwoSteps } from "../proofs/tlog/two-steps.ts";
-import { parseVerifierKey, signerName, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
+} from "../core/tlog/evidence.ts";
+import { type OpenedTwoSteps, openTwoSteps } from "../core/tlog/open-two-steps.ts";
+import { noWitnesses, parsePolicy } from "../core/tlog/policy.ts";
+import { hasTwoSteps } from "../core/tlog/two-steps.ts";
+import { parseVerifierKey, signerName, type VerifierKey } from "../core/tlog/verifier-key.ts";
 
 export interface VerifyEvidenceOptions {
   /** Verifier keys of those who are trusted to sign; keys of other logs do no harm. */

@@ -2,10 +2,10 @@ import { refused } from "../core/reasons.ts";
 import { checkSignatures } from "./check-signatures.ts";
 import type { LedgerError } from "../core/errors.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
-import { checkCheckpointPair, type Checkpoint, parseCheckpoint } from "../proofs/tlog/checkpoint.ts";
-import { generationsText } from "../proofs/tlog/origin.ts";
-import { parseNote } from "../proofs/tlog/signed-note.ts";
-import { parseVerifierKey, type VerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { checkCheckpointPair, type Checkpoint, parseCheckpoint } from "../core/tlog/checkpoint.ts";
+import { generationsText } from "../core/tlog/origin.ts";
+import { parseNote } from "../core/tlog/signed-note.ts";
+import { parseVerifierKey, type VerifierKey } from "../core/tlog/verifier-key.ts";
 
 export interface VerifyGrowthOptions {
   /** Verifier keys of those who are trusted to sign. */

@@ -7,9 +7,9 @@
 import { refused } from "../core/reasons.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { ProveInclusionResponse } from "../gen/converge/ledger/v1/integrity_pb.ts";
-import { formatEvidence } from "../proofs/tlog/evidence.ts";
-import { parseHashedOrigin } from "../proofs/tlog/hashed-origin.ts";
-import { formatVerifierKey } from "../proofs/tlog/verifier-key.ts";
+import { formatEvidence } from "../core/tlog/evidence.ts";
+import { parseHashedOrigin } from "../core/tlog/hashed-origin.ts";
+import { formatVerifierKey } from "../core/tlog/verifier-key.ts";
 import { type ProvenEvidence, verifyEvidence } from "./evidence.ts";
 import { readFailure } from "./failure.ts";
 import type { LogChoice } from "./integrity-calls.ts";

@@ -1,4 +1,4 @@
-import { orAborted } from "../tasks/or-aborted.ts";
+import { orAborted } from "../system/tasks/or-aborted.ts";
 
 /** Waits, or throws the signal's reason as soon as it is aborted. */
 export async function pause(delayMs: number, signal: AbortSignal | undefined): Promise<void> {

@@ -7,9 +7,9 @@
 
 import { assert } from "../core/assert.ts";
 import type { Hash, Hasher } from "../core/hasher.ts";
-import { inclusionPath } from "../proofs/merkle/inclusion-proof.ts";
-import type { NodeRef } from "../proofs/merkle/node-ref.ts";
-import { rfc6962 } from "../proofs/merkle/tree-profile.ts";
+import { inclusionPath } from "../core/merkle/inclusion-proof.ts";
+import type { NodeRef } from "../core/merkle/node-ref.ts";
+import { rfc6962 } from "../core/merkle/tree-profile.ts";
 
 export interface Run {
   /** The sequence of the first leaf. */

@@ -15,7 +15,7 @@ import { Code, ConnectError, type Transport } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.ts";
 import { asError } from "../core/errors.ts";
 import { ContextService } from "../gen/converge/context/v1/context_pb.ts";
-import { orAborted } from "../tasks/or-aborted.ts";
+import { orAborted } from "../system/tasks/or-aborted.ts";
 import { AppendQueue } from "./append-queue.ts";
 import type { CallSender } from "./call-sender.ts";
 import { envelope } from "./envelope-reader.ts";

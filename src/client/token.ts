@@ -7,7 +7,7 @@
 import { Code, ConnectError, type Interceptor } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.ts";
 import { asError } from "../core/errors.ts";
-import { orAborted } from "../tasks/or-aborted.ts";
+import { orAborted } from "../system/tasks/or-aborted.ts";
 
 /** A token, or a function that returns the current one. Undefined or empty sends none. */
 export type Token = string | undefined | (() => string | undefined | Promise<string | undefined>);

@@ -23,7 +23,7 @@ import { causesMetadataName, clientMetadata } from "../core/entry.ts";
 import { type Frontier, hashBytes, type Hasher } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { Entry, WatchEvent } from "../gen/converge/context/v1/context_pb.ts";
-import { emptyFrontier } from "../proofs/merkle/frontier.ts";
+import { emptyFrontier } from "../core/merkle/frontier.ts";
 
 export interface VerifiedClientOptions {
   /**

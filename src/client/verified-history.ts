@@ -11,8 +11,8 @@ import { contentHash } from "../core/entry.ts";
 import { type Frontier, type Hash, hashBytes, type Hasher, packHashes } from "../core/hasher.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import type { Entry, InclusionProof } from "../gen/converge/context/v1/context_pb.ts";
-import { emptyFrontier, frontierRoot, oneBits } from "../proofs/merkle/frontier.ts";
-import { verifyInclusion } from "../proofs/merkle/inclusion-proof.ts";
+import { emptyFrontier, frontierRoot, oneBits } from "../core/merkle/frontier.ts";
+import { verifyInclusion } from "../core/merkle/inclusion-proof.ts";
 
 export class VerifiedHistory {
   readonly #contextId: string;

@@ -3,8 +3,8 @@ import type { Member, MemberState } from "./membership/member.ts";
 import type { PeerNetwork } from "./peers/peer-network.ts";
 import type { Replication } from "./replication/replication.ts";
 import { limits } from "../core/limits.ts";
-import { by, metricLines, type Sample } from "../rpc/exposition.ts";
-import type { Check } from "../rpc/health-service.ts";
+import { by, metricLines, type Sample } from "../system/exposition.ts";
+import type { Check } from "../api/rpc/health-service.ts";
 import { counted } from "../core/counted.ts";
 
 /** What a scrape reads of the cluster. */

@@ -24,12 +24,12 @@ import type { SharedLedger } from "./shared-ledger.ts";
 import type { Endpoint } from "./swim/endpoint.ts";
 import type { LedgerError } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
-import type { Groups } from "../groups/groups-port.ts";
-import { listStored } from "../ledger/census.ts";
-import type { ServerInside } from "../server/extension.ts";
-import { repeatedly } from "../server/repeatedly.ts";
-import { sqliteConsumers } from "../store/sqlite-consumers.ts";
-import type { RunningChild } from "../supervisor/spec.ts";
+import type { Groups } from "../record/groups/groups-port.ts";
+import { listStored } from "../record/ledger/census.ts";
+import type { ServerInside } from "../api/extension.ts";
+import { repeatedly } from "../system/repeatedly.ts";
+import { sqliteConsumers } from "../record/store/sqlite-consumers.ts";
+import type { RunningChild } from "../system/supervisor/spec.ts";
 import type { Socket } from "node:net";
 
 /** For another node to let this process in: it may have to look whether an earlier one runs still, and to write. */

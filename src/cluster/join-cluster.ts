@@ -6,13 +6,13 @@ import {
   replicationLines,
   replicationTrouble,
 } from "./cluster-metrics.ts";
-import { listStored } from "../ledger/census.ts";
-import { Ledger } from "../ledger/ledger.ts";
-import type { Check } from "../rpc/health-service.ts";
+import { listStored } from "../record/ledger/census.ts";
+import { Ledger } from "../record/ledger/ledger.ts";
+import type { Check } from "../api/rpc/health-service.ts";
 import { aloneReplication, ClusterReplication } from "./replication/cluster-replication.ts";
 import { ClusterNode } from "./cluster-node.ts";
-import type { Extension, ServerInside } from "../server/extension.ts";
-import type { SupervisedPart } from "../server/feature.ts";
+import type { Extension, ServerInside } from "../api/extension.ts";
+import type { SupervisedPart } from "../api/feature.ts";
 import { createMembership } from "./membership/membership.ts";
 import { peerKeysOf } from "./peer-keys.ts";
 import { SharedLedger } from "./shared-ledger.ts";

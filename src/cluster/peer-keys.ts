@@ -1,8 +1,8 @@
 import type { Clock } from "../core/ports.ts";
-import type { LogKeys } from "../proofs/integrity.ts";
-import { parseNodeOrigin } from "../proofs/tlog/origin.ts";
-import { parseNote } from "../proofs/tlog/signed-note.ts";
-import { signerName } from "../proofs/tlog/verifier-key.ts";
+import type { LogKeys } from "../record/proofs/integrity.ts";
+import { parseNodeOrigin } from "../core/tlog/origin.ts";
+import { parseNote } from "../core/tlog/signed-note.ts";
+import { signerName } from "../core/tlog/verifier-key.ts";
 import type { ClusterNode } from "./cluster-node.ts";
 import { type AskedCall, askNode } from "./forwarding/call-codecs.ts";
 import { askedCheckpoint, askedKeys } from "./forwarding/cluster-integrity.ts";

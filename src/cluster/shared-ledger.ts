@@ -8,11 +8,11 @@ import { type Entry, entryBytes, movedMetadata } from "../core/entry.ts";
 import { type Erasure, erasureRecord, recordedErasure } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import type { CheckedInput } from "../core/validate.ts";
-import { checkedTime } from "../erasure/record-checks.ts";
-import { decodeStored } from "../ledger/data-loss.ts";
-import { Ledger, type LedgerParts } from "../ledger/ledger.ts";
-import type { StoredContext, StoredEntry } from "../ledger/store-port.ts";
-import type { TablesReader } from "../store/sqlite-store.ts";
+import { checkedTime } from "../record/erasure/record-checks.ts";
+import { decodeStored } from "../record/ledger/data-loss.ts";
+import { Ledger, type LedgerParts } from "../record/ledger/ledger.ts";
+import type { StoredContext, StoredEntry } from "../record/ledger/store-port.ts";
+import type { TablesReader } from "../record/store/sqlite-store.ts";
 
 /** The ledger of a node whose contexts other nodes may keep too. */
 export class SharedLedger extends Ledger {

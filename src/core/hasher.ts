@@ -11,7 +11,7 @@ export interface SingleHasher {
   stream(): HashStream;
 }
 
-/** The shape of a tree: see `proofs/merkle/tree-profile.ts`. */
+/** The shape of a tree: see `merkle/tree-profile.ts`. */
 export type ProfileName = "rfc6962" | "seed";
 
 /** The right edge of a tree: the roots of the perfect subtrees that cover its leaves. */
@@ -24,7 +24,7 @@ export interface Frontier {
 
 /**
  * SHA-256 as the core needs it: one message, many, and the nodes of trees. Hashes that belong together are
- * packed, 32 bytes each. Implementations are in `src/hash`; `proofs/merkle/batch-hashing.ts` makes one of a
+ * packed, 32 bytes each. Implementations are in `src/hash`; `merkle/batch-hashing.ts` makes one of a
  * SingleHasher. Results are fresh arrays; inputs of any length are taken, in bounded memory beside the result.
  */
 export interface Hasher extends SingleHasher {

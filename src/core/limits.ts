@@ -55,7 +55,7 @@ export const limits = {
   otlpRecordsMax: 20_000,
   otlpValuesMax: 2_000_000,
   otlpDepthMax: 100,
-  /** Its size, as sent and decompressed, is a setting; `otel/bounds.ts` has the limits that follow from it. */
+  /** Its size, as sent and decompressed, is a setting; `api/otel/bounds.ts` has the limits that follow from it. */
   otlpRequestMibDefault: 64,
   otlpRequestMibMax: 256,
   otlpPrefixBytesMax: 256,

@@ -4,7 +4,7 @@ import { createNativeHasher } from "./native.ts";
 import { loadPortableHasher } from "./portable.ts";
 import { selfCheck, selfCheckBatches } from "./self-check.ts";
 import { countFromNow } from "./tree-hasher.ts";
-import { batchHashing } from "../proofs/merkle/batch-hashing.ts";
+import { batchHashing } from "../core/merkle/batch-hashing.ts";
 
 export interface HasherChoice {
   readonly hasher: Hasher;

@@ -7,7 +7,7 @@
 import { assert } from "../core/assert.ts";
 import { type Frontier, type Hash, hashBytes, type Hasher, type ProfileName } from "../core/hasher.ts";
 import { scalarCore, simdCore } from "./core-bytes.ts";
-import { oneBits } from "../proofs/merkle/frontier.ts";
+import { oneBits } from "../core/merkle/frontier.ts";
 
 /** What the core does of a {@link Hasher}: long messages and streams belong to others. */
 export interface MerkleCore extends Omit<Hasher, "stream"> {

@@ -1,5 +1,5 @@
 import type { Hash, Hasher } from "../core/hasher.ts";
-import { batchHashing } from "../proofs/merkle/batch-hashing.ts";
+import { batchHashing } from "../core/merkle/batch-hashing.ts";
 
 /** Returns SHA-256 as the runtime brings it, or undefined in a runtime that is not Bun. */
 export function createNativeHasher(): Hasher | undefined {

@@ -2,8 +2,8 @@ import { hashBytes, type Hasher, type SingleHasher } from "../core/hasher.ts";
 import { hex } from "../core/hex.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
-import { batchHashing } from "../proofs/merkle/batch-hashing.ts";
-import { emptyFrontier } from "../proofs/merkle/frontier.ts";
+import { batchHashing } from "../core/merkle/batch-hashing.ts";
+import { emptyFrontier } from "../core/merkle/frontier.ts";
 
 /**
  * Returns what `hasher` does wrong, or undefined if all its digests are right: published examples,

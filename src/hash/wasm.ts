@@ -1,7 +1,7 @@
 import { createSHA256 } from "hash-wasm";
 
 import type { Hasher, HashStream } from "../core/hasher.ts";
-import { batchHashing } from "../proofs/merkle/batch-hashing.ts";
+import { batchHashing } from "../core/merkle/batch-hashing.ts";
 
 type Sha256 = Awaited<ReturnType<typeof createSHA256>>;
 

@@ -1,8 +1,8 @@
-import { backupService } from "../backup/server/backup-service.ts";
-import { VerifiedBackups } from "../backup/server/verified-backups.ts";
-import { type Census, listStored } from "../ledger/census.ts";
-import type { BackgroundJob } from "../tasks/background-job.ts";
-import type { Feature } from "./feature.ts";
+import { backupService } from "../api/rpc/backup-service.ts";
+import { VerifiedBackups } from "../api/rpc/verified-backups.ts";
+import { type Census, listStored } from "../record/ledger/census.ts";
+import type { BackgroundJob } from "../system/tasks/background-job.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 
 /** Answers the `backup` command, and reports the newest verified backup. */

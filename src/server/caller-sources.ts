@@ -1,5 +1,5 @@
-import type { CallerSources } from "../access/caller.ts";
-import { socketOf } from "../rpc/secure-connections.ts";
+import type { CallerSources } from "../record/access/caller.ts";
+import { socketOf } from "../api/rpc/secure-connections.ts";
 import type { Foundation } from "./foundation.ts";
 import { followRuleFile } from "./rule-file.ts";
 
@@ -13,7 +13,7 @@ export async function callerSources(parts: SourceParts): Promise<CallerSources> 
 async function byCertificate(parts: SourceParts): Promise<CallerSources["certificate"]> {
   const path = parts.config.tlsClientScopes;
   if (path === undefined) return undefined;
-  const { ClientCertificates, parseSubjectRule } = await import("../identity/client-certificates.ts");
+  const { ClientCertificates, parseSubjectRule } = await import("../record/identity/client-certificates.ts");
   const certificates = new ClientCertificates();
   followRuleFile(
     parts,
@@ -31,10 +31,10 @@ async function byIssuer(parts: SourceParts): Promise<CallerSources["bearer"]> {
   const { config, clock, notices, log, draining } = parts;
   const { oidcIssuer: issuer, oidcAudience: audience, oidcClaim: claim, oidcScopes: path } = config;
   if (issuer === undefined || audience === undefined) return undefined;
-  const { Oidc } = await import("../identity/oidc.ts");
+  const { Oidc } = await import("../record/identity/oidc.ts");
   const oidc = new Oidc({ issuer, audience, claim, clock, notices, log });
   if (path !== undefined) {
-    const { parseSubRule } = await import("../identity/sub-rules.ts");
+    const { parseSubRule } = await import("../record/identity/sub-rules.ts");
     const file = { field: "oidcScopes", flag: "--oidc-scopes", path };
     followRuleFile(parts, file, parseSubRule, (rules) => (oidc.rules = rules));
   }

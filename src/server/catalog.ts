@@ -5,19 +5,19 @@
  */
 
 import { availableParallelism } from "node:os";
-import { CatalogJob } from "../catalog/catalog-job.ts";
-import { Catalog } from "../catalog/catalog.ts";
-import type { CatalogReading } from "../catalog/progress.ts";
-import { StoreFeed } from "../catalog/store-feed.ts";
-import { metricLines } from "../rpc/exposition.ts";
-import type { Check } from "../rpc/health-service.ts";
-import { SqliteCatalog } from "../store/catalog/sqlite-catalog.ts";
+import { CatalogJob } from "../indexes/catalog/catalog-job.ts";
+import { Catalog } from "../indexes/catalog/catalog.ts";
+import type { CatalogReading } from "../indexes/catalog/progress.ts";
+import { StoreFeed } from "../indexes/catalog/store-feed.ts";
+import { metricLines } from "../system/exposition.ts";
+import type { Check } from "../api/rpc/health-service.ts";
+import { SqliteCatalog } from "../record/store/catalog/sqlite-catalog.ts";
 import { systemRandom } from "../system/system-clock.ts";
-import { allJobs } from "../tasks/background-job.ts";
-import { singleFlight } from "../tasks/serial.ts";
-import { within } from "../tasks/within.ts";
+import { allJobs } from "../system/tasks/background-job.ts";
+import { singleFlight } from "../system/tasks/serial.ts";
+import { within } from "../system/tasks/within.ts";
 import { cpuMs, measureMs, stopTimeoutMs } from "./derived-indexes.ts";
-import type { Feature } from "./feature.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 
 export interface CatalogFeature extends Feature {

@@ -1,12 +1,12 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
-import { ConfigError, type ConfigProblem, type ServerConfig } from "../config.ts";
+import { ConfigError, type ConfigProblem, type ServerConfig } from "../system/config.ts";
 import { asError, quote } from "../core/errors.ts";
 import { asWritten } from "../core/text-file.ts";
 import { readingFailure } from "../system/file-access.ts";
 import { keyFileText } from "../system/replace-file.ts";
-import type { Tls } from "../rpc/listeners.ts";
+import type { Tls } from "../api/rpc/listeners.ts";
 import type { Foundation } from "./foundation.ts";
 import { type NamedFile, settingProblem } from "./rule-file.ts";
 

@@ -1,13 +1,13 @@
-import { LagSurvey, type LagReading } from "../consumers/consumer-lag.ts";
-import { ConsumerStore } from "../consumers/consumer-store.ts";
-import { Consumers } from "../consumers/consumers.ts";
+import { LagSurvey, type LagReading } from "../record/consumers/consumer-lag.ts";
+import { ConsumerStore } from "../record/consumers/consumer-store.ts";
+import { Consumers } from "../record/consumers/consumers.ts";
 import { LedgerError } from "../core/errors.ts";
-import { consumerService } from "../rpc/consumer-service.ts";
-import { metricLines, type Sample } from "../rpc/exposition.ts";
-import { sqliteConsumers } from "../store/sqlite-consumers.ts";
-import { singleFlight } from "../tasks/serial.ts";
-import { within } from "../tasks/within.ts";
-import type { Feature } from "./feature.ts";
+import { consumerService } from "../api/rpc/consumer-service.ts";
+import { metricLines, type Sample } from "../system/exposition.ts";
+import { sqliteConsumers } from "../record/store/sqlite-consumers.ts";
+import { singleFlight } from "../system/tasks/serial.ts";
+import { within } from "../system/tasks/within.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 
 export interface ConsumersFeature extends Feature {

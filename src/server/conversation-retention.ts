@@ -5,25 +5,25 @@
  */
 
 import { availableParallelism } from "node:os";
-import { anonymous } from "../access/caller.ts";
-import { Pass } from "../access/pass.ts";
-import { ReservedContexts } from "../access/reserved-contexts.ts";
-import type { ServerPortParts } from "../conversations/erasure/server-port.ts";
-import { ClockJumps } from "../conversations/retention/clock-jumps.ts";
+import { anonymous } from "../record/access/caller.ts";
+import { Pass } from "../record/access/pass.ts";
+import { ReservedContexts } from "../record/access/reserved-contexts.ts";
+import type { ServerPortParts } from "../answers/erasure/server-port.ts";
+import { ClockJumps } from "../answers/retention/clock-jumps.ts";
 import type {
   ConversationRetention,
   ConversationRetentionParts,
-} from "../conversations/retention/conversation-retention.ts";
-import type { ReachWarnings } from "../conversations/retention/reach-warnings.ts";
+} from "../answers/retention/conversation-retention.ts";
+import type { ReachWarnings } from "../answers/retention/reach-warnings.ts";
 import { erases, type RetentionRule, roundMs } from "../core/retention.ts";
-import { Pace } from "../derived/pace.ts";
-import { ContextSchedule } from "../erasure/context-schedule.ts";
-import { reportingDelays } from "../erasure/delayed-contexts.ts";
+import { Pace } from "../indexes/derived/pace.ts";
+import { ContextSchedule } from "../record/erasure/context-schedule.ts";
+import { reportingDelays } from "../record/erasure/delayed-contexts.ts";
 import { retentionAuthor } from "../core/erasure.ts";
-import { restMsMin, startUpkeepJob } from "../erasure/upkeep.ts";
-import { type BackgroundJob, startJob } from "../tasks/background-job.ts";
-import { delayUnlessAborted } from "../tasks/delay.ts";
-import { orAborted } from "../tasks/or-aborted.ts";
+import { restMsMin, startUpkeepJob } from "../record/erasure/upkeep.ts";
+import { type BackgroundJob, startJob } from "../system/tasks/background-job.ts";
+import { delayUnlessAborted } from "../system/tasks/delay.ts";
+import { orAborted } from "../system/tasks/or-aborted.ts";
 import { cpuMs } from "./derived-indexes.ts";
 import type { Foundation } from "./foundation.ts";
 import { savedSchedules } from "./saved-schedules.ts";
@@ -53,8 +53,7 @@ export function startConversationRetention(
       problem: "old conversations are not erased",
       rules: conversations,
       async load() {
-        const { ConversationRetention } =
-          await import("../conversations/retention/conversation-retention.ts");
+        const { ConversationRetention } = await import("../answers/retention/conversation-retention.ts");
         return new ConversationRetention(parts);
       },
     },
@@ -63,7 +62,7 @@ export function startConversationRetention(
       problem: "old traces are not erased",
       rules: traces,
       async load() {
-        const { TraceRetention } = await import("../conversations/retention/traces/trace-retention.ts");
+        const { TraceRetention } = await import("../answers/retention/traces/trace-retention.ts");
         const { ledger, ledgerParts, clock, hasher } = server;
         const { store } = ledgerParts;
         const scheduling = { store, clock, hasher, pausing: { rounds: 0 } };
@@ -100,7 +99,7 @@ function startReachChecks(server: Foundation, parts: ConversationRetentionParts 
   const intervalMs = Math.min(...parts.rules.conversations.map(roundMs));
   let sinceNs = 0n;
   const run = async (signal: AbortSignal): Promise<number> => {
-    const { checkReach } = await import("../conversations/retention/check-reach.ts");
+    const { checkReach } = await import("../answers/retention/check-reach.ts");
     sinceNs = await orAborted(
       checkReach(parts, { sinceNs, signal, giveWay: givingWay(server, signal) }),
       signal,

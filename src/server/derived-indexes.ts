@@ -5,18 +5,18 @@
  */
 
 import { availableParallelism } from "node:os";
-import { DerivedIndex } from "../derived/derived-index.ts";
-import type { LedgerEntry } from "../derived/entry-reader.ts";
-import { IndexJob } from "../derived/index-job.ts";
-import type { IndexParts } from "../derived/index-parts.ts";
-import type { BatchBuilder } from "../derived/indexer.ts";
-import type { IndexReading } from "../derived/progress.ts";
-import { metricLines } from "../rpc/exposition.ts";
-import type { Check } from "../rpc/health-service.ts";
+import { DerivedIndex } from "../indexes/derived/derived-index.ts";
+import type { LedgerEntry } from "../indexes/derived/entry-reader.ts";
+import { IndexJob } from "../indexes/derived/index-job.ts";
+import type { IndexParts } from "../indexes/derived/index-parts.ts";
+import type { BatchBuilder } from "../indexes/derived/indexer.ts";
+import type { IndexReading } from "../indexes/derived/progress.ts";
+import { metricLines } from "../system/exposition.ts";
+import type { Check } from "../api/rpc/health-service.ts";
 import { systemRandom } from "../system/system-clock.ts";
-import { singleFlight } from "../tasks/serial.ts";
-import { within } from "../tasks/within.ts";
-import type { Feature } from "./feature.ts";
+import { singleFlight } from "../system/tasks/serial.ts";
+import { within } from "../system/tasks/within.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 
 export interface DerivedIndexSpec<Entry extends LedgerEntry> extends Pick<

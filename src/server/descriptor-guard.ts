@@ -1,7 +1,7 @@
 import type { Notices } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
-import type { DescriptorLimits } from "../rpc/http/connection-bound.ts";
-import { repeatedly } from "./repeatedly.ts";
+import type { DescriptorLimits } from "../api/rpc/http/connection-bound.ts";
+import { repeatedly } from "../system/repeatedly.ts";
 
 export interface DescriptorGuardParts {
   /** File descriptors that are open; undefined if the system does not say. */

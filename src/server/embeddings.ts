@@ -5,24 +5,24 @@
  */
 
 import { normalPatterns } from "../core/index-patterns.ts";
-import { by, metricLines } from "../rpc/exposition.ts";
-import type { EntryIndex } from "../search/index-port.ts";
-import { StoreIndex } from "../search/index/store-index.ts";
+import { by, metricLines } from "../system/exposition.ts";
+import type { EntryIndex } from "../indexes/search/index-port.ts";
+import { StoreIndex } from "../indexes/search/index/store-index.ts";
 import {
   type Embedders,
   embeddingIndexName,
   embeddingsBuilder,
   embeddingsDefinition,
   withEmbeddings,
-} from "../search/meaning/embedding-index.ts";
-import { EntryEmbedder } from "../search/meaning/entry-embedder.ts";
-import { ModelCheck } from "../search/meaning/model-check.ts";
-import { ModelEndpoint } from "../search/meaning/model-endpoint.ts";
-import { ProbedEndpoint } from "../search/meaning/probed-endpoint.ts";
-import { QuestionEmbedder } from "../search/meaning/question-embedder.ts";
-import { Reranker } from "../search/meaning/reranker.ts";
+} from "../indexes/search/meaning/embedding-index.ts";
+import { EntryEmbedder } from "../indexes/search/meaning/entry-embedder.ts";
+import { ModelCheck } from "../indexes/search/meaning/model-check.ts";
+import { ModelEndpoint } from "../indexes/search/meaning/model-endpoint.ts";
+import { ProbedEndpoint } from "../indexes/search/meaning/probed-endpoint.ts";
+import { QuestionEmbedder } from "../indexes/search/meaning/question-embedder.ts";
+import { Reranker } from "../indexes/search/meaning/reranker.ts";
 import { derivedIndexFeature } from "./derived-indexes.ts";
-import type { Feature } from "./feature.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { fileProblem, readSettingFile } from "./rule-file.ts";
 import type { SearchIndexFeature } from "./search-index.ts";

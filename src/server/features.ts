@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Catalog } from "../catalog/catalog.ts";
-import { linkedWrites } from "../causes/linked-writes.ts";
-import { LookUpPools } from "../causes/look-up-pools.ts";
-import { Walker } from "../causes/walker.ts";
-import { Prices } from "../prices/prices.ts";
-import { ScanPool } from "../search/scan/scan-pool.ts";
-import { Searcher } from "../search/searcher.ts";
+import type { Catalog } from "../indexes/catalog/catalog.ts";
+import { linkedWrites } from "../answers/causes/linked-writes.ts";
+import { LookUpPools } from "../answers/causes/look-up-pools.ts";
+import { Walker } from "../answers/causes/walker.ts";
+import { Prices } from "../readers/prices/prices.ts";
+import { ScanPool } from "../answers/scan/scan-pool.ts";
+import { Searcher } from "../answers/search/searcher.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 import { accessFeature, type Access } from "./access.ts";
 import { backupsFeature } from "./backups.ts";
@@ -19,7 +19,7 @@ import { catalogFeature } from "./catalog.ts";
 import { consumersFeature, type ConsumersFeature } from "./consumers.ts";
 import { embeddingsFeature, rerankerOf } from "./embeddings.ts";
 import { erasureFeature, type ErasureFeature } from "./erasure.ts";
-import type { Feature } from "./feature.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { groupsFeature } from "./groups.ts";
 import { postgresFeature } from "./on-postgres.ts";

@@ -4,23 +4,23 @@
  * @module
  */
 
-import { formatHostPort, type ServerConfig } from "../config.ts";
+import { formatHostPort, type ServerConfig } from "../system/config.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import { chooseHasher, type HasherChoice } from "../hash/load-hasher.ts";
-import type { ChangeFeed, LedgerApi, StoredKeys } from "../ledger/ledger-api.ts";
-import { Ledger } from "../ledger/ledger.ts";
-import type { OpenStore } from "../ledger/store-port.ts";
-import { NodeSigner } from "../proofs/keys/node-signer.ts";
-import type { PrometheusMetrics } from "../rpc/metrics.ts";
-import type { Postgres } from "../store/postgres/postgres-store.ts";
-import { ReplaceableStore } from "../store/replaceable-store.ts";
+import type { ChangeFeed, LedgerApi, StoredKeys } from "../record/ledger/ledger-api.ts";
+import { Ledger } from "../record/ledger/ledger.ts";
+import type { OpenStore } from "../record/ledger/store-port.ts";
+import { NodeSigner } from "../record/proofs/keys/node-signer.ts";
+import type { PrometheusMetrics } from "../api/rpc/metrics.ts";
+import type { Postgres } from "../record/store/postgres/postgres-store.ts";
+import { ReplaceableStore } from "../record/store/replaceable-store.ts";
 import { createZstd, inflate } from "../system/decoders.ts";
 import { Nursery } from "../system/nursery.ts";
 import { Renewals } from "../system/renewals.ts";
 import { systemRandom } from "../system/system-clock.ts";
-import type { Extension, ServerInside } from "./extension.ts";
+import type { Extension, ServerInside } from "../api/extension.ts";
 import type { NoticeBoard } from "./notice-board.ts";
 import { plugged } from "./plugged.ts";
 import { createReaderThread, type ReaderThread } from "./reader-thread.ts";

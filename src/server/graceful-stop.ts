@@ -1,11 +1,11 @@
 import { refused } from "../core/reasons.ts";
-import { shuttingDown } from "../rpc/shutdown.ts";
-import type { SupervisionTree } from "../supervisor/supervision-tree.ts";
-import { within } from "../tasks/within.ts";
-import type { Feature } from "./feature.ts";
+import { shuttingDown } from "../api/rpc/shutdown.ts";
+import type { SupervisionTree } from "../system/supervisor/supervision-tree.ts";
+import { within } from "../system/tasks/within.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 import type { Listeners } from "./listening.ts";
-import { repeatedly } from "./repeatedly.ts";
+import { repeatedly } from "../system/repeatedly.ts";
 
 /** For {@link Feature.close}, before the grace period. */
 const closeMs = 500;

@@ -1,7 +1,7 @@
-import { discoveryOf } from "../groups/discovery-service.ts";
-import { JournalGroups } from "../groups/journal-groups.ts";
-import { LocalGroups } from "../groups/local-groups.ts";
-import type { Feature } from "./feature.ts";
+import { discoveryOf } from "../api/rpc/discovery-service.ts";
+import { JournalGroups } from "../record/groups/journal-groups.ts";
+import { LocalGroups } from "../record/groups/local-groups.ts";
+import type { Feature } from "../api/feature.ts";
 import { addressesOf, type Foundation } from "./foundation.ts";
 
 /** Groups of processes: in the shared database, in the cluster, or in the memory of a server alone. */

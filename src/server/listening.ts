@@ -1,16 +1,16 @@
 import { isIP } from "node:net";
-import { formatHostPort, type HostPort } from "../config.ts";
+import { formatHostPort, type HostPort } from "../system/config.ts";
 import { asError, errorCode, quote, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
-import { requestBudget } from "../rpc/byte-budget.ts";
-import { cutRecorder } from "../rpc/connection-cuts.ts";
-import { startGrpcListener } from "../rpc/grpc/listener.ts";
-import { ConnectionBound } from "../rpc/http/connection-bound.ts";
-import { startHttpListener } from "../rpc/http/listener.ts";
-import { lazyReceiver } from "../rpc/http/rest/otlp.ts";
-import type { Listener, Tls } from "../rpc/listeners.ts";
-import type { PrometheusMetrics } from "../rpc/metrics.ts";
-import { createRpcHandlers, type RouterParts } from "../rpc/router.ts";
+import { requestBudget } from "../api/rpc/byte-budget.ts";
+import { cutRecorder } from "../api/rpc/connection-cuts.ts";
+import { startGrpcListener } from "../api/rpc/grpc/listener.ts";
+import { ConnectionBound } from "../api/rpc/http/connection-bound.ts";
+import { startHttpListener } from "../api/rpc/http/listener.ts";
+import { lazyReceiver } from "../api/rpc/http/rest/otlp.ts";
+import type { Listener, Tls } from "../api/rpc/listeners.ts";
+import type { PrometheusMetrics } from "../api/rpc/metrics.ts";
+import { createRpcHandlers, type RouterParts } from "../api/rpc/router.ts";
 import { findMemoryLimit } from "../system/memory-limit.ts";
 import { openFiles } from "../system/process-reading.ts";
 import { followTls } from "./certificate.ts";
@@ -113,7 +113,7 @@ export function listenerParts(
 async function startHttp(options: Parameters<typeof startHttpListener>[0]): Promise<Listener> {
   const { host, port, tls, bound } = options;
   if (tls?.ca === undefined) return startHttpListener(options);
-  const { startTlsFront } = await import("../rpc/http/tls-front.ts");
+  const { startTlsFront } = await import("../api/rpc/http/tls-front.ts");
   return await startTlsFront({ host, port, tls, bound }, (behind) =>
     startHttpListener({ ...options, ...behind }),
   );

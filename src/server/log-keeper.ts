@@ -1,5 +1,5 @@
 import { asError, LedgerError } from "../core/errors.ts";
-import { type BackgroundJob, startJob } from "../tasks/background-job.ts";
+import { type BackgroundJob, startJob } from "../system/tasks/background-job.ts";
 import type { Foundation } from "./foundation.ts";
 
 const spreadMsMax = 10_000;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { formatHostPort, type ServerConfig } from "../config.ts";
-import { publishAddress } from "../mcp/memory-address.ts";
+import { formatHostPort, type ServerConfig } from "../system/config.ts";
+import { publishAddress } from "../api/mcp/memory-address.ts";
 import type { Server } from "./server.ts";
 
 const loopbackOf: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };

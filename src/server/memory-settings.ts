@@ -16,7 +16,7 @@ import {
   type ServerConfig,
   type Setting,
   type SettingsFile,
-} from "../config.ts";
+} from "../system/config.ts";
 
 /** Other settings could open the memory to other users, or hide its server from the hosts. */
 const allowedKeys = fields

@@ -5,25 +5,25 @@
  */
 
 import { existsSync } from "node:fs";
-import type { ServerConfig } from "../config.ts";
+import type { ServerConfig } from "../system/config.ts";
 import type { Hasher } from "../core/hasher.ts";
-import { nodeLogId, type Store } from "../ledger/store-port.ts";
-import { signedHeadOf } from "../proofs/checkpoints.ts";
-import type { ChangedKeys, KeyChange, LogKeys } from "../proofs/integrity.ts";
-import { createCheckpointSigner, publicKeysOf } from "../proofs/keys/ed25519.ts";
-import { askedGeneration, askForGeneration } from "../proofs/keys/new-generation.ts";
-import { keyPath, type NodeKeys, openNodeKeys } from "../proofs/keys/node-keys.ts";
-import { derivedNodeName } from "../proofs/keys/node-signer.ts";
-import { contextOrigin, firstGeneration, nodeOrigin } from "../proofs/tlog/origin.ts";
+import { nodeLogId, type Store } from "../record/ledger/store-port.ts";
+import { signedHeadOf } from "../record/proofs/checkpoints.ts";
+import type { ChangedKeys, KeyChange, LogKeys } from "../record/proofs/integrity.ts";
+import { createCheckpointSigner, publicKeysOf } from "../record/proofs/keys/ed25519.ts";
+import { askedGeneration, askForGeneration } from "../record/proofs/keys/new-generation.ts";
+import { keyPath, type NodeKeys, openNodeKeys } from "../record/proofs/keys/node-keys.ts";
+import { derivedNodeName } from "../record/proofs/keys/node-signer.ts";
+import { contextOrigin, firstGeneration, nodeOrigin } from "../core/tlog/origin.ts";
 import { prepareForService } from "./prepare-for-service.ts";
-import { movedTo, removeMarks } from "../store/copy-marks.ts";
-import { dataPaths, fileBytes } from "../store/data-directory.ts";
-import { type OfflineStore, openOfflineStore } from "../store/offline-store.ts";
-import type { Postgres } from "../store/postgres/postgres-store.ts";
-import { StoreOpenError } from "../store/sqlite-failure.ts";
-import { SqliteReader } from "../store/sqlite-reader.ts";
+import { movedTo, removeMarks } from "../record/store/copy-marks.ts";
+import { dataPaths, fileBytes } from "../record/store/data-directory.ts";
+import { type OfflineStore, openOfflineStore } from "../record/store/offline-store.ts";
+import type { Postgres } from "../record/store/postgres/postgres-store.ts";
+import { StoreOpenError } from "../record/store/sqlite-failure.ts";
+import { SqliteReader } from "../record/store/sqlite-reader.ts";
 import { createSystemClock } from "../system/system-clock.ts";
-import { keyFile as witnessKeyFile, WitnessFiles } from "../witness/files.ts";
+import { keyFile as witnessKeyFile, WitnessFiles } from "../record/witness/files.ts";
 
 export interface KeyConfig extends Pick<ServerConfig, "data" | "logName" | "nodeName"> {
   readonly keyFile?: string | undefined;

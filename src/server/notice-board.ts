@@ -1,8 +1,8 @@
 import type { Log, Notice, Notices } from "../core/log.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import type { Check, Readiness } from "../rpc/health-service.ts";
-import type { Feature } from "./feature.ts";
-import type { ChildState } from "../supervisor/spec.ts";
+import type { Ledger } from "../record/ledger/ledger.ts";
+import type { Check, Readiness } from "../api/rpc/health-service.ts";
+import type { Feature } from "../api/feature.ts";
+import type { ChildState } from "../system/supervisor/spec.ts";
 
 /** How often the log says the same. */
 const logMs = 60_000;

@@ -5,9 +5,9 @@
  */
 
 import { hostname } from "node:os";
-import type { ServerDescription } from "../groups/journal-groups.ts";
-import { metricLines } from "../rpc/exposition.ts";
-import type { Feature } from "./feature.ts";
+import type { ServerDescription } from "../record/groups/journal-groups.ts";
+import { metricLines } from "../system/exposition.ts";
+import type { Feature } from "../api/feature.ts";
 import { addressesOf, type Foundation } from "./foundation.ts";
 
 /** Returns undefined for a server on a file. */

@@ -1,7 +1,7 @@
 import { constants, existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { fitDirectory, withFile } from "../system/replace-file.ts";
-import { type DataPaths, prepareDirectory } from "../store/data-directory.ts";
+import { type DataPaths, prepareDirectory } from "../record/store/data-directory.ts";
 
 /**
  * Makes what is missing of a data directory. What root makes belongs to whom the folder around it belongs to, so that a

@@ -6,16 +6,16 @@
 
 import { getEnvironmentData } from "node:worker_threads";
 import type { Hasher } from "../core/hasher.ts";
-import { orderFault } from "../damage/order-audit.ts";
-import { workOf } from "../damage/scrub-pace.ts";
-import { inTurns } from "../damage/scrubber.ts";
-import { bareVerification } from "../damage/verification.ts";
-import { readBatch } from "../derived/batch.ts";
+import { orderFault } from "../record/damage/order-audit.ts";
+import { workOf } from "../record/damage/scrub-pace.ts";
+import { inTurns } from "../record/damage/scrubber.ts";
+import { bareVerification } from "../record/damage/verification.ts";
+import { readBatch } from "../indexes/derived/batch.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
-import type { Store } from "../ledger/store-port.ts";
-import { serveEngine } from "../search/index/engine-worker-server.ts";
-import { SqliteReader } from "../store/sqlite-reader.ts";
-import { readsOf } from "../store/sqlite-store.ts";
+import type { Store } from "../record/ledger/store-port.ts";
+import { serveEngine } from "../indexes/search/index/engine-worker-server.ts";
+import { SqliteReader } from "../record/store/sqlite-reader.ts";
+import { readsOf } from "../record/store/sqlite-store.ts";
 import { inheritMemoryLimit } from "../system/keep-within-memory.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 import { fileKey, type ThreadReads } from "./reader-thread.ts";

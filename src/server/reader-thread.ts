@@ -9,10 +9,15 @@ import { limits } from "../core/limits.ts";
 import type { Log } from "../core/log.ts";
 import { shares } from "../core/memory-shares.ts";
 import type { Clock } from "../core/ports.ts";
-import type { Screener } from "../damage/scrubber.ts";
-import type { BatchReader } from "../derived/batch.ts";
-import type { OpenStore } from "../ledger/store-port.ts";
-import { EngineCrashError, entryUrl, startThread, type Thread } from "../search/index/engine-worker.ts";
+import type { Screener } from "../record/damage/scrubber.ts";
+import type { BatchReader } from "../indexes/derived/batch.ts";
+import type { OpenStore } from "../record/ledger/store-port.ts";
+import {
+  EngineCrashError,
+  entryUrl,
+  startThread,
+  type Thread,
+} from "../indexes/search/index/engine-worker.ts";
 
 export interface ThreadReads extends Screener, BatchReader {
   /** Drops the connection with its caches. If `isFinal`, no read opens another. */

@@ -1,8 +1,8 @@
 import { asError, type LedgerError } from "../core/errors.ts";
 import type { Log, Notices } from "../core/log.ts";
-import type { DamageObserver, DateObserver } from "../ledger/observer.ts";
-import type { Check } from "../rpc/health-service.ts";
-import type { SupervisionEvent } from "../supervisor/spec.ts";
+import type { DamageObserver, DateObserver } from "../record/ledger/observer.ts";
+import type { Check } from "../api/rpc/health-service.ts";
+import type { SupervisionEvent } from "../system/supervisor/spec.ts";
 
 export function logSupervision(log: Log, event: SupervisionEvent): void {
   const { kind, path } = event;

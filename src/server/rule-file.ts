@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { ConfigError, type ConfigProblem } from "../config.ts";
+import { ConfigError, type ConfigProblem } from "../system/config.ts";
 import { asError, quote } from "../core/errors.ts";
 import type { Log } from "../core/log.ts";
 import { asWritten, decodeTextFile } from "../core/text-file.ts";

@@ -8,10 +8,10 @@ import { createHash } from "node:crypto";
 import { progressContextId } from "../core/own-contexts.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
-import type { SavedSchedules, ScheduleState } from "../erasure/context-schedule.ts";
-import type { LedgerApi } from "../ledger/ledger-api.ts";
-import type { Store } from "../ledger/store-port.ts";
-import { appendOwnRecord, OwnContextReader } from "../own-contexts/own-context.ts";
+import type { SavedSchedules, ScheduleState } from "../record/erasure/context-schedule.ts";
+import type { LedgerApi } from "../record/ledger/ledger-api.ts";
+import type { Store } from "../record/ledger/store-port.ts";
+import { appendOwnRecord, OwnContextReader } from "../record/own-contexts/own-context.ts";
 
 /** Each node of a cluster has records of its own, because positions are those of its `store`. */
 export function savedSchedules(

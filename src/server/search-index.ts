@@ -1,10 +1,10 @@
 import { normalPatterns } from "../core/index-patterns.ts";
-import type { EntryIndex } from "../search/index-port.ts";
-import type { IndexEngine } from "../search/index/engine-port.ts";
-import { startEngineWorker } from "../search/index/engine-worker.ts";
-import { searchIndexName, wordsBuilder, wordsDefinition } from "../search/index/word-index.ts";
-import { StoreIndex } from "../search/index/store-index.ts";
-import { SqliteIndexes } from "../store/indexes/sqlite-indexes.ts";
+import type { EntryIndex } from "../indexes/search/index-port.ts";
+import type { IndexEngine } from "../indexes/search/index/engine-port.ts";
+import { startEngineWorker } from "../indexes/search/index/engine-worker.ts";
+import { searchIndexName, wordsBuilder, wordsDefinition } from "../indexes/search/index/word-index.ts";
+import { StoreIndex } from "../indexes/search/index/store-index.ts";
+import { SqliteIndexes } from "../record/store/indexes/sqlite-indexes.ts";
 import { derivedIndexFeature, type DerivedIndexFeature } from "./derived-indexes.ts";
 import type { Foundation } from "./foundation.ts";
 

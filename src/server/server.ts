@@ -4,17 +4,17 @@
  * @module
  */
 
-import type { ConfigError } from "../config.ts";
+import type { ConfigError } from "../system/config.ts";
 import type { Clock } from "../core/ports.ts";
-import { answerBudget } from "../rpc/byte-budget.ts";
-import { PrometheusMetrics } from "../rpc/metrics.ts";
-import type { Within } from "../supervisor/spec.ts";
-import { SupervisionTree } from "../supervisor/supervision-tree.ts";
+import { answerBudget } from "../api/rpc/byte-budget.ts";
+import { PrometheusMetrics } from "../api/rpc/metrics.ts";
+import type { Within } from "../system/supervisor/spec.ts";
+import { SupervisionTree } from "../system/supervisor/supervision-tree.ts";
 import { openFiles, openFilesMax, watchProcess } from "../system/process-reading.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 import { policyOf } from "./access.ts";
 import { DescriptorGuard } from "./descriptor-guard.ts";
-import type { Place } from "./feature.ts";
+import type { Place } from "../api/feature.ts";
 import { createFeatures } from "./features.ts";
 import { createFoundation, type Foundation, type FoundationOptions } from "./foundation.ts";
 import { stopGracefully } from "./graceful-stop.ts";

@@ -1,6 +1,6 @@
 import { LedgerError, systemErrorText } from "../core/errors.ts";
-import { StoreError } from "../ledger/store-port.ts";
-import { StoreOpenError } from "../store/sqlite-failure.ts";
+import { StoreError } from "../record/ledger/store-port.ts";
+import { StoreOpenError } from "../record/store/sqlite-failure.ts";
 import { ListenError } from "./listening.ts";
 
 /** Returns in a sentence why a server cannot start; undefined if it is no matter of its surroundings. */

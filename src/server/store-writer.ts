@@ -6,7 +6,7 @@
 
 import { inheritMemoryLimit } from "../system/keep-within-memory.ts";
 import { ClusterWriter } from "../cluster/store/tables.ts";
-import { type CreateTables, serveWriter } from "../store/writer-worker.ts";
+import { type CreateTables, serveWriter } from "../record/store/writer-worker.ts";
 
 inheritMemoryLimit();
 const tables: CreateTables[] = [];

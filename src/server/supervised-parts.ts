@@ -1,6 +1,6 @@
 import { refused } from "../core/reasons.ts";
-import type { ChildSpec, Group, RestartPolicy, RunningChild } from "../supervisor/spec.ts";
-import type { Feature, SupervisedPart } from "./feature.ts";
+import type { ChildSpec, Group, RestartPolicy, RunningChild } from "../system/supervisor/spec.ts";
+import type { Feature, SupervisedPart } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 import type { Listeners } from "./listening.ts";
 import { startLogKeeper } from "./log-keeper.ts";

@@ -1,12 +1,12 @@
-import type { PassParts } from "../access/pass.ts";
-import type { RecordCharges } from "../access/record-charges.ts";
+import type { PassParts } from "../record/access/pass.ts";
+import type { RecordCharges } from "../record/access/record-charges.ts";
 import type { Log } from "../core/log.ts";
 import { parseQuotaRule, type QuotaRule, quotasByTarget } from "../core/quota.ts";
-import { units } from "../quotas/amount.ts";
-import { limitedWrites } from "../quotas/limited-writes.ts";
-import { Quotas } from "../quotas/quotas.ts";
-import { by, metricLines } from "../rpc/exposition.ts";
-import type { Feature } from "./feature.ts";
+import { units } from "../record/quotas/amount.ts";
+import { limitedWrites } from "../record/quotas/limited-writes.ts";
+import { Quotas } from "../record/quotas/quotas.ts";
+import { by, metricLines } from "../system/exposition.ts";
+import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { followRuleFile } from "./rule-file.ts";
 

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { asError } from "../core/errors.ts";
-import type { Within } from "../supervisor/spec.ts";
+import type { Within } from "./supervisor/spec.ts";
 
 /**
  * Knows in which part of the server an error happened that nobody caught: a part owns what it begins when it is started,

@@ -9,12 +9,12 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { DescMethod, DescService } from "@bufbuild/protobuf";
 import { createClient, type Transport } from "@connectrpc/connect";
 import { createConnectTransport } from "@connectrpc/connect-node";
-import { allScopes, scopeText } from "../../src/access/scopes.ts";
-import { newToken, tokenText } from "../../src/access/token-text.ts";
+import { allScopes, scopeText } from "../../src/record/access/scopes.ts";
+import { newToken, tokenText } from "../../src/record/access/token-text.ts";
 import type { AppendManyResponse, AppendStreamResponse } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { Health } from "../../src/gen/grpc/health/v1/health_pb.ts";
-import { createHttpApp } from "../../src/rpc/http/app.ts";
-import { routes } from "../../src/rpc/http/rest/routes.ts";
+import { createHttpApp } from "../../src/api/rpc/http/app.ts";
+import { routes } from "../../src/api/rpc/http/rest/routes.ts";
 import { mcpTypes } from "../support/mcp-call.ts";
 import { until } from "../support/until.ts";
 import {

@@ -1,9 +1,9 @@
 import { afterEach, expect, jest, test } from "bun:test";
-import { anonymous, type Caller, stranger } from "../../src/access/caller.ts";
-import { decide } from "../../src/access/decide.ts";
-import { type Credentials, Gate, type GateParts } from "../../src/access/gate.ts";
-import { methodRights, type Right, rightOfRoute } from "../../src/access/rights.ts";
-import { scopeText } from "../../src/access/scopes.ts";
+import { anonymous, type Caller, stranger } from "../../src/record/access/caller.ts";
+import { decide } from "../../src/record/access/decide.ts";
+import { type Credentials, Gate, type GateParts } from "../../src/record/access/gate.ts";
+import { methodRights, type Right, rightOfRoute } from "../../src/record/access/rights.ts";
+import { scopeText } from "../../src/record/access/scopes.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { input, ledgerWorld } from "../support/ledger-world.ts";
 import { callerWith, passOf, reasonOf } from "./token-world.ts";

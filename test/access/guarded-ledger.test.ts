@@ -1,11 +1,11 @@
 import { expect, spyOn, test } from "bun:test";
-import type { Caller } from "../../src/access/caller.ts";
+import type { Caller } from "../../src/record/access/caller.ts";
 import { sequenceCursor } from "../../src/core/cursor.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
-import type { GetRequest, LedgerApi } from "../../src/ledger/ledger-api.ts";
-import type { LogName } from "../../src/proofs/integrity.ts";
-import type { LoadInput } from "../../src/snapshots/loader.ts";
+import type { GetRequest, LedgerApi } from "../../src/record/ledger/ledger-api.ts";
+import type { LogName } from "../../src/record/proofs/integrity.ts";
+import type { LoadInput } from "../../src/record/snapshots/loader.ts";
 import { erase, shape } from "../erasure/erasing.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";

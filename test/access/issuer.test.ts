@@ -1,9 +1,9 @@
 import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
-import type { Tenant } from "../../src/access/caller.ts";
-import { limitFields, limitsText, readLimitFields } from "../../src/access/makers.ts";
-import type { Pass } from "../../src/access/pass.ts";
-import { newToken } from "../../src/access/token-text.ts";
-import type { Token } from "../../src/access/token.ts";
+import type { Tenant } from "../../src/record/access/caller.ts";
+import { limitFields, limitsText, readLimitFields } from "../../src/record/access/makers.ts";
+import type { Pass } from "../../src/record/access/pass.ts";
+import { newToken } from "../../src/record/access/token-text.ts";
+import type { Token } from "../../src/record/access/token.ts";
 import { limits } from "../../src/core/limits.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { factsOf, failureOf } from "../support/ledger-world.ts";

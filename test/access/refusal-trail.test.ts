@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { RefusalTrail } from "../../src/access/refusal-trail.ts";
+import { RefusalTrail } from "../../src/record/access/refusal-trail.ts";
 import { limits } from "../../src/core/limits.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";

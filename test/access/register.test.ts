@@ -1,9 +1,9 @@
 import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
-import { Register } from "../../src/access/register.ts";
+import { Register } from "../../src/record/access/register.ts";
 import { limits } from "../../src/core/limits.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { input, ledgerWorld } from "../support/ledger-world.ts";
 import { reasonOf, tokenWorld } from "./token-world.ts";

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
-import { Issuer } from "../../src/access/issuer.ts";
-import { Register } from "../../src/access/register.ts";
-import { RevocationKeeper } from "../../src/access/revocation-keeper.ts";
+import { Issuer } from "../../src/record/access/issuer.ts";
+import { Register } from "../../src/record/access/register.ts";
+import { RevocationKeeper } from "../../src/record/access/revocation-keeper.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { FaultyStore } from "../support/ledger-store.ts";

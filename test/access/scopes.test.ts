@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { covers, parseScope, parseScopes } from "../../src/access/scopes.ts";
+import { covers, parseScope, parseScopes } from "../../src/record/access/scopes.ts";
 import { factsOf } from "../support/ledger-world.ts";
 
 test.each([

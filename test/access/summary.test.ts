@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, setSystemTime, test } from "bun:test";
-import type { Register } from "../../src/access/register.ts";
-import { Summarizer } from "../../src/access/summarizer.ts";
+import type { Register } from "../../src/record/access/register.ts";
+import { Summarizer } from "../../src/record/access/summarizer.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { entriesOf, input, ledgerWorld, payloadText } from "../support/ledger-world.ts";
 import { tokenWorld } from "./token-world.ts";
 

@@ -1,9 +1,9 @@
 import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
-import { anonymous } from "../../src/access/caller.ts";
-import { scopeText } from "../../src/access/scopes.ts";
-import { ticketText } from "../../src/access/ticket-text.ts";
-import { tokenCallers } from "../../src/access/token-callers.ts";
-import { newToken, parseToken, tokenText } from "../../src/access/token-text.ts";
+import { anonymous } from "../../src/record/access/caller.ts";
+import { scopeText } from "../../src/record/access/scopes.ts";
+import { ticketText } from "../../src/record/access/ticket-text.ts";
+import { tokenCallers } from "../../src/record/access/token-callers.ts";
+import { newToken, parseToken, tokenText } from "../../src/record/access/token-text.ts";
 import { limits } from "../../src/core/limits.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { passOf, reasonOf, tokenWorld } from "./token-world.ts";

@@ -1,12 +1,12 @@
-import { anonymous, type Caller } from "../../src/access/caller.ts";
-import { Issuer } from "../../src/access/issuer.ts";
-import { Pass } from "../../src/access/pass.ts";
-import type { RecordCharges } from "../../src/access/record-charges.ts";
-import { Register } from "../../src/access/register.ts";
-import { ReservedContexts } from "../../src/access/reserved-contexts.ts";
-import { parseScopes } from "../../src/access/scopes.ts";
+import { anonymous, type Caller } from "../../src/record/access/caller.ts";
+import { Issuer } from "../../src/record/access/issuer.ts";
+import { Pass } from "../../src/record/access/pass.ts";
+import type { RecordCharges } from "../../src/record/access/record-charges.ts";
+import { Register } from "../../src/record/access/register.ts";
+import { ReservedContexts } from "../../src/record/access/reserved-contexts.ts";
+import { parseScopes } from "../../src/record/access/scopes.ts";
 import { LedgerError } from "../../src/core/errors.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { LedgerClock } from "../support/ledger-clock.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 

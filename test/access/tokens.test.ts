@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, statSync } from "node:fs";
-import { ticketText } from "../../src/access/ticket-text.ts";
-import { newToken, parseToken } from "../../src/access/token-text.ts";
+import { ticketText } from "../../src/record/access/ticket-text.ts";
+import { newToken, parseToken } from "../../src/record/access/token-text.ts";
 import { ContextService } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { DiscoveryService } from "../../src/gen/converge/ledger/v1/discovery_pb.ts";
 import { LedgerService } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";

@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { accessContextId } from "../../src/core/own-contexts.ts";
-import { migrate, migrations } from "../../src/store/migrations.ts";
+import { migrate, migrations } from "../../src/record/store/migrations.ts";
 
 test("the upgrade of a file notes how much clients had written to the access context", () => {
   using db = new Database(":memory:");

@@ -7,12 +7,12 @@
 import { createClient } from "@connectrpc/connect";
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { cpSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import type { BackupServer, Progress } from "../../src/backup/backup-tools.ts";
-import { directoryPlace } from "../../src/backup/places/directory-place.ts";
-import type { Place } from "../../src/backup/places/place.ts";
-import { restoreBackup, verifyBackup } from "../../src/backup/restore-backup.ts";
-import { restoredGeneration } from "../../src/backup/restored-generation.ts";
-import { takeBackup } from "../../src/backup/take-backup.ts";
+import type { BackupServer, Progress } from "../../src/record/backup/backup-tools.ts";
+import { directoryPlace } from "../../src/record/backup/places/directory-place.ts";
+import type { Place } from "../../src/record/backup/places/place.ts";
+import { restoreBackup, verifyBackup } from "../../src/record/backup/restore-backup.ts";
+import { restoredGeneration } from "../../src/record/backup/restored-generation.ts";
+import { takeBackup } from "../../src/record/backup/take-backup.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
 import { ledgerTransport } from "../../src/client/transport.ts";
 import { BackupService } from "../../src/gen/converge/ledger/v1/backup_pb.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
-import type { BackupServer } from "../../src/backup/backup-tools.ts";
-import { LoggedHeads } from "../../src/backup/logged-heads.ts";
-import { runOf } from "../../src/backup/runs.ts";
-import { type HeadRecord, headRecord } from "../../src/proofs/tlog/records.ts";
+import type { BackupServer } from "../../src/record/backup/backup-tools.ts";
+import { LoggedHeads } from "../../src/record/backup/logged-heads.ts";
+import { runOf } from "../../src/record/backup/runs.ts";
+import { type HeadRecord, headRecord } from "../../src/core/tlog/records.ts";
 import { appendMany, get, hasher } from "../support/ledger-world.ts";
 import { failureText, type MemoryServer, memoryServer } from "./memory-server.ts";
 

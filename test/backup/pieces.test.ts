@@ -1,11 +1,11 @@
 import { fromJsonString, toJsonString } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import type { BackupServer, Progress } from "../../src/backup/backup-tools.ts";
-import { leftoverPieces, ofKind } from "../../src/backup/file-names.ts";
-import { fillStore } from "../../src/backup/fill-store.ts";
-import { formatManifest } from "../../src/backup/manifest.ts";
-import type { Place } from "../../src/backup/places/place.ts";
+import type { BackupServer, Progress } from "../../src/record/backup/backup-tools.ts";
+import { leftoverPieces, ofKind } from "../../src/record/backup/file-names.ts";
+import { fillStore } from "../../src/record/backup/fill-store.ts";
+import { formatManifest } from "../../src/record/backup/manifest.ts";
+import type { Place } from "../../src/record/backup/places/place.ts";
 import { ManifestSchema } from "../../src/gen/converge/backup/v1/files_pb.ts";
 import { erase, shape } from "../erasure/erasing.ts";
 import { FaultyStore } from "../support/ledger-store.ts";

@@ -9,9 +9,9 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { lockPlace } from "../../src/backup/place-lock.ts";
-import { directoryPlace } from "../../src/backup/places/directory-place.ts";
-import type { Place } from "../../src/backup/places/place.ts";
+import { lockPlace } from "../../src/record/backup/place-lock.ts";
+import { directoryPlace } from "../../src/record/backup/places/directory-place.ts";
+import type { Place } from "../../src/record/backup/places/place.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { failureText, fileNames } from "./memory-server.ts";

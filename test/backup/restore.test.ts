@@ -1,20 +1,20 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import type { Progress } from "../../src/backup/backup-tools.ts";
-import { fillStore } from "../../src/backup/fill-store.ts";
+import type { Progress } from "../../src/record/backup/backup-tools.ts";
+import { fillStore } from "../../src/record/backup/fill-store.ts";
 import {
   restoreBackup,
   type RestoreRequest,
   type RestoreResult,
   verifyBackup,
   type VerifyResult,
-} from "../../src/backup/restore-backup.ts";
-import { restoredGeneration } from "../../src/backup/restored-generation.ts";
-import type { SavedBackup } from "../../src/backup/saved-backup.ts";
-import * as places from "../../src/copy/places.ts";
-import type { Store } from "../../src/ledger/store-port.ts";
-import { generationsApart } from "../../src/proofs/keys/new-generation.ts";
-import { dataPaths } from "../../src/store/data-directory.ts";
+} from "../../src/record/backup/restore-backup.ts";
+import { restoredGeneration } from "../../src/record/backup/restored-generation.ts";
+import type { SavedBackup } from "../../src/record/backup/saved-backup.ts";
+import * as places from "../../src/record/copy/places.ts";
+import type { Store } from "../../src/record/ledger/store-port.ts";
+import { generationsApart } from "../../src/record/proofs/keys/new-generation.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
 import { erase, replaced, shape } from "../erasure/erasing.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, factsOf, hasher, ledgerWorld } from "../support/ledger-world.ts";

@@ -1,11 +1,11 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { createHash } from "node:crypto";
-import type { Place } from "../../src/backup/places/place.ts";
-import { readFailure, readListPage } from "../../src/backup/places/s3-answers.ts";
-import type { S3Clock } from "../../src/backup/places/s3-client.ts";
-import { s3Place } from "../../src/backup/places/s3-place.ts";
-import { s3Settings } from "../../src/backup/places/s3-settings.ts";
+import type { Place } from "../../src/record/backup/places/place.ts";
+import { readFailure, readListPage } from "../../src/record/backup/places/s3-answers.ts";
+import type { S3Clock } from "../../src/record/backup/places/s3-client.ts";
+import { s3Place } from "../../src/record/backup/places/s3-place.ts";
+import { s3Settings } from "../../src/record/backup/places/s3-settings.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { failureText, fileNames } from "./memory-server.ts";
 

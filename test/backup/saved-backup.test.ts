@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
-import { FileWriter } from "../../src/backup/file-writer.ts";
-import { formatManifest, parseManifest } from "../../src/backup/manifest.ts";
-import { openBackup, readPacked } from "../../src/backup/saved-backup.ts";
+import { FileWriter } from "../../src/record/backup/file-writer.ts";
+import { formatManifest, parseManifest } from "../../src/record/backup/manifest.ts";
+import { openBackup, readPacked } from "../../src/record/backup/saved-backup.ts";
 import { limits } from "../../src/core/limits.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { PieceSchema } from "../../src/gen/converge/backup/v1/files_pb.ts";

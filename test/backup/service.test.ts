@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
-import { entryDamaged } from "../../src/ledger/data-loss.ts";
+import { entryDamaged } from "../../src/record/ledger/data-loss.ts";
 import { append, factsOf, failureOf, get } from "../support/ledger-world.ts";
 import { memoryServer } from "./memory-server.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { refused } from "../../src/core/reasons.ts";
-import { nodeLogId } from "../../src/ledger/store-port.ts";
+import { nodeLogId } from "../../src/record/ledger/store-port.ts";
 import { appendMany, factsOf } from "../support/ledger-world.ts";
 import { memoryServer } from "./memory-server.ts";
 

@@ -1,13 +1,13 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { describe, expect, spyOn, test } from "bun:test";
-import type { BackupServer } from "../../src/backup/backup-tools.ts";
-import { FileWriter } from "../../src/backup/file-writer.ts";
-import type { Place } from "../../src/backup/places/place.ts";
-import { runOf } from "../../src/backup/runs.ts";
+import type { BackupServer } from "../../src/record/backup/backup-tools.ts";
+import { FileWriter } from "../../src/record/backup/file-writer.ts";
+import type { Place } from "../../src/record/backup/places/place.ts";
+import { runOf } from "../../src/record/backup/runs.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
 import { limits } from "../../src/core/limits.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
-import { Recorder } from "../../src/erasure/recorder.ts";
+import { Recorder } from "../../src/record/erasure/recorder.ts";
 import { type BackupPage, BackupService } from "../../src/gen/converge/ledger/v1/backup_pb.ts";
 import { erase, replaced, request } from "../erasure/erasing.ts";
 import { loadSnapshot, snapshotOfEntries } from "../support/ledger-snapshot.ts";

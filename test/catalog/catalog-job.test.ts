@@ -1,9 +1,9 @@
 /** When the background job reads, and what it reports. */
 
 import { expect, spyOn, test } from "bun:test";
-import { CatalogJob, type CatalogJobParts } from "../../src/catalog/catalog-job.ts";
-import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
-import { idleMs, QuietMarks, quietMs } from "../../src/catalog/quiet-marks.ts";
+import { CatalogJob, type CatalogJobParts } from "../../src/indexes/catalog/catalog-job.ts";
+import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
+import { idleMs, QuietMarks, quietMs } from "../../src/indexes/catalog/quiet-marks.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";

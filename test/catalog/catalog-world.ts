@@ -4,19 +4,19 @@
  * @module
  */
 
-import { anonymous } from "../../src/access/caller.ts";
-import { Pass } from "../../src/access/pass.ts";
-import { ReservedContexts } from "../../src/access/reserved-contexts.ts";
-import type { Scope } from "../../src/access/scopes.ts";
-import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
-import type { CallerCatalog } from "../../src/catalog/catalog-port.ts";
-import { Catalog } from "../../src/catalog/catalog.ts";
-import { StoreFeed } from "../../src/catalog/store-feed.ts";
-import type { ReadingCall } from "../../src/conversations/ledger-port.ts";
-import type { ConversationCall } from "../../src/conversations/scan-reader.ts";
-import { isFeedbackContext } from "../../src/feedback/contexts.ts";
-import { Prices } from "../../src/prices/prices.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { anonymous } from "../../src/record/access/caller.ts";
+import { Pass } from "../../src/record/access/pass.ts";
+import { ReservedContexts } from "../../src/record/access/reserved-contexts.ts";
+import type { Scope } from "../../src/record/access/scopes.ts";
+import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
+import type { CallerCatalog } from "../../src/indexes/catalog/catalog-port.ts";
+import { Catalog } from "../../src/indexes/catalog/catalog.ts";
+import { StoreFeed } from "../../src/indexes/catalog/store-feed.ts";
+import type { ReadingCall } from "../../src/readers/ledger-port.ts";
+import type { ConversationCall } from "../../src/answers/scan-reader.ts";
+import { isFeedbackContext } from "../../src/readers/feedback/contexts.ts";
+import { Prices } from "../../src/readers/prices/prices.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { hasher, ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";

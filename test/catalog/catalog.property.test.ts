@@ -2,11 +2,11 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { CatalogStore } from "../../src/catalog/catalog-store.ts";
-import { listedRowOf } from "../../src/catalog/stored-rows.ts";
+import type { CatalogStore } from "../../src/record/store/catalog-store.ts";
+import { listedRowOf } from "../../src/indexes/catalog/stored-rows.ts";
 import { erasureKey } from "../../src/core/erasure.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { nextTurn } from "../support/ledger-clock.ts";

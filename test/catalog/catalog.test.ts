@@ -1,9 +1,9 @@
 /** What a question reads and waits for, and what the catalog does with rights, erasures, damage and other servers. */
 
 import { describe, expect, spyOn, test } from "bun:test";
-import type { CatalogParts } from "../../src/catalog/catalog-parts.ts";
-import { catalogRevision, decodeManifest, encodeManifest } from "../../src/catalog/manifest.ts";
-import { isFeedbackContext } from "../../src/feedback/contexts.ts";
+import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
+import { catalogRevision, decodeManifest, encodeManifest } from "../../src/indexes/catalog/manifest.ts";
+import { isFeedbackContext } from "../../src/readers/feedback/contexts.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import { ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";

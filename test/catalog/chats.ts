@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { append } from "../support/ledger-world.ts";
 import { appendEntries } from "./fresh-reading.ts";

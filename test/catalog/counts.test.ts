@@ -1,13 +1,13 @@
 /** Counts of steps give the same answers from the catalog and from entries. */
 
 import { describe, expect, test } from "bun:test";
-import { rowOf } from "../../src/catalog/stored-rows.ts";
+import { rowOf } from "../../src/indexes/catalog/stored-rows.ts";
 import { type Counts, countsOf } from "../../src/core/counts.ts";
 import { limits } from "../../src/core/limits.ts";
 import { Tally, totalRow } from "../../src/core/tally.ts";
-import { countEntries, type CountRequest } from "../../src/search/scan/count.ts";
-import type { ScanCall } from "../../src/search/scan/scan.ts";
-import type { Selection } from "../../src/search/selection.ts";
+import { countEntries, type CountRequest } from "../../src/answers/scan/count.ts";
+import type { ScanCall } from "../../src/answers/scan/scan.ts";
+import type { Selection } from "../../src/indexes/search/selection.ts";
 import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { damage, selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";

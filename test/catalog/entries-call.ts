@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { ReadingCall } from "../../src/conversations/ledger-port.ts";
+import type { ReadingCall } from "../../src/readers/ledger-port.ts";
 import { reservedMetadataPrefix } from "../../src/core/entry.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { appendBatch } from "../support/ledger-world.ts";
 
 export function callOn(ledger: ReadingCall["ledger"], more: Partial<ReadingCall> = {}): ReadingCall {

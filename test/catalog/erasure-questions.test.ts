@@ -1,9 +1,9 @@
 /** The questions that the erasure of a user asks the catalog. */
 
 import { expect, test } from "bun:test";
-import { Keys } from "../../src/catalog/keys.ts";
-import { emptyRow } from "../../src/catalog/read-row.ts";
-import type { ListedRow } from "../../src/catalog/row.ts";
+import { Keys } from "../../src/indexes/catalog/keys.ts";
+import { emptyRow } from "../../src/indexes/catalog/read-row.ts";
+import type { ListedRow } from "../../src/readers/rows/row.ts";
 import { append } from "../support/ledger-world.ts";
 import { type CatalogCall, catalogWorld } from "./catalog-world.ts";
 import { eraseAll, say } from "./chats.ts";

@@ -1,8 +1,8 @@
 /** An erasure changes the catalog on a nearly full disk. */
 
 import { expect, test } from "bun:test";
-import type { CatalogWrite } from "../../src/catalog/catalog-store.ts";
-import { NoRoomError } from "../../src/ledger/store-port.ts";
+import type { CatalogWrite } from "../../src/record/store/catalog-store.ts";
+import { NoRoomError } from "../../src/record/ledger/store-port.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 import { catalogWorld } from "./catalog-world.ts";
 import { eraseAll, say } from "./chats.ts";

@@ -4,15 +4,15 @@
  * @module
  */
 
-import type { CatalogView, ViewQuery, ViewRequest } from "../../src/catalog/catalog-port.ts";
-import { decodeLine, encodeLine } from "../../src/catalog/line.ts";
-import { readRow } from "../../src/catalog/read-row.ts";
-import { chatNameOf, relativesAmong } from "../../src/catalog/relatives.ts";
-import { copyOf, decodeBody, encodeBody } from "../../src/catalog/row-body.ts";
-import type { ListedRow } from "../../src/catalog/row.ts";
+import type { CatalogView, ViewQuery, ViewRequest } from "../../src/indexes/catalog/catalog-port.ts";
+import { decodeLine, encodeLine } from "../../src/indexes/catalog/line.ts";
+import { readRow } from "../../src/indexes/catalog/read-row.ts";
+import { chatNameOf, relativesAmong } from "../../src/indexes/catalog/relatives.ts";
+import { copyOf, decodeBody, encodeBody } from "../../src/indexes/catalog/row-body.ts";
+import type { ListedRow } from "../../src/readers/rows/row.ts";
 import { reservedMetadataPrefix } from "../../src/core/entry.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { appendBatch } from "../support/ledger-world.ts";
 import type { CatalogCall } from "./catalog-world.ts";
 

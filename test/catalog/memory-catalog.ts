@@ -17,9 +17,9 @@ import {
   type StaleMark,
   type TallyQuery,
   type WrittenRow,
-} from "../../src/catalog/catalog-store.ts";
+} from "../../src/record/store/catalog-store.ts";
 import { compareCodePoints } from "../../src/core/entry.ts";
-import { NoRoomError } from "../../src/ledger/store-port.ts";
+import { NoRoomError } from "../../src/record/ledger/store-port.ts";
 
 type KeptMark = StaleMark & { readonly key?: number };
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { version } from "../../package.json";
-import { catalogRevision } from "../../src/catalog/manifest.ts";
+import { catalogRevision } from "../../src/indexes/catalog/manifest.ts";
 import { type ReleasedRows, releasedRowsPath, rowDigests } from "./released-rows.ts";
 
 const released = (await Bun.file(releasedRowsPath).json()) as ReleasedRows;

@@ -7,10 +7,10 @@
 
 import { relative } from "node:path";
 import { version } from "../../package.json";
-import { Keys } from "../../src/catalog/keys.ts";
-import { catalogRevision } from "../../src/catalog/manifest.ts";
-import { readRow } from "../../src/catalog/read-row.ts";
-import { writtenRow } from "../../src/catalog/stored-rows.ts";
+import { Keys } from "../../src/indexes/catalog/keys.ts";
+import { catalogRevision } from "../../src/indexes/catalog/manifest.ts";
+import { readRow } from "../../src/indexes/catalog/read-row.ts";
+import { writtenRow } from "../../src/indexes/catalog/stored-rows.ts";
 import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 import { callOn, storeEntries } from "./entries-call.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { copyOfStep, PackedCursor } from "../../src/catalog/packed-steps.ts";
-import { copyOf, decodeBody, encodeBody, stepCursorOf } from "../../src/catalog/row-body.ts";
-import type { Row } from "../../src/catalog/row.ts";
-import type { StepRow } from "../../src/search/steps/step-rows.ts";
-import { stepTimeOf, timeNsOf } from "../../src/search/steps/step-values.ts";
+import { copyOfStep, PackedCursor } from "../../src/indexes/catalog/packed-steps.ts";
+import { copyOf, decodeBody, encodeBody, stepCursorOf } from "../../src/indexes/catalog/row-body.ts";
+import type { Row } from "../../src/readers/rows/row.ts";
+import type { StepRow } from "../../src/readers/rows/step-rows.ts";
+import { stepTimeOf, timeNsOf } from "../../src/readers/rows/step-values.ts";
 import { testSeed } from "../support/test-seed.ts";
 
 const optional = <Value>(value: fc.Arbitrary<Value>): fc.Arbitrary<Value | undefined> =>

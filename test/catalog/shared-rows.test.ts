@@ -2,7 +2,7 @@
 
 import { create } from "@bufbuild/protobuf";
 import { afterEach, expect, test } from "bun:test";
-import { listConversations } from "../../src/conversations/list.ts";
+import { listConversations } from "../../src/answers/list.ts";
 import { shares } from "../../src/core/memory-shares.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { spansOfTurns } from "../conversations/shared-turns.ts";

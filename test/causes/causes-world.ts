@@ -1,12 +1,12 @@
-import type { Caller } from "../../src/access/caller.ts";
-import { Pass } from "../../src/access/pass.ts";
-import { ReservedContexts } from "../../src/access/reserved-contexts.ts";
-import { parseScope } from "../../src/access/scopes.ts";
-import { linkedWrites } from "../../src/causes/linked-writes.ts";
-import { LookUpPools } from "../../src/causes/look-up-pools.ts";
+import type { Caller } from "../../src/record/access/caller.ts";
+import { Pass } from "../../src/record/access/pass.ts";
+import { ReservedContexts } from "../../src/record/access/reserved-contexts.ts";
+import { parseScope } from "../../src/record/access/scopes.ts";
+import { linkedWrites } from "../../src/answers/causes/linked-writes.ts";
+import { LookUpPools } from "../../src/answers/causes/look-up-pools.ts";
 import { type NamedCause, parseReference } from "../../src/core/causes.ts";
-import type { Appended } from "../../src/ledger/append-unit.ts";
-import type { LedgerApi, StoredKeys } from "../../src/ledger/ledger-api.ts";
+import type { Appended } from "../../src/record/ledger/append-unit.ts";
+import type { LedgerApi, StoredKeys } from "../../src/record/ledger/ledger-api.ts";
 import { input, type LedgerWorld } from "../support/ledger-world.ts";
 
 /** Returns the pass of a caller whose appends may name causes. `get` takes the place of the ledger's for their lookups. */

@@ -3,7 +3,7 @@ import type { NamedCause } from "../../src/core/causes.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
-import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
+import type { LedgerApi } from "../../src/record/ledger/ledger-api.ts";
 import { erase } from "../erasure/erasing.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import {

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import type { Pass } from "../../src/access/pass.ts";
-import type { WalkRequest, WalkResult } from "../../src/causes/walk-port.ts";
-import { Walker } from "../../src/causes/walker.ts";
+import type { Pass } from "../../src/record/access/pass.ts";
+import type { WalkRequest, WalkResult } from "../../src/answers/causes/walk-port.ts";
+import { Walker } from "../../src/answers/causes/walker.ts";
 import { referenceText } from "../../src/core/causes.ts";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
-import type { EntryIndex } from "../../src/search/index-port.ts";
+import type { EntryIndex } from "../../src/indexes/search/index-port.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { append, factsOf, input, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";
 import { appendWith, named, passOf } from "./causes-world.ts";

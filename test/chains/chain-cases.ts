@@ -4,7 +4,7 @@ import { causesText } from "../../src/core/causes.ts";
 import { causesMetadataName } from "../../src/core/entry.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
-import { type ChainFile, type ErasedLine, formatChain } from "../../src/proofs/tlog/chain-file.ts";
+import { type ChainFile, type ErasedLine, formatChain } from "../../src/core/tlog/chain-file.ts";
 import {
   nodeKeys,
   policy,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { ClosedPipeError } from "../../src/cli/cli-io.ts";
-import type { Resolved } from "../../src/config.ts";
+import type { Resolved } from "../../src/system/config.ts";
 import { clientTools } from "./client-tools.ts";
 import { type MemoryIo, memoryIo, type MemoryIoOptions } from "../support/memory-io.ts";
 

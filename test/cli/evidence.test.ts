@@ -11,7 +11,7 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { runCli } from "../../src/cli/cli.ts";
 import type { Tools } from "../../src/cli/tools.ts";
-import type { DataStep } from "../../src/proofs/integrity.ts";
+import type { DataStep } from "../../src/record/proofs/integrity.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import {
   IntegrityService,
@@ -19,11 +19,11 @@ import {
   ProveInclusionResponseSchema,
 } from "../../src/gen/converge/ledger/v1/integrity_pb.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { signEd25519 } from "../../src/proofs/keys/ed25519.ts";
-import { checkpointBody } from "../../src/proofs/tlog/checkpoint.ts";
-import { parseEvidence } from "../../src/proofs/tlog/evidence.ts";
-import { formatNote } from "../../src/proofs/tlog/signed-note.ts";
-import { formatVerifierKey, keyIdOf, parseVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { signEd25519 } from "../../src/record/proofs/keys/ed25519.ts";
+import { checkpointBody } from "../../src/core/tlog/checkpoint.ts";
+import { parseEvidence } from "../../src/core/tlog/evidence.ts";
+import { formatNote } from "../../src/core/tlog/signed-note.ts";
+import { formatVerifierKey, keyIdOf, parseVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import { clientTools } from "./client-tools.ts";
 import { fakeFetch } from "../support/fake-server.ts";
 import { golden, goldenEvidence } from "../support/golden-evidence.ts";

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
-import type { GetResult } from "../../src/ledger/reader.ts";
+import type { GetResult } from "../../src/record/ledger/reader.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { append } from "../support/ledger-world.ts";
 import { type MemoryIo, memoryIo } from "../support/memory-io.ts";

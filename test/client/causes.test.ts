@@ -14,7 +14,7 @@ import { createVerifiedClient } from "../../src/client/verified-client.ts";
 import { hex } from "../../src/core/hex.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { toConnectError } from "../../src/rpc/connect-error.ts";
+import { toConnectError } from "../../src/api/rpc/connect-error.ts";
 import { clientOf, outcome, startGuarded } from "../access/guarded-server.ts";
 import { patienceMs } from "../support/until.ts";
 

@@ -8,8 +8,8 @@ import {
   EraseConversationsResponseSchema,
   ErasureService,
 } from "../../src/gen/converge/ledger/v1/erasure_pb.ts";
-import { withHeartbeats } from "../../src/rpc/heartbeats.ts";
-import { shuttingDown } from "../../src/rpc/shutdown.ts";
+import { withHeartbeats } from "../../src/api/rpc/heartbeats.ts";
+import { shuttingDown } from "../../src/api/rpc/shutdown.ts";
 import { startListeners } from "../support/ledger-listeners.ts";
 
 type EventInit = NonNullable<MessageInitShape<typeof EraseConversationsResponseSchema>["event"]>;

@@ -4,12 +4,12 @@ import { LedgerError } from "../../src/core/errors.ts";
 import { hex } from "../../src/core/hex.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { rawPublicKey, signEd25519 } from "../../src/proofs/keys/ed25519.ts";
-import { checkpointBody } from "../../src/proofs/tlog/checkpoint.ts";
-import { formatEvidence, leafHash } from "../../src/proofs/tlog/evidence.ts";
-import { headRecord } from "../../src/proofs/tlog/records.ts";
-import { formatNote } from "../../src/proofs/tlog/signed-note.ts";
-import { formatVerifierKey, keyIdOf } from "../../src/proofs/tlog/verifier-key.ts";
+import { rawPublicKey, signEd25519 } from "../../src/record/proofs/keys/ed25519.ts";
+import { checkpointBody } from "../../src/core/tlog/checkpoint.ts";
+import { formatEvidence, leafHash } from "../../src/core/tlog/evidence.ts";
+import { headRecord } from "../../src/core/tlog/records.ts";
+import { formatNote } from "../../src/core/tlog/signed-note.ts";
+import { formatVerifierKey, keyIdOf } from "../../src/core/tlog/verifier-key.ts";
 import { golden, goldenEvidence } from "../support/golden-evidence.ts";
 import { privateKeyOfSeed } from "../support/private-key-of-seed.ts";
 

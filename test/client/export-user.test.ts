@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import fc from "fast-check";
 import { createLedgerClient, type ExportUserOptions } from "../../src/client/index.ts";
-import { Attachments } from "../../src/conversations/export/attachments.ts";
+import { Attachments } from "../../src/answers/export/attachments.ts";
 import {
   ErasureService,
   type ExportUserResponseSchema,

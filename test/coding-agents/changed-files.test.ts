@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { decodeLine, emptyLine, encodeLine } from "../../src/catalog/line.ts";
-import { isSameFile, normalPath } from "../../src/conversations/files/paths.ts";
+import { decodeLine, emptyLine, encodeLine } from "../../src/indexes/catalog/line.ts";
+import { isSameFile, normalPath } from "../../src/readers/files/paths.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { claudeCall, readLines } from "./lines.ts";
 

@@ -5,9 +5,9 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 import { firstText, type JsonObject } from "../../src/core/json-values.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { portOf } from "../conversations/contexts-port.ts";

@@ -1,10 +1,10 @@
 import { expect } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { agentShape } from "../../src/cli/import/shapes/coding-agents.ts";
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import { claudeShape, isTranscriptPath } from "../../src/conversations/formats/claude/import.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { summaryOf } from "../../src/conversations/summary.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { claudeShape, isTranscriptPath } from "../../src/readers/formats/claude/import.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { summaryOf } from "../../src/readers/summary.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { type AgentName, prompts } from "./programs.ts";

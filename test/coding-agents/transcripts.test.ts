@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { clientPort } from "../../src/conversations/client-port.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { clientPort } from "../../src/readers/client-port.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { memoryIo } from "../support/memory-io.ts";

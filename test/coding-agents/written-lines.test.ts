@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { agentShape } from "../../src/cli/import/shapes/coding-agents.ts";
-import type { Conversation } from "../../src/conversations/conversation.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { origins, readLines, said, toolStatuses } from "./lines.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { fields, resolveConfig } from "../../src/config.ts";
+import { fields, resolveConfig } from "../../src/system/config.ts";
 
 const page = await Bun.file(new URL("../../docs/reference/configuration.md", import.meta.url)).text();
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { ConfigError, type ConfigInput, resolveConfig } from "../../src/config.ts";
+import { ConfigError, type ConfigInput, resolveConfig } from "../../src/system/config.ts";
 
 const nothing: ConfigInput = { flags: {}, env: {} };
 const loopback = { host: "127.0.0.1", port: 7946 };

@@ -8,7 +8,7 @@ import {
   type NamedFile,
   resolveConfig,
   type Scope,
-} from "../../src/config.ts";
+} from "../../src/system/config.ts";
 
 const nothing: ConfigInput = { flags: {}, env: {} };
 

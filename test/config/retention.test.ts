@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { resolveConfig } from "../../src/config.ts";
+import { resolveConfig } from "../../src/system/config.ts";
 import { parseIdleRetention, parseRetention } from "../../src/core/retention.ts";
-import { RuleWarnings } from "../../src/conversations/retention/rule-warnings.ts";
+import { RuleWarnings } from "../../src/answers/retention/rule-warnings.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { silentLog } from "../support/silent-log.ts";
 

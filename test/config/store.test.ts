@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { resolveConfig } from "../../src/config.ts";
+import { resolveConfig } from "../../src/system/config.ts";
 import { parsePostgresUrl, withoutPassword } from "../../src/core/postgres-url.ts";
-import { durabilityOf } from "../../src/store/postgres/primary.ts";
+import { durabilityOf } from "../../src/record/store/postgres/primary.ts";
 
 const url = "postgres://ledger:secret@a,b:5433/db";
 const runs =

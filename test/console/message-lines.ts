@@ -1,6 +1,6 @@
-import type { Conversation } from "../../src/conversations/formats/conversation-reader.ts";
-import { type Format, formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
-import type { Message, Part } from "../../src/conversations/message.ts";
+import type { Conversation } from "../../src/readers/formats/conversation-reader.ts";
+import { type Format, formatOf, readerOf } from "../../src/readers/formats/recognise.ts";
+import type { Message, Part } from "../../src/readers/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 
 export function conversationOf(

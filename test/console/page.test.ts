@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import { servePage } from "../../src/console/serve-page.ts";
+import { servePage } from "../../src/api/console/serve-page.ts";
 import { startServerProcess } from "../support/server-process.ts";
 
 const server = await startServerProcess({ flags: ["--auth", "always"] });

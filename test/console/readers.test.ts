@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { formatOf, readerOf } from "../../src/conversations/formats/recognise.ts";
-import type { Message } from "../../src/conversations/message.ts";
+import { formatOf, readerOf } from "../../src/readers/formats/recognise.ts";
+import type { Message } from "../../src/readers/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf, linesOf } from "./message-lines.ts";
 import { allRecordings, readRecording } from "./recording.ts";

@@ -9,8 +9,8 @@ import {
   selectionParameters,
 } from "../../console/search/question.ts";
 import { barsMax, countedUnit, narrowed, rangeOf, timeBars } from "../../console/search/time-bars.ts";
-import { TimeZone } from "../../src/search/scan/time-buckets.ts";
-import { parseQueryText } from "../../src/search/text/query-text.ts";
+import { TimeZone } from "../../src/answers/scan/time-buckets.ts";
+import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
 
 const ask = (query: string | Record<string, string>): Question => questionOf(new URLSearchParams(query));
 const marked = (text: string, words: string): string[] =>

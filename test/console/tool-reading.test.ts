@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { type DiffLine, diffOf } from "../../console/chat/tools/diff.ts";
 import { type CallReading, readCall, readOutput } from "../../console/chat/tools/reading.ts";
-import { jsonOf } from "../../src/conversations/message.ts";
+import { jsonOf } from "../../src/readers/message.ts";
 
 const signs = { kept: " ", added: "+", removed: "-", heading: "#" };
 const patch = "*** Begin Patch\n*** Update File: a.txt\n@@\n one\n-two\n+2\n*** End Patch";

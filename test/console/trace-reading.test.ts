@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import type { Get } from "../../console/context/stretch.ts";
-import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
+import { jsonOf, type Message, type Part } from "../../src/readers/message.ts";
 import { textOf } from "../../src/core/json-view.ts";
 import { spansIn } from "../../console/traces/records.ts";
 import { recordOf } from "../../console/traces/records.ts";
-import { contentsOf, type SpanContents } from "../../src/conversations/formats/otel/span-contents.ts";
+import { contentsOf, type SpanContents } from "../../src/readers/formats/otel/span-contents.ts";
 import { TraceReader } from "../../console/traces/trace-reader.ts";
 import type { WatchItem } from "../../src/client/watch.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { generationsIn } from "../../console/verify/generations.ts";
 import { verdictOf } from "../../console/verify/verdict.ts";
 import { defined } from "../../src/core/defined.ts";
-import { isChain } from "../../src/proofs/tlog/chain-file.ts";
+import { isChain } from "../../src/core/tlog/chain-file.ts";
 import { chainCases, type ChainOptions, wholeText } from "../chains/chain-cases.ts";
 import { nodeKeys, policy } from "../chains/signed-ledger.ts";
 

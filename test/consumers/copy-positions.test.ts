@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { ConsumerPositions } from "../../src/copy/consumer-positions.ts";
-import { noHashPrefix, OrderCursors, shortId } from "../../src/ledger/order/order-cursor.ts";
+import { ConsumerPositions } from "../../src/record/copy/consumer-positions.ts";
+import { noHashPrefix, OrderCursors, shortId } from "../../src/record/ledger/order/order-cursor.ts";
 
 const cursors = new OrderCursors("");
 const ledgerId = new Uint8Array(16);

@@ -4,7 +4,7 @@ import { Database } from "bun:sqlite";
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { dataPaths } from "../../src/store/data-directory.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";

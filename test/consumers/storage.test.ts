@@ -1,12 +1,12 @@
 /** The table in the file, and the bounds of rows and series. */
 
 import { expect, test } from "bun:test";
-import { LagSurvey } from "../../src/consumers/consumer-lag.ts";
-import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
+import { LagSurvey } from "../../src/record/consumers/consumer-lag.ts";
+import { ConsumerStore } from "../../src/record/consumers/consumer-store.ts";
 import type { ConsumerChange, ConsumerRow } from "../../src/core/consumer.ts";
 import { limits } from "../../src/core/limits.ts";
-import { sqliteConsumers } from "../../src/store/sqlite-consumers.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { sqliteConsumers } from "../../src/record/store/sqlite-consumers.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { outcome } from "../access/guarded-server.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { workerUrl } from "./consumer-server.ts";

@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import type { ConsumerTable } from "../../src/consumers/consumer-table.ts";
+import type { ConsumerTable } from "../../src/record/consumers/consumer-table.ts";
 import type { ConsumerRow } from "../../src/core/consumer.ts";
 
 export function rowOf(name: string, savedAtNs: bigint, cursor = `at ${savedAtNs}`): ConsumerRow {

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
-import { ConsumerStore } from "../../src/consumers/consumer-store.ts";
-import { Consumers } from "../../src/consumers/consumers.ts";
+import { ConsumerStore } from "../../src/record/consumers/consumer-store.ts";
+import { Consumers } from "../../src/record/consumers/consumers.ts";
 import { limits } from "../../src/core/limits.ts";
-import type { Lag } from "../../src/ledger/order/follow-port.ts";
+import type { Lag } from "../../src/record/ledger/order/follow-port.ts";
 import { callerWith, passOf, reasonOf } from "../access/token-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";

@@ -1,4 +1,4 @@
-import type { ConversationPort } from "../../src/conversations/conversation.ts";
+import type { ConversationPort } from "../../src/readers/conversation.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 

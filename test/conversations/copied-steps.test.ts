@@ -2,10 +2,10 @@
 
 import { expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
-import { countEntries, type CountPage } from "../../src/search/scan/count.ts";
-import { CountedOrigins, KeptOrigins } from "../../src/search/scan/counted-origins.ts";
-import type { ScanCall } from "../../src/search/scan/scan.ts";
-import type { Selection } from "../../src/search/selection.ts";
+import { countEntries, type CountPage } from "../../src/answers/scan/count.ts";
+import { CountedOrigins, KeptOrigins } from "../../src/answers/scan/counted-origins.ts";
+import type { ScanCall } from "../../src/answers/scan/scan.ts";
+import type { Selection } from "../../src/indexes/search/selection.ts";
 import { readRecording } from "../console/recording.ts";
 import { callOf, selection } from "../search/scan/scanning.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";

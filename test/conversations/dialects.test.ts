@@ -1,12 +1,12 @@
 /** The reading of single spans, in forms that no recording has. */
 
 import { describe, expect, test } from "bun:test";
-import { parsedRepr } from "../../src/conversations/formats/otel/python-repr.ts";
-import * as caveats from "../../src/conversations/formats/otel/span-caveats.ts";
-import { contentsOf } from "../../src/conversations/formats/otel/span-contents.ts";
-import { fieldsOfSpan } from "../../src/conversations/formats/otel/span-fields.ts";
-import { factsOf } from "../../src/conversations/formats/otel/span.ts";
-import type { TelemetryRecord } from "../../src/conversations/formats/otel/telemetry-record.ts";
+import { parsedRepr } from "../../src/readers/formats/otel/python-repr.ts";
+import * as caveats from "../../src/readers/formats/otel/span-caveats.ts";
+import { contentsOf } from "../../src/readers/formats/otel/span-contents.ts";
+import { fieldsOfSpan } from "../../src/readers/formats/otel/span-fields.ts";
+import { factsOf } from "../../src/readers/formats/otel/span.ts";
+import type { TelemetryRecord } from "../../src/readers/formats/otel/telemetry-record.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { conversationIn, linesOf, storedSpans } from "./written-traces.ts";
 

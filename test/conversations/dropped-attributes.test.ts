@@ -2,12 +2,12 @@
 
 import { expect, test } from "bun:test";
 import { readableTranscript } from "../../src/client/conversations.ts";
-import type { Conversation, PlacedMessage } from "../../src/conversations/conversation.ts";
-import { droppedAttributes } from "../../src/conversations/formats/otel/span-caveats.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { responsesOf } from "../../src/conversations/transcript.ts";
-import { stepsOfHalves } from "../../src/conversations/twins/chat.ts";
-import { joinedSteps } from "../../src/conversations/twins/step-pairs.ts";
+import type { Conversation, PlacedMessage } from "../../src/readers/conversation.ts";
+import { droppedAttributes } from "../../src/readers/formats/otel/span-caveats.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { responsesOf } from "../../src/readers/transcript.ts";
+import { stepsOfHalves } from "../../src/readers/twins/chat.ts";
+import { joinedSteps } from "../../src/readers/twins/step-pairs.ts";
 import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 
 const call = { "openinference.span.kind": "LLM", "session.id": "chat", "llm.model_name": "gpt-4o-mini" };

@@ -2,7 +2,7 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { ServerErasurePort } from "../../src/conversations/erasure/server-port.ts";
+import { ServerErasurePort } from "../../src/answers/erasure/server-port.ts";
 import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";

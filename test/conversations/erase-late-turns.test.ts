@@ -1,8 +1,8 @@
 /** A trace that began before the erasure of its chat or user does not stay, and nobody else's is lost. */
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import { MarkStore } from "../../src/conversations/erasure/late/mark-store.ts";
-import { RecentMarks } from "../../src/conversations/erasure/late/recent-marks.ts";
+import { MarkStore } from "../../src/answers/erasure/late/mark-store.ts";
+import { RecentMarks } from "../../src/answers/erasure/late/recent-marks.ts";
 import { attributes } from "../adapters/otel/requests.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";

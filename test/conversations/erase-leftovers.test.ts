@@ -1,10 +1,10 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { NoteStore } from "../../src/conversations/erasure/halves/note-store.ts";
+import { NoteStore } from "../../src/answers/erasure/halves/note-store.ts";
 import { halvesContextId } from "../../src/core/own-contexts.ts";
-import { LocalErasures } from "../../src/erasure/local-erasures.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { StoreAccess } from "../../src/store/store-access.ts";
+import { LocalErasures } from "../../src/record/erasure/local-erasures.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { StoreAccess } from "../../src/record/store/store-access.ts";
 import { send } from "../console/recorded-traces.ts";
 import { filesWith } from "../support/file-contents.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";

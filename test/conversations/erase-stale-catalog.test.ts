@@ -1,8 +1,8 @@
 /** A user's erasure right after that of a conversation's pointers, before the catalog's job has read the conversation again. */
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import { GuardedCatalog } from "../../src/catalog/caller-catalog.ts";
-import { CatalogJob } from "../../src/catalog/catalog-job.ts";
+import { GuardedCatalog } from "../../src/indexes/catalog/caller-catalog.ts";
+import { CatalogJob } from "../../src/indexes/catalog/catalog-job.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";

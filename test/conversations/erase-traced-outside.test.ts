@@ -3,7 +3,7 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { Ledger } from "../../src/ledger/ledger.ts";
+import { Ledger } from "../../src/record/ledger/ledger.ts";
 import { newId } from "../adapters/otel/requests.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";

@@ -2,10 +2,10 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { digestOf } from "../../src/conversations/erasure/halves/note.ts";
-import { LateTraces } from "../../src/conversations/erasure/late/late-traces.ts";
+import { digestOf } from "../../src/answers/erasure/halves/note.ts";
+import { LateTraces } from "../../src/answers/erasure/late/late-traces.ts";
 import { halvesContextId, lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
-import { Seal } from "../../src/own-contexts/seal.ts";
+import { Seal } from "../../src/record/own-contexts/seal.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { type Report, Shop, spanOf } from "./late-turns.ts";

@@ -8,7 +8,7 @@ import { expect, spyOn } from "bun:test";
 import { createHash } from "node:crypto";
 import { runCli } from "../../src/cli/cli.ts";
 import type { LedgerClient } from "../../src/client/index.ts";
-import { ConversationErasures } from "../../src/conversations/erasure/conversation-erasures.ts";
+import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
 import { type JsonObject, objectAt } from "../../src/core/json-values.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send } from "../console/recorded-traces.ts";

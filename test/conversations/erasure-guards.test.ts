@@ -1,21 +1,21 @@
 /** Decisions of an erasure that need a fault, or a state that a server passes only for a moment. */
 
 import { expect, test } from "bun:test";
-import { covers, parseScopes } from "../../src/access/scopes.ts";
-import { labelsOf } from "../../src/catalog/labels.ts";
-import { Application } from "../../src/conversations/erasure/application.ts";
-import { ChatUsers } from "../../src/conversations/erasure/chat-users.ts";
-import type { Chat } from "../../src/conversations/erasure/chats.ts";
-import { reportHiddenTraces } from "../../src/conversations/erasure/hidden-traces.ts";
-import { mentionInKey, mentionInNamespace } from "../../src/conversations/erasure/item-owner.ts";
-import type { ErasurePort } from "../../src/conversations/erasure/port.ts";
-import type { Erasure, ErasureRequest } from "../../src/conversations/erasure/request.ts";
-import { Stays } from "../../src/conversations/erasure/stays.ts";
+import { covers, parseScopes } from "../../src/record/access/scopes.ts";
+import { labelsOf } from "../../src/indexes/catalog/labels.ts";
+import { Application } from "../../src/answers/erasure/application.ts";
+import { ChatUsers } from "../../src/answers/erasure/chat-users.ts";
+import type { Chat } from "../../src/answers/erasure/chats.ts";
+import { reportHiddenTraces } from "../../src/answers/erasure/hidden-traces.ts";
+import { mentionInKey, mentionInNamespace } from "../../src/answers/erasure/item-owner.ts";
+import type { ErasurePort } from "../../src/answers/erasure/port.ts";
+import type { Erasure, ErasureRequest } from "../../src/answers/erasure/request.ts";
+import { Stays } from "../../src/answers/erasure/stays.ts";
 import {
   reportUnlistedConversations,
   tracesWithoutPointers,
-} from "../../src/conversations/erasure/traces-without-pointers.ts";
-import { readTrace } from "../../src/conversations/read-context.ts";
+} from "../../src/answers/erasure/traces-without-pointers.ts";
+import { readTrace } from "../../src/readers/read-context.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { portOf } from "./contexts-port.ts";
 import { storedSpans, traceContext } from "./written-traces.ts";

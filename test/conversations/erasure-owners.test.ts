@@ -1,9 +1,9 @@
 /** Whose the items of a path are, and which stores and services a prefix reaches. */
 
 import { expect, test } from "bun:test";
-import { labelsOf } from "../../src/catalog/labels.ts";
-import { Application } from "../../src/conversations/erasure/application.ts";
-import { mentionInKey, mentionInNamespace } from "../../src/conversations/erasure/item-owner.ts";
+import { labelsOf } from "../../src/indexes/catalog/labels.ts";
+import { Application } from "../../src/answers/erasure/application.ts";
+import { mentionInKey, mentionInNamespace } from "../../src/answers/erasure/item-owner.ts";
 
 const uuid = "3f2b8c1e-7a44-4d0b-9c55-0e1f2a3b4c5d";
 const otherUuid = "a1b2c3d4-0000-4000-8000-1234567890ab";

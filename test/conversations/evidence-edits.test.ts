@@ -3,10 +3,10 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { verdictOf } from "../../console/verify/verdict.ts";
-import { formatConversationFile, parseConversationFile } from "../../src/conversations/evidence/file.ts";
-import { formatReading, parseReading } from "../../src/conversations/evidence/reading-lines.ts";
+import { formatConversationFile, parseConversationFile } from "../../src/answers/evidence/file.ts";
+import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { leafHash } from "../../src/proofs/tlog/evidence.ts";
+import { leafHash } from "../../src/core/tlog/evidence.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 import { sized } from "../support/sized.ts";
 import { verify } from "./evidence-data.ts";

@@ -5,9 +5,9 @@ import {
   fileLimits,
   formatConversationFile,
   parseConversationFile,
-} from "../../src/conversations/evidence/file.ts";
-import { element, htmlOf, plainTextOf } from "../../src/conversations/evidence/markup.ts";
-import { erasuresOf } from "../../src/conversations/evidence/open.ts";
+} from "../../src/answers/evidence/file.ts";
+import { element, htmlOf, plainTextOf } from "../../src/answers/evidence/markup.ts";
+import { erasuresOf } from "../../src/answers/evidence/open.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";

@@ -6,15 +6,15 @@
 
 import { verifyContexts } from "../../src/client/chain.ts";
 import type { ProvenEvidence } from "../../src/client/evidence.ts";
-import { type Citation, resolveCitations } from "../../src/conversations/evidence/citation.ts";
-import { formatConversationFile, parseConversationFile } from "../../src/conversations/evidence/file.ts";
-import { disclosedOf, openContexts } from "../../src/conversations/evidence/open.ts";
-import { pageOf } from "../../src/conversations/evidence/page.ts";
-import { formatReading, parseReading } from "../../src/conversations/evidence/reading-lines.ts";
-import type { Reading, ReadingMessage } from "../../src/conversations/evidence/reading.ts";
+import { type Citation, resolveCitations } from "../../src/answers/evidence/citation.ts";
+import { formatConversationFile, parseConversationFile } from "../../src/answers/evidence/file.ts";
+import { disclosedOf, openContexts } from "../../src/answers/evidence/open.ts";
+import { pageOf } from "../../src/answers/evidence/page.ts";
+import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
+import type { Reading, ReadingMessage } from "../../src/answers/evidence/reading.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { createCheckpointSigner, newSigningKey } from "../../src/proofs/keys/ed25519.ts";
-import { extractSealText } from "../../src/proofs/tlog/extract-seal.ts";
+import { createCheckpointSigner, newSigningKey } from "../../src/record/proofs/keys/ed25519.ts";
+import { extractSealText } from "../../src/core/tlog/extract-seal.ts";
 
 const origin = "converge.local/another-node";
 const signingKey = newSigningKey();

@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from "bun:test";
 import { dataFolder } from "../../scripts/record-release/recording.ts";
-import { pageVersion } from "../../src/conversations/evidence/page.ts";
-import { refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
+import { pageVersion } from "../../src/answers/evidence/page.ts";
+import { refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { versionsSince } from "../released/releases.ts";
 import { verify } from "./evidence-data.ts";

@@ -6,15 +6,15 @@ import {
   type EntryLine,
   formatConversationFile,
   parseConversationFile,
-} from "../../src/conversations/evidence/file.ts";
-import { proveConversation } from "../../src/conversations/evidence/make.ts";
-import { plainTextOf } from "../../src/conversations/evidence/markup.ts";
-import { pageOf } from "../../src/conversations/evidence/page.ts";
-import { reportOf } from "../../src/conversations/evidence/report.ts";
-import { refusalOf, verifyConversation } from "../../src/conversations/evidence/verify.ts";
+} from "../../src/answers/evidence/file.ts";
+import { proveConversation } from "../../src/answers/evidence/make.ts";
+import { plainTextOf } from "../../src/answers/evidence/markup.ts";
+import { pageOf } from "../../src/answers/evidence/page.ts";
+import { reportOf } from "../../src/answers/evidence/report.ts";
+import { refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { leafHash } from "../../src/proofs/tlog/evidence.ts";
-import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { leafHash } from "../../src/core/tlog/evidence.ts";
+import { formatVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";

@@ -5,9 +5,9 @@
  */
 
 import { spyOn } from "bun:test";
-import { startMarkExpiry } from "../../src/conversations/erasure/late/mark-expiry.ts";
-import { MarkFollower } from "../../src/conversations/erasure/late/mark-follower.ts";
-import type { MarkParts } from "../../src/conversations/erasure/late/mark-store.ts";
+import { startMarkExpiry } from "../../src/answers/erasure/late/mark-expiry.ts";
+import { MarkFollower } from "../../src/answers/erasure/late/mark-follower.ts";
+import type { MarkParts } from "../../src/answers/erasure/late/mark-store.ts";
 import { dayMs } from "../../src/core/time-text.ts";
 import type { Shop } from "./late-turns.ts";
 

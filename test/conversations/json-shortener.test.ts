@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { JsonShortener } from "../../src/conversations/formats/json-shortener.ts";
+import { JsonShortener } from "../../src/readers/formats/json-shortener.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from "bun:test";
 import { sharedType } from "../../src/adapters/langgraph/shared-value.ts";
-import { readerOf } from "../../src/conversations/formats/recognise.ts";
-import type { StoredMessage } from "../../src/conversations/message.ts";
+import { readerOf } from "../../src/readers/formats/recognise.ts";
+import type { StoredMessage } from "../../src/readers/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { entryTextOf } from "../../src/search/documents/passages.ts";
+import { entryTextOf } from "../../src/indexes/search/documents/passages.ts";
 import { conversationOf, linesOf } from "../console/message-lines.ts";
 import { entryWith } from "../search/documents/entries.ts";
 import { layoutPairs, ownWordsIn } from "./langgraph-layouts.ts";

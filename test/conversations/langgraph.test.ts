@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { Lists } from "../../src/conversations/formats/langgraph/lists.ts";
-import { readerOf } from "../../src/conversations/formats/recognise.ts";
-import { jsonOf, type Message } from "../../src/conversations/message.ts";
+import { Lists } from "../../src/readers/formats/langgraph/lists.ts";
+import { readerOf } from "../../src/readers/formats/recognise.ts";
+import { jsonOf, type Message } from "../../src/readers/message.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf, linesOf } from "../console/message-lines.ts";
 import { loadRecording, recordingFiles } from "../recordings/recordings.ts";

@@ -1,10 +1,10 @@
 /** The rules of inferred links that hold in every format. */
 
 import { expect, test } from "bun:test";
-import type { PlacedMessage } from "../../src/conversations/conversation.ts";
-import { wordsOfNode } from "../../src/conversations/links-words.ts";
-import { ConversationLinks } from "../../src/conversations/links.ts";
-import { jsonOf, type Message, type Part } from "../../src/conversations/message.ts";
+import type { PlacedMessage } from "../../src/readers/conversation.ts";
+import { wordsOfNode } from "../../src/answers/causes/links-words.ts";
+import { ConversationLinks } from "../../src/answers/causes/links.ts";
+import { jsonOf, type Message, type Part } from "../../src/readers/message.ts";
 
 function said(role: string, text: string, more: Partial<Message> = {}): Message {
   return { role, parts: [{ kind: "text", text }], ...more };

@@ -10,13 +10,13 @@ import {
   type LedgerClient,
   readFailure,
 } from "../../src/client/index.ts";
-import { listConversations } from "../../src/conversations/list.ts";
+import { listConversations } from "../../src/answers/list.ts";
 import { limits } from "../../src/core/limits.ts";
 import { shares } from "../../src/core/memory-shares.ts";
-import { noPrices } from "../../src/prices/pricer.ts";
+import { noPrices } from "../../src/readers/prices/pricer.ts";
 import { withValues } from "../support/with-values.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { send } from "../console/recorded-traces.ts";

@@ -9,7 +9,7 @@ import { type InProcessServer, startInProcessServer } from "../support/in-proces
 import { memoryIo } from "../support/memory-io.ts";
 import { scrape } from "../support/scrape.ts";
 import { until } from "../support/until.ts";
-import { AllWords } from "../../src/conversations/list/all-words.ts";
+import { AllWords } from "../../src/answers/list/all-words.ts";
 import { expectFilters, fillLedger } from "./listed-ledger.ts";
 
 let server: InProcessServer;

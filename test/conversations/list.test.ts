@@ -2,13 +2,13 @@
 
 import { afterEach, beforeEach, expect, setSystemTime, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import type { ViewRequest } from "../../src/catalog/catalog-port.ts";
-import { columnsOf } from "../../src/catalog/line.ts";
-import { readRow } from "../../src/catalog/read-row.ts";
-import { countConversations } from "../../src/conversations/count/count-conversations.ts";
-import { listConversations } from "../../src/conversations/list.ts";
-import type { ListRequest } from "../../src/conversations/list/question.ts";
-import type { ConversationCall } from "../../src/conversations/scan-reader.ts";
+import type { ViewRequest } from "../../src/indexes/catalog/catalog-port.ts";
+import { columnsOf } from "../../src/indexes/catalog/line.ts";
+import { readRow } from "../../src/indexes/catalog/read-row.ts";
+import { countConversations } from "../../src/answers/count/count-conversations.ts";
+import { listConversations } from "../../src/answers/list.ts";
+import type { ListRequest } from "../../src/answers/list/question.ts";
+import type { ConversationCall } from "../../src/answers/scan-reader.ts";
 import { limits } from "../../src/core/limits.ts";
 import { formatPageToken } from "../../src/core/recent-position.ts";
 import {
@@ -16,7 +16,7 @@ import {
   ListConversationsRequestSchema,
   type ListConversationsResponse,
 } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
-import { Pricer } from "../../src/prices/pricer.ts";
+import { Pricer } from "../../src/readers/prices/pricer.ts";
 import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
 import { appendEntries } from "../catalog/fresh-reading.ts";
 import { loadRecording } from "../recordings/recordings.ts";

@@ -1,12 +1,12 @@
 /** The marks of erasures expire, and their secret survives a race and damage. */
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import { digestOf } from "../../src/conversations/erasure/halves/note.ts";
-import { MarkFollower } from "../../src/conversations/erasure/late/mark-follower.ts";
-import { type MarkParts, MarkStore } from "../../src/conversations/erasure/late/mark-store.ts";
+import { digestOf } from "../../src/answers/erasure/halves/note.ts";
+import { MarkFollower } from "../../src/answers/erasure/late/mark-follower.ts";
+import { type MarkParts, MarkStore } from "../../src/answers/erasure/late/mark-store.ts";
 import { lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
-import { entryDamaged } from "../../src/ledger/data-loss.ts";
-import { Seal } from "../../src/own-contexts/seal.ts";
+import { entryDamaged } from "../../src/record/ledger/data-loss.ts";
+import { Seal } from "../../src/record/own-contexts/seal.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
 import { patienceMs } from "../support/until.ts";

@@ -1,8 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
-import { sampleEntries } from "../../src/conversations/conversation.ts";
-import { conversationIdOf, membersOf } from "../../src/conversations/members.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { sampleEntries } from "../../src/readers/conversation.ts";
+import { conversationIdOf, membersOf } from "../../src/readers/members.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
 import { erasesMetadataName, erasureKey } from "../../src/core/erasure.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";

@@ -3,10 +3,10 @@
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { parseJson } from "../../src/conversations/formats/values.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { summaryOf } from "../../src/conversations/summary.ts";
+import { parseJson } from "../../src/readers/formats/values.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { summaryOf } from "../../src/readers/summary.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { agentNames } from "../coding-agents/programs.ts";

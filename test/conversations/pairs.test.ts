@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import type { Conversation, PlacedMessage } from "../../src/conversations/conversation.ts";
-import { ConversationLinks } from "../../src/conversations/links.ts";
-import { jsonOf, type Message, noticeOf, type Part } from "../../src/conversations/message.ts";
-import { pairsOf } from "../../src/conversations/pairs.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { turnsOf } from "../../src/conversations/turns.ts";
+import type { Conversation, PlacedMessage } from "../../src/readers/conversation.ts";
+import { ConversationLinks } from "../../src/answers/causes/links.ts";
+import { jsonOf, type Message, noticeOf, type Part } from "../../src/readers/message.ts";
+import { pairsOf } from "../../src/readers/pairs.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { turnsOf } from "../../src/readers/turns.ts";
 import { textOf } from "../../src/core/json-view.ts";
 
 /** Calls and results are written `LABEL:ID:NAME`. The label is a call's arguments, or a result's value. */

@@ -1,10 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import {
-  isDistinctive,
-  PhraseFinder,
-  wordingOf,
-} from "../../src/conversations/erasure/shared-ids/phrases.ts";
+import { isDistinctive, PhraseFinder, wordingOf } from "../../src/answers/erasure/shared-ids/phrases.ts";
 
 const wordings = (maxLength: number): fc.Arbitrary<string> =>
   fc.array(fc.constantFrom("pet", "pets", "ferret", "limps"), { maxLength }).map((words) => words.join(" "));

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { clientPort } from "../../src/conversations/client-port.ts";
-import { type ConversationPort, sampleEntries } from "../../src/conversations/conversation.ts";
-import { KeptConversations } from "../../src/conversations/kept-conversations.ts";
-import { LedgerPort } from "../../src/conversations/ledger-port.ts";
+import { clientPort } from "../../src/readers/client-port.ts";
+import { type ConversationPort, sampleEntries } from "../../src/readers/conversation.ts";
+import { KeptConversations } from "../../src/readers/kept-conversations.ts";
+import { LedgerPort } from "../../src/readers/ledger-port.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
 

@@ -1,11 +1,11 @@
 /** The usage objects and content blocks of providers, as all formats read them. */
 
 import { expect, test } from "bun:test";
-import { messageOf } from "../../src/conversations/formats/message-of.ts";
-import { partsOf } from "../../src/conversations/formats/parts.ts";
-import { tokensOf } from "../../src/conversations/formats/usage.ts";
-import { contentsOf } from "../../src/conversations/formats/words.ts";
-import { jsonOf } from "../../src/conversations/message.ts";
+import { messageOf } from "../../src/readers/formats/message-of.ts";
+import { partsOf } from "../../src/readers/formats/parts.ts";
+import { tokensOf } from "../../src/readers/formats/usage.ts";
+import { contentsOf } from "../../src/readers/formats/words.ts";
+import { jsonOf } from "../../src/readers/message.ts";
 
 const writing = {
   Anthropic: {

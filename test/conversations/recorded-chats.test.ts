@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import { conversationIdOf } from "../../src/conversations/members.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 import { portOf } from "./contexts-port.ts";
 import { chatNames, readChat } from "./recorded-chats.ts";
 

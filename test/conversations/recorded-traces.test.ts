@@ -1,9 +1,9 @@
 /** One chat through each real instrumentation, against the log of the stand-in model. */
 
 import { describe, expect, test } from "bun:test";
-import { repeatingSpans } from "../../src/conversations/formats/otel/calls.ts";
-import { readTrace } from "../../src/conversations/read-context.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import { repeatingSpans } from "../../src/readers/formats/otel/calls.ts";
+import { readTrace } from "../../src/readers/read-context.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 import { portOf } from "./contexts-port.ts";
 import {
   entriesOfRecording,

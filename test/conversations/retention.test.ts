@@ -2,15 +2,15 @@
 
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { ClockJumps } from "../../src/conversations/retention/clock-jumps.ts";
+import { ClockJumps } from "../../src/answers/retention/clock-jumps.ts";
 import {
   ConversationRetention,
   type ConversationRetentionParts,
-} from "../../src/conversations/retention/conversation-retention.ts";
+} from "../../src/answers/retention/conversation-retention.ts";
 import { parseIdleRetention, parseRetention } from "../../src/core/retention.ts";
-import type { EraseInput } from "../../src/erasure/erasures.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
-import { Searcher } from "../../src/search/searcher.ts";
+import type { EraseInput } from "../../src/record/erasure/erasures.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
+import { Searcher } from "../../src/answers/search/searcher.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
 import { send } from "../console/recorded-traces.ts";
 import { never } from "../erasure/erasing.ts";

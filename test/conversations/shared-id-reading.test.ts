@@ -1,9 +1,9 @@
 /** Which conversations of several users are flagged, and whose each turn is. */
 
 import { expect, test } from "bun:test";
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { summaryOf } from "../../src/conversations/summary.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { summaryOf } from "../../src/readers/summary.ts";
 import { callOf, type SharedTurn, spansOfTurns } from "./shared-turns.ts";
 import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
 

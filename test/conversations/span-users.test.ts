@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { userOf } from "../../src/conversations/formats/otel/span.ts";
+import { userOf } from "../../src/readers/formats/otel/span.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 
 test.each<[JsonObject, string | undefined]>([

@@ -1,11 +1,11 @@
 /** Counts of steps that are cut, or cannot read a conversation. */
 
 import { expect, test } from "bun:test";
-import { StepMatcher } from "../../src/search/steps/step-matcher.ts";
+import { StepMatcher } from "../../src/answers/steps/step-matcher.ts";
 import { decimalText } from "../../src/core/decimal.ts";
 import { limits } from "../../src/core/limits.ts";
-import { countEntries } from "../../src/search/scan/count.ts";
-import type { ScannedLedger } from "../../src/search/scan/selection-reader.ts";
+import { countEntries } from "../../src/answers/scan/count.ts";
+import type { ScannedLedger } from "../../src/answers/scan/selection-reader.ts";
 import { readRecording } from "../console/recording.ts";
 import { appendAt, callOf, damage, selection } from "../search/scan/scanning.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";

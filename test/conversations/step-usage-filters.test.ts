@@ -1,7 +1,7 @@
 /** A filter on tokens sees the count that a span takes from the stored half of its chat. */
 
 import { expect, test } from "bun:test";
-import { StepMatcher } from "../../src/search/steps/step-matcher.ts";
+import { StepMatcher } from "../../src/answers/steps/step-matcher.ts";
 import { appendEntries } from "../catalog/fresh-reading.ts";
 import { selection } from "../search/scan/scanning.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";

@@ -1,8 +1,8 @@
 /** The shared rules for a history that is stored again, in the formats that use them. */
 
 import { describe, expect, test } from "bun:test";
-import { readerOf } from "../../src/conversations/formats/recognise.ts";
-import type { Message } from "../../src/conversations/message.ts";
+import { readerOf } from "../../src/readers/formats/recognise.ts";
+import type { Message } from "../../src/readers/message.ts";
 import { entriesOf, type Line, outlineOf, read } from "./stored-lines.ts";
 
 const user = (content: string): object => ({ role: "user", content });

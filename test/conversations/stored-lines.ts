@@ -5,9 +5,9 @@
  */
 
 import { expect } from "bun:test";
-import type { Conversation } from "../../src/conversations/formats/conversation-reader.ts";
-import { type Format, readerOf } from "../../src/conversations/formats/recognise.ts";
-import type { Message, Part } from "../../src/conversations/message.ts";
+import type { Conversation } from "../../src/readers/formats/conversation-reader.ts";
+import { type Format, readerOf } from "../../src/readers/formats/recognise.ts";
+import type { Message, Part } from "../../src/readers/message.ts";
 import { textOf } from "../../src/core/json-view.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationOf } from "../console/message-lines.ts";

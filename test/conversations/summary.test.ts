@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { summaryOf } from "../../src/conversations/summary.ts";
+import { summaryOf } from "../../src/readers/summary.ts";
 import { readRecording } from "../console/recording.ts";
 import { conversationIn } from "./written-traces.ts";
 

@@ -2,22 +2,22 @@
 
 import { describe, expect, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { ConversationErasures } from "../../src/conversations/erasure/conversation-erasures.ts";
-import { checkReach } from "../../src/conversations/retention/check-reach.ts";
+import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
+import { checkReach } from "../../src/answers/retention/check-reach.ts";
 import {
   ConversationRetention,
   type ConversationRetentionParts,
-} from "../../src/conversations/retention/conversation-retention.ts";
-import { ReachWarnings } from "../../src/conversations/retention/reach-warnings.ts";
-import { RuleWarnings } from "../../src/conversations/retention/rule-warnings.ts";
-import { TraceRetention } from "../../src/conversations/retention/traces/trace-retention.ts";
+} from "../../src/answers/retention/conversation-retention.ts";
+import { ReachWarnings } from "../../src/answers/retention/reach-warnings.ts";
+import { RuleWarnings } from "../../src/answers/retention/rule-warnings.ts";
+import { TraceRetention } from "../../src/answers/retention/traces/trace-retention.ts";
 import { limits } from "../../src/core/limits.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../../src/core/retention.ts";
-import { ContextSchedule } from "../../src/erasure/context-schedule.ts";
-import { feedbackKey } from "../../src/feedback/contexts.ts";
-import { entryEraser } from "../../src/rpc/erasure-service.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
-import { Searcher } from "../../src/search/searcher.ts";
+import { ContextSchedule } from "../../src/record/erasure/context-schedule.ts";
+import { feedbackKey } from "../../src/readers/feedback/contexts.ts";
+import { entryEraser } from "../../src/api/rpc/erasure-service.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
+import { Searcher } from "../../src/answers/search/searcher.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { never } from "../erasure/erasing.ts";

@@ -2,8 +2,8 @@
 
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import { conversationIdOf } from "../../src/conversations/members.ts";
-import { jsonOf } from "../../src/conversations/message.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
+import { jsonOf } from "../../src/readers/message.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { portOf } from "./contexts-port.ts";
 import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";

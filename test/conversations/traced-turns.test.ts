@@ -1,9 +1,9 @@
 /** The turns, side calls and failures of traces, in shapes that the recordings do not have. */
 
 import { describe, expect, test } from "bun:test";
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import { isSaid } from "../../src/conversations/summary.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { isSaid } from "../../src/readers/summary.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 
 interface Node {

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { pointedTrace } from "../../src/conversations/formats/otel/pointers.ts";
-import { conversationIdOf } from "../../src/conversations/members.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import { pointedTrace } from "../../src/readers/formats/otel/pointers.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 import { portOf } from "./contexts-port.ts";
 import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { summaryOf } from "../../src/conversations/summary.ts";
+import { summaryOf } from "../../src/readers/summary.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 

@@ -6,7 +6,7 @@ import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { proveChain } from "../../src/client/make-chain.ts";
 import type { WhyOptions } from "../../src/client/why.ts";
-import { readLimits } from "../../src/conversations/formats/conversation-reader.ts";
+import { readLimits } from "../../src/readers/formats/conversation-reader.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send, spanIdOf } from "../console/recorded-traces.ts";

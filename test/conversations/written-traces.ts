@@ -6,13 +6,13 @@
 
 import { create } from "@bufbuild/protobuf";
 import { splitValue } from "../../src/client/split-value.ts";
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import type { Message } from "../../src/conversations/message.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import type { Message } from "../../src/readers/message.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { layOut, listingsOf } from "../../src/otel/layout.ts";
-import { Outcome } from "../../src/otel/outcome.ts";
-import { traces } from "../../src/otel/schema.ts";
+import { layOut, listingsOf } from "../../src/api/otel/layout.ts";
+import { Outcome } from "../../src/api/otel/outcome.ts";
+import { traces } from "../../src/api/otel/schema.ts";
 import { portOf } from "./contexts-port.ts";
 
 export interface WrittenSpan {

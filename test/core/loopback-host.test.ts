@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { isLoopbackHost } from "../../src/config.ts";
+import { isLoopbackHost } from "../../src/system/config.ts";
 
 const loopback = [
   "localhost",

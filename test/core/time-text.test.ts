@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { wholeNumber } from "../../src/config/kinds.ts";
+import { wholeNumber } from "../../src/system/config/kinds.ts";
 import { parseRetention } from "../../src/core/retention.ts";
 import { parseDuration, parseTime } from "../../src/core/time-text.ts";
 

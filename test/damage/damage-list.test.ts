@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
 import { damageWorld, type DamageWorld, fill } from "./damage-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { sized } from "../support/sized.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { encodeResumeToken } from "../../src/core/cursor.ts";
 import { checkAppend } from "../../src/core/validate.ts";
-import { decodeStored } from "../../src/ledger/data-loss.ts";
-import type { GetInput } from "../../src/ledger/reader.ts";
-import { type StoredEntry, StoreError } from "../../src/ledger/store-port.ts";
-import { WatchRegistry } from "../../src/ledger/watch-registry.ts";
+import { decodeStored } from "../../src/record/ledger/data-loss.ts";
+import type { GetInput } from "../../src/record/ledger/reader.ts";
+import { type StoredEntry, StoreError } from "../../src/record/ledger/store-port.ts";
+import { WatchRegistry } from "../../src/record/ledger/watch-registry.ts";
 import { damageOf, type DamageWorld, damageWorld, fill, flipped, spoilRow } from "./damage-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";

@@ -1,8 +1,8 @@
 import type { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
-import { sealed } from "../../src/store/checksum.ts";
-import { consumerColumns, consumerOfValues } from "../../src/store/consumer-columns.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import { sealed } from "../../src/record/store/checksum.ts";
+import { consumerColumns, consumerOfValues } from "../../src/record/store/consumer-columns.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { append, entriesOf, type LedgerWorld } from "../support/ledger-world.ts";
 import { caughtUp } from "../support/order-reader.ts";

@@ -7,8 +7,8 @@
 import { Database } from "bun:sqlite";
 import { writeFileSync } from "node:fs";
 import { parseIdleRetention, parseRetention } from "../../src/core/retention.ts";
-import { verifyData } from "../../src/damage/verify-data.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import { verifyData } from "../../src/record/damage/verify-data.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 import { never } from "../erasure/erasing.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { prepareLazily } from "../support/lazy-statements.ts";

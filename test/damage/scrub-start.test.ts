@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { randomStart } from "../../src/damage/scrub-start.ts";
+import { randomStart } from "../../src/record/damage/scrub-start.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { damageWorld, fill } from "./damage-world.ts";
 

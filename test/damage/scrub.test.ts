@@ -1,8 +1,8 @@
 import { describe, expect, mock, spyOn, test } from "bun:test";
 import { tombstone } from "../../src/core/erasure.ts";
 import type { Clock, Random } from "../../src/core/ports.ts";
-import { Scrubber, type ScrubberParts } from "../../src/damage/scrubber.ts";
-import { type Head, nodeLogId, StoreError } from "../../src/ledger/store-port.ts";
+import { Scrubber, type ScrubberParts } from "../../src/record/damage/scrubber.ts";
+import { type Head, nodeLogId, StoreError } from "../../src/record/ledger/store-port.ts";
 import { type DamageWorld, damageWorld, fill, flipped, hasher, spoilRow } from "./damage-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 

@@ -2,7 +2,7 @@ import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { erase, shape } from "../erasure/erasing.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { workerUrl } from "../store/sample-rows.ts";

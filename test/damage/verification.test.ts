@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
-import { nodeLogId, type StoredEntry, StoreError } from "../../src/ledger/store-port.ts";
-import { headRecord } from "../../src/proofs/tlog/records.ts";
+import { nodeLogId, type StoredEntry, StoreError } from "../../src/record/ledger/store-port.ts";
+import { headRecord } from "../../src/core/tlog/records.ts";
 import {
   damageOf,
   type DamageWorld,

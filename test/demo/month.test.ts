@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import type { Shop, Step } from "../../src/demo/agents.ts";
-import { dayMs, hourMs } from "../../src/demo/clock.ts";
-import { liveSteps, monthSteps } from "../../src/demo/month.ts";
+import type { Shop, Step } from "../../src/server/demo/agents.ts";
+import { dayMs, hourMs } from "../../src/server/demo/clock.ts";
+import { liveSteps, monthSteps } from "../../src/server/demo/month.ts";
 
 const mondayMs = Date.parse("2027-03-01T00:00:00Z");
 

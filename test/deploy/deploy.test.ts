@@ -10,7 +10,7 @@ import { relative } from "node:path";
 import { bundle } from "../../scripts/steps/bundle.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
-import { fields } from "../../src/config.ts";
+import { fields } from "../../src/system/config.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";

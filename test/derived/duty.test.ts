@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import type { IndexSnapshot } from "../../src/derived/derived-index.ts";
-import { Duty } from "../../src/derived/duty.ts";
-import type { IndexParts } from "../../src/derived/index-parts.ts";
+import type { IndexSnapshot } from "../../src/indexes/derived/derived-index.ts";
+import { Duty } from "../../src/indexes/derived/duty.ts";
+import type { IndexParts } from "../../src/indexes/derived/index-parts.ts";
 
 test.each([
   [[], "wait"],

@@ -1,8 +1,8 @@
 /** An erasure leaves nothing of its entries in an index, whatever the index is doing. */
 
 import { expect, spyOn, test } from "bun:test";
-import { NoRoomError, StoreError } from "../../src/ledger/store-port.ts";
-import { searchIndexName } from "../../src/search/index/word-index.ts";
+import { NoRoomError, StoreError } from "../../src/record/ledger/store-port.ts";
+import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
 import { erase, request } from "../erasure/erasing.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { append, appendBatch, ledgerWorld } from "../support/ledger-world.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import { planMerge } from "../../src/derived/merge-plan.ts";
-import { Pace } from "../../src/derived/pace.ts";
-import type { SegmentSummary } from "../../src/derived/segments.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { searchIndexName } from "../../src/search/index/word-index.ts";
+import { planMerge } from "../../src/indexes/derived/merge-plan.ts";
+import { Pace } from "../../src/indexes/derived/pace.ts";
+import type { SegmentSummary } from "../../src/indexes/derived/segments.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, appendBatch, appendMany } from "../support/ledger-world.ts";
 import { until } from "../support/until.ts";

@@ -5,21 +5,21 @@
  */
 
 import { expect } from "bun:test";
-import { DerivedIndex } from "../../src/derived/derived-index.ts";
-import type { LedgerEntry } from "../../src/derived/entry-reader.ts";
-import { IndexJob, type StepOutcome } from "../../src/derived/index-job.ts";
-import type { IndexParts } from "../../src/derived/index-parts.ts";
-import type { BatchBuilder } from "../../src/derived/indexer.ts";
-import type { IndexDefinition, Manifest } from "../../src/derived/manifest.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import type { IndexAnswer, IndexQuery } from "../../src/search/index-port.ts";
-import type { IndexEngine, SourceEntry } from "../../src/search/index/engine-port.ts";
-import { StoreIndex } from "../../src/search/index/store-index.ts";
-import { searchIndexName, wordsBuilder, wordsDefinition } from "../../src/search/index/word-index.ts";
-import { createEngine } from "../../src/search/segments/engine.ts";
-import type { ContextPart } from "../../src/search/selection.ts";
-import { wordsOf } from "../../src/search/text/words.ts";
+import { DerivedIndex } from "../../src/indexes/derived/derived-index.ts";
+import type { LedgerEntry } from "../../src/indexes/derived/entry-reader.ts";
+import { IndexJob, type StepOutcome } from "../../src/indexes/derived/index-job.ts";
+import type { IndexParts } from "../../src/indexes/derived/index-parts.ts";
+import type { BatchBuilder } from "../../src/indexes/derived/indexer.ts";
+import type { IndexDefinition, Manifest } from "../../src/indexes/derived/manifest.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import type { IndexAnswer, IndexQuery } from "../../src/indexes/search/index-port.ts";
+import type { IndexEngine, SourceEntry } from "../../src/indexes/search/index/engine-port.ts";
+import { StoreIndex } from "../../src/indexes/search/index/store-index.ts";
+import { searchIndexName, wordsBuilder, wordsDefinition } from "../../src/indexes/search/index/word-index.ts";
+import { createEngine } from "../../src/indexes/search/segments/engine.ts";
+import type { ContextPart } from "../../src/indexes/search/selection.ts";
+import { wordsOf } from "../../src/indexes/search/text/words.ts";
 import { PlainScan } from "../search/plain-scan.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { LedgerClock, nextTurn } from "../support/ledger-clock.ts";

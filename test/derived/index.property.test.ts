@@ -3,8 +3,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { searchIndexName } from "../../src/search/index/word-index.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
 import { erase } from "../erasure/erasing.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";

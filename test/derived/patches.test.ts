@@ -1,13 +1,13 @@
 /** Segments of many rows lose erased entries in place, and segments of 0.3.0 answer until they are replaced. */
 
 import { expect, spyOn, test } from "bun:test";
-import { NoRoomError } from "../../src/ledger/store-port.ts";
-import { searchIndexName } from "../../src/search/index/word-index.ts";
-import { termHash } from "../../src/search/segments/format/hashes.ts";
-import { headerRow, rowNumber, sections } from "../../src/search/segments/format.ts";
-import { Header } from "../../src/search/segments/format/header.ts";
-import { Postings, RunCursor } from "../../src/search/segments/format/term-pages.ts";
-import { parseQueryText } from "../../src/search/text/query-text.ts";
+import { NoRoomError } from "../../src/record/ledger/store-port.ts";
+import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
+import { termHash } from "../../src/indexes/search/segments/format/hashes.ts";
+import { headerRow, rowNumber, sections } from "../../src/indexes/search/segments/format.ts";
+import { Header } from "../../src/indexes/search/segments/format/header.ts";
+import { Postings, RunCursor } from "../../src/indexes/search/segments/format/term-pages.ts";
+import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
 import { erase } from "../erasure/erasing.ts";
 import { appendBatch } from "../support/ledger-world.ts";
 import { type IndexServer, IndexWorld, never, queryOf, type ServerOptions } from "./index-world.ts";

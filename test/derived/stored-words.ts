@@ -1,9 +1,9 @@
-import type { IndexStore } from "../../src/derived/index-store.ts";
-import { searchIndexName } from "../../src/search/index/word-index.ts";
-import { createEngine } from "../../src/search/segments/engine.ts";
-import { headerRow } from "../../src/search/segments/format.ts";
-import { Header } from "../../src/search/segments/format/header.ts";
-import { wordsOf } from "../../src/search/text/words.ts";
+import type { IndexStore } from "../../src/record/store/index-store.ts";
+import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
+import { createEngine } from "../../src/indexes/search/segments/engine.ts";
+import { headerRow } from "../../src/indexes/search/segments/format.ts";
+import { Header } from "../../src/indexes/search/segments/format/header.ts";
+import { wordsOf } from "../../src/indexes/search/text/words.ts";
 import { scrape } from "../support/scrape.ts";
 import { until } from "../support/until.ts";
 

@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
-import { dataPaths } from "../../src/store/data-directory.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
 import { drain } from "../consumers/consumer-server.ts";
 import { scrape } from "../support/scrape.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";

@@ -6,7 +6,7 @@
  */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { verifyData } from "../../src/damage/verify-data.ts";
+import { verifyData } from "../../src/record/damage/verify-data.ts";
 import { onDisk, temporaryDirectory } from "../store/temporary-directory.ts";
 import { grpcJs } from "../support/client-kinds.ts";
 import { fetchClient } from "../support/fetch-client.ts";

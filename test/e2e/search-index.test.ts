@@ -3,8 +3,8 @@
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { decodeManifest } from "../../src/derived/manifest.ts";
-import { writeSigns } from "../../src/search/segments/format/vector-records.ts";
+import { decodeManifest } from "../../src/indexes/derived/manifest.ts";
+import { writeSigns } from "../../src/indexes/search/segments/format/vector-records.ts";
 import { caughtUp, segmentsWithWord, type StoredRows, storedRows } from "../derived/stored-words.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fileContents, patternsIn } from "../support/file-contents.ts";

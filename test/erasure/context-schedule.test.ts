@@ -1,8 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
 import { progressContextId } from "../../src/core/own-contexts.ts";
-import { ContextSchedule, type Due } from "../../src/erasure/context-schedule.ts";
-import { changedIds } from "../../src/ledger/changed-contexts.ts";
-import type { StoredContext } from "../../src/ledger/store-port.ts";
+import { ContextSchedule, type Due } from "../../src/record/erasure/context-schedule.ts";
+import { changedIds } from "../../src/record/ledger/changed-contexts.ts";
+import type { StoredContext } from "../../src/record/ledger/store-port.ts";
 import { savedSchedules } from "../../src/server/saved-schedules.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { append, hasher, ledgerWorld } from "../support/ledger-world.ts";

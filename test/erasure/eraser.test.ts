@@ -2,9 +2,9 @@
 
 import { expect, spyOn, test } from "bun:test";
 import { erasureIn } from "../../src/core/erasure.ts";
-import { Eraser } from "../../src/erasure/eraser.ts";
-import { Recorder } from "../../src/erasure/recorder.ts";
-import type { ContextState } from "../../src/ledger/context-state.ts";
+import { Eraser } from "../../src/record/erasure/eraser.ts";
+import { Recorder } from "../../src/record/erasure/recorder.ts";
+import type { ContextState } from "../../src/record/ledger/context-state.ts";
 import { appendMany, factsOf, get, type LedgerWorld } from "../support/ledger-world.ts";
 import { changePayload, erase, never, request, shape, worldOf } from "./erasing.ts";
 

@@ -1,5 +1,5 @@
-import type { EraseInput, EraseResult } from "../../src/erasure/erasures.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { EraseInput, EraseResult } from "../../src/record/erasure/erasures.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import type { FaultyStore } from "../support/ledger-store.ts";
 import {
   appendMany,

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import type { RetentionRule } from "../../src/core/retention.ts";
-import { reportingDelays } from "../../src/erasure/delayed-contexts.ts";
+import { reportingDelays } from "../../src/record/erasure/delayed-contexts.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { silentLog } from "../support/silent-log.ts";

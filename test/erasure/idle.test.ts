@@ -8,9 +8,9 @@ import {
   retentionOf,
   type RetentionRule,
 } from "../../src/core/retention.ts";
-import { Recorder } from "../../src/erasure/recorder.ts";
-import type { RetentionPeers } from "../../src/erasure/retention.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import { Recorder } from "../../src/record/erasure/recorder.ts";
+import type { RetentionPeers } from "../../src/record/erasure/retention.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";
 import { append, appendMany, entriesOf, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";
 import { sized } from "../support/sized.ts";

@@ -4,10 +4,10 @@ import { idempotentId, randomKeyPrefix } from "../../src/core/entry-id.ts";
 import { contentHash } from "../../src/core/entry.ts";
 import { erasureIn, erasureKey, erasureRecord, tombstone } from "../../src/core/erasure.ts";
 import { parseRetention, retentionOf } from "../../src/core/retention.ts";
-import { judgeRows } from "../../src/damage/verification-rows.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import { OpenErasures } from "../../src/snapshots/format/open-erasures.ts";
-import { SnapshotWriter } from "../../src/snapshots/format/snapshot-writer.ts";
+import { judgeRows } from "../../src/record/damage/verification-rows.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import { OpenErasures } from "../../src/record/snapshots/format/open-erasures.ts";
+import { SnapshotWriter } from "../../src/record/snapshots/format/snapshot-writer.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
 import { loadSnapshot, pieces, snapshotOf, snapshotOfEntries } from "../support/ledger-snapshot.ts";
 import {

@@ -2,7 +2,7 @@ import { expect, spyOn, test } from "bun:test";
 import { entryBytes } from "../../src/core/entry.ts";
 import { type Erasure, erasureRecord } from "../../src/core/erasure.ts";
 import type { RetentionRule } from "../../src/core/retention.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { reasonOf } from "../access/token-world.ts";
 import { append, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";
 import { erase, never, request, shape, worldOf } from "./erasing.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { fillStore } from "../../src/backup/fill-store.ts";
+import { fillStore } from "../../src/record/backup/fill-store.ts";
 import type { Entry } from "../../src/core/entry.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
-import { OpenErasures } from "../../src/snapshots/format/open-erasures.ts";
+import { OpenErasures } from "../../src/record/snapshots/format/open-erasures.ts";
 import { memoryServer, quiet } from "../backup/memory-server.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";
 import { FaultyStore } from "../support/ledger-store.ts";

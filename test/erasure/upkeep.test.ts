@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { startUpkeep } from "../../src/erasure/upkeep.ts";
+import { startUpkeep } from "../../src/record/erasure/upkeep.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import { appendMany, ledgerWorld } from "../support/ledger-world.ts";

@@ -2,11 +2,11 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
-import { outputKey, toolOutputKey } from "../../src/conversations/formats/claude/tool-output.ts";
+import { outputKey, toolOutputKey } from "../../src/readers/formats/claude/tool-output.ts";
 import { refused } from "../../src/core/reasons.ts";
-import { LocalErasures } from "../../src/erasure/local-erasures.ts";
-import { feedbackKey } from "../../src/feedback/contexts.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { LocalErasures } from "../../src/record/erasure/local-erasures.ts";
+import { feedbackKey } from "../../src/readers/feedback/contexts.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { startWithTokens } from "../console/signed-in.ts";
 import { cli, type Ran, store, traceContext, turnOf } from "../conversations/erasing.ts";
 import { patienceMs } from "../support/until.ts";

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import { limits } from "../../src/core/limits.ts";
-import { feedbackKey } from "../../src/feedback/contexts.ts";
+import { feedbackKey } from "../../src/readers/feedback/contexts.ts";
 import { cli, entriesWith, sendChat, store } from "../conversations/erasing.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";

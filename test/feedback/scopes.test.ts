@@ -2,7 +2,7 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
-import { feedbackKey } from "../../src/feedback/contexts.ts";
+import { feedbackKey } from "../../src/readers/feedback/contexts.ts";
 import { startWithTokens } from "../console/signed-in.ts";
 import { entriesWith, traceContext, turnOf } from "../conversations/erasing.ts";
 

@@ -2,10 +2,10 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { proveConversation } from "../../src/conversations/evidence/make.ts";
-import { verifyConversation } from "../../src/conversations/evidence/verify.ts";
+import { proveConversation } from "../../src/answers/evidence/make.ts";
+import { verifyConversation } from "../../src/answers/evidence/verify.ts";
 import { limits } from "../../src/core/limits.ts";
-import { parseFeedbackFilter } from "../../src/feedback/summary.ts";
+import { parseFeedbackFilter } from "../../src/readers/feedback/summary.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { entriesWith, traceContext } from "../conversations/erasing.ts";

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { generateKeyPairSync } from "node:crypto";
-import { formatManifest, parseManifest } from "../../src/backup/manifest.ts";
-import { sealText } from "../../src/backup/seal.ts";
+import { formatManifest, parseManifest } from "../../src/record/backup/manifest.ts";
+import { sealText } from "../../src/record/backup/seal.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { createCheckpointSigner, signingKey } from "../../src/proofs/keys/ed25519.ts";
-import { checkpointBody } from "../../src/proofs/tlog/checkpoint.ts";
+import { createCheckpointSigner, signingKey } from "../../src/record/proofs/keys/ed25519.ts";
+import { checkpointBody } from "../../src/core/tlog/checkpoint.ts";
 import { sha256Hex } from "../../src/system/sha256.ts";
 
 const hasher = await loadHasher();

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { seal } from "../../src/store/checksum.ts";
-import { type Block, checkFrame } from "../../src/store/entries/frame.ts";
-import { toBlocks } from "../../src/store/entries/packed-blocks.ts";
-import { rowsOf } from "../../src/store/entries/stored-block.ts";
-import { unlessDamaged } from "../../src/store/sqlite-failure.ts";
+import { seal } from "../../src/record/store/checksum.ts";
+import { type Block, checkFrame } from "../../src/record/store/entries/frame.ts";
+import { toBlocks } from "../../src/record/store/entries/packed-blocks.ts";
+import { rowsOf } from "../../src/record/store/entries/stored-block.ts";
+import { unlessDamaged } from "../../src/record/store/sqlite-failure.ts";
 import { sampleRow } from "../store/sample-rows.ts";
 
 const rows = [1, 2, 3, 4, 5, 6].map((n) =>

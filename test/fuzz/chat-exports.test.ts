@@ -2,8 +2,8 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { conversationsShape } from "../../src/conversations/formats/plain/import.ts";
-import { PlainReader } from "../../src/conversations/formats/plain/reader.ts";
+import { conversationsShape } from "../../src/readers/formats/plain/import.ts";
+import { PlainReader } from "../../src/readers/formats/plain/reader.ts";
 
 const id = fc.constantFrom("a", "b", "c", "d", "missing", null);
 const odd = fc.oneof(fc.jsonValue({ maxDepth: 1 }), fc.array(fc.string()));

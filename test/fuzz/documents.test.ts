@@ -2,12 +2,12 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { excerptOf } from "../../src/search/documents/excerpt.ts";
-import { fieldValues } from "../../src/search/documents/fields.ts";
-import { Matcher } from "../../src/search/documents/matcher.ts";
-import { Repeats } from "../../src/search/documents/repeats.ts";
-import { spanFieldNames } from "../../src/conversations/formats/otel/span-fields.ts";
-import { filterGroups } from "../../src/search/documents/terms.ts";
+import { excerptOf } from "../../src/indexes/search/documents/excerpt.ts";
+import { fieldValues } from "../../src/indexes/search/documents/fields.ts";
+import { Matcher } from "../../src/indexes/search/documents/matcher.ts";
+import { Repeats } from "../../src/indexes/search/documents/repeats.ts";
+import { spanFieldNames } from "../../src/readers/formats/otel/span-fields.ts";
+import { filterGroups } from "../../src/indexes/search/documents/terms.ts";
 import { documentOf, termsOf } from "../search/documents/terms-of.ts";
 import { entryWith, selectionOf } from "../search/documents/entries.ts";
 

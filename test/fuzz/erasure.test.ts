@@ -6,8 +6,8 @@ import { decodeEntry, encodeErased } from "../../src/core/entry-wire.ts";
 import { erasureRecord, recordedErasure } from "../../src/core/erasure.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { erasedHeader } from "../../src/snapshots/format/snapshot-format.ts";
-import { SnapshotReader } from "../../src/snapshots/format/snapshot-reader.ts";
+import { erasedHeader } from "../../src/record/snapshots/format/snapshot-format.ts";
+import { SnapshotReader } from "../../src/record/snapshots/format/snapshot-reader.ts";
 import { block, hasher, header, joined, zstd } from "../snapshots/format/snapshot-fixtures.ts";
 
 const time = fc.bigInt(0n, 2n ** 63n - 1n);

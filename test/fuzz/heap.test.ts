@@ -2,10 +2,10 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { seal, sealed } from "../../src/store/checksum.ts";
-import { toBlocks } from "../../src/store/entries/packed-blocks.ts";
-import { DigestBuilder, parseDigest } from "../../src/store/heap/digest.ts";
-import { type HeapRow, plainWires } from "../../src/store/heap/heap-rows.ts";
+import { seal, sealed } from "../../src/record/store/checksum.ts";
+import { toBlocks } from "../../src/record/store/entries/packed-blocks.ts";
+import { DigestBuilder, parseDigest } from "../../src/record/store/heap/digest.ts";
+import { type HeapRow, plainWires } from "../../src/record/store/heap/heap-rows.ts";
 import {
   idHashAt,
   keyHashAt,
@@ -15,9 +15,9 @@ import {
   putPointer,
   sealPointers,
   unsealPointers,
-} from "../../src/store/heap/pointers.ts";
-import { Tail } from "../../src/store/heap/tail.ts";
-import { unlessDamaged } from "../../src/store/sqlite-failure.ts";
+} from "../../src/record/store/heap/pointers.ts";
+import { Tail } from "../../src/record/store/heap/tail.ts";
+import { unlessDamaged } from "../../src/record/store/sqlite-failure.ts";
 import { sampleHead, sampleRow, sampleRows } from "../store/sample-rows.ts";
 
 const anyColumn = fc.oneof(fc.uint8Array(), fc.string(), fc.integer(), fc.constant(null));

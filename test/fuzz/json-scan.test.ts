@@ -4,7 +4,7 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { membersOf, scanJson } from "../../src/core/json-scan.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
-import { compactJson } from "../../src/json-lines/compact-json.ts";
+import { compactJson } from "../../src/core/json-lines/compact-json.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 
 function succeeds(action: () => unknown): boolean {

@@ -5,8 +5,8 @@ import { ConnectError } from "@connectrpc/connect";
 import fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { AppendBatchRequestSchema } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { jsonTrouble } from "../../src/rpc/incoming/json-message.ts";
-import { checkJson } from "../../src/rpc/incoming/message-check.ts";
+import { jsonTrouble } from "../../src/api/rpc/incoming/json-message.ts";
+import { checkJson } from "../../src/api/rpc/incoming/message-check.ts";
 
 /** A JSON text, and whether one of its objects has a name twice. */
 interface Written {

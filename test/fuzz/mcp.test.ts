@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { sentBytes } from "../../src/mcp/answer-size.ts";
-import { excerptOf } from "../../src/mcp/excerpt.ts";
-import { readMessage } from "../../src/mcp/messages.ts";
-import { boundedLines } from "../../src/mcp/stdio.ts";
+import { sentBytes } from "../../src/api/mcp/answer-size.ts";
+import { excerptOf } from "../../src/api/mcp/excerpt.ts";
+import { readMessage } from "../../src/api/mcp/messages.ts";
+import { boundedLines } from "../../src/api/mcp/stdio.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 import { toolMessage } from "../support/mcp-call.ts";
 

@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { hasTreeKind, zeroUnused } from "../../src/store/wipe/unused-bytes.ts";
+import { hasTreeKind, zeroUnused } from "../../src/record/store/wipe/unused-bytes.ts";
 
 test("of any page of the ledger file a wipe only zeroes bytes, and of an unsound one none", () => {
   using db = new Database(":memory:");

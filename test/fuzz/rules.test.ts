@@ -2,12 +2,12 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { scopeText } from "../../src/access/scopes.ts";
+import { scopeText } from "../../src/record/access/scopes.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { parseQuota, parseQuotaRule, quotaText } from "../../src/core/quota.ts";
-import { parseSubjectRule } from "../../src/identity/client-certificates.ts";
-import { scopesIn } from "../../src/identity/oidc.ts";
-import { parseSubRule, scopesOfSub } from "../../src/identity/sub-rules.ts";
+import { parseSubjectRule } from "../../src/record/identity/client-certificates.ts";
+import { scopesIn } from "../../src/record/identity/oidc.ts";
+import { parseSubRule, scopesOfSub } from "../../src/record/identity/sub-rules.ts";
 
 const words = (...units: string[]) =>
   fc.string({ unit: fc.constantFrom(...units, " ", '"', ",", "*", "=", "\0", "é"), maxLength: 6 });

@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { hex } from "../../src/core/hex.ts";
-import { verifyTimestamp } from "../../src/proofs/timestamp-signature.ts";
-import { DerReader, tags } from "../../src/proofs/tlog/der.ts";
-import { readTimestamp, timestampRequest } from "../../src/proofs/tlog/timestamp.ts";
+import { verifyTimestamp } from "../../src/record/proofs/timestamp-signature.ts";
+import { DerReader, tags } from "../../src/core/tlog/der.ts";
+import { readTimestamp, timestampRequest } from "../../src/core/tlog/timestamp.ts";
 import { hasOpenssl, startAuthority } from "../support/timestamp-authority.ts";
 
 function reasonOf(action: () => unknown): string | undefined {

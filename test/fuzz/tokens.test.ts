@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { readIssued, readRevoked, readVoided } from "../../src/access/records.ts";
-import { parseScope, scopeText } from "../../src/access/scopes.ts";
-import { parseTicket, ticketKey, ticketText } from "../../src/access/ticket-text.ts";
-import { parseToken, tokenText } from "../../src/access/token-text.ts";
+import { readIssued, readRevoked, readVoided } from "../../src/record/access/records.ts";
+import { parseScope, scopeText } from "../../src/record/access/scopes.ts";
+import { parseTicket, ticketKey, ticketText } from "../../src/record/access/ticket-text.ts";
+import { parseToken, tokenText } from "../../src/record/access/token-text.ts";
 import { authorMetadataName } from "../../src/core/entry.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";

@@ -5,15 +5,15 @@ import fc from "fast-check";
 import { verifyEvidence } from "../../src/client/evidence.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { rawPublicKey, signEd25519 } from "../../src/proofs/keys/ed25519.ts";
-import { formatAddCheckpoint, parseAddCheckpoint } from "../../src/proofs/tlog/add-checkpoint.ts";
-import { cosignedMessage } from "../../src/proofs/tlog/cosignature.ts";
-import { formatEvidence } from "../../src/proofs/tlog/evidence.ts";
-import { formatPolicy, meetsQuorum, parsePolicy } from "../../src/proofs/tlog/policy.ts";
-import { headRecord } from "../../src/proofs/tlog/records.ts";
-import { formatNote, parseNote } from "../../src/proofs/tlog/signed-note.ts";
-import { formatTwoSteps } from "../../src/proofs/tlog/two-steps.ts";
-import { formatVerifierKey, keyIdOf, keyTypes } from "../../src/proofs/tlog/verifier-key.ts";
+import { rawPublicKey, signEd25519 } from "../../src/record/proofs/keys/ed25519.ts";
+import { formatAddCheckpoint, parseAddCheckpoint } from "../../src/core/tlog/add-checkpoint.ts";
+import { cosignedMessage } from "../../src/core/tlog/cosignature.ts";
+import { formatEvidence } from "../../src/core/tlog/evidence.ts";
+import { formatPolicy, meetsQuorum, parsePolicy } from "../../src/core/tlog/policy.ts";
+import { headRecord } from "../../src/core/tlog/records.ts";
+import { formatNote, parseNote } from "../../src/core/tlog/signed-note.ts";
+import { formatTwoSteps } from "../../src/core/tlog/two-steps.ts";
+import { formatVerifierKey, keyIdOf, keyTypes } from "../../src/core/tlog/verifier-key.ts";
 import {
   pathOf,
   rootOf,

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
-import { type GroupMember, type GroupMessage, GroupTable } from "../../src/groups/groups.ts";
+import { type GroupMember, type GroupMessage, GroupTable } from "../../src/record/groups/groups.ts";
 
 function member(memberId: string, rest: Partial<GroupMember> = {}): GroupMember {
   return { memberId, name: "", metadata: {}, nodeId: "n1", joinedAtNs: 1n, ...rest };

@@ -7,7 +7,7 @@ import { loadMerkleCore, loadMerkleCoreSync, type MerkleCore } from "../../src/h
 import { loadPortableHasher } from "../../src/hash/portable.ts";
 import { selfCheckBatches } from "../../src/hash/self-check.ts";
 import { loadTreeHasher } from "../../src/hash/tree-hasher.ts";
-import { emptyFrontier, frontierRoot } from "../../src/proofs/merkle/frontier.ts";
+import { emptyFrontier, frontierRoot } from "../../src/core/merkle/frontier.ts";
 import { referenceHasher } from "./reference-hasher.ts";
 
 type Batches = Omit<Hasher, "stream">;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 
 import type { Hasher } from "../../src/core/hasher.ts";
-import { batchHashing } from "../../src/proofs/merkle/batch-hashing.ts";
+import { batchHashing } from "../../src/core/merkle/batch-hashing.ts";
 
 /** SHA-256 by node:crypto, to compare the implementations of `src/hash` with. */
 export const referenceHasher: Hasher = batchHashing({

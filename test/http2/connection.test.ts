@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
-import { headerBlock } from "../../src/http2/hpack.ts";
+import { headerBlock } from "../../src/api/http2/hpack.ts";
 import { until } from "../support/until.ts";
 import { echo, MemoryClient, ok } from "./memory-client.ts";
 import {

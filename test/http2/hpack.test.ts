@@ -1,6 +1,6 @@
 import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
-import { HeaderDecoder, headerBlock } from "../../src/http2/hpack.ts";
+import { HeaderDecoder, headerBlock } from "../../src/api/http2/hpack.ts";
 import { pythonWith } from "../support/python.ts";
 import { block, hex } from "./raw-frames.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { KeepaliveFailure } from "../../src/http2/keepalive.ts";
+import type { KeepaliveFailure } from "../../src/api/http2/keepalive.ts";
 import { MemoryClient, ok } from "./memory-client.ts";
 import { ACK, DATA, grant, PING, raw, type RawFrame, settings, zeros } from "./raw-frames.ts";
 

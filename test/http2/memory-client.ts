@@ -1,6 +1,6 @@
-import { Connection } from "../../src/http2/connection.ts";
-import { headerBlock } from "../../src/http2/hpack.ts";
-import type { Stream } from "../../src/http2/stream.ts";
+import { Connection } from "../../src/api/http2/connection.ts";
+import { headerBlock } from "../../src/api/http2/hpack.ts";
+import type { Stream } from "../../src/api/http2/stream.ts";
 import { headers, opening, parse, post, type RawFrame } from "./raw-frames.ts";
 
 export const ok = headerBlock([], 200);

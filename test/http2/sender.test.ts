@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { frameType } from "../../src/http2/frames.ts";
-import { Sender } from "../../src/http2/sender.ts";
+import { frameType } from "../../src/api/http2/frames.ts";
+import { Sender } from "../../src/api/http2/sender.ts";
 
 test("bytes that a socket still holds are not overwritten by later writes", () => {
   const held: { readonly bytes: Buffer; readonly copy: Buffer }[] = [];

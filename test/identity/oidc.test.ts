@@ -1,11 +1,11 @@
 import { afterAll, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT, UnsecuredJWT } from "jose";
-import { decide } from "../../src/access/decide.ts";
-import { onContext, scopeText } from "../../src/access/scopes.ts";
+import { decide } from "../../src/record/access/decide.ts";
+import { onContext, scopeText } from "../../src/record/access/scopes.ts";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
-import { Oidc } from "../../src/identity/oidc.ts";
-import { parseSubRule } from "../../src/identity/sub-rules.ts";
+import { Oidc } from "../../src/record/identity/oidc.ts";
+import { parseSubRule } from "../../src/record/identity/sub-rules.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { callTool } from "../support/mcp-call.ts";

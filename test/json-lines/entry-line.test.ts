@@ -2,9 +2,9 @@ import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { isJsonText, readPayload } from "../../src/core/readable-payload.ts";
 import { AppendRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { parseEntryLine } from "../../src/json-lines/entry-line.ts";
-import { readMessage } from "../../src/mcp/messages.ts";
-import { checkJson } from "../../src/rpc/incoming/message-check.ts";
+import { parseEntryLine } from "../../src/core/json-lines/entry-line.ts";
+import { readMessage } from "../../src/api/mcp/messages.ts";
+import { checkJson } from "../../src/api/rpc/incoming/message-check.ts";
 
 const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
 const sha256 = "ab".repeat(32);

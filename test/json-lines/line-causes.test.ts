@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { metadataText } from "../../src/cli/text.ts";
 import { causesText, referenceText } from "../../src/core/causes.ts";
 import { causesMetadataName, type Entry } from "../../src/core/entry.ts";
-import { parseEntryLine } from "../../src/json-lines/entry-line.ts";
-import { readableLine } from "../../src/json-lines/readable-line.ts";
+import { parseEntryLine } from "../../src/core/json-lines/entry-line.ts";
+import { readableLine } from "../../src/core/json-lines/readable-line.ts";
 
 const contentHash = new Uint8Array(32);
 

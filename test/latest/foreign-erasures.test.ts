@@ -3,8 +3,8 @@
 import { expect, test } from "bun:test";
 import { entryBytes } from "../../src/core/entry.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
-import { latestEntries } from "../../src/latest/latest.ts";
-import type { ScanCall } from "../../src/search/scan/scan.ts";
+import { latestEntries } from "../../src/answers/latest/latest.ts";
+import type { ScanCall } from "../../src/answers/scan/scan.ts";
 import { appendAt, callOf, selection } from "../search/scan/scanning.ts";
 import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
 

@@ -1,10 +1,10 @@
 import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { shares } from "../../src/core/memory-shares.ts";
-import { latestEntries, type LatestPage, type LatestRequest } from "../../src/latest/latest.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
-import type { ScanCall } from "../../src/search/scan/scan.ts";
-import type { FieldFilter } from "../../src/search/selection.ts";
+import { latestEntries, type LatestPage, type LatestRequest } from "../../src/answers/latest/latest.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
+import type { ScanCall } from "../../src/answers/scan/scan.ts";
+import type { FieldFilter } from "../../src/indexes/search/selection.ts";
 import { callerWith, passOf } from "../access/token-world.ts";
 import { erase } from "../erasure/erasing.ts";
 import { appendAt, appendSplit, callOf, damage, selection, withSilentNode } from "../search/scan/scanning.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import type { Appended } from "../../src/ledger/append-unit.ts";
+import type { Appended } from "../../src/record/ledger/append-unit.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
 import type { CommitFault } from "../support/ledger-store.ts";

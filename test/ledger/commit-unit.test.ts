@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { gather, isEmpty, type Unit } from "../../src/ledger/commit-unit.ts";
-import { ContextState } from "../../src/ledger/context-state.ts";
-import type { CommitExtras, Head } from "../../src/ledger/store-port.ts";
+import { gather, isEmpty, type Unit } from "../../src/record/ledger/commit-unit.ts";
+import { ContextState } from "../../src/record/ledger/context-state.ts";
+import type { CommitExtras, Head } from "../../src/record/ledger/store-port.ts";
 import { sampleHead } from "../store/sample-rows.ts";
 
 function unitOf(extras: CommitExtras): Unit {

@@ -1,7 +1,12 @@
 import { expect, test } from "bun:test";
-import type { Unit } from "../../src/ledger/commit-unit.ts";
-import { Committer } from "../../src/ledger/committer.ts";
-import { type Commit, type CommitExtras, type Store, StoreError } from "../../src/ledger/store-port.ts";
+import type { Unit } from "../../src/record/ledger/commit-unit.ts";
+import { Committer } from "../../src/record/ledger/committer.ts";
+import {
+  type Commit,
+  type CommitExtras,
+  type Store,
+  StoreError,
+} from "../../src/record/ledger/store-port.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
 import { hasher } from "../support/ledger-world.ts";
 

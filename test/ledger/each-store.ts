@@ -1,4 +1,4 @@
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { FaultyStore } from "../support/ledger-store.ts";

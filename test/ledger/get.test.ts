@@ -2,8 +2,8 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { encodeResumeToken } from "../../src/core/cursor.ts";
 import { encodeEntry } from "../../src/core/entry-wire.ts";
-import type { GetResult } from "../../src/ledger/reader.ts";
-import type { StoredEntry } from "../../src/ledger/store-port.ts";
+import type { GetResult } from "../../src/record/ledger/reader.ts";
+import type { StoredEntry } from "../../src/record/ledger/store-port.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 import {
   append,

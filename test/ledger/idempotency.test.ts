@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { idempotentId } from "../../src/core/entry-id.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
-import type { Appended } from "../../src/ledger/append-unit.ts";
+import type { Appended } from "../../src/record/ledger/append-unit.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import type { CommitFault } from "../support/ledger-store.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";

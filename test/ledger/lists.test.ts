@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Commit, CommitOutcome } from "../../src/ledger/store-port.ts";
+import type { Commit, CommitOutcome } from "../../src/record/ledger/store-port.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
-import { ContextTable } from "../../src/ledger/context-state.ts";
-import { Trees } from "../../src/proofs/trees.ts";
+import { ContextTable } from "../../src/record/ledger/context-state.ts";
+import { Trees } from "../../src/record/proofs/trees.ts";
 import { append, factsOf, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
 

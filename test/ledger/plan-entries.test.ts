@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { isTimeBased } from "../../src/core/entry-id.ts";
-import { IdSource } from "../../src/ledger/plan-entries.ts";
+import { IdSource } from "../../src/record/ledger/plan-entries.ts";
 import { systemRandom } from "../../src/system/system-clock.ts";
 
 test("an id carries the millisecond of its entry, also after that of a context which is ahead", () => {

@@ -7,8 +7,8 @@
 import { afterEach, expect, spyOn, test } from "bun:test";
 import { erasureKey } from "../../src/core/erasure.ts";
 import { ampleMemoryBytes, divideMemory, memoryBytesMin, shares } from "../../src/core/memory-shares.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import type { OtherWriters, StoreNews } from "../../src/ledger/store-port.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import type { OtherWriters, StoreNews } from "../../src/record/ledger/store-port.ts";
 import { SharedCopy } from "../cluster/support/shared-copy.ts";
 import { sharedWorld } from "../cluster/support/shared-world.ts";
 import { changePayload, damageOf, erase, request } from "../erasure/erasing.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import { RepairOrder } from "../../src/erasure/repair-order.ts";
-import { ContextState, ContextTable } from "../../src/ledger/context-state.ts";
-import { ReadCache } from "../../src/ledger/read-cache.ts";
-import { Reader } from "../../src/ledger/reader.ts";
-import type { Head, ReadRange, Store, StoredEntry } from "../../src/ledger/store-port.ts";
+import { RepairOrder } from "../../src/record/erasure/repair-order.ts";
+import { ContextState, ContextTable } from "../../src/record/ledger/context-state.ts";
+import { ReadCache } from "../../src/record/ledger/read-cache.ts";
+import { Reader } from "../../src/record/ledger/reader.ts";
+import type { Head, ReadRange, Store, StoredEntry } from "../../src/record/ledger/store-port.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
 

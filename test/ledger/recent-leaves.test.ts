@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { packHashes } from "../../src/core/hasher.ts";
-import { RecentLeaves, recentLogsMax } from "../../src/ledger/recent-leaves.ts";
-import type { Head } from "../../src/ledger/store-port.ts";
+import { RecentLeaves, recentLogsMax } from "../../src/record/ledger/recent-leaves.ts";
+import type { Head } from "../../src/record/ledger/store-port.ts";
 import { SharedCopy } from "../cluster/support/shared-copy.ts";
 import { sharedWorld } from "../cluster/support/shared-world.ts";
 import { damageOf } from "../erasure/erasing.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { encodeEntry } from "../../src/core/entry-wire.ts";
 import { limits } from "../../src/core/limits.ts";
-import type { StoredEntry } from "../../src/ledger/store-port.ts";
-import { Tail } from "../../src/ledger/tail.ts";
+import type { StoredEntry } from "../../src/record/ledger/store-port.ts";
+import { Tail } from "../../src/record/ledger/tail.ts";
 
 function entry(sequence: number, parts: { key?: string; payloadBytes?: number } = {}): StoredEntry {
   const { key = "k", payloadBytes = 0 } = parts;

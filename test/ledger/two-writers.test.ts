@@ -7,9 +7,9 @@
 import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { packHashes } from "../../src/core/hasher.ts";
-import type { OtherWriters, StoreNews } from "../../src/ledger/store-port.ts";
-import { completedSubtrees } from "../../src/proofs/completed-subtrees.ts";
-import { parseHeadRecord } from "../../src/proofs/tlog/records.ts";
+import type { OtherWriters, StoreNews } from "../../src/record/ledger/store-port.ts";
+import { completedSubtrees } from "../../src/record/proofs/completed-subtrees.ts";
+import { parseHeadRecord } from "../../src/core/tlog/records.ts";
 import { wholeLog } from "../store/sample-rows.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { encodeResumeToken, parseResumeToken } from "../../src/core/cursor.ts";
-import type { StoredEntry } from "../../src/ledger/store-port.ts";
-import type { Span } from "../../src/ledger/tail.ts";
-import type { Watcher } from "../../src/ledger/watcher.ts";
+import type { StoredEntry } from "../../src/record/ledger/store-port.ts";
+import type { Span } from "../../src/record/ledger/tail.ts";
+import type { Watcher } from "../../src/record/ledger/watcher.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";

@@ -1,8 +1,8 @@
 /** An exporter that gives up on a request leaves no trace without its pointers. */
 
 import { expect, spyOn, test } from "bun:test";
-import { getDefaults } from "../../src/ledger/ledger-api.ts";
-import { createReceiver } from "../../src/otel/receive.ts";
+import { getDefaults } from "../../src/record/ledger/ledger-api.ts";
+import { createReceiver } from "../../src/api/otel/receive.ts";
 import { attributes, newId, span, spansOf } from "../adapters/otel/requests.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 import { openPass } from "../support/open-pass.ts";

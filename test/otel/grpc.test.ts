@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { Code } from "@connectrpc/connect";
 import fc from "fast-check";
-import { framed } from "../../src/rpc/fast/plain-answers.ts";
+import { framed } from "../../src/api/rpc/fast/plain-answers.ts";
 import { bearer, type GuardedServer, startGuarded } from "../access/guarded-server.ts";
 import { newId, stored } from "../adapters/otel/requests.ts";
 

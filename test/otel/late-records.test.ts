@@ -1,10 +1,10 @@
 import { beforeEach, expect, spyOn, test } from "bun:test";
 import { entryOf, retentionAuthor } from "../../src/core/erasure.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
-import type { LateRecordParts } from "../../src/erasure/late-record-parts.ts";
-import { getDefaults, type LedgerApi } from "../../src/ledger/ledger-api.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import { createReceiver } from "../../src/otel/receive.ts";
+import type { LateRecordParts } from "../../src/record/erasure/late-record-parts.ts";
+import { getDefaults, type LedgerApi } from "../../src/record/ledger/ledger-api.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import { createReceiver } from "../../src/api/otel/receive.ts";
 import { attributes, line, logsOf, newId, span, spansOf } from "../adapters/otel/requests.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 import { openPass } from "../support/open-pass.ts";

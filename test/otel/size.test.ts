@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { refused } from "../../src/core/reasons.ts";
-import { boundsOf } from "../../src/otel/bounds.ts";
-import { fromJson } from "../../src/otel/from-json.ts";
-import { LossLog } from "../../src/otel/loss-log.ts";
-import { overSetting } from "../../src/otel/message.ts";
-import { logs } from "../../src/otel/schema.ts";
+import { boundsOf } from "../../src/api/otel/bounds.ts";
+import { fromJson } from "../../src/api/otel/from-json.ts";
+import { LossLog } from "../../src/api/otel/loss-log.ts";
+import { overSetting } from "../../src/api/otel/message.ts";
+import { logs } from "../../src/api/otel/schema.ts";
 import { bearer, type GuardedServer, startGuarded } from "../access/guarded-server.ts";
 
 const MiB = 1024 * 1024;

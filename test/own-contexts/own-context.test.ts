@@ -1,8 +1,12 @@
 import { expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
-import type { GetRequest } from "../../src/ledger/ledger-api.ts";
-import { appendOwnRecord, OwnContextReader, type PagesSince } from "../../src/own-contexts/own-context.ts";
+import type { GetRequest } from "../../src/record/ledger/ledger-api.ts";
+import {
+  appendOwnRecord,
+  OwnContextReader,
+  type PagesSince,
+} from "../../src/record/own-contexts/own-context.ts";
 import { ledgerWorld } from "../support/ledger-world.ts";
 
 const contextId = "converge-ledger/test";

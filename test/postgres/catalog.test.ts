@@ -1,10 +1,10 @@
 import { SQL } from "bun";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import type { CatalogStore } from "../../src/catalog/catalog-store.ts";
-import { openTarget } from "../../src/copy/places.ts";
-import { postgresCatalog } from "../../src/store/postgres/catalog.ts";
-import type { Query } from "../../src/store/postgres/connection.ts";
-import { migrate, steps } from "../../src/store/postgres/schema.ts";
+import type { CatalogStore } from "../../src/record/store/catalog-store.ts";
+import { openTarget } from "../../src/record/copy/places.ts";
+import { postgresCatalog } from "../../src/record/store/postgres/catalog.ts";
+import type { Query } from "../../src/record/store/postgres/connection.ts";
+import { migrate, steps } from "../../src/record/store/postgres/schema.ts";
 import { testCatalogStoreContract } from "../store/catalog-store-contract.ts";
 import { allRows, emptied, expectEmpty, manifest, rowsWithText, writeNext } from "../store/sample-catalog.ts";
 import { workerUrl } from "../store/sample-rows.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { chmodSync, copyFileSync, writeFileSync } from "node:fs";
-import { sqlState } from "../../src/store/postgres/connection.ts";
-import { endpointsOf } from "../../src/store/postgres/endpoints.ts";
-import type { CommitClient } from "../../src/store/postgres/commit-client.ts";
+import { sqlState } from "../../src/record/store/postgres/connection.ts";
+import { endpointsOf } from "../../src/record/store/postgres/endpoints.ts";
+import type { CommitClient } from "../../src/record/store/postgres/commit-client.ts";
 import { giveToPostgres, startPostgres } from "../support/postgres-server.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
 import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";

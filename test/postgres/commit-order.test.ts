@@ -1,11 +1,11 @@
 import { SQL } from "bun";
 import { expect, test } from "bun:test";
-import { orderFault } from "../../src/damage/order-audit.ts";
-import type { Commit, Store } from "../../src/ledger/store-port.ts";
-import { headsPerPass } from "../../src/store/postgres/commit-order.ts";
-import { commitArguments, commitSql } from "../../src/store/postgres/commit-statement.ts";
-import type { Query } from "../../src/store/postgres/connection.ts";
-import { migrate, steps } from "../../src/store/postgres/schema.ts";
+import { orderFault } from "../../src/record/damage/order-audit.ts";
+import type { Commit, Store } from "../../src/record/ledger/store-port.ts";
+import { headsPerPass } from "../../src/record/store/postgres/commit-order.ts";
+import { commitArguments, commitSql } from "../../src/record/store/postgres/commit-statement.ts";
+import type { Query } from "../../src/record/store/postgres/connection.ts";
+import { migrate, steps } from "../../src/record/store/postgres/schema.ts";
 import { entriesInOrder } from "../store/entries-in-order.ts";
 import { append, sampleAppend } from "../store/sample-rows.ts";
 import { until } from "../support/until.ts";

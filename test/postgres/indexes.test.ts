@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { openTarget } from "../../src/copy/places.ts";
-import type { Query } from "../../src/store/postgres/connection.ts";
-import { postgresIndexes } from "../../src/store/postgres/indexes.ts";
-import { migrate, steps } from "../../src/store/postgres/schema.ts";
+import { openTarget } from "../../src/record/copy/places.ts";
+import type { Query } from "../../src/record/store/postgres/connection.ts";
+import { postgresIndexes } from "../../src/record/store/postgres/indexes.ts";
+import { migrate, steps } from "../../src/record/store/postgres/schema.ts";
 import { readSegment, sampleSegment, testIndexStoreContract } from "../store/index-store-contract.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";

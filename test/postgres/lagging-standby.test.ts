@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { commitArguments, commitSql } from "../../src/store/postgres/commit-statement.ts";
+import { commitArguments, commitSql } from "../../src/record/store/postgres/commit-statement.ts";
 import { sampleAppend } from "../store/sample-rows.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, failureOf, ledgerWorld } from "../support/ledger-world.ts";

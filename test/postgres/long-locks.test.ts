@@ -1,8 +1,8 @@
 import { SQL } from "bun";
 import { expect, spyOn, test } from "bun:test";
-import type { Deadlines } from "../../src/store/postgres/database.ts";
-import { Postgres, type PostgresStore } from "../../src/store/postgres/postgres-store.ts";
-import { PrimaryFinder } from "../../src/store/postgres/primary.ts";
+import type { Deadlines } from "../../src/record/store/postgres/database.ts";
+import { Postgres, type PostgresStore } from "../../src/record/store/postgres/postgres-store.ts";
+import { PrimaryFinder } from "../../src/record/store/postgres/primary.ts";
 import { patienceMs, until } from "../support/until.ts";
 import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import { describePostgres, type Opened } from "./with-postgres.ts";

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
 import { existsSync, mkdirSync } from "node:fs";
-import { type CopyResult, copyLedger } from "../../src/copy/copy-ledger.ts";
-import { openTarget } from "../../src/copy/places.ts";
+import { type CopyResult, copyLedger } from "../../src/record/copy/copy-ledger.ts";
+import { openTarget } from "../../src/record/copy/places.ts";
 import { isPostgresUrl } from "../../src/core/postgres-url.ts";
 import { changeKeys } from "../../src/server/node-key-tools.ts";
-import { Postgres } from "../../src/store/postgres/postgres-store.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { Postgres } from "../../src/record/store/postgres/postgres-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { FaultyStore } from "../support/ledger-store.ts";

@@ -6,8 +6,8 @@
 
 import { SQL } from "bun";
 import { expect, test } from "bun:test";
-import type { Query } from "../../src/store/postgres/connection.ts";
-import { migrate, steps } from "../../src/store/postgres/schema.ts";
+import type { Query } from "../../src/record/store/postgres/connection.ts";
+import { migrate, steps } from "../../src/record/store/postgres/schema.ts";
 import { append } from "../store/sample-rows.ts";
 import { describePostgres, openAt } from "./with-postgres.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { decodeManifest } from "../../src/derived/manifest.ts";
+import { decodeManifest } from "../../src/indexes/derived/manifest.ts";
 import { caughtUp, segmentsWithWord, storedRows } from "../derived/stored-words.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { hasher } from "../support/ledger-world.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import type { Query } from "../../src/store/postgres/connection.ts";
-import { postgresReads } from "../../src/store/postgres/reads.ts";
+import type { Query } from "../../src/record/store/postgres/connection.ts";
+import { postgresReads } from "../../src/record/store/postgres/reads.ts";
 import { until } from "../support/until.ts";
 
 test.each([

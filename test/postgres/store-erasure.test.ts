@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { erasureKey } from "../../src/core/erasure.ts";
-import type { Query } from "../../src/store/postgres/connection.ts";
-import { erase } from "../../src/store/postgres/erasure.ts";
-import { migrate, steps } from "../../src/store/postgres/schema.ts";
+import type { Query } from "../../src/record/store/postgres/connection.ts";
+import { erase } from "../../src/record/store/postgres/erasure.ts";
+import { migrate, steps } from "../../src/record/store/postgres/schema.ts";
 import { MarkedLedger } from "../store/marked-ledger.ts";
 import {
   append,

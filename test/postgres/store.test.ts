@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { commitArguments, commitSql } from "../../src/store/postgres/commit-statement.ts";
-import { migrate, steps } from "../../src/store/postgres/schema.ts";
+import { commitArguments, commitSql } from "../../src/record/store/postgres/commit-statement.ts";
+import { migrate, steps } from "../../src/record/store/postgres/schema.ts";
 import { append, sampleAppend, sampleHead, sampleRows, sequencesOf } from "../store/sample-rows.ts";
 import { testStoreContract } from "../store/store-contract.ts";
 import { until } from "../support/until.ts";

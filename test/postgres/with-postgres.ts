@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe } from "bun:test";
-import { Postgres, type PostgresStore } from "../../src/store/postgres/postgres-store.ts";
+import { Postgres, type PostgresStore } from "../../src/record/store/postgres/postgres-store.ts";
 import { lacksPostgres, type PostgresServer, startPostgres } from "../support/postgres-server.ts";
 
 /** Describes tests that share one server, and are skipped without PostgreSQL. */

@@ -2,7 +2,7 @@
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { type CostedStep, withCopiedCosts } from "../../src/conversations/twins/copied-costs.ts";
+import { type CostedStep, withCopiedCosts } from "../../src/readers/twins/copied-costs.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 

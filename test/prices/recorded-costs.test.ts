@@ -1,13 +1,13 @@
 /** Estimates against the costs that frameworks have reported. */
 
 import { expect, test } from "bun:test";
-import { pricedStepOf } from "../../src/conversations/message-spends.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { checkedPrice, ownTariffOf } from "../../src/prices/own-price.ts";
-import { listedTariffs } from "../../src/prices/price-list.ts";
-import { type PricedStep, Pricer } from "../../src/prices/pricer.ts";
-import { spendOf } from "../../src/prices/spend-sum.ts";
+import { pricedStepOf } from "../../src/readers/message-spends.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { checkedPrice, ownTariffOf } from "../../src/readers/prices/own-price.ts";
+import { listedTariffs } from "../../src/readers/prices/price-list.ts";
+import { type PricedStep, Pricer } from "../../src/readers/prices/pricer.ts";
+import { spendOf } from "../../src/readers/prices/spend-sum.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { recordingFiles } from "../recordings/recordings.ts";
 import { type Sample, sampleOf } from "../recordings/samples.ts";

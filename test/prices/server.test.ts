@@ -4,7 +4,7 @@ import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { pricesContextId } from "../../src/core/own-contexts.ts";
-import { listDate } from "../../src/prices/pricer.ts";
+import { listDate } from "../../src/readers/prices/pricer.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";

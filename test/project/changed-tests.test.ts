@@ -65,12 +65,12 @@ describe("the changed files", () => {
 
 describe("the tests of a change", () => {
   test.each([
-    ["src/latest/key-table.ts", "latest/latest"],
-    ["src/latest/deleted/folder.ts", "latest/latest"],
+    ["src/answers/latest/key-table.ts", "latest/latest"],
+    ["src/answers/latest/deleted/folder.ts", "latest/latest"],
     ["src/cli/erase/erasures.ts", "conversations/servers/erase"],
     ["src/cli/hook/backlog.ts", "cli/hook/storing"],
-    ["src/mcp/tools.ts", "adapters/mcp/tools"],
-    ["src/store/postgres/schema.ts", "postgres/store"],
+    ["src/api/mcp/tools.ts", "adapters/mcp/tools"],
+    ["src/record/store/postgres/schema.ts", "postgres/store"],
     ["src/cluster/rules/new.ts", "sim/ledger/mutants/mutants"],
     ["src/client/index.ts", "adapters/langgraph/saver"],
     ["console/why/new.tsx", "console/why"],

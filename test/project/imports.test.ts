@@ -1,445 +1,135 @@
 /**
- * Who may import whom: the table of docs/internals/architecture.md. `import type` counts like any other.
+ * The import rules of docs/internals/architecture.md. `import type` counts like any other import.
  *
  * @module
  */
 
 import { describe, expect, test } from "bun:test";
+import { readdirSync } from "node:fs";
 import { posix } from "node:path";
+import { projectRoot } from "../../scripts/steps/project.ts";
 import { codeOf, readSources, referencesOf } from "../support/source-files.ts";
 
-interface Rule {
-  /** Folders of src, or single files. */
-  readonly mayUse: readonly string[];
-  /** Packages; a name that ends with / or : stands for all that begin like it. */
-  readonly packages: readonly string[];
-}
+/** Each layer imports only from itself and from the layers before it. */
+const layers = [
+  "gen",
+  "core",
+  "hash",
+  "system",
+  "client",
+  "adapters",
+  "record",
+  "readers",
+  "indexes",
+  "answers",
+  "api",
+  "cluster",
+  "server",
+  "cli",
+  "main.ts",
+];
 
-const none: readonly string[] = [];
-const connect = ["@bufbuild/protobuf", "@bufbuild/protobuf/", "@connectrpc/connect", "@connectrpc/connect/"];
+/** The files and folders that may import each package and its modules, as globs from src/. */
+const packageUsers: Readonly<Record<string, string>> = {
+  "@bufbuild/protobuf":
+    "{client,record/backup,readers,indexes/catalog,answers,api/{console,otel,rpc},cluster,cli}",
+  "@connectrpc/connect": "{client,record/backup,api/rpc,cluster,cli}",
+  "@connectrpc/connect-node": "{api/rpc,cli}",
+  "@connectrpc/connect-web": "client",
+  "@langchain": "adapters",
+  "@modelcontextprotocol": "api/mcp",
+  "@pydantic/genai-prices": "readers/prices",
+  "@zip.js/zip.js/lib/zip-core-custom.js": "{api/rpc,cli}",
+  aws4fetch: "record/backup",
+  bun: "record/store",
+  "bun:ffi": "system/*.ts",
+  "bun:jsc": "system/*.ts",
+  "bun:sqlite": "{record/{copy,store},cluster,cli}",
+  commander: "cli",
+  "csv-parse": "cli",
+  "hash-wasm": "hash",
+  hono: "api/rpc",
+  jose: "record/identity",
+  "node:":
+    "{system/*.ts,record/{access,backup,copy,identity,own-contexts,proofs,store,witness},indexes/search,api,cluster,server,cli,main.ts}",
+  postgres: "record/store",
+  // The project's own folder: the executable carries the text of its files.
+  proto: "cli",
+};
 
-/** Files of this machine, as every part uses them. */
-const files = ["system/admin-port.ts", "system/file-access.ts", "system/replace-file.ts"];
-
-/** Every folder may import this file. */
-const everywhere = "tasks/serial.ts";
-
-const rules: Readonly<Record<string, Rule>> = {
-  core: { mayUse: none, packages: none },
-  tasks: { mayUse: ["core"], packages: none },
-  "own-contexts": { mayUse: ["core", "ledger"], packages: ["node:crypto"] },
-  supervisor: { mayUse: ["core", "tasks/or-aborted.ts", "tasks/within.ts"], packages: none },
-  hash: { mayUse: ["core", "proofs/merkle"], packages: ["hash-wasm"] },
-  "json-lines": { mayUse: ["core"], packages: none },
-  system: { mayUse: ["core", "supervisor"], packages: ["bun:ffi", "bun:jsc", "node:"] },
-  ledger: { mayUse: ["core", "proofs", "snapshots", "damage", "erasure", "tasks/turns.ts"], packages: none },
-  erasure: { mayUse: ["core", "ledger", "proofs", "damage", "tasks", "system/in-lanes.ts"], packages: none },
-  proofs: { mayUse: ["core", "ledger", "damage", "system"], packages: ["node:"] },
-  snapshots: { mayUse: ["core", "ledger", "proofs", "damage", "tasks"], packages: none },
-  damage: { mayUse: ["core", "ledger", "proofs", "store", "tasks/delay.ts"], packages: ["node:"] },
-  store: {
-    mayUse: [
-      "core",
-      "ledger/store-port.ts",
-      "groups/journal-port.ts",
-      "consumers/consumer-table.ts",
-      "derived/index-store.ts",
-      "catalog/catalog-store.ts",
-      "hash/tree-hasher.ts",
-      "proofs/merkle/frontier.ts",
-      "proofs/merkle/grow-trees.ts",
-      "system/libc.ts",
-      ...files,
-    ],
-    packages: ["bun", "bun:sqlite", "node:", "postgres"],
-  },
-  copy: {
-    mayUse: [
-      "core",
-      "ledger",
-      "proofs",
-      "damage",
-      "store",
-      "system",
-      "erasure/carry-out-offline.ts",
-      "consumers/consumer-table.ts",
-    ],
-    packages: ["bun:sqlite", "node:"],
-  },
-  access: {
-    mayUse: ["core", "ledger", "own-contexts", "proofs", "snapshots", "system/sha256.ts", "tasks/turns.ts"],
-    packages: ["node:"],
-  },
-  backup: {
-    mayUse: [
-      "core",
-      "ledger",
-      "proofs",
-      "damage",
-      "copy",
-      "own-contexts",
-      "tasks",
-      "access/records.ts",
-      "erasure/carry-out-offline.ts",
-      "store/data-directory.ts",
-      "store/offline-store.ts",
-      "system",
-      "rpc",
-      "gen",
-    ],
-    packages: [...connect, "aws4fetch", "node:"],
-  },
-  derived: {
-    mayUse: [
-      "core",
-      "ledger",
-      "tasks",
-      "damage/verification-rows.ts",
-      "erasure/derived-data.ts",
-      "erasure/record-checks.ts",
-      "system/in-lanes.ts",
-    ],
-    packages: none,
-  },
-  catalog: {
-    mayUse: [
-      "feedback",
-      ...["core", "access", "conversations", "derived", "gen", "ledger", "prices", "search", "tasks"],
-      ...["adapters/names.ts", "erasure/derived-data.ts", "store/end-of-prefix.ts", "system/in-lanes.ts"],
-    ],
-    packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/", "node:"],
-  },
-  search: {
-    mayUse: [
-      "catalog",
-      "prices",
-      "core",
-      "access",
-      "derived",
-      "adapters/names.ts",
-      "conversations",
-      "json-lines",
-      "ledger",
-      "tasks",
-      "system/in-lanes.ts",
-      "system/keep-within-memory.ts",
-    ],
-    packages: ["node:"],
-  },
-  prices: {
-    mayUse: ["core", "access", "conversations", "gen", "ledger", "own-contexts", "search/steps", "tasks"],
-    packages: ["@bufbuild/protobuf", "@pydantic/genai-prices"],
-  },
-  usage: {
-    mayUse: ["core", "catalog", "conversations", "gen", "prices", "search"],
-    packages: ["@bufbuild/protobuf"],
-  },
-  latest: { mayUse: ["core", "ledger", "search", "tasks/fair-queue.ts"], packages: none },
-  causes: {
-    mayUse: [
-      "core",
-      "access",
-      "ledger",
-      "search",
-      "conversations",
-      "gen",
-      "derived/time-slices.ts",
-      "system/in-lanes.ts",
-      "tasks/turns.ts",
-    ],
-    packages: none,
-  },
-  conversations: {
-    mayUse: [
-      "feedback",
-      "core",
-      "gen",
-      "access",
-      "ledger",
-      "tasks",
-      "client",
-      "proofs",
-      "adapters",
-      "catalog",
-      "own-contexts",
-      "prices",
-      "search/documents",
-      "search/scan",
-      "search/text",
-      "search/conversations/conversation-names.ts",
-      "search/steps/step-rows.ts",
-      "search/hit-reader.ts",
-      "search/index-port.ts",
-      "search/searcher.ts",
-      "search/selection.ts",
-      "erasure/erasures.ts",
-      "erasure/context-schedule.ts",
-      ...["erasure/complete-lists.ts", "erasure/future-times.ts", "erasure/retention.ts"],
-      "system/in-lanes.ts",
-      "system/sha256.ts",
-    ],
-    packages: ["@bufbuild/protobuf"],
-  },
-  feedback: {
-    mayUse: [
-      "core",
-      "access",
-      "client",
-      "conversations",
-      "gen",
-      "ledger",
-      "erasure/late-record-parts.ts",
-      "otel",
-      "rpc/large",
-      "system/in-lanes.ts",
-    ],
-    packages: ["@bufbuild/protobuf"],
-  },
-  consumers: { mayUse: ["core", "access", "ledger", "tasks/fair-queue.ts"], packages: none },
-  identity: { mayUse: ["core", "access", "tasks/read-all.ts"], packages: ["jose", "jose/", "node:"] },
-  quotas: {
-    mayUse: ["core", "access", "ledger", "own-contexts", "snapshots", "tasks/serial.ts"],
-    packages: none,
-  },
-  groups: { mayUse: ["core", "ledger", "rpc", "gen", "tasks/release-on-abort.ts"], packages: connect },
-  otel: {
-    mayUse: [
-      "feedback",
-      "core",
-      "access",
-      "ledger",
-      "rpc",
-      "client/split-value.ts",
-      "conversations/erasure",
-      ...["conversations/formats/otel/span.ts", "conversations/twins/chat-name.ts"],
-      "erasure/erasures.ts",
-      "erasure/late-record-parts.ts",
-      "system/in-lanes.ts",
-      "tasks/serial.ts",
-    ],
-    packages: ["@bufbuild/protobuf/", "node:"],
-  },
-  // Tools reach the ledger through its client alone.
-  mcp: {
-    mayUse: [
-      ...["core", "client", "conversations", "gen", "hash", "tasks", ...files],
-      ...["rpc/byte-budget.ts", "rpc/connect-error.ts", "rpc/large/large-message.ts"],
-      ...["store/data-directory.ts", "store/directory-lock.ts", "store/sqlite-failure.ts"],
-    ],
-    packages: ["@modelcontextprotocol/", "node:"],
-  },
-  witness: {
-    mayUse: [
-      "core",
-      "ledger",
-      "own-contexts",
-      "proofs",
-      "tasks",
-      "rpc/exposition.ts",
-      "system/in-lanes.ts",
-      ...files,
-    ],
-    packages: ["node:"],
-  },
-  console: { mayUse: none, packages: ["@bufbuild/protobuf", "@bufbuild/protobuf/", "node:path"] },
-  http2: { mayUse: ["core"], packages: ["node:"] },
-  rpc: {
-    mayUse: [
-      "feedback",
-      "otel/late-records.ts",
-      "otel/receive.ts",
-      "system/installation.ts",
-      "system/libc.ts",
-      "tasks/release-on-abort.ts",
-      "tasks/within.ts",
-      "mcp/http.ts",
-      "witness/witness-answer.ts",
-      "client/conversations.ts",
-      "client/erasure-report.ts",
-      "client/export-report.ts",
-      "catalog",
-      "causes",
-      "conversations",
-      "consumers",
-      "latest",
-      "prices",
-      "search",
-      "usage",
-      "http2",
-      "console",
-      "core",
-      "ledger",
-      "proofs",
-      "snapshots",
-      "damage",
-      "erasure",
-      "gen",
-      "json-lines",
-      "access",
-    ],
-    packages: [
-      ...connect,
-      "@connectrpc/connect-node",
-      "@zip.js/zip.js/lib/zip-core-custom.js",
-      "hono",
-      "hono/",
-      "node:",
-    ],
-  },
-  // Nobody but server/ uses it.
-  cluster: {
-    mayUse: [
-      ...["core", "config.ts", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["erasure", "system", "supervisor", "access", "gen", "server/extension.ts", "server/repeatedly.ts"],
-      "server/feature.ts",
-      "consumers/consumer-table.ts",
-      ...["search", "catalog", "derived"],
-      "tasks",
-    ],
-    packages: [...connect, "bun:sqlite", "node:"],
-  },
-  client: {
-    mayUse: ["core", "hash", "proofs", "gen", "tasks/or-aborted.ts"],
-    packages: [...connect, "@connectrpc/connect-web"],
-  },
+/** Folders that may use less than all layers below them, with all that they may use. Both are paths from src/. */
+const narrowFolders: Readonly<Record<string, readonly string[]>> = {
+  // The client runs in browsers too.
+  client: ["gen", "core", "hash/portable.ts", "system/tasks/{or-aborted,serial}.ts"],
   // Adapters reach the ledger through what the package exports, like any program. They share its helpers.
-  adapters: {
-    mayUse: [
-      "client/index.ts",
-      "client/addresses.ts",
-      "client/entry.ts",
-      "client/ledger-client.ts",
-      "client/pause.ts",
-      ...["errors", "hex", "json-scan", "limits", "same-bytes", "unless-thrown", "utf8"].map(
-        (name) => `core/${name}.ts`,
-      ),
-    ],
-    packages: ["@langchain/"],
-  },
-  demo: {
-    mayUse: [
-      "core",
-      "config.ts",
-      "adapters",
-      "client/index.ts",
-      "server/listening.ts",
-      "server/server.ts",
-      "system/system-clock.ts",
-    ],
-    packages: ["node:"],
-  },
-  // The flags of serve and config are the table of settings, which itself uses core alone.
-  cli: {
-    mayUse: [
-      "feedback/text.ts",
-      "core",
-      "client",
-      "proofs",
-      "gen",
-      "json-lines",
-      "config.ts",
-      "config",
-      "conversations",
-      "copy/copy-ledger.ts",
-      "access/scopes.ts",
-      "backup/backup-tools.ts",
-      "search/scan/output",
-      "search/documents/step-fields.ts",
-      "adapters/claude-agent/transcript.ts",
-      "adapters/names.ts",
-      "adapters/text.ts",
-      "demo/demo.ts",
-      "mcp/local-memory.ts",
-      "mcp/stdio.ts",
-      // import reads OTLP as the receiver does, also in a dry run.
-      "otel/bounds.ts",
-      "otel/count-headers.ts",
-      "otel/from-json.ts",
-      "otel/layout.ts",
-      "otel/message.ts",
-      "otel/schema.ts",
-      "system/in-lanes.ts",
-      "system/memory-directory.ts",
-      "tasks/or-aborted.ts",
-      "tasks/read-all.ts",
-      ...files,
-    ],
-    // proto/ is the project's own folder: the executable carries the text of its files.
-    packages: [
-      ...connect,
-      "@connectrpc/connect-node",
-      "@zip.js/zip.js/lib/zip-core-custom.js",
-      "bun:sqlite",
-      "commander",
-      "csv-parse",
-      "csv-parse/sync",
-      "node:",
-      "proto/",
-    ],
-  },
-  config: { mayUse: ["core", "proofs/tlog"], packages: none },
-  server: {
-    mayUse: [
-      "feedback",
-      "catalog",
-      ...["identity", "consumers", "quotas", "witness", "tasks", "own-contexts", "mcp/memory-address.ts"],
-      ...["core", "config.ts", "hash", "ledger", "proofs", "snapshots", "damage", "store", "groups", "rpc"],
-      ...["erasure", "system", "supervisor", "access", "backup/server", "cluster", "derived", "search"],
-      "causes",
-      "conversations",
-      "prices",
-    ],
-    packages: ["node:"],
-  },
-};
-
-/** main.ts puts the parts together; only what is generated is none of its business. */
-const composition: Rule = {
-  mayUse: [...Object.keys(rules), "config.ts"],
-  packages: ["node:"],
-};
-
-/** Files with more freedom than their folder, or less. */
-const exceptions: Readonly<Record<string, (reference: string) => boolean>> = {
-  "src/client": (reference) => !reference.startsWith("src/hash/native.ts"),
-  "src/conversations/formats": (reference) => !reference.startsWith("src/search/"),
+  adapters: [
+    "core/{errors,hex,json-scan,limits,same-bytes,unless-thrown,utf8}.ts",
+    "system/tasks/serial.ts",
+    "client/{addresses,entry,index,ledger-client,pause}.ts",
+  ],
+  // The engines know the ports that they implement, and none of their callers.
+  "record/store": [
+    "core",
+    "hash/tree-hasher.ts",
+    "system/{file-access,libc,replace-file,tasks/serial}.ts",
+    "record/{consumers/consumer-table,groups/journal-port,ledger/store-port}.ts",
+  ],
+  // Tools reach the ledger through its client alone.
+  "api/mcp": [
+    "{gen,core,hash,system,client,readers}",
+    "record/store/{data-directory,directory-lock,sqlite-failure}.ts",
+    "api/rpc/{byte-budget,connect-error,large/large-message}.ts",
+  ],
+  // So do the commands, except those that work on files or start a server.
+  cli: [
+    "{gen,core,system,client,readers}",
+    "adapters/{claude-agent/transcript,names,text}.ts",
+    "record/{access/scopes.ts,backup/backup-tools.ts,copy/copy-ledger.ts,proofs}",
+    "indexes/search/documents/step-fields.ts",
+    "answers/{erasure,evidence,scan/output,senders/lack-headings.ts}",
+    "api/mcp/{local-memory,stdio}.ts",
+    // import reads OTLP as the receiver does, also in a dry run.
+    "api/otel/{bounds,count-headers,from-json,layout,message,schema}.ts",
+    "server/demo/demo.ts",
+  ],
 };
 
 const sources = await readSources("src");
 
-describe("imports stay within the table", () => {
-  for (const folder of [...Object.keys(rules), "main.ts", "config.ts"]) {
-    test(`src/${folder}`, () => {
-      const own = sources.filter(({ path }) => path === `src/${folder}` || path.startsWith(`src/${folder}/`));
-      expect(own.flatMap(({ path, text }) => violations(path, text))).toEqual([]);
-    });
-  }
+describe("imports follow the rules", () => {
+  test.each(layers.filter((layer) => layer !== "gen"))("src/%s", (layer) => {
+    const own = sources.filter(({ path }) => layerOf(path) === layer);
+    expect(own).not.toBeEmpty();
+    expect(own.flatMap(({ path, text }) => violations(path, text))).toEqual([]);
+  });
 
-  test("every file of src belongs to a row of the table", () => {
-    const known = new Set([...Object.keys(rules), "main.ts", "config.ts"]);
-    expect(sources.map(({ path }) => path).filter((path) => !known.has(path.split("/")[1] ?? ""))).toEqual(
-      [],
-    );
+  test("src has nothing but the layers", () => {
+    const names = readdirSync(`${projectRoot}/src`).filter((name) => !name.startsWith("."));
+    expect(names.toSorted()).toEqual(layers.toSorted());
   });
 });
 
 describe("the check itself sees", () => {
   test.each([
-    ["a value import", "src/core/a.ts", 'import { b } from "../ledger/b.ts";'],
-    ["a type import", "src/core/a.ts", 'import type { B } from "../ledger/b.ts";'],
-    ["an import of several lines", "src/core/a.ts", 'import {\n  b,\n} from "../ledger/b.ts";'],
-    ["an export from", "src/core/a.ts", 'export { b } from "../ledger/b.ts";'],
-    ["an import for its effects", "src/core/a.ts", 'import "../ledger/b.ts";'],
-    ["a dynamic import", "src/core/a.ts", 'const b = await import("../ledger/b.ts");'],
-    ["the type of a dynamic import", "src/core/a.ts", 'type B = import("../ledger/b.ts").B;'],
-    ["the URL of a worker", "src/core/a.ts", 'new Worker(new URL("../store/w.ts", import.meta.url));'],
+    ["a value import", "src/core/a.ts", 'import { b } from "../record/b.ts";'],
+    ["a type import", "src/core/a.ts", 'import type { B } from "../record/b.ts";'],
+    ["an import of several lines", "src/core/a.ts", 'import {\n  b,\n} from "../record/b.ts";'],
+    ["an export from", "src/core/a.ts", 'export { b } from "../record/b.ts";'],
+    ["an import for its effects", "src/core/a.ts", 'import "../record/b.ts";'],
+    ["a dynamic import", "src/core/a.ts", 'const b = await import("../record/b.ts");'],
+    ["the type of a dynamic import", "src/core/a.ts", 'type B = import("../record/b.ts").B;'],
+    ["the URL of a worker", "src/core/a.ts", 'new Worker(new URL("../record/w.ts", import.meta.url));'],
     ["a built-in module", "src/core/a.ts", 'import { readFile } from "node:fs";'],
     ["a package", "src/core/a.ts", 'import { Hono } from "hono";'],
-    ["more of the ledger than its ports", "src/store/a.ts", 'import { b } from "../ledger/appender.ts";'],
+    [
+      "more of the ledger than its ports",
+      "src/record/store/a.ts",
+      'import { b } from "../ledger/appender.ts";',
+    ],
     [
       "the search in a format",
-      "src/conversations/formats/a.ts",
-      'import { b } from "../../search/documents/b.ts";',
+      "src/readers/formats/a.ts",
+      'import { b } from "../../indexes/search/documents/b.ts";',
     ],
     ["native hashing in the client", "src/client/a.ts", 'import { b } from "../hash/native.ts";'],
   ])("%s", (_, path, text) => {
@@ -448,7 +138,7 @@ describe("the check itself sees", () => {
 
   test("no violation in a comment", () => {
     expect(
-      violations("src/core/a.ts", '/**\n * import { b } from "../ledger/b.ts";\n */\n// import "hono"'),
+      violations("src/core/a.ts", '/**\n * import { b } from "../record/b.ts";\n */\n// import "hono"'),
     ).toEqual([]);
   });
 });
@@ -460,9 +150,9 @@ const turns = /\b(?:async|await|Promise)\b/;
 
 describe("pure folders", () => {
   test.each([
-    ...["src/core", "src/proofs/merkle", "src/proofs/tlog", "src/snapshots/format", "src/groups/groups.ts"],
-    ...["src/cluster/rules", "src/cluster/swim", "src/search/text", "src/search/documents"],
-    "src/conversations/formats",
+    ...["src/core", "src/record/snapshots/format", "src/record/groups/groups.ts"],
+    ...["src/cluster/rules", "src/cluster/swim", "src/indexes/search/text", "src/indexes/search/documents"],
+    "src/readers/formats",
   ])("%s is synchronous and takes its world as arguments", (folder) => {
     const found = sources.filter(
       // Where it is said what the world offers.
@@ -472,8 +162,10 @@ describe("pure folders", () => {
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
-  test("src/ledger takes time, chance and storage through its ports", () => {
-    const found = sources.filter(({ path, code }) => path.startsWith("src/ledger/") && world.test(code));
+  test("src/record/ledger takes time, chance and storage through its ports", () => {
+    const found = sources.filter(
+      ({ path, code }) => path.startsWith("src/record/ledger/") && world.test(code),
+    );
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
@@ -504,10 +196,14 @@ test("only the two files that plug the cluster in refer to it", async () => {
   ]);
 });
 
-test("architecture.md names every folder of src, and no other", async () => {
-  const page = await Bun.file(`${import.meta.dir}/../../docs/internals/architecture.md`).text();
-  const named = page.match(/(?<=^ {2})[\w-]+(?=\/ )/gm);
-  expect(new Set(named)).toEqual(new Set([...Object.keys(rules), "gen"]));
+test("architecture.md names the layers in their order, and every folder within a layer that has several", async () => {
+  const page = await Bun.file(`${projectRoot}/docs/internals/architecture.md`).text();
+  expect(page.match(/^[\w.]+(?=\/? {2,}\S)/gm)?.filter((name) => name !== "folder")).toEqual(layers);
+  for (const layer of ["record", "readers", "indexes", "answers", "api"]) {
+    const section = new RegExp(`^${layer}/ .*\\n(?: .*\\n)+`, "m").exec(page)?.[0] ?? "";
+    const folders = readdirSync(`${projectRoot}/src/${layer}`).filter((name) => !name.includes("."));
+    expect(section.match(/(?<=^ {2})[\w-]+(?=\/ )/gm)?.toSorted()).toEqual(folders.toSorted());
+  }
 });
 
 test("only main.ts reads the process", () => {
@@ -540,12 +236,8 @@ test("help and completion load no schemas of messages", () => {
 });
 
 function violations(path: string, text: string): string[] {
-  const top = path.split("/")[1] ?? "";
-  const rule =
-    rules[top] ?? (top === "config.ts" ? { mayUse: ["core", "config"], packages: none } : composition);
-  const forbids = Object.entries(exceptions).find(([prefix]) => path.startsWith(`${prefix}/`))?.[1];
   return resolvedReferences(path, text)
-    .filter((reference) => !allowed(reference, top, rule) || forbids?.(reference) === false)
+    .filter((reference) => !(reference.startsWith("src/") ? mayUseFile : mayUsePackage)(path, reference))
     .map((reference) => `${path} uses ${reference}`);
 }
 
@@ -555,14 +247,27 @@ function resolvedReferences(path: string, text: string): string[] {
   );
 }
 
-function allowed(reference: string, top: string, rule: Rule): boolean {
-  if (!reference.startsWith("src/")) {
-    return rule.packages.some(
-      (name) => reference === name || (/[/:]$/.test(name) && reference.startsWith(name)),
-    );
-  }
-  const inside = reference.slice("src/".length);
-  return [top, everywhere, ...rule.mayUse].some(
-    (target) => inside === target || inside.startsWith(`${target}/`),
+function mayUseFile(path: string, reference: string): boolean {
+  if (layers.indexOf(layerOf(reference)) > layers.indexOf(layerOf(path))) return false;
+  return Object.entries(narrowFolders).every(
+    ([folder, usable]) =>
+      !isWithin(path, folder) || [folder, ...usable].some((glob) => isWithin(reference, glob)),
   );
+}
+
+function mayUsePackage(path: string, reference: string): boolean {
+  return Object.entries(packageUsers).some(
+    ([name, users]) =>
+      (reference === name || reference.startsWith(name.endsWith(":") ? name : `${name}/`)) &&
+      isWithin(path, users),
+  );
+}
+
+function layerOf(path: string): string {
+  return path.split("/")[1] ?? "";
+}
+
+/** `glob` stands for files or folders of src. */
+function isWithin(path: string, glob: string): boolean {
+  return new Bun.Glob(`src/${glob}{,/**}`).match(path);
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { hex } from "../../src/core/hex.ts";
-import { verifyConsistency } from "../../src/proofs/merkle/consistency-proof.ts";
-import { verifyInclusion } from "../../src/proofs/merkle/inclusion-proof.ts";
-import { headRecord } from "../../src/proofs/tlog/records.ts";
-import type { LogName } from "../../src/proofs/integrity.ts";
+import { verifyConsistency } from "../../src/core/merkle/consistency-proof.ts";
+import { verifyInclusion } from "../../src/core/merkle/inclusion-proof.ts";
+import { headRecord } from "../../src/core/tlog/records.ts";
+import type { LogName } from "../../src/record/proofs/integrity.ts";
 import { expectedRoot, leavesOf } from "../support/expected-tree.ts";
 import {
   append,

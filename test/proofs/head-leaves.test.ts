@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { type Frontier, hashBytes } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
-import { entryMissing } from "../../src/ledger/data-loss.ts";
-import type { Sharing } from "../../src/ledger/sharing.ts";
-import { nodeLogId, type UnloggedContext } from "../../src/ledger/store-port.ts";
-import { headLeaves, type HeadLeavesParts } from "../../src/proofs/head-leaves.ts";
-import { emptyFrontier, frontierRoot } from "../../src/proofs/merkle/frontier.ts";
-import { leafHash } from "../../src/proofs/tlog/evidence.ts";
-import { parseHeadRecord } from "../../src/proofs/tlog/records.ts";
+import { entryMissing } from "../../src/record/ledger/data-loss.ts";
+import type { Sharing } from "../../src/record/ledger/sharing.ts";
+import { nodeLogId, type UnloggedContext } from "../../src/record/ledger/store-port.ts";
+import { headLeaves, type HeadLeavesParts } from "../../src/record/proofs/head-leaves.ts";
+import { emptyFrontier, frontierRoot } from "../../src/core/merkle/frontier.ts";
+import { leafHash } from "../../src/core/tlog/evidence.ts";
+import { parseHeadRecord } from "../../src/core/tlog/records.ts";
 import { hasher } from "../support/ledger-world.ts";
 
 /** The leaves of log n begin at the nth of these. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { checkpointBody } from "../../src/proofs/tlog/checkpoint.ts";
-import { formatNote } from "../../src/proofs/tlog/signed-note.ts";
-import type { LogName } from "../../src/proofs/integrity.ts";
+import { checkpointBody } from "../../src/core/tlog/checkpoint.ts";
+import { formatNote } from "../../src/core/tlog/signed-note.ts";
+import type { LogName } from "../../src/record/proofs/integrity.ts";
 import { appendMany, factsOf, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";
 
 const context: LogName = { kind: "context", contextId: "c" };

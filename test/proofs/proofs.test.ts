@@ -2,10 +2,10 @@ import { describe, expect, test } from "bun:test";
 import type { ProfileName } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import type { Inclusion } from "../../src/proofs/integrity.ts";
-import { verifyConsistency } from "../../src/proofs/merkle/consistency-proof.ts";
-import { verifyInclusion } from "../../src/proofs/merkle/inclusion-proof.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import type { Inclusion } from "../../src/record/proofs/integrity.ts";
+import { verifyConsistency } from "../../src/core/merkle/consistency-proof.ts";
+import { verifyInclusion } from "../../src/core/merkle/inclusion-proof.ts";
 import { expectedRoot, leavesOf } from "../support/expected-tree.ts";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";
 import {

@@ -7,8 +7,8 @@
 import { describe, expect, test } from "bun:test";
 import { X509Certificate } from "node:crypto";
 import { Certificate, SignedData, TimeStampReq, TimeStampResp, TSTInfo } from "pkijs";
-import { verifyTimestamp } from "../../src/proofs/timestamp-signature.ts";
-import { answersRequest, readTimestamp, timestampRequest } from "../../src/proofs/tlog/timestamp.ts";
+import { verifyTimestamp } from "../../src/record/proofs/timestamp-signature.ts";
+import { answersRequest, readTimestamp, timestampRequest } from "../../src/core/tlog/timestamp.ts";
 import { type AuthorityOptions, hasOpenssl, startAuthority } from "../support/timestamp-authority.ts";
 
 const data = new TextEncoder().encode("a checkpoint\n");

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { dirname, join } from "node:path";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";
-import { readRoots, verifyTimestamp } from "../../src/proofs/timestamp-signature.ts";
-import { DerReader, smallInteger, tags } from "../../src/proofs/tlog/der.ts";
-import { answersRequest, readTimestamp, timestampRequest } from "../../src/proofs/tlog/timestamp.ts";
+import { readRoots, verifyTimestamp } from "../../src/record/proofs/timestamp-signature.ts";
+import { DerReader, smallInteger, tags } from "../../src/core/tlog/der.ts";
+import { answersRequest, readTimestamp, timestampRequest } from "../../src/core/tlog/timestamp.ts";
 import {
   type Authority,
   type AuthorityOptions,

@@ -2,8 +2,8 @@ import { expect, mock, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import type { Quota } from "../../src/core/quota.ts";
 import { refused } from "../../src/core/reasons.ts";
-import { Account, type Total, type Write } from "../../src/quotas/account.ts";
-import { exceeded, nothing, plus } from "../../src/quotas/amount.ts";
+import { Account, type Total, type Write } from "../../src/record/quotas/account.ts";
+import { exceeded, nothing, plus } from "../../src/record/quotas/amount.ts";
 import { reasonOf } from "../access/token-world.ts";
 import { outcomeOf } from "../support/ledger-clock.ts";
 

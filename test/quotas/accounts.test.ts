@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
-import type { Caller } from "../../src/access/caller.ts";
+import type { Caller } from "../../src/record/access/caller.ts";
 import { parseQuotaRule } from "../../src/core/quota.ts";
-import { nothing } from "../../src/quotas/amount.ts";
+import { nothing } from "../../src/record/quotas/amount.ts";
 import { callerWith } from "../access/token-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { quotaWorld } from "./quota-world.ts";

@@ -1,8 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
-import { anonymous } from "../../src/access/caller.ts";
+import { anonymous } from "../../src/record/access/caller.ts";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
-import { limitedWrites } from "../../src/quotas/limited-writes.ts";
+import { limitedWrites } from "../../src/record/quotas/limited-writes.ts";
 import { reasonOf } from "../access/token-world.ts";
 import { loadSnapshot, pieces, snapshotOf } from "../support/ledger-snapshot.ts";
 import { appendMany, factsOf, input, ledgerWorld } from "../support/ledger-world.ts";

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
-import type { Caller } from "../../src/access/caller.ts";
-import { limitFields, readLimitFields } from "../../src/access/makers.ts";
-import { RefusalTrail } from "../../src/access/refusal-trail.ts";
+import type { Caller } from "../../src/record/access/caller.ts";
+import { limitFields, readLimitFields } from "../../src/record/access/makers.ts";
+import { RefusalTrail } from "../../src/record/access/refusal-trail.ts";
 import { accessContextId, usagePrefix } from "../../src/core/own-contexts.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { callerWith, passOf, reasonOf, tokenWorld } from "../access/token-world.ts";

@@ -1,8 +1,8 @@
-import { anonymous, type Caller } from "../../src/access/caller.ts";
+import { anonymous, type Caller } from "../../src/record/access/caller.ts";
 import type { Log } from "../../src/core/log.ts";
 import { parseQuotaRule } from "../../src/core/quota.ts";
-import { limitedWrites } from "../../src/quotas/limited-writes.ts";
-import { Quotas } from "../../src/quotas/quotas.ts";
+import { limitedWrites } from "../../src/record/quotas/limited-writes.ts";
+import { Quotas } from "../../src/record/quotas/quotas.ts";
 import { createZstd, inflate } from "../../src/system/decoders.ts";
 import { reasonOf } from "../access/token-world.ts";
 import { hasher, input, type LedgerWorld, ledgerWorld } from "../support/ledger-world.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { anonymous, type Caller } from "../../src/access/caller.ts";
-import { limitFields, limitsText, readLimitFields } from "../../src/access/makers.ts";
+import { anonymous, type Caller } from "../../src/record/access/caller.ts";
+import { limitFields, limitsText, readLimitFields } from "../../src/record/access/makers.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { parseQuota, parseQuotaRule } from "../../src/core/quota.ts";
-import { limitedWrites } from "../../src/quotas/limited-writes.ts";
-import { Quotas } from "../../src/quotas/quotas.ts";
+import { limitedWrites } from "../../src/record/quotas/limited-writes.ts";
+import { Quotas } from "../../src/record/quotas/quotas.ts";
 import { createZstd, inflate } from "../../src/system/decoders.ts";
 import { hasher, input, ledgerWorld } from "../support/ledger-world.ts";
 import { silentLog } from "../support/silent-log.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import { type CountedLedger, RangeSums } from "../../src/quotas/range-sums.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import { type CountedLedger, RangeSums } from "../../src/record/quotas/range-sums.ts";
 import { ClusterWorld } from "../cluster/support/cluster-world.ts";
 import { erase, request } from "../erasure/erasing.ts";
 import { LedgerClock } from "../support/ledger-clock.ts";

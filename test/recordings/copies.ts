@@ -5,9 +5,9 @@
  */
 
 import { createHash } from "node:crypto";
-import { looksRandom } from "../../src/conversations/twins/step-marks.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import type { Conversation, ConversationPort } from "../../src/conversations/conversation.ts";
+import { looksRandom } from "../../src/readers/twins/step-marks.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import type { Conversation, ConversationPort } from "../../src/readers/conversation.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { loadRecording, type RecordingName } from "./recordings.ts";
 import type { Sample } from "./samples.ts";

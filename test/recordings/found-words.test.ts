@@ -2,12 +2,12 @@
 
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import { isStockPhrase } from "../../src/conversations/evidence/reading.ts";
-import { embeddedIn, isContainer, walk } from "../../src/conversations/evidence/values.ts";
-import type { Part } from "../../src/conversations/message.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { isStockPhrase } from "../../src/answers/evidence/reading.ts";
+import { embeddedIn, isContainer, walk } from "../../src/answers/evidence/values.ts";
+import type { Part } from "../../src/readers/message.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { entryTextOf, labelledText } from "../../src/search/documents/passages.ts";
+import { entryTextOf, labelledText } from "../../src/indexes/search/documents/passages.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { allSamples, type Sample } from "./samples.ts";
 

@@ -7,7 +7,7 @@
 
 import { readFileSync } from "node:fs";
 import type { LedgerClient } from "../../src/client/index.ts";
-import { formatOf } from "../../src/conversations/formats/recognise.ts";
+import { formatOf } from "../../src/readers/formats/recognise.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type EntryLine, entryOf, lineOf } from "./entry-lines.ts";
 import type { Truth } from "./truth.ts";

@@ -5,13 +5,13 @@
 
 import { describe, expect, test } from "bun:test";
 import { readableTranscript, type Transcript } from "../../src/client/conversations.ts";
-import type { LinkNode } from "../../src/conversations/link-node.ts";
-import { ConversationLinks } from "../../src/conversations/links.ts";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
-import { transcriptText } from "../../src/conversations/transcript-text.ts";
-import { responsesOf } from "../../src/conversations/transcript.ts";
-import { readHalves } from "../../src/conversations/twins/chat.ts";
+import type { LinkNode } from "../../src/answers/causes/link-node.ts";
+import { ConversationLinks } from "../../src/answers/causes/links.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { transcriptText } from "../../src/readers/transcript-text.ts";
+import { responsesOf } from "../../src/readers/transcript.ts";
+import { readHalves } from "../../src/readers/twins/chat.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { recordingFiles } from "./recordings.ts";
 import { type Sample, sampleOf } from "./samples.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { readConversation } from "../../src/conversations/read-conversation.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { loadRecording, recordingFiles } from "./recordings.ts";
 import { comparedFacts } from "./truth.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { Conversation } from "../../src/conversations/conversation.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 
 export interface Truth {
   /** As the manual names the set-up, such as `LlamaIndex with OpenInference`. */

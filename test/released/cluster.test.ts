@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import type { ClusterAnswers } from "../../scripts/record-release/cluster.ts";
 import { RunFile } from "../../src/cluster/peers/run-file.ts";
 import { ClusterReader } from "../../src/cluster/store/tables.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { expectSuccess } from "./expectations.ts";
 import { filesOf, readJson, versions, versionsSince } from "./releases.ts";
 

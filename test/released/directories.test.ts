@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { cpSync } from "node:fs";
-import { parseDigest } from "../../src/store/heap/digest.ts";
+import { parseDigest } from "../../src/record/store/heap/digest.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { expectSuccess } from "./expectations.ts";
 import { filesOf, versions, versionsSince } from "./releases.ts";

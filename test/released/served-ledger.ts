@@ -11,7 +11,7 @@ import { issueForTenant } from "../../scripts/record-release/fill.ts";
 import { embeddingFlags, untilIndexed } from "../../scripts/record-release/indexes.ts";
 import { type LedgerAnswers, type Topic, topics } from "../../scripts/record-release/recording.ts";
 import { stop } from "../../scripts/record-release/release.ts";
-import { decodeManifest } from "../../src/derived/manifest.ts";
+import { decodeManifest } from "../../src/indexes/derived/manifest.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { type MockEndpoint, startMockEndpoint } from "../search/meaning/mock-endpoint.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";

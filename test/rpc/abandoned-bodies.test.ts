@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { createAsyncIterable } from "@connectrpc/connect/protocol";
 import { LedgerService } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { requestBudget } from "../../src/rpc/byte-budget.ts";
-import { answerBody } from "../../src/rpc/incoming/checked-body.ts";
+import { requestBudget } from "../../src/api/rpc/byte-budget.ts";
+import { answerBody } from "../../src/api/rpc/incoming/checked-body.ts";
 import { callHttp2, frame, startListeners } from "../support/ledger-listeners.ts";
 import { until } from "../support/until.ts";
 

@@ -10,7 +10,7 @@ import {
   RetryInfoSchema,
 } from "../../src/gen/google/rpc/error_details_pb.ts";
 import { StatusSchema } from "../../src/gen/google/rpc/status_pb.ts";
-import { callCode, toConnectError } from "../../src/rpc/connect-error.ts";
+import { callCode, toConnectError } from "../../src/api/rpc/connect-error.ts";
 import { callHttp, callHttp2, frame, type Listening, startListeners } from "../support/ledger-listeners.ts";
 
 const codes: Record<ErrorCode, Code> = {

@@ -1,5 +1,5 @@
 import { LedgerError } from "../../src/core/errors.ts";
-import type { Inclusion, Integrity, SignedCheckpoint } from "../../src/proofs/integrity.ts";
+import type { Inclusion, Integrity, SignedCheckpoint } from "../../src/record/proofs/integrity.ts";
 
 export const note = "test/n1/c\n7\nAAAA\n\n\u2014 test/n1/c AAAA\n";
 /** Every tile of the fake log but one. */

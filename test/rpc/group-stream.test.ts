@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
-import { type GroupItem, groupStream } from "../../src/groups/discovery-service.ts";
-import type { GroupSink } from "../../src/groups/groups.ts";
+import { type GroupItem, groupStream } from "../../src/api/rpc/discovery-service.ts";
+import type { GroupSink } from "../../src/record/groups/groups.ts";
 
 const join = { contextId: "ctx", memberId: "a", name: "", metadata: {} };
 

@@ -10,10 +10,10 @@ import {
   LedgerService,
   LoadStreamRequestSchema,
 } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { framed } from "../../src/rpc/fast/plain-answers.ts";
-import { answerBody } from "../../src/rpc/incoming/checked-body.ts";
-import { requestBudget } from "../../src/rpc/byte-budget.ts";
-import { checkJsonValues, checkParts } from "../../src/rpc/incoming/message-check.ts";
+import { framed } from "../../src/api/rpc/fast/plain-answers.ts";
+import { answerBody } from "../../src/api/rpc/incoming/checked-body.ts";
+import { requestBudget } from "../../src/api/rpc/byte-budget.ts";
+import { checkJsonValues, checkParts } from "../../src/api/rpc/incoming/message-check.ts";
 import { callHttp, callHttp2, type Listening, startListeners } from "../support/ledger-listeners.ts";
 
 const append = "/converge.context.v1.ContextService/Append";

@@ -11,9 +11,9 @@ import {
   VerifyContextResponseSchema,
 } from "../../src/gen/converge/ledger/v1/integrity_pb.ts";
 import { ErrorInfoSchema } from "../../src/gen/google/rpc/error_details_pb.ts";
-import type { Integrity } from "../../src/proofs/integrity.ts";
-import { createIntegrityService } from "../../src/rpc/integrity-service.ts";
-import { observeCalls, operationNames } from "../../src/rpc/router.ts";
+import type { Integrity } from "../../src/record/proofs/integrity.ts";
+import { createIntegrityService } from "../../src/api/rpc/integrity-service.ts";
+import { observeCalls, operationNames } from "../../src/api/rpc/router.ts";
 import { fakeIntegrity, hash, note } from "./fake-integrity.ts";
 
 const context = { kind: "context", contextId: "c" } as const;

@@ -17,8 +17,8 @@ import {
   type SnapshotResponse,
   SnapshotResponseSchema,
 } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { ByteBudget } from "../../src/rpc/byte-budget.ts";
-import { entryMessage, snapshotMetadata } from "../../src/rpc/messages.ts";
+import { ByteBudget } from "../../src/api/rpc/byte-budget.ts";
+import { entryMessage, snapshotMetadata } from "../../src/api/rpc/messages.ts";
 import {
   callHttp,
   callHttp2,

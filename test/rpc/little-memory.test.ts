@@ -13,11 +13,11 @@ import {
   sharesOf,
 } from "../../src/core/memory-shares.ts";
 import { ContextService } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { answerBudget, requestBudget } from "../../src/rpc/byte-budget.ts";
-import { plainMessage } from "../../src/rpc/compression.ts";
-import { cutStalledStreams, EventStream, onceEnded } from "../../src/rpc/http/event-stream.ts";
-import { BodyReader, hasRoomForBody, letPass } from "../../src/rpc/http/received-body.ts";
-import { ScanPool } from "../../src/search/scan/scan-pool.ts";
+import { answerBudget, requestBudget } from "../../src/api/rpc/byte-budget.ts";
+import { plainMessage } from "../../src/api/rpc/compression.ts";
+import { cutStalledStreams, EventStream, onceEnded } from "../../src/api/rpc/http/event-stream.ts";
+import { BodyReader, hasRoomForBody, letPass } from "../../src/api/rpc/http/received-body.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
 import { frame, startListeners } from "../support/ledger-listeners.ts";
 import { until } from "../support/until.ts";

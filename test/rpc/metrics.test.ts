@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { membershipLines } from "../../src/cluster/cluster-metrics.ts";
-import { type MetricSources, PrometheusMetrics } from "../../src/rpc/metrics.ts";
+import { type MetricSources, PrometheusMetrics } from "../../src/api/rpc/metrics.ts";
 import { aloneCluster } from "../../src/cluster/membership/membership.ts";
 import { refusals } from "../../src/cluster/swim/wire/messages.ts";
 import { counts, fakeCluster, member } from "../cluster/support/fake-cluster.ts";

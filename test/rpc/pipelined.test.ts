@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { pipelined } from "../../src/rpc/ledger-service.ts";
+import { pipelined } from "../../src/api/rpc/ledger-service.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 
 /** Yields 100 inputs and counts how many were asked for. */

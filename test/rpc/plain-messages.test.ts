@@ -12,7 +12,7 @@ import {
   writeAppendAnswer,
   writeBatchAnswer,
   writeStreamAnswer,
-} from "../../src/rpc/fast/plain-answers.ts";
+} from "../../src/api/rpc/fast/plain-answers.ts";
 
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const positive = fc.maxSafeNat().map((value) => Math.max(1, value));

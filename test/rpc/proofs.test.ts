@@ -9,8 +9,8 @@ import {
   type WatchEvent,
 } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { LedgerService } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { fromStoreError } from "../../src/ledger/store-failure.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
+import { fromStoreError } from "../../src/record/ledger/store-failure.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
 import { Rfc6962Tree } from "../proofs/merkle/naive-tree.ts";
 import { callHttp, type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { appendMany, get } from "../support/ledger-world.ts";

@@ -1,11 +1,11 @@
 import { expect, spyOn, test } from "bun:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { AppendRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { framed } from "../../src/rpc/fast/plain-answers.ts";
-import { answerBudget, requestBudget } from "../../src/rpc/byte-budget.ts";
-import { createFastGrpc } from "../../src/rpc/grpc/fast-stream.ts";
-import { LargeAnswers } from "../../src/rpc/grpc/grpc-answer.ts";
-import { roomsOf } from "../../src/rpc/grpc/unsent.ts";
+import { framed } from "../../src/api/rpc/fast/plain-answers.ts";
+import { answerBudget, requestBudget } from "../../src/api/rpc/byte-budget.ts";
+import { createFastGrpc } from "../../src/api/rpc/grpc/fast-stream.ts";
+import { LargeAnswers } from "../../src/api/rpc/grpc/grpc-answer.ts";
+import { roomsOf } from "../../src/api/rpc/grpc/unsent.ts";
 import { MemoryClient } from "../http2/memory-client.ts";
 import { DATA, END, raw } from "../http2/raw-frames.ts";
 import { nextTurn } from "../support/ledger-clock.ts";

@@ -3,11 +3,11 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { create, toBinary } from "@bufbuild/protobuf";
-import type { Caller } from "../../src/access/caller.ts";
+import type { Caller } from "../../src/record/access/caller.ts";
 import { limits } from "../../src/core/limits.ts";
 import { AppendRequestSchema, GetRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { answerMcp } from "../../src/mcp/http.ts";
-import { ByteBudget } from "../../src/rpc/byte-budget.ts";
+import { answerMcp } from "../../src/api/mcp/http.ts";
+import { ByteBudget } from "../../src/api/rpc/byte-budget.ts";
 import { GrpcConnection } from "../support/grpc-connection.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { append, factsOf } from "../support/ledger-world.ts";

@@ -3,7 +3,7 @@ import { fromJson } from "@bufbuild/protobuf";
 import { encodeResumeToken, formatEventId } from "../../src/core/cursor.ts";
 import { type ErrorCode, type ErrorFacts, LedgerError } from "../../src/core/errors.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { entryMessage } from "../../src/rpc/messages.ts";
+import { entryMessage } from "../../src/api/rpc/messages.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { callHttp, type Listening, type Reply, startListeners } from "../support/ledger-listeners.ts";
 import { append, appendBatch, get } from "../support/ledger-world.ts";

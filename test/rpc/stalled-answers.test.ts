@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, spyOn, test } from "bun:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { limits } from "../../src/core/limits.ts";
 import { GetRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { ByteBudget } from "../../src/rpc/byte-budget.ts";
+import { ByteBudget } from "../../src/api/rpc/byte-budget.ts";
 import { GrpcConnection } from "../support/grpc-connection.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
 import { append } from "../support/ledger-world.ts";

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { requestBudget } from "../../src/rpc/byte-budget.ts";
-import { createHttpApp } from "../../src/rpc/http/app.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import { requestBudget } from "../../src/api/rpc/byte-budget.ts";
+import { createHttpApp } from "../../src/api/rpc/http/app.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { fakeIntegrity, note, tileBytes } from "./fake-integrity.ts";
-import { Turns } from "../../src/tasks/turns.ts";
+import { Turns } from "../../src/system/tasks/turns.ts";
 import { LedgerClock } from "../support/ledger-clock.ts";
 import { openPass } from "../support/open-pass.ts";
 

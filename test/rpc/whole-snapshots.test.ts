@@ -5,8 +5,8 @@ import {
   type SnapshotCall,
   type WholeSnapshot,
   WholeSnapshots,
-} from "../../src/rpc/large/whole-snapshots.ts";
-import type { SnapshotFacts } from "../../src/snapshots/snapshots.ts";
+} from "../../src/api/rpc/large/whole-snapshots.ts";
+import type { SnapshotFacts } from "../../src/record/snapshots/snapshots.ts";
 import { factsOf } from "../support/ledger-world.ts";
 import { greedy, modest } from "../support/two-tenants.ts";
 

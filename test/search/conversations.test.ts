@@ -4,10 +4,10 @@ import { describe, expect, test } from "bun:test";
 import { clientMetadata } from "../../src/core/entry.ts";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
-import type { Candidate, EntryIndex } from "../../src/search/index-port.ts";
-import type { Hit, SearchRequest, SearchResult } from "../../src/search/search-port.ts";
-import { SearchRun } from "../../src/search/search-run.ts";
-import { type FieldFilter, isInPart } from "../../src/search/selection.ts";
+import type { Candidate, EntryIndex } from "../../src/indexes/search/index-port.ts";
+import type { Hit, SearchRequest, SearchResult } from "../../src/answers/search/search-port.ts";
+import { SearchRun } from "../../src/answers/search/search-run.ts";
+import { type FieldFilter, isInPart } from "../../src/indexes/search/selection.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
 import {
   conversationIn,

@@ -2,9 +2,9 @@
 
 import { expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
-import type { Candidate, EntryIndex } from "../../src/search/index-port.ts";
-import type { SearchResult } from "../../src/search/search-port.ts";
-import { SearchRun } from "../../src/search/search-run.ts";
+import type { Candidate, EntryIndex } from "../../src/indexes/search/index-port.ts";
+import type { SearchResult } from "../../src/answers/search/search-port.ts";
+import { SearchRun } from "../../src/answers/search/search-run.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
 import { selectionOf } from "./documents/entries.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { withErrorFirst } from "../../src/search/steps/failures.ts";
+import { withErrorFirst } from "../../src/answers/steps/failures.ts";
 
 test("the excerpt of a crashed run says only once that it failed", () => {
   const step = { "step.kind": "run", "step.error": "The run failed: the model is down" };

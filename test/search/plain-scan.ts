@@ -13,11 +13,14 @@ import type {
   IndexQuery,
   IndexScope,
   WordStatistics,
-} from "../../src/search/index-port.ts";
-import type { SourceEntry } from "../../src/search/index/engine-port.ts";
-import { defaultPreselection, type Preselection } from "../../src/search/segments/query/preselection.ts";
+} from "../../src/indexes/search/index-port.ts";
+import type { SourceEntry } from "../../src/indexes/search/index/engine-port.ts";
+import {
+  defaultPreselection,
+  type Preselection,
+} from "../../src/indexes/search/segments/query/preselection.ts";
 import type { Vector } from "../../src/core/vector.ts";
-import { vectorOf } from "../../src/search/vectors/vector.ts";
+import { vectorOf } from "../../src/indexes/search/vectors/vector.ts";
 
 interface Scanned extends EntryPlace, DocumentTerms {
   readonly vector: Vector | undefined;

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Holder } from "../../src/core/shared-pool.ts";
-import { RunningCalls } from "../../src/search/running-calls.ts";
+import { RunningCalls } from "../../src/answers/search/running-calls.ts";
 import { greedy, modest } from "../support/two-tenants.ts";
 
 test("in a full pool, a call of the caller that holds most is cancelled for another caller", async () => {

@@ -3,10 +3,10 @@
 import { expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
 import { refused } from "../../src/core/reasons.ts";
-import type { Candidate, EntryIndex } from "../../src/search/index-port.ts";
-import type { SearchRequest } from "../../src/search/search-port.ts";
-import { type RunParts, SearchRun } from "../../src/search/search-run.ts";
-import { Searcher } from "../../src/search/searcher.ts";
+import type { Candidate, EntryIndex } from "../../src/indexes/search/index-port.ts";
+import type { SearchRequest } from "../../src/answers/search/search-port.ts";
+import { type RunParts, SearchRun } from "../../src/answers/search/search-run.ts";
+import { Searcher } from "../../src/answers/search/searcher.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { openPass } from "../support/open-pass.ts";
 

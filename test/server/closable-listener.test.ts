@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Listener } from "../../src/rpc/listeners.ts";
+import type { Listener } from "../../src/api/rpc/listeners.ts";
 import { ClosableListener } from "../../src/server/listening.ts";
 import { until } from "../support/until.ts";
 

@@ -6,10 +6,10 @@
  */
 
 import http2 from "node:http2";
-import { Ledger } from "../../src/ledger/ledger.ts";
-import { Watcher } from "../../src/ledger/watcher.ts";
+import { Ledger } from "../../src/record/ledger/ledger.ts";
+import { Watcher } from "../../src/record/ledger/watcher.ts";
 import { UncaughtErrors } from "../../src/system/uncaught-errors.ts";
-import type { Within } from "../../src/supervisor/spec.ts";
+import type { Within } from "../../src/system/supervisor/spec.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { scrape } from "../support/scrape.ts";
 import { until } from "../support/until.ts";

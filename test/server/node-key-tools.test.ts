@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { statSync } from "node:fs";
 import { LedgerError } from "../../src/core/errors.ts";
 import { changeKeys, storedKeys } from "../../src/server/node-key-tools.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { hasher } from "../support/ledger-world.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, expect, setDefaultTimeout, spyOn, test } from "bun
 import { cpSync, existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { fillContexts, filledContextId, openStore } from "../../scripts/bench/run/fill-contexts.ts";
-import { CatalogJob } from "../../src/catalog/catalog-job.ts";
+import { CatalogJob } from "../../src/indexes/catalog/catalog-job.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { createReaderThread } from "../../src/server/reader-thread.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { createSystemClock } from "../../src/system/system-clock.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { filesWith } from "../support/file-contents.ts";
@@ -92,7 +92,7 @@ test("the thread checks all that a pass of the scrub does, also across the relea
 });
 
 test("entry files of Workers are found when the launcher gives the sources a version", async () => {
-  const module = fileURLToPath(new URL("../../src/search/index/engine-worker.ts", import.meta.url));
+  const module = fileURLToPath(new URL("../../src/indexes/search/index/engine-worker.ts", import.meta.url));
   const program = `console.log(require(${JSON.stringify(module)}).entryUrl("server/store-writer.ts").href)`;
   const printed = await Bun.$`${process.execPath} ${'--define=BUILD_VERSION:"1"'} --eval ${program}`.text();
   expect(printed.trim()).toBe(workerUrl.href);

@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { Issuer } from "../../src/access/issuer.ts";
+import { Issuer } from "../../src/record/access/issuer.ts";
 import { freePort } from "../support/free-port.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { until } from "../support/until.ts";

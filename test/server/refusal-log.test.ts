@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { LedgerError } from "../../src/core/errors.ts";
-import type { Check } from "../../src/rpc/health-service.ts";
+import type { Check } from "../../src/api/rpc/health-service.ts";
 import { RefusalLog } from "../../src/server/reports.ts";
 import { silentLog } from "../support/silent-log.ts";
 

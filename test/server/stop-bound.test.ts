@@ -1,5 +1,5 @@
 import { expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import { Ledger } from "../../src/ledger/ledger.ts";
+import { Ledger } from "../../src/record/ledger/ledger.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs, within } from "../support/until.ts";
 

@@ -7,7 +7,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../src/core/limits.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { loadSnapshot, snapshotOf, snapshotOfEntries } from "../support/ledger-snapshot.ts";
 import {
   append,

@@ -6,8 +6,8 @@ import { copiedId } from "../support/copied-id.ts";
 import { contentHash } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
 import { limits } from "../../src/core/limits.ts";
-import type { SnapshotSummary } from "../../src/snapshots/format/snapshot-format.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { SnapshotSummary } from "../../src/record/snapshots/format/snapshot-format.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import ten from "../vectors/first-implementation/snapshots/ten_metadata.json";
 import {
   binary,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { StoredEntry } from "../../src/ledger/store-port.ts";
+import type { StoredEntry } from "../../src/record/ledger/store-port.ts";
 import { snapshotOf } from "../support/ledger-snapshot.ts";
 import { appendMany, factsOf, ledgerWorld } from "../support/ledger-world.ts";
 

@@ -2,9 +2,9 @@ import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { migrations } from "../../src/store/migrations.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
-import { StoreOpenError } from "../../src/store/sqlite-failure.ts";
+import { migrations } from "../../src/record/store/migrations.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
+import { StoreOpenError } from "../../src/record/store/sqlite-failure.ts";
 import { append, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

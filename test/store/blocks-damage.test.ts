@@ -2,10 +2,10 @@
 
 import { expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
-import type { NewRow } from "../../src/ledger/store-port.ts";
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { openOfflineStore } from "../../src/store/offline-store.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import type { NewRow } from "../../src/record/ledger/store-port.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { openOfflineStore } from "../../src/record/store/offline-store.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { openWriter } from "./open-writer.ts";
 import { sampleLoad, sampleRow, sampleTombstone, wholeLog } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

@@ -3,14 +3,14 @@
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { readFileSync, statfsSync, writeFileSync } from "node:fs";
-import type { CatalogStore } from "../../src/catalog/catalog-store.ts";
-import { openTarget } from "../../src/copy/places.ts";
-import { SqliteCatalog } from "../../src/store/catalog/sqlite-catalog.ts";
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { indexFaults } from "../../src/store/indexes/index-damage.ts";
-import { migrate, migrations } from "../../src/store/migrations.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import type { CatalogStore } from "../../src/record/store/catalog-store.ts";
+import { openTarget } from "../../src/record/copy/places.ts";
+import { SqliteCatalog } from "../../src/record/store/catalog/sqlite-catalog.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { indexFaults } from "../../src/record/store/indexes/index-damage.ts";
+import { migrate, migrations } from "../../src/record/store/migrations.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { filesWith } from "../support/file-contents.ts";
 import { damageMiddleLeaf } from "./damaged-leaf.ts";
 import {

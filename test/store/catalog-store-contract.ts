@@ -5,8 +5,8 @@ import {
   type RowQuery,
   type StaleMark,
   type WrittenRow,
-} from "../../src/catalog/catalog-store.ts";
-import { allIds } from "../../src/store/catalog/row-pages.ts";
+} from "../../src/record/store/catalog-store.ts";
+import { allIds } from "../../src/record/store/catalog/row-pages.ts";
 import { allRows, byBytes, catalogRow, Draws, emptied, manifest, writeNext } from "./sample-catalog.ts";
 
 /** The tests may share one store. */

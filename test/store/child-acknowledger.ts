@@ -1,6 +1,6 @@
 /** Commits ten times and writes a line for each acknowledgement. Arguments: directory, synchronous. */
 import { writeSync } from "node:fs";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { append, workerUrl } from "./sample-rows.ts";
 
 const [directory = "", synchronous] = process.argv.slice(2);

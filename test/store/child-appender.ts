@@ -5,8 +5,8 @@
  * told by the length. Every second one archives the newest half of the first context, and writes it anew; the next one
  * settles that archive. The last context is dropped and created again with what it had, now and then.
  */
-import type { NewSubtree } from "../../src/ledger/store-port.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import type { NewSubtree } from "../../src/record/ledger/store-port.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { type ClusterCommit, clusterCommit, kept, type Truncation } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica, sampleTruncation } from "../cluster/store/sample-replicas.ts";
 import { sampleHead, sampleRows, sampleSubtree, workerUrl } from "./sample-rows.ts";

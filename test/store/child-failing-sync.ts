@@ -3,7 +3,7 @@
  * Argument: directory. The disk fails while the file FAILING_SYNC_FLAG exists.
  */
 import { rmSync, writeFileSync } from "node:fs";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { append, workerUrl } from "./sample-rows.ts";
 
 const [directory = ""] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 /** Opens the store of a directory, forgets it, says so, and goes on until it is killed. */
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { workerUrl } from "./sample-rows.ts";
 
 await openAndForget();

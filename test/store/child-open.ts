@@ -1,6 +1,6 @@
 /** Opens the store of a directory and prints why it could not. */
-import { StoreOpenError } from "../../src/store/sqlite-failure.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { StoreOpenError } from "../../src/record/store/sqlite-failure.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { workerUrl } from "./sample-rows.ts";
 
 try {

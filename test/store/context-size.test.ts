@@ -1,8 +1,8 @@
 /** The bytes that short contexts take in the file, as the manual states them. */
 
 import { expect, test } from "bun:test";
-import { storedAmount } from "../../src/quotas/overhead.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { storedAmount } from "../../src/record/quotas/overhead.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { damageOf, erase } from "../erasure/erasing.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";

@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { readFileSync, writeFileSync } from "node:fs";
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 
 /** Overwrites one page of a table or index in a data directory that is not open. */
 export function damageMiddleLeaf(directory: string, tree: string): void {

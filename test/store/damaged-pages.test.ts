@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import {
   append,
   sampleHead,

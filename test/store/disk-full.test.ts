@@ -10,10 +10,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { migrations } from "../../src/store/migrations.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
-import { preciseCode } from "../../src/store/write-hindrance.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { migrations } from "../../src/record/store/migrations.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
+import { preciseCode } from "../../src/record/store/write-hindrance.ts";
 import { openWriter } from "./open-writer.ts";
 import { RecordedNotices } from "./recorded-notices.ts";
 import { append, sampleHead, sampleRows, sequencesOf, workerUrl } from "./sample-rows.ts";

@@ -1,8 +1,8 @@
 /** The real writer, which dies at a commit whose first row has a key that tells it to. */
 import "../../src/server/store-writer.ts";
 import { decodeUtf8 } from "../../src/core/utf8.ts";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { CommitWriter } from "../../src/store/commit-writer.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { CommitWriter } from "../../src/record/store/commit-writer.ts";
 
 const { commit } = CommitWriter.prototype;
 

@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import type { ChangeRange, Store } from "../../src/ledger/store-port.ts";
+import type { ChangeRange, Store } from "../../src/record/ledger/store-port.ts";
 
 /** Follows the order to its end, and returns the entries as CONTEXT@SEQUENCE. Without a prefix, positions must have no gap. */
 export async function entriesInOrder(

@@ -5,12 +5,12 @@
  */
 
 import type { Database } from "bun:sqlite";
-import { BlockWriter, type Change } from "../../src/store/entries/block-writer.ts";
-import { type BlockRow, rowsOf, toBlock } from "../../src/store/entries/stored-block.ts";
-import { heapColumns, type HeapRow, plainWires } from "../../src/store/heap/heap-rows.ts";
-import { tailEntriesDefault } from "../../src/store/heap/merge-passes.ts";
-import { WritableHeap } from "../../src/store/heap/writable-heap.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import { BlockWriter, type Change } from "../../src/record/store/entries/block-writer.ts";
+import { type BlockRow, rowsOf, toBlock } from "../../src/record/store/entries/stored-block.ts";
+import { heapColumns, type HeapRow, plainWires } from "../../src/record/store/heap/heap-rows.ts";
+import { tailEntriesDefault } from "../../src/record/store/heap/merge-passes.ts";
+import { WritableHeap } from "../../src/record/store/heap/writable-heap.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 
 /**
  * While `work` runs, `entry` is a table with a row for each entry of a block, and `head` has every head. Updates and deletions of

@@ -2,10 +2,10 @@
 
 import { expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
-import { DiskRoom } from "../../src/store/room/disk-room.ts";
-import { freeBytesOf } from "../../src/store/room/free-bytes.ts";
-import { rebuildFile } from "../../src/store/wipe/rebuild-file.ts";
+import { packCommit, unpackCommit } from "../../src/record/store/packed-commit.ts";
+import { DiskRoom } from "../../src/record/store/room/disk-room.ts";
+import { freeBytesOf } from "../../src/record/store/room/free-bytes.ts";
+import { rebuildFile } from "../../src/record/store/wipe/rebuild-file.ts";
 import { openWriter } from "./open-writer.ts";
 import { sampleAppend } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

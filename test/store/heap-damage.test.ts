@@ -3,12 +3,12 @@
 import { expect, spyOn, test } from "bun:test";
 import { closeSync, openSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { damagedPointerOf } from "../../src/store/heap/pointers.ts";
-import { OpenFiles } from "../../src/store/wipe/page-file.ts";
-import { Wiper } from "../../src/store/wipe/wiper.ts";
-import { WrittenPages } from "../../src/store/wipe/written-pages.ts";
-import { WriteAheadLog } from "../../src/store/write-ahead-log.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { damagedPointerOf } from "../../src/record/store/heap/pointers.ts";
+import { OpenFiles } from "../../src/record/store/wipe/page-file.ts";
+import { Wiper } from "../../src/record/store/wipe/wiper.ts";
+import { WrittenPages } from "../../src/record/store/wipe/written-pages.ts";
+import { WriteAheadLog } from "../../src/record/store/write-ahead-log.ts";
 import { HeapModel, summaryOf } from "./heap-model.ts";
 import { wholeLog } from "./sample-rows.ts";
 

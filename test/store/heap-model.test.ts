@@ -1,8 +1,8 @@
 /** Random changes, merges and crashes of a file, against arrays. */
 
 import { expect, test } from "bun:test";
-import { orderFault } from "../../src/damage/order-audit.ts";
-import { readsOf } from "../../src/store/sqlite-store.ts";
+import { orderFault } from "../../src/record/damage/order-audit.ts";
+import { readsOf } from "../../src/record/store/sqlite-store.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { headOf, HeapModel, type ModelContext } from "./heap-model.ts";
 import { sampleHead } from "./sample-rows.ts";

@@ -6,11 +6,11 @@
 
 import type { Database } from "bun:sqlite";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
-import type { NewRow } from "../../src/ledger/store-port.ts";
-import { idHash } from "../../src/store/entries/frame.ts";
-import { idSeedOf } from "../../src/store/entries/stored-block.ts";
-import { keyHash, stretchNumber } from "../../src/store/heap/pointers.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import type { NewRow } from "../../src/record/ledger/store-port.ts";
+import { idHash } from "../../src/record/store/entries/frame.ts";
+import { idSeedOf } from "../../src/record/store/entries/stored-block.ts";
+import { keyHash, stretchNumber } from "../../src/record/store/heap/pointers.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 import { patternsIn, readFiles } from "../support/file-contents.ts";
 import type { MarkedLedger } from "./marked-ledger.ts";
 

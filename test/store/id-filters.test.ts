@@ -1,8 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
-import type { Commit } from "../../src/ledger/store-port.ts";
-import { IdFilters } from "../../src/store/id-filters.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import type { Commit } from "../../src/record/ledger/store-port.ts";
+import { IdFilters } from "../../src/record/store/id-filters.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { sampleHead, sampleRow, sampleTombstone, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { createHash } from "node:crypto";
-import type { IndexStore, SegmentRow } from "../../src/derived/index-store.ts";
+import type { IndexStore, SegmentRow } from "../../src/record/store/index-store.ts";
 
 /** Returns rows whose bytes depend on `seed` and their number. */
 export function sampleSegment(seed: number, lengths: readonly number[]): SegmentRow[] {

@@ -1,5 +1,5 @@
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { isReleaseTier } from "../support/release-tier.ts";

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, jest, spyOn, test } from "bun:test";
 import { statSync } from "node:fs";
 import { limits } from "../../src/core/limits.ts";
-import type { Head } from "../../src/ledger/store-port.ts";
-import { CommitLoad } from "../../src/store/heap/commit-load.ts";
-import { startUpkeep } from "../../src/store/writer-upkeep.ts";
+import type { Head } from "../../src/record/ledger/store-port.ts";
+import { CommitLoad } from "../../src/record/store/heap/commit-load.ts";
+import { startUpkeep } from "../../src/record/store/writer-upkeep.ts";
 import { type OpenWriter, openWriter } from "./open-writer.ts";
 import { sampleAppend, sampleHead } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

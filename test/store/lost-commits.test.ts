@@ -1,10 +1,10 @@
 import { afterAll, expect, test } from "bun:test";
 import { readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { verifyData } from "../../src/damage/verify-data.ts";
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { openLoneReader } from "../../src/store/lone-reader.ts";
-import { lostCommits } from "../../src/store/lost-commits.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { verifyData } from "../../src/record/damage/verify-data.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { openLoneReader } from "../../src/record/store/lone-reader.ts";
+import { lostCommits } from "../../src/record/store/lost-commits.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { hasher } from "../support/ledger-world.ts";
 import { openWriter } from "./open-writer.ts";

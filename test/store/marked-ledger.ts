@@ -6,13 +6,13 @@
 
 import { Database } from "bun:sqlite";
 import { join } from "node:path";
-import type { Commit, ErasureStep, NewRow } from "../../src/ledger/store-port.ts";
-import { migrate, migrations } from "../../src/store/migrations.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+import type { Commit, ErasureStep, NewRow } from "../../src/record/ledger/store-port.ts";
+import { migrate, migrations } from "../../src/record/store/migrations.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { fileContents } from "../support/file-contents.ts";
 import { sampleHead, sampleRow, sampleTombstone } from "./sample-rows.ts";
-import { FileReaders } from "../../src/store/file-readers.ts";
+import { FileReaders } from "../../src/record/store/file-readers.ts";
 
 const logs = [1, 2, 3, 4, 5, 6, 7];
 

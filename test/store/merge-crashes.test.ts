@@ -3,7 +3,7 @@
 import { expect, test } from "bun:test";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openOfflineStore } from "../../src/store/offline-store.ts";
+import { openOfflineStore } from "../../src/record/store/offline-store.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { RecordedDisk } from "../support/power-loss/recorded-disk.ts";
 import { canRecord, recordWrites } from "../support/power-loss/recorder.ts";

@@ -3,10 +3,10 @@
 import { describe, expect, test } from "bun:test";
 import { mkdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
-import { openOfflineStore } from "../../src/store/offline-store.ts";
-import { sqliteCode } from "../../src/store/sqlite-failure.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openOfflineStore } from "../../src/record/store/offline-store.ts";
+import { sqliteCode } from "../../src/record/store/sqlite-failure.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { HiddenTraces, noHiddenTraces } from "./hidden-traces.ts";
 import { MarkedLedger } from "./marked-ledger.ts";
 import { mergingCommit, problemsOf, problemsThroughMerge } from "./merging-ledger.ts";

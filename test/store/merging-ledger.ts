@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { Commit, NewRow } from "../../src/ledger/store-port.ts";
-import { heapFaults } from "../../src/store/heap/heap-faults.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import type { Commit, NewRow } from "../../src/record/ledger/store-port.ts";
+import { heapFaults } from "../../src/record/store/heap/heap-faults.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import type { OpenWriter } from "./open-writer.ts";
 import { sampleHead, sampleRow, sampleSubtree } from "./sample-rows.ts";
 

@@ -6,8 +6,8 @@ import {
   migrate,
   type Migration,
   migrations,
-} from "../../src/store/migrations.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
+} from "../../src/record/store/migrations.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 
 const steps: readonly Migration[] = [
   { version: 1, name: "one", sql: "CREATE TABLE a (x INTEGER); INSERT INTO a VALUES (1);" },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { kindOfNumber, macKind, networkWarning } from "../../src/store/network-file-system.ts";
+import { kindOfNumber, macKind, networkWarning } from "../../src/record/store/network-file-system.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const macMounts = `/dev/disk3s1s1 on / (apfs, sealed, local, read-only, journaled)

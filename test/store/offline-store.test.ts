@@ -1,11 +1,11 @@
 import { encodeEntry } from "../../src/core/entry-wire.ts";
 import { contentHash, type Entry } from "../../src/core/entry.ts";
-import { verifyData } from "../../src/damage/verify-data.ts";
+import { verifyData } from "../../src/record/damage/verify-data.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { migrate, migrations } from "../../src/store/migrations.ts";
-import { openOfflineStore } from "../../src/store/offline-store.ts";
-import { StoreOpenError } from "../../src/store/sqlite-failure.ts";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { migrate, migrations } from "../../src/record/store/migrations.ts";
+import { openOfflineStore } from "../../src/record/store/offline-store.ts";
+import { StoreOpenError } from "../../src/record/store/sqlite-failure.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { clusterCommit } from "../cluster/store/cluster-commit.ts";
 import { sampleFork, sampleReplica, truncate } from "../cluster/store/sample-replicas.ts";
 import { workerUrl } from "./sample-rows.ts";

@@ -1,9 +1,9 @@
 import { Database } from "bun:sqlite";
 import { join } from "node:path";
-import type { NewRow } from "../../src/ledger/store-port.ts";
-import { BlockWriter } from "../../src/store/entries/block-writer.ts";
-import { toBlocks } from "../../src/store/entries/packed-blocks.ts";
-import { migrate, migrations } from "../../src/store/migrations.ts";
+import type { NewRow } from "../../src/record/ledger/store-port.ts";
+import { BlockWriter } from "../../src/record/store/entries/block-writer.ts";
+import { toBlocks } from "../../src/record/store/entries/packed-blocks.ts";
+import { migrate, migrations } from "../../src/record/store/migrations.ts";
 import { sampleHead, sampleRow } from "./sample-rows.ts";
 
 const blocksStep = 7;

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { append, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { type TemporaryDirectory, temporaryDirectory } from "./temporary-directory.ts";
 import { canMount, mountTmpfs } from "./tmpfs.ts";

@@ -1,15 +1,15 @@
 import type { Database } from "bun:sqlite";
 import { ClusterWriter } from "../../src/cluster/store/tables.ts";
-import type { Commit, CommitOutcome } from "../../src/ledger/store-port.ts";
-import { CommitWriter } from "../../src/store/commit-writer.ts";
-import { type DataPaths, dataPaths, prepareDirectory } from "../../src/store/data-directory.ts";
-import { openLedger } from "../../src/store/open-ledger.ts";
-import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
-import { OpenFiles } from "../../src/store/wipe/page-file.ts";
-import type { Steps } from "../../src/store/wipe/step-queue.ts";
-import { Wiper } from "../../src/store/wipe/wiper.ts";
-import { WriteAheadLog } from "../../src/store/write-ahead-log.ts";
+import type { Commit, CommitOutcome } from "../../src/record/ledger/store-port.ts";
+import { CommitWriter } from "../../src/record/store/commit-writer.ts";
+import { type DataPaths, dataPaths, prepareDirectory } from "../../src/record/store/data-directory.ts";
+import { openLedger } from "../../src/record/store/open-ledger.ts";
+import { packCommit, unpackCommit } from "../../src/record/store/packed-commit.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
+import { OpenFiles } from "../../src/record/store/wipe/page-file.ts";
+import type { Steps } from "../../src/record/store/wipe/step-queue.ts";
+import { Wiper } from "../../src/record/store/wipe/wiper.ts";
+import { WriteAheadLog } from "../../src/record/store/write-ahead-log.ts";
 
 /** The commit class on the thread of the test, with the connection beside it. */
 export interface OpenWriter extends Disposable {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
-import type { Commit, Head, HeadChange, NewRow } from "../../src/ledger/store-port.ts";
-import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
-import { seal } from "../../src/store/checksum.ts";
-import { lastOf } from "../../src/store/entries/frame.ts";
-import { rowsOf } from "../../src/store/entries/stored-block.ts";
+import type { Commit, Head, HeadChange, NewRow } from "../../src/record/ledger/store-port.ts";
+import { packCommit, unpackCommit } from "../../src/record/store/packed-commit.ts";
+import { seal } from "../../src/record/store/checksum.ts";
+import { lastOf } from "../../src/record/store/entries/frame.ts";
+import { rowsOf } from "../../src/record/store/entries/stored-block.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
 
 const safe = fc.maxSafeNat();

@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { expect, spyOn, test } from "bun:test";
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, appendBatch, ledgerWorld } from "../support/ledger-world.ts";
 import { workerUrl } from "./sample-rows.ts";

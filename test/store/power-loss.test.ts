@@ -1,7 +1,7 @@
-import { dataPaths } from "../../src/store/data-directory.ts";
-import { openLedger } from "../../src/store/open-ledger.ts";
-import { queryOnce } from "../../src/store/sqlite-failure.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { dataPaths } from "../../src/record/store/data-directory.ts";
+import { openLedger } from "../../src/record/store/open-ledger.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";

@@ -8,11 +8,11 @@ import { kept } from "../cluster/store/cluster-commit.ts";
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import { recordColumns } from "../../src/store/heap/tail-loader.ts";
-import { migrate, migrations } from "../../src/store/migrations.ts";
-import { openOfflineStore } from "../../src/store/offline-store.ts";
-import { DiskRoom } from "../../src/store/room/disk-room.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { recordColumns } from "../../src/record/store/heap/tail-loader.ts";
+import { migrate, migrations } from "../../src/record/store/migrations.ts";
+import { openOfflineStore } from "../../src/record/store/offline-store.ts";
+import { DiskRoom } from "../../src/record/store/room/disk-room.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { readSources } from "../support/source-files.ts";
 import { openWriter } from "./open-writer.ts";
 import { sampleFork, sampleReplica } from "../cluster/store/sample-replicas.ts";
@@ -151,8 +151,8 @@ describe("the statements of the store", () => {
     const seen = [...statements];
     const written = [
       // test/postgres/store.test.ts looks at the plans of the other engine, and catalog-file.test.ts at those of the catalog.
-      ...(await readSources("src/store")).filter(
-        ({ path }) => !/^src\/store\/(postgres|catalog)\//.test(path),
+      ...(await readSources("src/record/store")).filter(
+        ({ path }) => !/^src\/record\/store\/(postgres|catalog)\//.test(path),
       ),
       ...(await readSources("src/cluster/store")),
     ].flatMap(({ path, text }) => statementsIn(text).map((pattern) => ({ path, pattern })));

@@ -1,11 +1,11 @@
 import type { Database } from "bun:sqlite";
-import { BlockReader } from "../../src/store/entries/block-reader.ts";
-import { RowReader } from "../../src/store/entries/row-reader.ts";
-import { IndexWriter } from "../../src/store/indexes/index-writer.ts";
-import { SqliteIndexes } from "../../src/store/indexes/sqlite-indexes.ts";
-import { sqliteConsumers } from "../../src/store/sqlite-consumers.ts";
-import type { SqliteReader } from "../../src/store/sqlite-reader.ts";
-import type { WriteAheadLog } from "../../src/store/write-ahead-log.ts";
+import { BlockReader } from "../../src/record/store/entries/block-reader.ts";
+import { RowReader } from "../../src/record/store/entries/row-reader.ts";
+import { IndexWriter } from "../../src/record/store/indexes/index-writer.ts";
+import { SqliteIndexes } from "../../src/record/store/indexes/sqlite-indexes.ts";
+import { sqliteConsumers } from "../../src/record/store/sqlite-consumers.ts";
+import type { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
+import type { WriteAheadLog } from "../../src/record/store/write-ahead-log.ts";
 import { wholeLog } from "./sample-rows.ts";
 
 /** Prepares the statements that only some reads, or only older files, need. */

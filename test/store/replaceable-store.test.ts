@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { ReplaceableStore } from "../../src/store/replaceable-store.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { ReplaceableStore } from "../../src/record/store/replaceable-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { append, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

@@ -7,9 +7,9 @@ import {
   type RowQuery,
   type StoredRow,
   type WrittenRow,
-} from "../../src/catalog/catalog-store.ts";
+} from "../../src/record/store/catalog-store.ts";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
-import { endOfPrefix } from "../../src/store/end-of-prefix.ts";
+import { endOfPrefix } from "../../src/record/store/end-of-prefix.ts";
 
 export const manifest: Uint8Array = Uint8Array.of(1);
 

@@ -1,6 +1,13 @@
 import { createHash } from "node:crypto";
-import type { Commit, Head, NewRow, NewSubtree, Store, Tombstone } from "../../src/ledger/store-port.ts";
-import { tombstoneId } from "../../src/store/erasure-tables.ts";
+import type {
+  Commit,
+  Head,
+  NewRow,
+  NewSubtree,
+  Store,
+  Tombstone,
+} from "../../src/record/ledger/store-port.ts";
+import { tombstoneId } from "../../src/record/store/erasure-tables.ts";
 
 /** The entry file of the Worker that writes the ledger file. */
 export const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);

@@ -1,9 +1,9 @@
 /** The spans of a trace share a compressed block, which may be far longer than other blocks. */
 
 import { expect, spyOn, test } from "bun:test";
-import { blockBytesMax } from "../../src/store/entries/packed-blocks.ts";
-import { longBlocksOf } from "../../src/store/room/erasure-costs.ts";
-import { erasurePieces } from "../../src/store/room/erasure-pieces.ts";
+import { blockBytesMax } from "../../src/record/store/entries/packed-blocks.ts";
+import { longBlocksOf } from "../../src/record/store/room/erasure-costs.ts";
+import { erasurePieces } from "../../src/record/store/room/erasure-pieces.ts";
 import { headOf, HeapModel, type ModelContext } from "./heap-model.ts";
 import { sampleHead, sampleRow, sampleTombstone, wholeLog } from "./sample-rows.ts";
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe } from "bun:test";
-import { SqliteCatalog } from "../../src/store/catalog/sqlite-catalog.ts";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { SqliteCatalog } from "../../src/record/store/catalog/sqlite-catalog.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { MemoryCatalog } from "../catalog/memory-catalog.ts";
 import { testCatalogStoreContract } from "./catalog-store-contract.ts";
 import { workerUrl } from "./sample-rows.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe } from "bun:test";
-import { SqliteIndexes } from "../../src/store/indexes/sqlite-indexes.ts";
-import { openSqliteStore, type SqliteStore } from "../../src/store/sqlite-store.ts";
+import { SqliteIndexes } from "../../src/record/store/indexes/sqlite-indexes.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { MemoryIndexStore } from "../support/memory-index-store.ts";
 import { testIndexStoreContract } from "./index-store-contract.ts";
 import { workerUrl } from "./sample-rows.ts";

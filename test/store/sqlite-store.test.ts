@@ -1,4 +1,4 @@
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { workerUrl } from "./sample-rows.ts";
 import { testStoreContract } from "./store-contract.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

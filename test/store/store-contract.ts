@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { type Head, type Store, StoreError } from "../../src/ledger/store-port.ts";
+import { type Head, type Store, StoreError } from "../../src/record/ledger/store-port.ts";
 import {
   append,
   sampleAppend,

@@ -6,7 +6,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { erasureKey, tombstoneKey } from "../../src/core/erasure.ts";
-import type { Store } from "../../src/ledger/store-port.ts";
+import type { Store } from "../../src/record/ledger/store-port.ts";
 import {
   append,
   pendingOf,

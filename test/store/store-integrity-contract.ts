@@ -11,7 +11,7 @@ import {
   nodeLogId,
   type RepeatedId,
   type Store,
-} from "../../src/ledger/store-port.ts";
+} from "../../src/record/ledger/store-port.ts";
 import { append, sampleAppend, sampleHead, sampleRow, sampleRows } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";
 import { testSubtreeContract } from "./store-subtrees-contract.ts";

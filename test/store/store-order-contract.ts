@@ -5,14 +5,14 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import { orderFault } from "../../src/damage/order-audit.ts";
+import { orderFault } from "../../src/record/damage/order-audit.ts";
 import {
   type Commit,
   type LastChangedRange,
   nodeLogId,
   type Store,
   StoreError,
-} from "../../src/ledger/store-port.ts";
+} from "../../src/record/ledger/store-port.ts";
 import { entriesInOrder } from "./entries-in-order.ts";
 import { append, sampleAppend, sampleHead, sampleRows } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import type { NewSubtree, Store } from "../../src/ledger/store-port.ts";
+import type { NewSubtree, Store } from "../../src/record/ledger/store-port.ts";
 import { append, sampleHead, sampleLoad, sampleRows } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";
 

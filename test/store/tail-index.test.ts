@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { TailIndex } from "../../src/store/heap/tail-index.ts";
+import { TailIndex } from "../../src/record/store/heap/tail-index.ts";
 
 interface ModelLog {
   readonly blocks: number[];

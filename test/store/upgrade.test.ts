@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { migrations } from "../../src/store/migrations.ts";
-import { openOfflineStore } from "../../src/store/offline-store.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import { migrations } from "../../src/record/store/migrations.ts";
+import { openOfflineStore } from "../../src/record/store/offline-store.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { entriesInOrder } from "./entries-in-order.ts";
 import { olderRow, writeOlderLedger } from "./older-ledger.ts";
 import { openWriter } from "./open-writer.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { StoreError } from "../../src/ledger/store-port.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
+import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { append, sampleAppend, sampleHead, sampleRows, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

@@ -1,8 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
-import type { Head } from "../../src/ledger/store-port.ts";
-import { LoneClient } from "../../src/store/lone-client.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
-import type { WriterRequest } from "../../src/store/writer-messages.ts";
+import type { Head } from "../../src/record/ledger/store-port.ts";
+import { LoneClient } from "../../src/record/store/lone-client.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
+import type { WriterRequest } from "../../src/record/store/writer-messages.ts";
 import { sampleAppend, sequencesOf, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

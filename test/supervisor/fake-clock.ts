@@ -1,4 +1,4 @@
-import type { SupervisorClock } from "../../src/supervisor/spec.ts";
+import type { SupervisorClock } from "../../src/system/supervisor/spec.ts";
 
 /** A clock that stands still until it is told to go on. */
 export class FakeClock implements SupervisorClock {

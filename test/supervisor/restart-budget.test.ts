@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { RestartBudget } from "../../src/supervisor/supervised-child.ts";
+import { RestartBudget } from "../../src/system/supervisor/supervised-child.ts";
 
 const policy = { maxRestarts: 3, withinMs: 1000, backoff: { firstMs: 10, maxMs: 35 } };
 

@@ -1,4 +1,4 @@
-import type { RunningChild, WorkerSpec } from "../../src/supervisor/spec.ts";
+import type { RunningChild, WorkerSpec } from "../../src/system/supervisor/spec.ts";
 
 type Start = "ok" | "never" | Error;
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { WorkerSpec } from "../../src/supervisor/spec.ts";
-import { SupervisionTree } from "../../src/supervisor/supervision-tree.ts";
+import type { WorkerSpec } from "../../src/system/supervisor/spec.ts";
+import { SupervisionTree } from "../../src/system/supervisor/supervision-tree.ts";
 import { FakeClock } from "./fake-clock.ts";
 import { ScriptedWorker } from "./scripted-worker.ts";
 import { uncaught } from "./uncaught.ts";

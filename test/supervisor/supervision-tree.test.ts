@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import type { ChildSpec, SupervisionEvent } from "../../src/supervisor/spec.ts";
-import { SupervisionTree } from "../../src/supervisor/supervision-tree.ts";
+import type { ChildSpec, SupervisionEvent } from "../../src/system/supervisor/spec.ts";
+import { SupervisionTree } from "../../src/system/supervisor/supervision-tree.ts";
 import { FakeClock, settled } from "./fake-clock.ts";
 import { ScriptedWorker } from "./scripted-worker.ts";
 import { uncaught } from "./uncaught.ts";

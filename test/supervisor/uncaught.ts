@@ -1,4 +1,4 @@
-import type { Within } from "../../src/supervisor/spec.ts";
+import type { Within } from "../../src/system/supervisor/spec.ts";
 
 /** Give `within` to a tree. Then `fail` reports an error that nobody has caught in the newest life of the worker at a path. */
 export function uncaught(inner: Within = (_path, _failed, start) => start()): {

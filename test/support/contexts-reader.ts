@@ -1,9 +1,9 @@
 import { type Cursor, parseResumeToken, sequenceCursor } from "../../src/core/cursor.ts";
-import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
-import { contextsStream } from "../../src/rpc/contexts/watch-contexts.ts";
-import { ContextsWatched } from "../../src/rpc/contexts/contexts-watched.ts";
-import type { ContextsItem } from "../../src/rpc/contexts/unsent-items.ts";
-import { type FollowTiming, followTiming } from "../../src/rpc/contexts/context-finder.ts";
+import type { LedgerApi } from "../../src/record/ledger/ledger-api.ts";
+import { contextsStream } from "../../src/api/rpc/contexts/watch-contexts.ts";
+import { ContextsWatched } from "../../src/api/rpc/contexts/contexts-watched.ts";
+import type { ContextsItem } from "../../src/api/rpc/contexts/unsent-items.ts";
+import { type FollowTiming, followTiming } from "../../src/api/rpc/contexts/context-finder.ts";
 import { nextTurn } from "./ledger-clock.ts";
 
 /** Times that a test need not wait for. */

@@ -1,4 +1,4 @@
-import { Ledger, type LedgerParts } from "../../src/ledger/ledger.ts";
+import { Ledger, type LedgerParts } from "../../src/record/ledger/ledger.ts";
 import { createZstd, inflate } from "../../src/system/decoders.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { FakeSigner } from "./fake-signer.ts";

@@ -1,7 +1,7 @@
 import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.ts";
 import { defined } from "../../src/core/defined.ts";
 import { LedgerError } from "../../src/core/errors.ts";
-import { signerName } from "../../src/proofs/tlog/verifier-key.ts";
+import { signerName } from "../../src/core/tlog/verifier-key.ts";
 import { referenceHasher } from "../hash/reference-hasher.ts";
 
 /** The input of a case in test/vectors/evidence.json. */

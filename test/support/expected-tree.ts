@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Ledger } from "../../src/ledger/ledger.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
 import { get } from "./ledger-world.ts";
 
 /** Returns the content hashes of all entries of a context. */

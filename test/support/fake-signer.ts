@@ -1,4 +1,4 @@
-import type { CheckpointSigner } from "../../src/proofs/integrity.ts";
+import type { CheckpointSigner } from "../../src/record/proofs/integrity.ts";
 
 /** Signs with nothing, and remembers what it was given: `<origin>` and `<body>`. */
 export class FakeSigner implements CheckpointSigner {

@@ -1,4 +1,4 @@
-import { formatEvidence } from "../../src/proofs/tlog/evidence.ts";
+import { formatEvidence } from "../../src/core/tlog/evidence.ts";
 import vectors from "../vectors/entry-v1.json" with { type: "json" };
 
 const { checkpoint, entries, rfc6962 } = vectors;

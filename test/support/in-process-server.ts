@@ -1,10 +1,10 @@
-import { resolveConfig } from "../../src/config.ts";
+import { resolveConfig } from "../../src/system/config.ts";
 import type { Log } from "../../src/core/log.ts";
 import { type Server, startServer } from "../../src/server/server.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
-import { Postgres } from "../../src/store/postgres/postgres-store.ts";
-import { openSqliteStore } from "../../src/store/sqlite-store.ts";
-import type { Within } from "../../src/supervisor/spec.ts";
+import { Postgres } from "../../src/record/store/postgres/postgres-store.ts";
+import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
+import type { Within } from "../../src/system/supervisor/spec.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { uncaught } from "../supervisor/uncaught.ts";
 

@@ -1,7 +1,7 @@
 import type { Entry } from "../../src/core/entry.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
-import type { Span } from "../../src/ledger/tail.ts";
-import type { Watcher, WatchSink } from "../../src/ledger/watcher.ts";
+import type { Span } from "../../src/record/ledger/tail.ts";
+import type { Watcher, WatchSink } from "../../src/record/ledger/watcher.ts";
 import { decoded } from "./ledger-world.ts";
 
 /** Keeps what a watcher is sent, and takes as many spans as it has room for. */

@@ -2,11 +2,11 @@ import { zstdCompressSync } from "node:zlib";
 import { encodeEntry } from "../../src/core/entry-wire.ts";
 import { contentHash, type Entry } from "../../src/core/entry.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import type { Ledger } from "../../src/ledger/ledger.ts";
-import type { StoredEntry } from "../../src/ledger/store-port.ts";
-import type { SnapshotSummary } from "../../src/snapshots/format/snapshot-format.ts";
-import { SnapshotWriter } from "../../src/snapshots/format/snapshot-writer.ts";
-import type { LoadInput, LoadResult } from "../../src/snapshots/loader.ts";
+import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import type { StoredEntry } from "../../src/record/ledger/store-port.ts";
+import type { SnapshotSummary } from "../../src/record/snapshots/format/snapshot-format.ts";
+import { SnapshotWriter } from "../../src/record/snapshots/format/snapshot-writer.ts";
+import type { LoadInput, LoadResult } from "../../src/record/snapshots/loader.ts";
 
 const hasher = await loadHasher();
 

@@ -19,8 +19,8 @@ import {
   type StoreRead,
   type Totals,
   type UnloggedContext,
-} from "../../src/ledger/store-port.ts";
-import type { LastingStore } from "../../src/store/replaceable-store.ts";
+} from "../../src/record/ledger/store-port.ts";
+import type { LastingStore } from "../../src/record/store/replaceable-store.ts";
 import { createMemoryStore } from "./memory-store.ts";
 
 /** What becomes of one commit. Only of an `unknown` one can the rows have been written. */

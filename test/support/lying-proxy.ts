@@ -17,7 +17,7 @@ import {
   GetCheckpointResponseSchema,
   ProveConsistencyResponseSchema,
 } from "../../src/gen/converge/ledger/v1/integrity_pb.ts";
-import { emptyFrontier, frontierRoot } from "../../src/proofs/merkle/frontier.ts";
+import { emptyFrontier, frontierRoot } from "../../src/core/merkle/frontier.ts";
 import { hasher } from "./ledger-world.ts";
 
 /** Returns what is sent in the place of one event. */

@@ -1,4 +1,4 @@
-import type { IndexState, IndexStore, RowAddress, SegmentRow } from "../../src/derived/index-store.ts";
+import type { IndexState, IndexStore, RowAddress, SegmentRow } from "../../src/record/store/index-store.ts";
 
 interface MemoryIndex {
   state: IndexState;

@@ -1,10 +1,10 @@
 import { Database } from "bun:sqlite";
-import type { LastingStore } from "../../src/store/replaceable-store.ts";
-import { CommitWriter, type TablesWriter } from "../../src/store/commit-writer.ts";
-import { migrate } from "../../src/store/migrations.ts";
-import { packCommit, unpackCommit } from "../../src/store/packed-commit.ts";
-import { readsOf } from "../../src/store/sqlite-store.ts";
-import { SqliteReader } from "../../src/store/sqlite-reader.ts";
+import type { LastingStore } from "../../src/record/store/replaceable-store.ts";
+import { CommitWriter, type TablesWriter } from "../../src/record/store/commit-writer.ts";
+import { migrate } from "../../src/record/store/migrations.ts";
+import { packCommit, unpackCommit } from "../../src/record/store/packed-commit.ts";
+import { readsOf } from "../../src/record/store/sqlite-store.ts";
+import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { prepareLazily } from "./lazy-statements.ts";
 
 /** Short, so that every test meets merges. */

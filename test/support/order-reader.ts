@@ -1,5 +1,5 @@
-import type { LedgerApi } from "../../src/ledger/ledger-api.ts";
-import type { FollowEvent, FollowRequest } from "../../src/ledger/order/follow-port.ts";
+import type { LedgerApi } from "../../src/record/ledger/ledger-api.ts";
+import type { FollowEvent, FollowRequest } from "../../src/record/ledger/order/follow-port.ts";
 
 /** Reads `LedgerApi.follow` event by event. */
 export class OrderReader implements Disposable {

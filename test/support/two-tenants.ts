@@ -1,5 +1,5 @@
-import type { Caller } from "../../src/access/caller.ts";
-import { allScopes } from "../../src/access/scopes.ts";
+import type { Caller } from "../../src/record/access/caller.ts";
+import { allScopes } from "../../src/record/access/scopes.ts";
 
 function issued(id: string, maker: Caller["maker"]): Caller {
   return { id, name: id, author: id, scopes: allScopes, maker };

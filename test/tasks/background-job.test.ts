@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
-import { allJobs, startJob } from "../../src/tasks/background-job.ts";
+import { allJobs, startJob } from "../../src/system/tasks/background-job.ts";
 import { LedgerClock, outcomeOf } from "../support/ledger-clock.ts";
 import { silentLog } from "../support/silent-log.ts";
 

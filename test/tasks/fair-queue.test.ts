@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Holder } from "../../src/core/shared-pool.ts";
-import { FairQueue } from "../../src/tasks/fair-queue.ts";
+import { FairQueue } from "../../src/system/tasks/fair-queue.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 
 const never = new AbortController().signal;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { KeyedSerialQueue, SerialQueue, singleFlight } from "../../src/tasks/serial.ts";
+import { KeyedSerialQueue, SerialQueue, singleFlight } from "../../src/system/tasks/serial.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 
 /** Tasks that note their start, and end when the test settles them. */

@@ -2,8 +2,8 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { conversationIdOf } from "../../src/conversations/members.ts";
-import { stepsOf } from "../../src/conversations/steps.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { conversationIn, linesOf, storedSpans, traceContext } from "../conversations/written-traces.ts";
 

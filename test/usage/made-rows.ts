@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { CatalogView } from "../../src/catalog/catalog-port.ts";
-import { emptyRow } from "../../src/catalog/read-row.ts";
-import type { ListedRow } from "../../src/catalog/row.ts";
-import type { ScanCall } from "../../src/search/scan/scan.ts";
-import type { StepRow } from "../../src/search/steps/step-rows.ts";
+import type { CatalogView } from "../../src/indexes/catalog/catalog-port.ts";
+import { emptyRow } from "../../src/indexes/catalog/read-row.ts";
+import type { ListedRow } from "../../src/readers/rows/row.ts";
+import type { ScanCall } from "../../src/answers/scan/scan.ts";
+import type { StepRow } from "../../src/readers/rows/step-rows.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
 
 export const noonMs = Date.parse("2026-03-14T12:00:00Z");

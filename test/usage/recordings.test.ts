@@ -2,16 +2,16 @@
 
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import { listConversations } from "../../src/conversations/list.ts";
-import type { ListRequest } from "../../src/conversations/list/question.ts";
+import { listConversations } from "../../src/answers/list.ts";
+import type { ListRequest } from "../../src/answers/list/question.ts";
 import { type Counts, countsOf } from "../../src/core/counts.ts";
 import { parsePeriod } from "../../src/core/period.ts";
 import {
   type ConversationSummary,
   ListConversationsRequestSchema,
 } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
-import { countEntries } from "../../src/search/scan/count.ts";
-import type { UsageRequest } from "../../src/usage/report.ts";
+import { countEntries } from "../../src/answers/scan/count.ts";
+import type { UsageRequest } from "../../src/answers/usage/report.ts";
 import type { CatalogCall } from "../catalog/catalog-world.ts";
 import { recordingFiles } from "../recordings/recordings.ts";
 import { selection } from "../search/scan/scanning.ts";

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { emptyLine } from "../../src/catalog/line.ts";
-import { failureKeyOf } from "../../src/conversations/failure-key.ts";
+import { emptyLine } from "../../src/indexes/catalog/line.ts";
+import { failureKeyOf } from "../../src/readers/failure-key.ts";
 import { limits } from "../../src/core/limits.ts";
 import { periodBefore } from "../../src/core/period.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { dayMs } from "../../src/core/time-text.ts";
-import { Prices } from "../../src/prices/prices.ts";
+import { Prices } from "../../src/readers/prices/prices.ts";
 import { catalogWorld } from "../catalog/catalog-world.ts";
 import { eraseAll, say } from "../catalog/chats.ts";
 import { withValues } from "../support/with-values.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { readFailure } from "../../src/client/failure.ts";
 import { limits } from "../../src/core/limits.ts";
-import type { ContextOutcome } from "../../src/witness/context-cosigning.ts";
-import { ContextRequests } from "../../src/witness/context-requests.ts";
+import type { ContextOutcome } from "../../src/record/witness/context-cosigning.ts";
+import { ContextRequests } from "../../src/record/witness/context-requests.ts";
 import { LedgerClock } from "../support/ledger-clock.ts";
 
 interface World {

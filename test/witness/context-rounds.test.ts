@@ -4,10 +4,10 @@ import { expect, test } from "bun:test";
 import { ByteWriter } from "../../src/core/byte-writer.ts";
 import { limits } from "../../src/core/limits.ts";
 import type { LogFields } from "../../src/core/log.ts";
-import { noWitnesses } from "../../src/proofs/tlog/policy.ts";
-import { headRecord } from "../../src/proofs/tlog/records.ts";
-import type { ContextOutcome } from "../../src/witness/context-cosigning.ts";
-import { ContextRounds, type ContextRoundsParts } from "../../src/witness/context-rounds.ts";
+import { noWitnesses } from "../../src/core/tlog/policy.ts";
+import { headRecord } from "../../src/core/tlog/records.ts";
+import type { ContextOutcome } from "../../src/record/witness/context-cosigning.ts";
+import { ContextRounds, type ContextRoundsParts } from "../../src/record/witness/context-rounds.ts";
 import { referenceHasher as hasher } from "../hash/reference-hasher.ts";
 
 const root = new Uint8Array(32);

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { verifyEvidence } from "../../src/client/evidence.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { hashedOrigin } from "../../src/proofs/tlog/hashed-origin.ts";
+import { hashedOrigin } from "../../src/core/tlog/hashed-origin.ts";
 import { referenceHasher as hasher } from "../hash/reference-hasher.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";

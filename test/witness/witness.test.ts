@@ -5,10 +5,10 @@ import { createHash } from "node:crypto";
 import { mkdir, rm, stat } from "node:fs/promises";
 import { checkQuorum } from "../../src/client/cosigners.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { rawPublicKey } from "../../src/proofs/keys/ed25519.ts";
-import { formatAddCheckpoint } from "../../src/proofs/tlog/add-checkpoint.ts";
-import { parsePolicy } from "../../src/proofs/tlog/policy.ts";
-import { formatVerifierKey } from "../../src/proofs/tlog/verifier-key.ts";
+import { rawPublicKey } from "../../src/record/proofs/keys/ed25519.ts";
+import { formatAddCheckpoint } from "../../src/core/tlog/add-checkpoint.ts";
+import { parsePolicy } from "../../src/core/tlog/policy.ts";
+import { formatVerifierKey } from "../../src/core/tlog/verifier-key.ts";
 import {
   growthOf,
   rootOf,

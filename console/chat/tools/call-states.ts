@@ -1,5 +1,5 @@
-import type { Message, ToolCall } from "../../../src/conversations/message.ts";
-import { pairsOf } from "../../../src/conversations/pairs.ts";
+import type { Message, ToolCall } from "../../../src/readers/message.ts";
+import { pairsOf } from "../../../src/readers/pairs.ts";
 
 /** A call that has no result, and does not wait for a person, has no state. */
 export type CallState = "answered" | "waiting";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ToolCall } from "../../../src/conversations/message.ts";
+import type { ToolCall } from "../../../src/readers/message.ts";
 import { isString, type Json, shortened, textOf } from "../../../src/core/json-view.ts";
 import { fieldsOf, hasMembers, itemsOf, lineOf, membersOf, unquoted } from "../../payload/json.ts";
 import { type DiffLine, diffOf, linesOfPatch } from "./diff.ts";

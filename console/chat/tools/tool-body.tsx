@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { ToolCall, ToolResult } from "../../../src/conversations/message.ts";
+import type { ToolCall, ToolResult } from "../../../src/readers/message.ts";
 import { partOf } from "../../../src/core/json-view.ts";
 import { Fold, Paged, PlainText } from "../../payload/bounded.tsx";
 import { Badge, Text } from "../../shell/parts.tsx";

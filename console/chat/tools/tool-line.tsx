@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { ToolCall, ToolResult } from "../../../src/conversations/message.ts";
+import type { ToolCall, ToolResult } from "../../../src/readers/message.ts";
 import { shortened } from "../../../src/core/json-view.ts";
 import { Fold } from "../../payload/bounded.tsx";
 import { count, durationText } from "../../shell/format.ts";

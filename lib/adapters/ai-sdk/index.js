@@ -1,6 +1,6 @@
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
-import { KeyedSerialQueue } from "../../tasks/serial.js";
+import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { requiredNameOf } from "../names.js";
 import { givenUser, userResolver } from "../user.js";
 import { follow } from "./follow.js";

@@ -1,7 +1,7 @@
 import { concurrently } from "../concurrently.js";
 import { connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
-import { KeyedSerialQueue } from "../../tasks/serial.js";
+import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { userMetadata, userResolver } from "../user.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";

@@ -1,6 +1,6 @@
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.js";
 import { isObject } from "../json.js";
-import { KeyedSerialQueue } from "../../tasks/serial.js";
+import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
 import { ClearRanges } from "./clear-ranges.js";
 import { checkpointKey, entryOf, valueOf } from "./layout.js";

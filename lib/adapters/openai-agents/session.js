@@ -1,4 +1,4 @@
-import { SerialQueue } from "../../tasks/serial.js";
+import { SerialQueue } from "../../system/tasks/serial.js";
 import { connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredId } from "../names.js";

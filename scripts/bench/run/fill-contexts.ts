@@ -2,10 +2,10 @@ import { FillLeaves } from "./fill-leaves.ts";
 import { payload } from "./requests.ts";
 import { checkAppend } from "../../../src/core/validate.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import { ContextState } from "../../../src/ledger/context-state.ts";
-import { IdSource, type Origin, planEntries } from "../../../src/ledger/plan-entries.ts";
-import type { HeadChange, NewRow, OpenStore, Store } from "../../../src/ledger/store-port.ts";
-import { openSqliteStore } from "../../../src/store/sqlite-store.ts";
+import { ContextState } from "../../../src/record/ledger/context-state.ts";
+import { IdSource, type Origin, planEntries } from "../../../src/record/ledger/plan-entries.ts";
+import type { HeadChange, NewRow, OpenStore, Store } from "../../../src/record/ledger/store-port.ts";
+import { openSqliteStore } from "../../../src/record/store/sqlite-store.ts";
 import { createSystemClock, systemRandom } from "../../../src/system/system-clock.ts";
 
 /** Large commits write each page of an index of scattered ids less often. */

@@ -1,8 +1,8 @@
 import type { Hasher } from "../../../src/core/hasher.ts";
-import { type Commit, type Head, type NewRow, nodeLogId } from "../../../src/ledger/store-port.ts";
-import { leafHash } from "../../../src/proofs/tlog/evidence.ts";
-import { firstGeneration } from "../../../src/proofs/tlog/origin.ts";
-import { headRecord } from "../../../src/proofs/tlog/records.ts";
+import { type Commit, type Head, type NewRow, nodeLogId } from "../../../src/record/ledger/store-port.ts";
+import { leafHash } from "../../../src/core/tlog/evidence.ts";
+import { firstGeneration } from "../../../src/core/tlog/origin.ts";
+import { headRecord } from "../../../src/core/tlog/records.ts";
 
 /** Writes the log of logs of a new ledger along with its contexts, which spares the server a read of each. */
 export class FillLeaves {

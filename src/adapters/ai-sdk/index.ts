@@ -6,7 +6,7 @@
 
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
-import { KeyedSerialQueue } from "../../tasks/serial.ts";
+import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { requiredNameOf } from "../names.ts";
 import { givenUser, type UserId, type UserOption, userResolver } from "../user.ts";
 import type { Chunk } from "./chunks.ts";

@@ -8,7 +8,7 @@ import type { LedgerClient, ListOptions } from "../../client/index.ts";
 import { concurrently } from "../concurrently.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
-import { KeyedSerialQueue } from "../../tasks/serial.ts";
+import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import { userMetadata, type UserOption, userResolver } from "../user.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";

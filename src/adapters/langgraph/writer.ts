@@ -8,7 +8,7 @@ import type { ChannelVersions, Checkpoint, CheckpointMetadata } from "@langchain
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.ts";
 import { isObject } from "../json.ts";
-import { KeyedSerialQueue } from "../../tasks/serial.ts";
+import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import type { ChannelValues, ValueKeys } from "./channel-values.ts";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
 import { ClearRanges } from "./clear-ranges.ts";

@@ -1,5 +1,5 @@
 import type { LedgerClient } from "../../client/index.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import { type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredId } from "../names.ts";

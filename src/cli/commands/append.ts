@@ -3,7 +3,7 @@ import type { EntryReference } from "../../core/causes.ts";
 import { asError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Receipt } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import { readAll } from "../../tasks/read-all.ts";
+import { readAll } from "../../system/tasks/read-all.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
@@ -168,8 +168,8 @@ async function readInto(
   defaultKey: string | undefined,
 ): Promise<{ readonly skipped: number; readonly unlinked: number }> {
   const [{ parseEntryLine }, { asUtf8, readLines }] = await Promise.all([
-    import("../../json-lines/entry-line.ts"),
-    import("../../json-lines/lines.ts"),
+    import("../../core/json-lines/entry-line.ts"),
+    import("../../system/lines.ts"),
   ]);
   let skipped = 0;
   let unlinked = 0;
@@ -218,7 +218,7 @@ async function sendBatch(
     .appendBatch(contextId, entries, { signal, minCopies })
     .catch(async (error: unknown) => {
       const lines = `lines ${batch[0]?.number} to ${batch.at(-1)?.number}`;
-      const { namesRefusedCause } = await import("../../json-lines/line-causes.ts");
+      const { namesRefusedCause } = await import("../../core/json-lines/line-causes.ts");
       const failure = isCallError(error) ? session.readFailure(error) : {};
       const line = batch.find(({ entry }) => namesRefusedCause(entry.causes, failure))?.number;
       const notice = { notice: "batch-refused", lines, line, appendedBefore: appended };

@@ -1,4 +1,4 @@
-import type { VerifyResult } from "../../backup/backup-tools.ts";
+import type { VerifyResult } from "../../record/backup/backup-tools.ts";
 import {
   checkPlace,
   lostLines,
@@ -71,7 +71,7 @@ async function take(io: CliIo, tools: Tools, place: string, options: BackupOptio
   if (withoutKey && options.keyFile !== undefined)
     throw new UsageError("use either --key-file or --without-key");
   const keyFile = withoutKey ? false : options.keyFile;
-  const { openPlace, takeBackup } = await import("../../backup/backup-tools.ts");
+  const { openPlace, takeBackup } = await import("../../record/backup/backup-tools.ts");
   // An address that cannot be used is refused before any other work.
   openPlace(place, io.env);
   const hasher = await tools.loadHasher();
@@ -100,7 +100,7 @@ async function verify(io: CliIo, tools: Tools, place: string, options: BackupOpt
     );
   const trusted = await trustedKeys(options.key, tools);
   const target = offline ? undefined : await loadTarget(io, options);
-  const { openPlace, verifyBackup } = await import("../../backup/backup-tools.ts");
+  const { openPlace, verifyBackup } = await import("../../record/backup/backup-tools.ts");
   const [access, hasher] = [tools.storeAccess(undefined), await tools.loadHasher()];
   const result = await withProgress(io, json, (progress, waiting) =>
     verifyBackup(openPlace(place, io.env, waiting), { trusted, progress }, access, hasher),

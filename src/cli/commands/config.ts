@@ -1,4 +1,4 @@
-import type { Setting } from "../../config.ts";
+import type { Setting } from "../../system/config.ts";
 import { defineCommand, type Grammar } from "../command.ts";
 import { loadSettings, scopeOptions } from "../options.ts";
 import { escapePaths } from "../text.ts";

@@ -1,5 +1,5 @@
 import type { ConversationCountOptions } from "../../client/conversations.ts";
-import { unseenChangesText } from "../../conversations/files/unseen-changes.ts";
+import { unseenChangesText } from "../../readers/files/unseen-changes.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { periodForms } from "../../core/period.ts";
@@ -166,7 +166,7 @@ async function repositoryFilters(
 ): Promise<ConversationCountOptions> {
   if ((project ?? changedFile) === undefined) return {};
   const { localProject, pathsInWorktrees } = await import("../local-project.ts");
-  const { prefixesOfProject } = await import("../../conversations/files/project.ts");
+  const { prefixesOfProject } = await import("../../readers/files/project.ts");
   return {
     changedFile: changedFile && pathsInWorktrees(changedFile),
     prefixes: project === undefined ? undefined : await prefixesOfProject(session, localProject(project)),

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { CopyResult } from "../../copy/copy-ledger.ts";
+import type { CopyResult } from "../../record/copy/copy-ledger.ts";
 import { quote } from "../../core/errors.ts";
 import { isPostgresUrl, parsePostgresUrl, withoutPassword } from "../../core/postgres-url.ts";
 import { defineCommand, type Grammar } from "../command.ts";

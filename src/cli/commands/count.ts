@@ -6,7 +6,7 @@ import {
   unknownSums,
 } from "../../core/counts.ts";
 import { limits } from "../../core/limits.ts";
-import { byteOrderMark, csvRecord } from "../../search/scan/output/csv.ts";
+import { byteOrderMark, csvRecord } from "../../answers/scan/output/csv.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
 import { countUpTo } from "../options.ts";

@@ -3,9 +3,9 @@ import type { ScannedEntry, ScanOptions } from "../../client/scan.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { encodeUtf8, withoutControls } from "../../core/utf8.ts";
-import { filtersForColumns } from "../../search/documents/step-fields.ts";
-import { delimiterNames } from "../../search/scan/output/csv.ts";
-import type { EntryFormat } from "../../search/scan/output/entry-format.ts";
+import { filtersForColumns } from "../../indexes/search/documents/step-fields.ts";
+import { delimiterNames } from "../../answers/scan/output/csv.ts";
+import type { EntryFormat } from "../../answers/scan/output/entry-format.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { Values } from "../grammar.ts";
@@ -116,7 +116,7 @@ export async function printEntries(
 }
 
 async function formatOf({ format, columns = [], delimiter, output = "" }: DumpOptions): Promise<EntryFormat> {
-  const { csvFormat, jsonLinesFormat } = await import("../../search/scan/output/entry-format.ts");
+  const { csvFormat, jsonLinesFormat } = await import("../../answers/scan/output/entry-format.ts");
   const hasCsvOptions = columns.length > 0 || delimiter !== undefined;
   if (format === "jsonl" && hasCsvOptions)
     throw new UsageError("--columns and --delimiter need --format csv");

@@ -1,6 +1,6 @@
 import type { Feedback } from "../../client/feedback.ts";
 import { safeJson } from "../../core/utf8.ts";
-import { ratingText } from "../../feedback/text.ts";
+import { ratingText } from "../../readers/feedback/text.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { entryUnlessContext } from "../entry-or-context.ts";
 import { UsageError } from "../errors.ts";

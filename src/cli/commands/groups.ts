@@ -6,7 +6,7 @@ import type {
   DiscoveryServiceMembersResponse,
   GroupMember,
 } from "../../gen/converge/ledger/v1/discovery_pb.ts";
-import { readAll } from "../../tasks/read-all.ts";
+import { readAll } from "../../system/tasks/read-all.ts";
 import { argumentBytes, type CliIo } from "../cli-io.ts";
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { UsageError } from "../errors.ts";

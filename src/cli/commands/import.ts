@@ -1,5 +1,5 @@
 import { quote } from "../../core/errors.ts";
-import { delimiters } from "../../search/scan/output/csv.ts";
+import { delimiters } from "../../answers/scan/output/csv.ts";
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { CheckedSources } from "../import/check/check-sources.ts";

@@ -4,7 +4,7 @@ import { loadSettings, serverOptions, settingOptions } from "../options.ts";
 import { warnOfPattern } from "../patterns.ts";
 import { logChoice, withSession } from "../session.ts";
 import { escapeText } from "../text.ts";
-import type { LogKeys } from "../../proofs/integrity.ts";
+import type { LogKeys } from "../../record/proofs/integrity.ts";
 
 const grammar = {
   description: "print the verifier keys of a context, or of the node's log of logs, newest first",

@@ -8,7 +8,7 @@ import { OutputError, UsageError } from "../errors.ts";
 import { configOption, type Flags, jsonOption, loadSettings, settingOptions } from "../options.ts";
 import { standardOutput } from "../output.ts";
 import { escapeText } from "../text.ts";
-import type { KeyChange } from "../../proofs/integrity.ts";
+import type { KeyChange } from "../../record/proofs/integrity.ts";
 import type { Tools } from "../tools.ts";
 
 const grammar = {

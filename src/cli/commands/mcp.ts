@@ -34,13 +34,13 @@ export const mcpCommand = defineCommand(grammar, async ({ io, tools }, flags) =>
   const [{ url, timeoutMs, credentials }, { createLedgerClient }, { serveLines }] = await Promise.all([
     loadTarget({ ...io, ...(memory && { memory }) }, flags),
     import("../../client/ledger-client.ts"),
-    import("../../mcp/stdio.ts"),
+    import("../../api/mcp/stdio.ts"),
   ]);
   const { token, fetch } = credentials;
   const client = createLedgerClient({ url, token, fetch, timeoutMs, retryMs: 10_000, onRetry() {} });
   if (io.stdin.isTerminal) await io.stderr.write("waiting for an MCP host on standard input; Ctrl-C ends\n");
   const { localProject, pathsInWorktrees } = await import("../local-project.ts");
-  const { projectPrefix } = await import("../../conversations/files/project.ts");
+  const { projectPrefix } = await import("../../readers/files/project.ts");
   const disk = { projectOf: localProject, pathsInWorktrees };
   const projectPrefixes = Object.keys(agents).map((agent) => projectPrefix(agent, resolve()));
   await serveLines({ client, version: buildInfo.version, disk, projectPrefixes }, io.stdin.bytes(), (line) =>

@@ -1,4 +1,4 @@
-import type { LocalMemory } from "../../mcp/local-memory.ts";
+import type { LocalMemory } from "../../api/mcp/local-memory.ts";
 import type { CliIo, Sink } from "../cli-io.ts";
 import { defineCommand, type Grammar } from "../command.ts";
 import { Ended, interruptedExitCode } from "../errors.ts";

@@ -4,7 +4,7 @@ import { notify, tellWitnessWait } from "../notices.ts";
 import { collect, outputOptions, sequence, serverOptions } from "../options.ts";
 import { writeOutput } from "../output.ts";
 import { withSession } from "../session.ts";
-import type { Place } from "../../conversations/evidence/reading.ts";
+import type { Place } from "../../answers/evidence/reading.ts";
 import { defined } from "../../core/defined.ts";
 import { limits } from "../../core/limits.ts";
 

@@ -1,4 +1,4 @@
-import type { BackupServer } from "../../backup/backup-tools.ts";
+import type { BackupServer } from "../../record/backup/backup-tools.ts";
 import { checkRemovalSource, tellNotice, withProgress, withServer } from "../backups.ts";
 import { defineCommand, type Grammar } from "../command.ts";
 import { loadSettings, serverOptions, settingOptions } from "../options.ts";
@@ -24,7 +24,7 @@ export const removalsCommand = defineCommand(grammar, async ({ io, tools }, addr
   const print = (line: string): Promise<void> => io.stdout.write(line);
   const warn = (problem: string): Promise<void> =>
     tellNotice(io, json, "unreadable", `the list lacks the removals of a damaged part: ${problem}`);
-  const { listRemovals } = await import("../../backup/backup-tools.ts");
+  const { listRemovals } = await import("../../record/backup/backup-tools.ts");
   const hasher = await tools.loadHasher();
   const list = (source: BackupServer | string, passwordFile?: string): Promise<void> =>
     withProgress(io, json, (_, waiting) =>

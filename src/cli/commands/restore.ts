@@ -1,5 +1,5 @@
-import type { RestoreResult } from "../../backup/backup-tools.ts";
-import type { ServerConfig } from "../../config.ts";
+import type { RestoreResult } from "../../record/backup/backup-tools.ts";
+import type { ServerConfig } from "../../system/config.ts";
 import { withoutPassword } from "../../core/postgres-url.ts";
 import {
   checkPlace,
@@ -57,7 +57,7 @@ export const restoreCommand = defineCommand(grammar, async ({ io, tools }, place
   const { data, store, keyFile } = config;
   if (data.includes("://")) throw new UsageError("--data is a directory; name a database with --store");
   const request = { data, store, keyFile, removalsFrom, trusted: await trustedKeys(options.key, tools) };
-  const { openPlace, restoreBackup } = await import("../../backup/backup-tools.ts");
+  const { openPlace, restoreBackup } = await import("../../record/backup/backup-tools.ts");
   const [access, hasher] = [tools.storeAccess(config.storePasswordFile), await tools.loadHasher()];
   const result = await withProgress(io, json, (progress, waiting) =>
     restoreBackup(openPlace(place, io.env, waiting), { ...request, progress }, access, hasher, waiting),

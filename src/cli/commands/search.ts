@@ -4,7 +4,7 @@ import { defined } from "../../core/defined.ts";
 import { causesMetadataName } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { periodForms, timeFieldOfSearch } from "../../core/period.ts";
-import { readableLamport } from "../../json-lines/readable-line.ts";
+import { readableLamport } from "../../core/json-lines/readable-line.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { readText } from "../input.ts";

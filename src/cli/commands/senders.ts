@@ -1,5 +1,5 @@
 import type { Sender, SenderLack } from "../../client/conversations.ts";
-import { lackHeadings } from "../../conversations/senders/lack-headings.ts";
+import { lackHeadings } from "../../answers/senders/lack-headings.ts";
 import { safeJson } from "../../core/utf8.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";

@@ -24,7 +24,7 @@ export const showCommand = serverCommand(grammar, async (session, given) => {
   const { client, io, json, signal } = session;
   const entry = await entryUnlessContext(session, given);
   const transcript = await client.conversation(entry?.contextId ?? given, { signal });
-  const { transcriptText } = await import("../../conversations/transcript-text.ts");
+  const { transcriptText } = await import("../../readers/transcript-text.ts");
   await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
   if (io.stdout.isTerminal && !json && io.memory === undefined)
     await io.stdout.write(`\nIn the console: ${consoleLink(session.url, transcript.id)}\n`);

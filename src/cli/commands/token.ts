@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import { allScopes, parseScopes, scopeText } from "../../access/scopes.ts";
+import { allScopes, parseScopes, scopeText } from "../../record/access/scopes.ts";
 import { asError } from "../../core/errors.ts";
 import { parseQuota, quotaText } from "../../core/quota.ts";
 import { dayMs, durationUnits, parseDuration } from "../../core/time-text.ts";

@@ -11,7 +11,7 @@ import { collect, loadSettings, serverOptions, settingOptions } from "../options
 import { BarLine, countLine } from "../progress.ts";
 import { logChoice, type Session, withSession } from "../session.ts";
 import { countText, damageLine, escapePaths, escapeText, row } from "../text.ts";
-import type { DataLog, DataStep } from "../../proofs/integrity.ts";
+import type { DataLog, DataStep } from "../../record/proofs/integrity.ts";
 
 const grammar = {
   description:

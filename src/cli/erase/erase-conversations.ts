@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { ErasureEvent, ErasureRequest } from "../../conversations/erasure/request.ts";
-import { withoutUserTexts } from "../../conversations/erasure/without-user-text.ts";
+import type { ErasureEvent, ErasureRequest } from "../../answers/erasure/request.ts";
+import { withoutUserTexts } from "../../answers/erasure/without-user-text.ts";
 import { defined } from "../../core/defined.ts";
 import type {
   ErasureOutcome,
@@ -126,8 +126,8 @@ async function* eventsOf(
   } catch (error) {
     if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
   }
-  const { clientErasurePort } = await import("../../conversations/erasure/client-port.ts");
-  const { eraseConversations: erase } = await import("../../conversations/erasure/erase.ts");
+  const { clientErasurePort } = await import("../../answers/erasure/client-port.ts");
+  const { eraseConversations: erase } = await import("../../answers/erasure/erase.ts");
   yield* erase(await clientErasurePort(client, signal), request);
 }
 

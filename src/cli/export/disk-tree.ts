@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync, writeFileSync } from "node:fs";
 import { type Hash, hashBytes, type Hasher, packHashes } from "../../core/hasher.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
-import { frontierRoot } from "../../proofs/merkle/frontier.ts";
+import { frontierRoot } from "../../core/merkle/frontier.ts";
 
 const waitingMax = 4096;
 

@@ -9,7 +9,7 @@ import { sortMetadata } from "../../core/entry.ts";
 import { hex } from "../../core/hex.ts";
 import { decodeUtf8, safeJson, withoutControls } from "../../core/utf8.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import type { HeadRecord } from "../../proofs/tlog/records.ts";
+import type { HeadRecord } from "../../core/tlog/records.ts";
 import { timeText } from "../text.ts";
 
 /** Without the byte-order mark, spreadsheets guess the encoding. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ShapeName } from "../../conversations/formats/import-shape.ts";
+import type { ShapeName } from "../../readers/formats/import-shape.ts";
 
 /** The parts of the hook that differ between coding agents. */
 export interface CodingAgent {

@@ -8,7 +8,7 @@
 import { hash } from "node:crypto";
 import { appendFileSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson } from "../../conversations/formats/values.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import { asObject } from "../../core/json-values.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { idsOf } from "../import/erased/lines.ts";

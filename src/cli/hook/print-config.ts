@@ -1,4 +1,4 @@
-import { tokenVariable } from "../../config.ts";
+import { tokenVariable } from "../../system/config.ts";
 import { hostCommand, quoted } from "../mcp-host-config.ts";
 import { agents, type CodingAgent } from "./agents.ts";
 import { absoluteFolder } from "./excluded.ts";

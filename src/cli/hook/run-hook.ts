@@ -6,9 +6,9 @@
 
 import { resolve } from "node:path";
 import { asObject, firstText } from "../../core/json-values.ts";
-import { parseJson } from "../../conversations/formats/values.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import { memoryDirectory } from "../../system/memory-directory.ts";
-import { readAll } from "../../tasks/read-all.ts";
+import { readAll } from "../../system/tasks/read-all.ts";
 import type { CliIo } from "../cli-io.ts";
 import type { HookOptions } from "../commands/hook.ts";
 import { UsageError } from "../errors.ts";

@@ -5,8 +5,8 @@
  */
 
 import type { LedgerClient } from "../../client/ledger-client.ts";
-import type { ShapeName } from "../../conversations/formats/import-shape.ts";
-import { parseJson } from "../../conversations/formats/values.ts";
+import type { ShapeName } from "../../readers/formats/import-shape.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import { base64 } from "../../core/base64.ts";
 import { hex } from "../../core/hex.ts";
 import { asObject } from "../../core/json-values.ts";

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createZstdDecompress } from "node:zlib";
-import { Fields } from "../../conversations/formats/record-fields.ts";
+import { Fields } from "../../readers/formats/record-fields.ts";
 import { itemsOf } from "../../core/json-scan.ts";
 import { limits } from "../../core/limits.ts";
 import { readJsonRecords } from "../import/read/json-records.ts";

@@ -12,14 +12,14 @@ import { idempotentId } from "../../core/entry-id.ts";
 import { erasedId, erasureKey } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
-import { summaryKey } from "../../conversations/formats/claude/words.ts";
-import { userIn } from "../../conversations/formats/message-of.ts";
-import { toolOutputKey } from "../../conversations/formats/claude/tool-output.ts";
+import { summaryKey } from "../../readers/formats/claude/words.ts";
+import { userIn } from "../../readers/formats/message-of.ts";
+import { toolOutputKey } from "../../readers/formats/claude/tool-output.ts";
 import { PossiblePieces } from "./output-keys.ts";
 import { isCallError } from "../session.ts";
 import { DigestTable } from "./digest-table.ts";
 import { type Compared, fingerprintOf, isConversationEntry, writtenTimeName } from "./fingerprint.ts";
-import type { RecordKind } from "../../conversations/formats/import-shape.ts";
+import type { RecordKind } from "../../readers/formats/import-shape.ts";
 
 export type Reader = Pick<LedgerClient, "get" | "read">;
 

@@ -1,6 +1,6 @@
 import { readFailure } from "../../client/failure.ts";
 import type { Session } from "../session.ts";
-import { isLongId } from "../../conversations/formats/plain/import.ts";
+import { isLongId } from "../../readers/formats/plain/import.ts";
 
 /** Returns the folder `FILE-HASH` below a prefix in which each conversation with a long `id` was stored, by that id. */
 export async function earlierFolders(

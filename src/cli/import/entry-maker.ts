@@ -1,8 +1,8 @@
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { checkAppend, checkContextId } from "../../core/validate.ts";
-import { isLongId } from "../../conversations/formats/plain/import.ts";
-import type { Draft, RecordKind } from "../../conversations/formats/import-shape.ts";
+import { isLongId } from "../../readers/formats/plain/import.ts";
+import type { Draft, RecordKind } from "../../readers/formats/import-shape.ts";
 import type { ImportOptions } from "../commands/import.ts";
 import { isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
 

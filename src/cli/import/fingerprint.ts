@@ -1,9 +1,9 @@
 import { hash } from "node:crypto";
 import { fieldTimeNs } from "../../core/field-time.ts";
-import { compactJson } from "../../json-lines/compact-json.ts";
-import { Fields } from "../../conversations/formats/record-fields.ts";
-import { contentNames, conversationKey, isLongId } from "../../conversations/formats/plain/import.ts";
-import type { RecordKind } from "../../conversations/formats/import-shape.ts";
+import { compactJson } from "../../core/json-lines/compact-json.ts";
+import { Fields } from "../../readers/formats/record-fields.ts";
+import { contentNames, conversationKey, isLongId } from "../../readers/formats/plain/import.ts";
+import type { RecordKind } from "../../readers/formats/import-shape.ts";
 import { withoutFileReferences } from "../resume/file-references.ts";
 import { comparedFormOf } from "./secrets/comparison.ts";
 

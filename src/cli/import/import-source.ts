@@ -32,10 +32,10 @@ import {
   chatsPrefix,
   isConversation,
   isExportedChat,
-} from "../../conversations/formats/plain/import.ts";
-import { openWebUiChatOf } from "../../conversations/formats/plain/open-webui-import.ts";
-import type { Draft } from "../../conversations/formats/import-shape.ts";
-import { Fields } from "../../conversations/formats/record-fields.ts";
+} from "../../readers/formats/plain/import.ts";
+import { openWebUiChatOf } from "../../readers/formats/plain/open-webui-import.ts";
+import type { Draft } from "../../readers/formats/import-shape.ts";
+import { Fields } from "../../readers/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { ImportReport } from "./report.ts";
 import type { RedactingAppender } from "./secrets/redacting-appender.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { outputKey } from "../../conversations/formats/claude/tool-output.ts";
+import { outputKey } from "../../readers/formats/claude/tool-output.ts";
 
 /** The pieces that may come next in a context, by the hashes that their entries would keep after an erasure. */
 export class PossiblePieces {

@@ -4,10 +4,10 @@ import type { ContextIndexes } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import type { Finding } from "./erased/erasure-finder.ts";
 import type { LineFilter } from "./erased/line-filter.ts";
-import { isLongId } from "../../conversations/formats/plain/import.ts";
-import type { RecordKind } from "../../conversations/formats/import-shape.ts";
-import { userIn } from "../../conversations/formats/message-of.ts";
-import { parseJson } from "../../conversations/formats/values.ts";
+import { isLongId } from "../../readers/formats/plain/import.ts";
+import type { RecordKind } from "../../readers/formats/import-shape.ts";
+import { userIn } from "../../readers/formats/message-of.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import { StoredRecords } from "./stored-records.ts";
 

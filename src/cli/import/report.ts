@@ -5,13 +5,13 @@
  * @module
  */
 
-import { frameworkFormatOf } from "../../conversations/formats/formats.ts";
-import type { Draft } from "../../conversations/formats/import-shape.ts";
-import { conversationKey } from "../../conversations/formats/plain/import.ts";
-import { plainFactsOf } from "../../conversations/formats/plain/reader.ts";
-import { frameworkOf } from "../../conversations/formats/recognise.ts";
-import { userIn } from "../../conversations/formats/message-of.ts";
-import type { Fields } from "../../conversations/formats/record-fields.ts";
+import { frameworkFormatOf } from "../../readers/formats/formats.ts";
+import type { Draft } from "../../readers/formats/import-shape.ts";
+import { conversationKey } from "../../readers/formats/plain/import.ts";
+import { plainFactsOf } from "../../readers/formats/plain/reader.ts";
+import { frameworkOf } from "../../readers/formats/recognise.ts";
+import { userIn } from "../../readers/formats/message-of.ts";
+import type { Fields } from "../../readers/formats/record-fields.ts";
 import { quote } from "../../core/errors.ts";
 import { countText } from "../text.ts";
 import type { ImportedEntry } from "./entry-maker.ts";

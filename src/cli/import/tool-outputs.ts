@@ -11,12 +11,8 @@ import { join, sep } from "node:path";
 import { readObject } from "../../adapters/claude-agent/transcript.ts";
 import { encodeName } from "../../adapters/names.ts";
 import { readFailure } from "../../client/failure.ts";
-import {
-  outputKey,
-  type OutputPiece,
-  toolOutputKey,
-} from "../../conversations/formats/claude/tool-output.ts";
-import { objectsIn } from "../../conversations/formats/words.ts";
+import { outputKey, type OutputPiece, toolOutputKey } from "../../readers/formats/claude/tool-output.ts";
+import { objectsIn } from "../../readers/formats/words.ts";
 import { asError } from "../../core/errors.ts";
 import { asObject, firstText, type JsonObject } from "../../core/json-values.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";

@@ -1,6 +1,6 @@
 import { parse } from "node:path";
-import { isTranscriptPath, isTurn } from "../../conversations/formats/claude/import.ts";
-import { Fields } from "../../conversations/formats/record-fields.ts";
+import { isTranscriptPath, isTurn } from "../../readers/formats/claude/import.ts";
+import { Fields } from "../../readers/formats/record-fields.ts";
 import { TranscriptFile } from "../hook/transcript-file.ts";
 import type { Session } from "../session.ts";
 import { hasEntries } from "./is-stored.ts";

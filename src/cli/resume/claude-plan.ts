@@ -5,7 +5,7 @@
  */
 
 import { join, sep } from "node:path";
-import type { OutputPiece } from "../../conversations/formats/claude/tool-output.ts";
+import type { OutputPiece } from "../../readers/formats/claude/tool-output.ts";
 import { firstText } from "../../core/json-values.ts";
 import { partsOf } from "../import/erased/stored-sessions.ts";
 import { type AgentFile, type AgentFolder, transcriptFile } from "./agent-folder.ts";

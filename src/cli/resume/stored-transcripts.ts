@@ -6,12 +6,8 @@
 
 import { encodeName, idOf } from "../../adapters/names.ts";
 import type { LedgerEntry } from "../../client/entry.ts";
-import {
-  isOutputPiece,
-  type OutputPiece,
-  toolOutputKey,
-} from "../../conversations/formats/claude/tool-output.ts";
-import { parseJson } from "../../conversations/formats/values.ts";
+import { isOutputPiece, type OutputPiece, toolOutputKey } from "../../readers/formats/claude/tool-output.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import { isJsonObject, type JsonObject } from "../../core/json-values.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { isCallError, type Session } from "../session.ts";

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
-import { projectNameOf } from "../../conversations/files/paths.ts";
+import { projectNameOf } from "../../readers/files/paths.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { isExcluded } from "../hook/excluded.ts";
 import { TranscriptFile } from "../hook/transcript-file.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { objectsIn } from "../../conversations/formats/words.ts";
+import { objectsIn } from "../../readers/formats/words.ts";
 import { asObject, firstText } from "../../core/json-values.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { type AgentName, agents } from "../hook/agents.ts";

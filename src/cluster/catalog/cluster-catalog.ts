@@ -5,12 +5,12 @@
  * @module
  */
 
-import type { Catalog } from "../../catalog/catalog.ts";
-import { rethrowForClient } from "../../ledger/store-failure.ts";
-import { isBadPage, NoRoomError, type Store } from "../../ledger/store-port.ts";
-import type { CatalogSource } from "../../server/extension.ts";
-import { allJobs, type BackgroundJob, startJob } from "../../tasks/background-job.ts";
-import { orAborted } from "../../tasks/or-aborted.ts";
+import type { Catalog } from "../../indexes/catalog/catalog.ts";
+import { rethrowForClient } from "../../record/ledger/store-failure.ts";
+import { isBadPage, NoRoomError, type Store } from "../../record/ledger/store-port.ts";
+import type { CatalogSource } from "../../api/extension.ts";
+import { allJobs, type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
+import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { type Answer, on } from "../forwarding/cluster-ledger.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
 import { ClusterFeed } from "./cluster-feed.ts";

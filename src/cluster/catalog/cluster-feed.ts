@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { CatalogFeed, FeedPage } from "../../catalog/catalog-parts.ts";
+import type { CatalogFeed, FeedPage } from "../../indexes/catalog/catalog-parts.ts";
 import { asError } from "../../core/errors.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
-import { getDefaults, type LedgerApi } from "../../ledger/ledger-api.ts";
-import type { Store } from "../../ledger/store-port.ts";
+import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
+import type { Store } from "../../record/ledger/store-port.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { canDoWithout } from "../forwarding/cluster-census.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";

@@ -5,9 +5,9 @@
  * @module
  */
 
-import type { ContextPage, GetRequest, LedgerApi } from "../../ledger/ledger-api.ts";
-import type { GetResult } from "../../ledger/reader.ts";
-import type { ListRange } from "../../ledger/store-port.ts";
+import type { ContextPage, GetRequest, LedgerApi } from "../../record/ledger/ledger-api.ts";
+import type { GetResult } from "../../record/ledger/reader.ts";
+import type { ListRange } from "../../record/ledger/store-port.ts";
 import { canDoWithout } from "../forwarding/cluster-census.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { changesAfter } from "../../catalog/store-feed.ts";
+import { changesAfter } from "../../indexes/catalog/store-feed.ts";
 import { erasureKey } from "../../core/erasure.ts";
 import { refused } from "../../core/reasons.ts";
-import { isRemoval } from "../../derived/change-ranges.ts";
-import { orDamaged } from "../../derived/entry-reader.ts";
-import type { IndexSource } from "../../derived/index-parts.ts";
-import { timeSlices } from "../../derived/time-slices.ts";
+import { isRemoval } from "../../indexes/derived/change-ranges.ts";
+import { orDamaged } from "../../indexes/derived/entry-reader.ts";
+import type { IndexSource } from "../../indexes/derived/index-parts.ts";
+import { timeSlices } from "../../indexes/derived/time-slices.ts";
 import { NodeChangesSchema, NodePlaceSchema } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { type ForwardedCall, plain } from "../forwarding/call-codecs.ts";
 import type { SharedLedger } from "../shared-ledger.ts";

@@ -1,4 +1,4 @@
-import type { Store } from "../../ledger/store-port.ts";
+import type { Store } from "../../record/ledger/store-port.ts";
 
 /** The wipe that emptied rows need. Questions do not wait for it, and many erasures share one. */
 export class OwedWipe {

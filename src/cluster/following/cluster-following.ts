@@ -1,12 +1,12 @@
 import { isTombstone } from "../../core/erasure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import type { Holder } from "../../core/shared-pool.ts";
-import type { LedgerApi } from "../../ledger/ledger-api.ts";
-import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../ledger/order/follow-port.ts";
-import { follow } from "../../ledger/order/follow.ts";
-import type { OrderPage } from "../../ledger/order/local-order.ts";
-import { OrderCursors, shortId } from "../../ledger/order/order-cursor.ts";
-import { within } from "../../tasks/within.ts";
+import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../record/ledger/order/follow-port.ts";
+import { follow } from "../../record/ledger/order/follow.ts";
+import type { OrderPage } from "../../record/ledger/order/local-order.ts";
+import { OrderCursors, shortId } from "../../record/ledger/order/order-cursor.ts";
+import { within } from "../../system/tasks/within.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { ClusterWalk } from "./cluster-walk.ts";

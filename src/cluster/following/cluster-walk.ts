@@ -12,9 +12,9 @@ import type {
   FollowRequest,
   OrderWalk,
   WalkStep,
-} from "../../ledger/order/follow-port.ts";
-import { OrderCursors } from "../../ledger/order/order-cursor.ts";
-import { orderReplaced } from "../../ledger/order/store-walk.ts";
+} from "../../record/ledger/order/follow-port.ts";
+import { OrderCursors } from "../../record/ledger/order/order-cursor.ts";
+import { orderReplaced } from "../../record/ledger/order/store-walk.ts";
 import { hasReason } from "../rules/failures.ts";
 import { DeliveredEntries } from "./delivered-entries.ts";
 import { FollowedNode, type NodeLink } from "./followed-node.ts";

@@ -1,5 +1,10 @@
-import type { OrderStart } from "../../ledger/order/local-order.ts";
-import { markNumberMax, type NodeMark, noHashPrefix, shortId } from "../../ledger/order/order-cursor.ts";
+import type { OrderStart } from "../../record/ledger/order/local-order.ts";
+import {
+  markNumberMax,
+  type NodeMark,
+  noHashPrefix,
+  shortId,
+} from "../../record/ledger/order/order-cursor.ts";
 import type { NodeOrder, OrderPlace } from "./node-order.ts";
 
 /** How a follower reaches a node of the roster. */

@@ -6,10 +6,10 @@
 
 import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
-import type { Lag } from "../../ledger/order/follow-port.ts";
-import type { LocalOrder, OrderPage, OrderStart } from "../../ledger/order/local-order.ts";
-import { type OrderMark, shortId } from "../../ledger/order/order-cursor.ts";
-import { fromStoreError, rethrowForClient } from "../../ledger/store-failure.ts";
+import type { Lag } from "../../record/ledger/order/follow-port.ts";
+import type { LocalOrder, OrderPage, OrderStart } from "../../record/ledger/order/local-order.ts";
+import { type OrderMark, shortId } from "../../record/ledger/order/order-cursor.ts";
+import { fromStoreError, rethrowForClient } from "../../record/ledger/store-failure.ts";
 import { type PassedSize, passedSizes } from "./passed-sizes.ts";
 
 /** A position that `start` has accepted, and the contexts that are followed. */

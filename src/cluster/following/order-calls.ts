@@ -14,10 +14,10 @@ import {
   OrderSizesSchema,
   OrderStartSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
-import { entryDamaged } from "../../ledger/data-loss.ts";
-import type { Lag } from "../../ledger/order/follow-port.ts";
-import type { OrderPage, OrderStart } from "../../ledger/order/local-order.ts";
-import type { OrderItem } from "../../ledger/order/order-pages.ts";
+import { entryDamaged } from "../../record/ledger/data-loss.ts";
+import type { Lag } from "../../record/ledger/order/follow-port.ts";
+import type { OrderPage, OrderStart } from "../../record/ledger/order/local-order.ts";
+import type { OrderItem } from "../../record/ledger/order/order-pages.ts";
 import {
   type Codec,
   type ForwardedCall,

@@ -5,8 +5,8 @@
  * @module
  */
 
-import type { LocalOrderParts } from "../../ledger/order/local-order.ts";
-import type { OrderedChange } from "../../ledger/store-port.ts";
+import type { LocalOrderParts } from "../../record/ledger/order/local-order.ts";
+import type { OrderedChange } from "../../record/ledger/store-port.ts";
 
 /** Bounds of a size; `most` is Infinity if the context has no change near the position. */
 export interface PassedSize {

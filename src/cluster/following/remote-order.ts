@@ -1,9 +1,9 @@
-import type { OrderPage } from "../../ledger/order/local-order.ts";
+import type { OrderPage } from "../../record/ledger/order/local-order.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
-import { delay } from "../../tasks/delay.ts";
-import { FairQueue } from "../../tasks/fair-queue.ts";
+import { delay } from "../../system/tasks/delay.ts";
+import { FairQueue } from "../../system/tasks/fair-queue.ts";
 import { type AskedCall, askNode } from "../forwarding/call-codecs.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { hasReason } from "../rules/failures.ts";

@@ -29,15 +29,15 @@ import {
   LoadStepSchema,
   StoredKeysSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
-import type { Appended, Receipt } from "../../ledger/append-unit.ts";
-import { decodeStored } from "../../ledger/data-loss.ts";
-import type { ContextInfo, ContextPage, GetRequest } from "../../ledger/ledger-api.ts";
-import type { GetResult } from "../../ledger/reader.ts";
-import type { ListRange, StoredEntry } from "../../ledger/store-port.ts";
-import { writeAppendAnswer, writeBatchAnswer, writeGetAnswer } from "../../rpc/fast/plain-answers.ts";
-import { type PlainBatch, readAppend, readBatch } from "../../rpc/fast/plain-requests.ts";
-import { appendInput, contextInfoMessage } from "../../rpc/messages.ts";
-import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
+import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
+import { decodeStored } from "../../record/ledger/data-loss.ts";
+import type { ContextInfo, ContextPage, GetRequest } from "../../record/ledger/ledger-api.ts";
+import type { GetResult } from "../../record/ledger/reader.ts";
+import type { ListRange, StoredEntry } from "../../record/ledger/store-port.ts";
+import { writeAppendAnswer, writeBatchAnswer, writeGetAnswer } from "../../api/rpc/fast/plain-answers.ts";
+import { type PlainBatch, readAppend, readBatch } from "../../api/rpc/fast/plain-requests.ts";
+import { appendInput, contextInfoMessage } from "../../api/rpc/messages.ts";
+import type { LoadInput, LoadResult } from "../../record/snapshots/loader.ts";
 import { type Codec, type ForwardedCall, mapped, plain, type Plain } from "./call-codecs.ts";
 
 export interface AppendCall<Inputs> {

@@ -3,16 +3,16 @@ import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { type AppendInput, type CheckedInput, checkInputs, checkContextId } from "../../core/validate.ts";
 import { type Holder, noHolder } from "../../core/shared-pool.ts";
-import type { Appended, Receipt } from "../../ledger/append-unit.ts";
-import type { Durability } from "../../rpc/acknowledged.ts";
-import { ByteBudget } from "../../rpc/byte-budget.ts";
+import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
+import type { Durability } from "../../api/rpc/acknowledged.ts";
+import { ByteBudget } from "../../api/rpc/byte-budget.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { AskedCall } from "./call-codecs.ts";
 import { type AppendCall, forwardedAppend, forwardedBatch } from "./calls.ts";
 import { type CallTerms, type ClusterParts } from "./cluster-parts.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { afterAppend, afterAttempts, beforeAppend, mayAppendAgain } from "./outcomes.ts";
-import type { AppendTerms } from "../../ledger/ledger-api.ts";
+import type { AppendTerms } from "../../record/ledger/ledger-api.ts";
 
 /** How an append came to this node, and how many nodes must have it; 0 means the rule of the cluster. */
 export type WriteTerms = CallTerms & AppendTerms;

@@ -1,7 +1,7 @@
 import { copiesRequired } from "../../core/write-copies.ts";
-import type { ContextPage } from "../../ledger/ledger-api.ts";
-import { checkListLimit } from "../../ledger/request-checks.ts";
-import type { ListRange } from "../../ledger/store-port.ts";
+import type { ContextPage } from "../../record/ledger/ledger-api.ts";
+import { checkListLimit } from "../../record/ledger/request-checks.ts";
+import type { ListRange } from "../../record/ledger/store-port.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { ClusterView, CopyRules } from "../rules/view.ts";

@@ -2,7 +2,7 @@ import {
   ChangedContextsAnswerSchema,
   ChangedContextsRequestSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
-import type { ChangedRange, ChangeReport } from "../../ledger/ledger-api.ts";
+import type { ChangedRange, ChangeReport } from "../../record/ledger/ledger-api.ts";
 import { askNode, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 

@@ -5,13 +5,13 @@
  * @module
  */
 
-import type { ConsumerRange, ConsumerTable } from "../../consumers/consumer-table.ts";
+import type { ConsumerRange, ConsumerTable } from "../../record/consumers/consumer-table.ts";
 import type { ConsumerChange, ConsumerRow } from "../../core/consumer.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { refused } from "../../core/reasons.ts";
 import { promisesRequired, type WriteCopies } from "../../core/write-copies.ts";
 import { ConsumerRangeSchema, ConsumerRowsSchema } from "../../gen/converge/peer/v1/forward_pb.ts";
-import { type BackgroundJob, startJob } from "../../tasks/background-job.ts";
+import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { othersAlive } from "../rules/view.ts";
 import { askNode, type Codec, type ForwardedCall, mapped, plain } from "./call-codecs.ts";

@@ -13,9 +13,9 @@ import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import { checkContextId } from "../../core/validate.ts";
-import type { VerifyStep } from "../../proofs/integrity.ts";
-import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
-import type { SnapshotPart } from "../../snapshots/snapshots.ts";
+import type { VerifyStep } from "../../record/proofs/integrity.ts";
+import type { LoadInput, LoadResult } from "../../record/snapshots/loader.ts";
+import type { SnapshotPart } from "../../record/snapshots/snapshots.ts";
 
 /** What goes through a whole copy of a context: on this node if it keeps the context, else streamed from one that does. */
 export class ClusterCopies {

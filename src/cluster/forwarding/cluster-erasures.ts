@@ -16,16 +16,16 @@ import {
   type Erasures,
   nothingToErase,
   type Recorded,
-} from "../../erasure/erasures.ts";
+} from "../../record/erasure/erasures.ts";
 import { EraseResponseSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import {
   ErasedAnswerSchema,
   ErasedRequestSchema,
   RecordErasureSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
-import { rethrowForClient } from "../../ledger/store-failure.ts";
-import { eraseMessage } from "../../rpc/erasure-service.ts";
-import { within } from "../../tasks/within.ts";
+import { rethrowForClient } from "../../record/ledger/store-failure.ts";
+import { eraseMessage } from "../../api/rpc/erasure-service.ts";
+import { within } from "../../system/tasks/within.ts";
 import type { ClusterCatalog } from "../catalog/cluster-catalog.ts";
 import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";

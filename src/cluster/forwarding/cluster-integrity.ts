@@ -15,7 +15,7 @@ import {
   type TileRequest,
   TileRequestSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
 import type {
   Consistency,
   ContextEvidence,
@@ -31,9 +31,9 @@ import type {
   Tile,
   TreeHead,
   VerifyStep,
-} from "../../proofs/integrity.ts";
-import { createIntegrityService } from "../../rpc/integrity-service.ts";
-import { inclusionMessage } from "../../rpc/messages.ts";
+} from "../../record/proofs/integrity.ts";
+import { createIntegrityService } from "../../api/rpc/integrity-service.ts";
+import { inclusionMessage } from "../../api/rpc/messages.ts";
 
 /**
  * What can be proven, by a node that keeps the context: a node signs only what it has. The log of logs is each node's own.

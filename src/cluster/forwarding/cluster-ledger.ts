@@ -6,7 +6,7 @@
 
 import type { Holder } from "../../core/shared-pool.ts";
 import { compareCodePoints } from "../../core/entry.ts";
-import { longestCopies } from "../../ledger/recent-lists.ts";
+import { longestCopies } from "../../record/ledger/recent-lists.ts";
 import type { PeerRequest } from "../peers/messages.ts";
 import type { ForwardedCall } from "./call-codecs.ts";
 import {
@@ -44,7 +44,7 @@ import { limits } from "../../core/limits.ts";
 import { asLedgerError, refused } from "../../core/reasons.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { AppendInput } from "../../core/validate.ts";
-import type { Appended, Receipt } from "../../ledger/append-unit.ts";
+import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
 import type {
   AppendTerms,
   ChangedRange,
@@ -56,16 +56,16 @@ import type {
   RecentPage,
   Watching,
   WatchRequest,
-} from "../../ledger/ledger-api.ts";
-import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../ledger/order/follow-port.ts";
-import type { GetResult } from "../../ledger/reader.ts";
-import { checkListRange } from "../../ledger/request-checks.ts";
-import type { LastChangedRange, ListRange, StoredEntry } from "../../ledger/store-port.ts";
-import type { WatchSink } from "../../ledger/watcher.ts";
-import type { Inclusion, Integrity } from "../../proofs/integrity.ts";
-import type { LoadInput, LoadResult } from "../../snapshots/loader.ts";
-import type { SnapshotPart } from "../../snapshots/snapshots.ts";
-import type { Turns } from "../../tasks/turns.ts";
+} from "../../record/ledger/ledger-api.ts";
+import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../record/ledger/order/follow-port.ts";
+import type { GetResult } from "../../record/ledger/reader.ts";
+import { checkListRange } from "../../record/ledger/request-checks.ts";
+import type { LastChangedRange, ListRange, StoredEntry } from "../../record/ledger/store-port.ts";
+import type { WatchSink } from "../../record/ledger/watcher.ts";
+import type { Inclusion, Integrity } from "../../record/proofs/integrity.ts";
+import type { LoadInput, LoadResult } from "../../record/snapshots/loader.ts";
+import type { SnapshotPart } from "../../record/snapshots/snapshots.ts";
+import type { Turns } from "../../system/tasks/turns.ts";
 import { type StreamRequest, StreamRequestSchema } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { fromBinary } from "@bufbuild/protobuf";
 

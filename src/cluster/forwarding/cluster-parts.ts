@@ -4,8 +4,8 @@ import type { ClusterView } from "../rules/view.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
 import type { Holder } from "../../core/shared-pool.ts";
-import type { ChangeFeed, LedgerApi, StoredKeys } from "../../ledger/ledger-api.ts";
-import type { LocalOrder } from "../../ledger/order/local-order.ts";
+import type { ChangeFeed, LedgerApi, StoredKeys } from "../../record/ledger/ledger-api.ts";
+import type { LocalOrder } from "../../record/ledger/order/local-order.ts";
 
 /** What it takes to answer for a whole cluster. What may restart is read again for each step: it throws UNAVAILABLE meanwhile. */
 export interface ClusterParts {

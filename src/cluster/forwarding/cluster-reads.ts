@@ -11,11 +11,11 @@ import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { checkContextId, checkKeyFilter } from "../../core/validate.ts";
 import { type Window, windowsFromEnd } from "../../core/windows-from-end.ts";
-import { fitting } from "../../ledger/answer-pages.ts";
-import type { ContextInfo, GetRequest } from "../../ledger/ledger-api.ts";
-import { answerTooLarge, type GetResult } from "../../ledger/reader.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
-import type { Inclusion } from "../../proofs/integrity.ts";
+import { fitting } from "../../record/ledger/answer-pages.ts";
+import type { ContextInfo, GetRequest } from "../../record/ledger/ledger-api.ts";
+import { answerTooLarge, type GetResult } from "../../record/ledger/reader.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import type { Inclusion } from "../../record/proofs/integrity.ts";
 
 /** One question about a context. */
 export interface Reading<Input, Output> {

@@ -3,10 +3,10 @@ import {
   ListRecentContextsRequestSchema,
   ListRecentContextsResponseSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
-import type { RecentPage } from "../../ledger/ledger-api.ts";
-import { checkRecentRange, mergeRecent } from "../../ledger/recent-lists.ts";
-import type { LastChangedRange } from "../../ledger/store-port.ts";
-import { contextInfoMessage } from "../../rpc/messages.ts";
+import type { RecentPage } from "../../record/ledger/ledger-api.ts";
+import { checkRecentRange, mergeRecent } from "../../record/ledger/recent-lists.ts";
+import type { LastChangedRange } from "../../record/ledger/store-port.ts";
+import { contextInfoMessage } from "../../api/rpc/messages.ts";
 import { type ForwardedCall, mapped } from "./call-codecs.ts";
 import { contextInfo } from "./calls.ts";
 import { pagesOfAll } from "./cluster-census.ts";

@@ -11,12 +11,12 @@ import type { Hasher } from "../../core/hasher.ts";
 import { asLedgerError, refused } from "../../core/reasons.ts";
 import { checkContextId, checkKeyFilter } from "../../core/validate.ts";
 import type { Share } from "../../core/shared-pool.ts";
-import type { Watching, WatchRequest } from "../../ledger/ledger-api.ts";
-import { checkHeartbeat } from "../../ledger/request-checks.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
-import { Span } from "../../ledger/tail.ts";
-import type { WatchSink } from "../../ledger/watcher.ts";
-import { withProofs } from "../../proofs/watch-proofs.ts";
+import type { Watching, WatchRequest } from "../../record/ledger/ledger-api.ts";
+import { checkHeartbeat } from "../../record/ledger/request-checks.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import { Span } from "../../record/ledger/tail.ts";
+import type { WatchSink } from "../../record/ledger/watcher.ts";
+import { withProofs } from "../../record/proofs/watch-proofs.ts";
 
 /** Watches: of this node's copy if it has one, else of another node's. */
 export class ClusterWatches {

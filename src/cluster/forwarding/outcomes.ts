@@ -11,7 +11,7 @@ import type { ClusterView } from "../rules/view.ts";
 import { retryWait } from "../../core/backoff.ts";
 import { type ErrorFacts, LedgerError, quote } from "../../core/errors.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** Reasons of errors that are only given before anything is written: the same append may be sent again. */
 const nothingWritten: ReadonlySet<string> = new Set([

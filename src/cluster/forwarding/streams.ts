@@ -17,14 +17,14 @@ import {
   WatchMessageSchema,
   WatchOpenSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
-import type { Watching, WatchRequest } from "../../ledger/ledger-api.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
-import type { WatchSink } from "../../ledger/watcher.ts";
-import type { VerifyStep } from "../../proofs/integrity.ts";
-import { Backlog, streamed } from "../../rpc/bell.ts";
-import { verifyMessage } from "../../rpc/integrity-service.ts";
-import { entryBytes, snapshotMessage } from "../../rpc/messages.ts";
-import type { SnapshotPart } from "../../snapshots/snapshots.ts";
+import type { Watching, WatchRequest } from "../../record/ledger/ledger-api.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import type { WatchSink } from "../../record/ledger/watcher.ts";
+import type { VerifyStep } from "../../record/proofs/integrity.ts";
+import { Backlog, streamed } from "../../api/rpc/bell.ts";
+import { verifyMessage } from "../../api/rpc/integrity-service.ts";
+import { entryBytes, snapshotMessage } from "../../api/rpc/messages.ts";
+import type { SnapshotPart } from "../../record/snapshots/snapshots.ts";
 
 /** Streams go to a node that serves them itself. `body` is as the method defines. */
 export function encodeStreamRequest(method: string, body: Uint8Array): Uint8Array {

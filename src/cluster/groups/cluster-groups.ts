@@ -1,5 +1,5 @@
-import { orAborted } from "../../tasks/or-aborted.ts";
-import { within } from "../../tasks/within.ts";
+import { orAborted } from "../../system/tasks/or-aborted.ts";
+import { within } from "../../system/tasks/within.ts";
 import { groupItem, groupOpen } from "../peers/group-news.ts";
 import { askHome, type GroupHomes, type GroupTiming, groupTiming } from "./group-answers.ts";
 import { GroupHost } from "./group-host.ts";
@@ -19,9 +19,15 @@ import type { RosterMember } from "../store/tables.ts";
 import { retryWait } from "../../core/backoff.ts";
 import { asError, type LedgerError } from "../../core/errors.ts";
 import type { Clock } from "../../core/ports.ts";
-import type { GroupJoin, Groups, GroupSeat, GroupServer, GroupView } from "../../groups/groups-port.ts";
-import type { GroupMember, GroupMessage, GroupSink } from "../../groups/groups.ts";
-import { throwReason } from "../../rpc/shutdown.ts";
+import type {
+  GroupJoin,
+  Groups,
+  GroupSeat,
+  GroupServer,
+  GroupView,
+} from "../../record/groups/groups-port.ts";
+import type { GroupMember, GroupMessage, GroupSink } from "../../record/groups/groups.ts";
+import { throwReason } from "../../api/rpc/shutdown.ts";
 
 type GroupCall = "announce" | "broadcast" | "group" | "watchers";
 

@@ -1,11 +1,11 @@
-import { singleFlight } from "../../tasks/serial.ts";
+import { singleFlight } from "../../system/tasks/serial.ts";
 import type { PeerAnswer } from "../peers/messages.ts";
 import type { GroupHomes } from "./group-answers.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { GroupHome, notGroupHome, sessionOver } from "../rules/group-home.ts";
 import type { AnnounceRefusal, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
-import type { GroupMember, GroupMessage } from "../../groups/groups.ts";
-import { releaseOnAbort } from "../../tasks/release-on-abort.ts";
+import type { GroupMember, GroupMessage } from "../../record/groups/groups.ts";
+import { releaseOnAbort } from "../../system/tasks/release-on-abort.ts";
 
 /** Groups that are looked at between two turns of the event loop. */
 const checkedAtOnce = 256;

@@ -5,7 +5,7 @@ import type { GroupSeats } from "../rules/group-seats.ts";
 import type { AnnounceItem, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
 import { retryWait } from "../../core/backoff.ts";
 import { limits } from "../../core/limits.ts";
-import { delayUnlessAborted } from "../../tasks/delay.ts";
+import { delayUnlessAborted } from "../../system/tasks/delay.ts";
 
 interface GroupLinkParts extends Pick<GroupHomes, "clock" | "random" | "timing"> {
   /** The node that keeps the groups. */

@@ -2,7 +2,7 @@ import { lookup as systemLookup } from "node:dns/promises";
 import { isIPv4, isIPv6 } from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
 import { createSystemClock } from "../../system/system-clock.ts";
-import { within } from "../../tasks/within.ts";
+import { within } from "../../system/tasks/within.ts";
 import { type Endpoint, normalAddress, sameEndpoint } from "../swim/endpoint.ts";
 import { assert } from "../../core/assert.ts";
 import { asError, errorCode, LedgerError, quote, systemErrorText } from "../../core/errors.ts";

@@ -5,7 +5,7 @@ import { passed, type PlacedRun, type Run, type RunClaim, type RunVerdict } from
 import { asError, LedgerError } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** How this node asks others; there is none while its part in the cluster restarts. */
 export interface AdmissionWays {

@@ -18,13 +18,13 @@ import { GossipNode, type GossipNodeOptions } from "./gossip-node.ts";
 import { HandOver } from "./hand-over.ts";
 import { isOwnPlace } from "./seeds.ts";
 import type { RunFile } from "../peers/run-file.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import { refusals } from "../swim/wire/messages.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
-import { repeatedly } from "../../server/repeatedly.ts";
-import type { RunningChild } from "../../supervisor/spec.ts";
+import { repeatedly } from "../../system/repeatedly.ts";
+import type { RunningChild } from "../../system/supervisor/spec.ts";
 
 export interface GossipClusterOptions extends Pick<
   GossipNodeOptions,

@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { asError, LedgerError } from "../../core/errors.ts";
 import { assert } from "../../core/assert.ts";
 import { createSystemClock } from "../../system/system-clock.ts";
-import { within } from "../../tasks/within.ts";
+import { within } from "../../system/tasks/within.ts";
 import { GossipCounts } from "./cluster.ts";
 import { isHere, type JoinOutcome } from "./member.ts";
 import type { PeerAddress } from "../../core/peer-address.ts";

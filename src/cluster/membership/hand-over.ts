@@ -2,7 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { isHere, type Member } from "./member.ts";
 import type { GossipClusterOptions } from "./gossip-cluster.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 type HandOverOptions = Pick<
   GossipClusterOptions,

@@ -14,8 +14,8 @@ import type { KeyReport, KeyRequest } from "./member.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { KeyHolder } from "./key-holder.ts";
 import { createSystemClock } from "../../system/system-clock.ts";
-import { orAborted } from "../../tasks/or-aborted.ts";
-import { within } from "../../tasks/within.ts";
+import { orAborted } from "../../system/tasks/or-aborted.ts";
+import { within } from "../../system/tasks/within.ts";
 
 interface KeyRoundsParts {
   readonly selfName: string;

@@ -20,10 +20,10 @@ import {
   WatchMembersResponseSchema,
   WriteCopies as CopiesNumber,
 } from "../../gen/converge/ledger/v1/membership_pb.ts";
-import { memberStateNumber } from "../../groups/discovery-service.ts";
-import { checkHeartbeat } from "../../ledger/request-checks.ts";
-import { Bell, streamed } from "../../rpc/bell.ts";
-import { releaseOnAbort } from "../../tasks/release-on-abort.ts";
+import { memberStateNumber } from "../../api/rpc/discovery-service.ts";
+import { checkHeartbeat } from "../../record/ledger/request-checks.ts";
+import { Bell, streamed } from "../../api/rpc/bell.ts";
+import { releaseOnAbort } from "../../system/tasks/release-on-abort.ts";
 import { keyLengths } from "../swim/wire/keyring.ts";
 
 /** converge.ledger.v1.MembershipService over a cluster; errors are LedgerErrors. Watches end when `draining` fires. */

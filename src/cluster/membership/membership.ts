@@ -1,15 +1,15 @@
 import { refused } from "../../core/reasons.ts";
 import { resolve } from "node:path";
-import { ConfigError, formatHostPort, type HostPort } from "../../config.ts";
+import { ConfigError, formatHostPort, type HostPort } from "../../system/config.ts";
 import { asError } from "../../core/errors.ts";
-import { rethrowForClient } from "../../ledger/store-failure.ts";
+import { rethrowForClient } from "../../record/ledger/store-failure.ts";
 import type { JoinOutcome, Member, MemberTags } from "./member.ts";
 import { peerProtocol } from "../peers/hello.ts";
 import { KeyHolder } from "./key-holder.ts";
 import { RunFile } from "../peers/run-file.ts";
 import type { Cluster } from "./cluster.ts";
 import { GossipCluster, type LocalMember } from "./gossip-cluster.ts";
-import type { ServerInside } from "../../server/extension.ts";
+import type { ServerInside } from "../../api/extension.ts";
 import type { ClusterNode } from "../cluster-node.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
 

@@ -13,8 +13,8 @@ import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
 import { utf8Length } from "../../core/utf8.ts";
-import type { Committer } from "../../ledger/committer.ts";
-import { fromStoreError } from "../../ledger/store-failure.ts";
+import type { Committer } from "../../record/ledger/committer.ts";
+import { fromStoreError } from "../../record/ledger/store-failure.ts";
 
 /** What gossip has to say. */
 export interface RosterUpdate {

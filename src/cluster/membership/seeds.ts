@@ -8,7 +8,7 @@ import { type Endpoint, sameEndpoint } from "../swim/endpoint.ts";
 import type { Effect } from "../swim/machine.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { formatEndpoint, type Lookup, parseIp, resolveEndpoints } from "./addresses.ts";
-import { orAborted } from "../../tasks/or-aborted.ts";
+import { orAborted } from "../../system/tasks/or-aborted.ts";
 
 /** How patient a node is with its seeds. */
 export const seedPace = {

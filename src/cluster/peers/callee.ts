@@ -20,8 +20,8 @@ import {
 import { type Allowance, countOutcome, type Shared } from "./shared.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { fromStoreError } from "../../ledger/store-failure.ts";
-import { StoreError } from "../../ledger/store-port.ts";
+import { fromStoreError } from "../../record/ledger/store-failure.ts";
+import { StoreError } from "../../record/ledger/store-port.ts";
 
 export interface CalleeOptions {
   readonly connection: Connection;

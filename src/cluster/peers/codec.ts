@@ -3,7 +3,7 @@ import { refused } from "../../core/reasons.ts";
 import { codeNumbers, type ErrorFacts, LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
-import { codeNames } from "../../rpc/connect-error.ts";
+import { codeNames } from "../../api/rpc/connect-error.ts";
 import type { PeerStreamKind } from "./peers.ts";
 import { messages, type PeerAnswer, type PeerCallKind, type PeerRequest } from "./messages.ts";
 import { convert, decode, double, encode, field, message, optional, text, uint } from "./wire.ts";

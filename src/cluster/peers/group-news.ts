@@ -1,5 +1,5 @@
 import { limits } from "../../core/limits.ts";
-import type { GroupChange } from "../../groups/groups.ts";
+import type { GroupChange } from "../../record/groups/groups.ts";
 import type { GroupNews } from "../rules/peer-messages.ts";
 import { contextId, groupMessage, member, memberId, members, nothing, number } from "./messages.ts";
 import { convert, field, list, message, optional } from "./wire.ts";

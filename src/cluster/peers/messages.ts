@@ -12,7 +12,7 @@ import { hex, unhex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { checkContextId } from "../../core/validate.ts";
-import type { GroupMember, GroupMessage } from "../../groups/groups.ts";
+import type { GroupMember, GroupMessage } from "../../record/groups/groups.ts";
 import type {
   AnnounceRefusal,
   AnnounceRequest,

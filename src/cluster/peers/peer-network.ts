@@ -4,7 +4,7 @@ import { assert } from "../../core/assert.ts";
 import { limits } from "../../core/limits.ts";
 import type { Log } from "../../core/log.ts";
 import { parsePeerAddress } from "../../core/peer-address.ts";
-import { within } from "../../tasks/within.ts";
+import { within } from "../../system/tasks/within.ts";
 import { peerProtocol, type VersionRange } from "./hello.ts";
 import type { PlacedRun } from "../rules/runs.ts";
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "./messages.ts";

@@ -5,7 +5,7 @@ import { asError, errorCode } from "../../core/errors.ts";
 import { assert } from "../../core/assert.ts";
 import { limits } from "../../core/limits.ts";
 import { replaceDurably, writeDurably } from "../../system/replace-file.ts";
-import { singleFlight } from "../../tasks/serial.ts";
+import { singleFlight } from "../../system/tasks/serial.ts";
 import type { MemberTags } from "../membership/member.ts";
 import { type Lineage, type PlacedRun, type Run, RunRegister } from "../rules/runs.ts";
 import { runBytes } from "./messages.ts";

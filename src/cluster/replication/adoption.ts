@@ -11,8 +11,8 @@ import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
-import { frontierRoot } from "../../proofs/merkle/frontier.ts";
-import { delay } from "../../tasks/delay.ts";
+import { frontierRoot } from "../../core/merkle/frontier.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /**
  * Takes the history of another node: finds where it parts from this node's, archives what is beyond, and pulls the rest,

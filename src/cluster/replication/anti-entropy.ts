@@ -1,7 +1,7 @@
 import type { DigestEntry, PeerAnswer, PeerRequest } from "../peers/messages.ts";
 import { othersAlive } from "../rules/view.ts";
 import { logFailure, pageMax, type ReplicationInside, type ReplicationParts } from "./parts.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import type { Digested } from "./context-replica.ts";
 import { bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
 import { isHeld } from "../rules/terms.ts";

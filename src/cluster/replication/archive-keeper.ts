@@ -10,7 +10,7 @@ import {
   RetriedWork,
   type RetryBounds,
 } from "./parts.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import { notHome } from "./refusals.ts";
 import type { Replicas } from "./replicas.ts";
 import type { Replication } from "./replication.ts";
@@ -21,7 +21,7 @@ import { decodeEntry } from "../../core/entry-wire.ts";
 import { entryOf } from "../../core/erasure.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { limits } from "../../core/limits.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
 
 export interface ArchiveKeeperParts extends Omit<ReplicationInside, "locations" | "counts"> {
   readonly routing: Pick<Replication, "lead" | "holdersOf" | "relocate">;

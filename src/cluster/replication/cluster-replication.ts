@@ -20,9 +20,9 @@ import { patternHint } from "../../core/context-pattern.ts";
 import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
-import { memberStateNumber } from "../../groups/discovery-service.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
-import type { ListRange } from "../../ledger/store-port.ts";
+import { memberStateNumber } from "../../api/rpc/discovery-service.ts";
+import type { Ledger } from "../../record/ledger/ledger.ts";
+import type { ListRange } from "../../record/ledger/store-port.ts";
 
 /** How long one holder may take to say what it has. */
 const askMs = 2000;

@@ -19,13 +19,13 @@ import {
   type Holder,
 } from "../../gen/converge/ledger/v1/cluster_pb.ts";
 import { MembershipService } from "../../gen/converge/ledger/v1/membership_pb.ts";
-import { checkListLimit, checkListRange } from "../../ledger/request-checks.ts";
-import type { ListRange } from "../../ledger/store-port.ts";
-import { type Served, served } from "../../rpc/router.ts";
+import { checkListLimit, checkListRange } from "../../record/ledger/request-checks.ts";
+import type { ListRange } from "../../record/ledger/store-port.ts";
+import { type Served, served } from "../../api/rpc/router.ts";
 import type { ServiceImpl } from "@connectrpc/connect";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { passOf } from "../../rpc/guard.ts";
-import { listReadable } from "../../access/readable-list.ts";
+import { passOf } from "../../api/rpc/guard.ts";
+import { listReadable } from "../../record/access/readable-list.ts";
 
 /** converge.ledger.v1.ClusterService over a view of the copies; errors are LedgerErrors. */
 export function createClusterService(view: ReplicationView): ServiceImpl<typeof ClusterService> {

@@ -9,8 +9,8 @@ import type { HolderChange } from "../rules/holder-change.ts";
 import type { Lead } from "../rules/lead.ts";
 import { isHeld, sameHolders } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
 
 /** What the sums of anti-entropy have of a context. */
 export interface Digested {

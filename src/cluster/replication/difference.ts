@@ -7,7 +7,7 @@
 
 import { refused } from "../../core/reasons.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
-import { rangeDiff } from "../../proofs/merkle/range-diff.ts";
+import { rangeDiff } from "../../core/merkle/range-diff.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import type { Position } from "../rules/peer-messages.ts";

@@ -2,13 +2,13 @@ import type { PeerRequest } from "../peers/messages.ts";
 import { compareEpochs, type Epoch, laterEpoch, sameEpoch } from "../rules/epoch.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
 import { adopt, cut } from "./adoption.ts";
 import { Leader, type LeaderUses } from "./leader.ts";
 import { LocalCopy } from "./local-copy.ts";
 import type { ReplicationCounts } from "./open-contexts.ts";
 import { askHolding, type ReplicationParts } from "./parts.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import type {
   AdoptRequest,
   Holding,

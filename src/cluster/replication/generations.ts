@@ -1,8 +1,8 @@
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { LedgerInside } from "../../ledger/ledger.ts";
-import type { SignedHead } from "../../ledger/store-port.ts";
-import { emptyRoot } from "../../proofs/merkle/tree-profile.ts";
-import { firstGeneration } from "../../proofs/tlog/origin.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { LedgerInside } from "../../record/ledger/ledger.ts";
+import type { SignedHead } from "../../record/ledger/store-port.ts";
+import { emptyRoot } from "../../core/merkle/tree-profile.ts";
+import { firstGeneration } from "../../core/tlog/origin.ts";
 
 /**
  * Takes entries out of a context, all of it if `after` is undefined, so that nobody is told two histories under one origin: if

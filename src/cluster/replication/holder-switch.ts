@@ -9,7 +9,7 @@ import type { HolderChange } from "../rules/holder-change.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { Position } from "../rules/peer-messages.ts";
 import { nextEpoch } from "../rules/takeover.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** Copies that a newcomer makes of a context that grows. */
 const copiesMax = 8;

@@ -8,13 +8,13 @@ import { type Frontier, packHashes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
-import { isFromDamage } from "../../damage/verification-page.ts";
-import { judgeRows } from "../../damage/verification-rows.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { LedgerInside } from "../../ledger/ledger.ts";
-import { fromStoreError, headMoved, rethrowForClient } from "../../ledger/store-failure.ts";
-import type { CommitExtras, Head, NewRow, Store, StoredEntry } from "../../ledger/store-port.ts";
-import { publish, type StagedEntry, Staging } from "../../snapshots/staging.ts";
+import { isFromDamage } from "../../record/damage/verification-page.ts";
+import { judgeRows } from "../../record/damage/verification-rows.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { LedgerInside } from "../../record/ledger/ledger.ts";
+import { fromStoreError, headMoved, rethrowForClient } from "../../record/ledger/store-failure.ts";
+import type { CommitExtras, Head, NewRow, Store, StoredEntry } from "../../record/ledger/store-port.ts";
+import { publish, type StagedEntry, Staging } from "../../record/snapshots/staging.ts";
 
 /** Resolves as a question to the store does. Rejects with what a client is told of its failures. */
 export async function asked<Answer>(ask: () => Promise<Answer>): Promise<Answer> {

@@ -11,7 +11,7 @@ import type { Position } from "../rules/peer-messages.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { copiesRequired, promisesRequired } from "../../core/write-copies.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
 
 export interface LeaderUses {
   readonly pipeTo: (nodeId: string) => PeerPipe;

@@ -1,6 +1,6 @@
 import { packedHashes } from "./incoming-rows.ts";
 import { type ReplicationParts, replicationTiming } from "./parts.ts";
-import { SerialQueue } from "../../tasks/serial.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import { deposed } from "./refusals.ts";
 import { type SharedContext, sharedOf } from "./shared-context.ts";
 import { type Epoch, noEpoch, sameEpoch } from "../rules/epoch.ts";
@@ -8,9 +8,9 @@ import type { Holding, Position } from "../rules/peer-messages.ts";
 import { type HolderView, isHeld, type Terms, termsOf } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
 import type { Frontier } from "../../core/hasher.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
-import { frontierRoot } from "../../proofs/merkle/frontier.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import { frontierRoot } from "../../core/merkle/frontier.ts";
 
 const nothing = new Uint8Array();
 const noTerms: Terms = { holders: [], promised: noEpoch, accepted: noEpoch, committed: 0, leaving: false };

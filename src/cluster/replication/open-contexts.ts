@@ -2,7 +2,7 @@ import { addCount } from "../../core/add-count.ts";
 import type { Replicas } from "./replicas.ts";
 import type { Replica } from "../store/tables.ts";
 import { limits } from "../../core/limits.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
 import type { ContextReplica } from "./context-replica.ts";
 
 /** Contexts looked at, at most, to find some that can be forgotten. */

@@ -6,7 +6,7 @@ import { deposed, notHome, tooFewHolders, unheard } from "./refusals.ts";
 import { bestCandidate, type Candidate, PromiseCount } from "../rules/takeover.ts";
 import { hasBegun, sameHolders, type Terms } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** Changes of holders that one round follows. */
 const changesMax = 4;

@@ -10,7 +10,7 @@ import { compareHistories } from "../rules/takeover.ts";
 import { hasBegun, type Terms } from "../rules/terms.ts";
 import { type ClusterView, homeOf, stayingNodes } from "../rules/view.ts";
 import { inLanes } from "../../system/in-lanes.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 export const rebalancerTiming = {
   /** After a change of the cluster, so that a restart is not one. */

@@ -17,7 +17,7 @@ import {
   type RetryBounds,
 } from "./parts.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** How soon what could not be repaired is tried again, and what repair leaves to clients. */
 export interface RepairTiming extends RetryBounds {

@@ -25,15 +25,20 @@ import {
   type RawPage,
   readRawPage,
   unlessDamage,
-} from "../../damage/verification-page.ts";
-import { judgeRows, type Verdict } from "../../damage/verification-rows.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import { entryDamaged } from "../../ledger/data-loss.ts";
-import type { LedgerInside } from "../../ledger/ledger.ts";
-import { fromStoreError } from "../../ledger/store-failure.ts";
-import { type CommitExtras, type NewRow, nodeLogId, type StoredEntry } from "../../ledger/store-port.ts";
-import { subtreeWidth } from "../../proofs/completed-subtrees.ts";
-import { emptyFrontier } from "../../proofs/merkle/frontier.ts";
+} from "../../record/damage/verification-page.ts";
+import { judgeRows, type Verdict } from "../../record/damage/verification-rows.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import { entryDamaged } from "../../record/ledger/data-loss.ts";
+import type { LedgerInside } from "../../record/ledger/ledger.ts";
+import { fromStoreError } from "../../record/ledger/store-failure.ts";
+import {
+  type CommitExtras,
+  type NewRow,
+  nodeLogId,
+  type StoredEntry,
+} from "../../record/ledger/store-port.ts";
+import { subtreeWidth } from "../../record/proofs/completed-subtrees.ts";
+import { emptyFrontier } from "../../core/merkle/frontier.ts";
 
 /** Writes to a context that nobody else changes meanwhile. Rejects with LedgerError. */
 type Write = (state: ContextState, extras: CommitExtras) => Promise<void>;

@@ -10,16 +10,16 @@ import { compareCodePoints } from "../../core/entry.ts";
 import type { Frontier } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { tombstone } from "../../core/erasure.ts";
-import { erasuresOf } from "../../damage/erasure-records.ts";
-import { judgeRows } from "../../damage/verification-rows.ts";
-import { moveHead, type Planned } from "../../ledger/commit-unit.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { LedgerInside } from "../../ledger/ledger.ts";
-import { isFromDamage } from "../../damage/verification-page.ts";
-import { fromStoreError, headMoved } from "../../ledger/store-failure.ts";
-import type { CommitExtras, NewRow, StoredEntry } from "../../ledger/store-port.ts";
-import { copyGone } from "../../ledger/watch-registry.ts";
-import type { NodeRun } from "../../proofs/merkle/range-diff.ts";
+import { erasuresOf } from "../../record/damage/erasure-records.ts";
+import { judgeRows } from "../../record/damage/verification-rows.ts";
+import { moveHead, type Planned } from "../../record/ledger/commit-unit.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { LedgerInside } from "../../record/ledger/ledger.ts";
+import { isFromDamage } from "../../record/damage/verification-page.ts";
+import { fromStoreError, headMoved } from "../../record/ledger/store-failure.ts";
+import type { CommitExtras, NewRow, StoredEntry } from "../../record/ledger/store-port.ts";
+import { copyGone } from "../../record/ledger/watch-registry.ts";
+import type { NodeRun } from "../../core/merkle/range-diff.ts";
 
 export interface ReplicasObserver extends Pick<SharedContextObserver, "stored"> {
   /** What is stored of a context is about to become something else; `before` is undefined if there was nothing. */

@@ -1,4 +1,4 @@
-import { frontierRoot } from "../../proofs/merkle/frontier.ts";
+import { frontierRoot } from "../../core/merkle/frontier.ts";
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "../peers/messages.ts";
 import { acknowledgedAtMost, canHaveLeader } from "./acknowledged.ts";
 import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
@@ -19,9 +19,9 @@ import type { ReplicateItem, ReplicateResult } from "../rules/peer-messages.ts";
 import { hasBegun } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
 import { LedgerError } from "../../core/errors.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
-import { delay } from "../../tasks/delay.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** Where the entries of a context get their place, as this node sees it. */
 export type Route = { readonly kind: "here" } | { readonly kind: "there"; readonly nodeId: string };

@@ -1,10 +1,10 @@
 import { limits } from "../../core/limits.ts";
-import type { StoredEntry } from "../../ledger/store-port.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
 import type { PeerRequest } from "../peers/messages.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import { fewEntries, type ReplicationParts } from "./parts.ts";
 import type { RowRange } from "./repairs.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 /** Returns entries of this node's copy for another node that compares them with its own, or copies them. */
 export async function servedRows(

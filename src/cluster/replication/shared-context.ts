@@ -5,10 +5,10 @@ import { sameHolders } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
-import type { Unit } from "../../ledger/commit-unit.ts";
-import type { ContextState } from "../../ledger/context-state.ts";
-import type { SharedState } from "../../ledger/sharing.ts";
-import type { Head, StoredEntry } from "../../ledger/store-port.ts";
+import type { Unit } from "../../record/ledger/commit-unit.ts";
+import type { ContextState } from "../../record/ledger/context-state.ts";
+import type { SharedState } from "../../record/ledger/sharing.ts";
+import type { Head, StoredEntry } from "../../record/ledger/store-port.ts";
 import { withSameKey } from "./refusals.ts";
 
 /** Entries that are stored here and not yet committed, as far as they are kept for watchers. */

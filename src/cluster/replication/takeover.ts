@@ -20,7 +20,7 @@ import type { Holding } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, nextEpoch } from "../rules/takeover.ts";
 import { promisedTo, sameHolders, termsOf } from "../rules/terms.ts";
 import { homeOf, othersAlive } from "../rules/view.ts";
-import { delay } from "../../tasks/delay.ts";
+import { delay } from "../../system/tasks/delay.ts";
 
 const attemptsMax = 4;
 

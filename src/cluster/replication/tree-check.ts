@@ -7,11 +7,11 @@
 import { hashBytes, type Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
-import { judgePage, readRawPage, unlessDamage } from "../../damage/verification-page.ts";
-import type { Verdict } from "../../damage/verification-rows.ts";
-import { type FullSubtree, VerificationTree } from "../../damage/verification-tree.ts";
-import type { NewSubtree, Store } from "../../ledger/store-port.ts";
-import { subtreeWidth } from "../../proofs/completed-subtrees.ts";
+import { judgePage, readRawPage, unlessDamage } from "../../record/damage/verification-page.ts";
+import type { Verdict } from "../../record/damage/verification-rows.ts";
+import { type FullSubtree, VerificationTree } from "../../record/damage/verification-tree.ts";
+import type { NewSubtree, Store } from "../../record/ledger/store-port.ts";
+import { subtreeWidth } from "../../record/proofs/completed-subtrees.ts";
 
 export interface TreeCheckParts {
   readonly store: Pick<Store, "contentHashes" | "subtreeRoots" | "read">;

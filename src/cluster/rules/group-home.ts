@@ -1,7 +1,12 @@
 import { refused } from "../../core/reasons.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { type Delivery, type GroupMember, type GroupMessage, GroupTable } from "../../groups/groups.ts";
+import {
+  type Delivery,
+  type GroupMember,
+  type GroupMessage,
+  GroupTable,
+} from "../../record/groups/groups.ts";
 import { ofContext } from "./failures.ts";
 import type { AnnounceItem, AnnounceRefusal, AnnounceRequest, GroupNews } from "./peer-messages.ts";
 

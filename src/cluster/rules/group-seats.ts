@@ -6,7 +6,7 @@ import {
   tooManySeats,
   type GroupMember,
   type GroupSink,
-} from "../../groups/groups.ts";
+} from "../../record/groups/groups.ts";
 import type { AnnounceItem, AnnounceRefusal, GroupNews } from "./peer-messages.ts";
 
 /** One stream of a member that is connected to this node. */

@@ -6,7 +6,7 @@
 
 import type { Epoch } from "./epoch.ts";
 import type { Refusal, Terms } from "./terms.ts";
-import type { GroupEvent, GroupMember } from "../../groups/groups.ts";
+import type { GroupEvent, GroupMember } from "../../record/groups/groups.ts";
 
 /** Where the history of one context ends: how many entries, and the RFC 6962 root over them. */
 export interface Position {

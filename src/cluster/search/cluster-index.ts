@@ -17,7 +17,7 @@ import type {
   Located,
   Ranking,
   WordStatistics,
-} from "../../search/index-port.ts";
+} from "../../indexes/search/index-port.ts";
 import { askNode, type ForwardedCall } from "../forwarding/call-codecs.ts";
 import { canDoWithout } from "../forwarding/cluster-census.ts";
 import { type Answer, on } from "../forwarding/cluster-ledger.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from "../../core/ports.ts";
-import type { ContextShare } from "../../search/index-port.ts";
+import type { ContextShare } from "../../indexes/search/index-port.ts";
 import type { Replicas } from "../replication/replicas.ts";
 import { answersFor, type Assignment, assignmentOf, type SharePurpose } from "../rules/search-share.ts";
 import { hasBegun } from "../rules/terms.ts";

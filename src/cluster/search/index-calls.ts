@@ -26,7 +26,7 @@ import type {
   Located,
   Ranking,
   WordStatistics,
-} from "../../search/index-port.ts";
+} from "../../indexes/search/index-port.ts";
 import { type ForwardedCall, type Given, mapped, plain, type Plain } from "../forwarding/call-codecs.ts";
 
 interface Area extends IndexScope {

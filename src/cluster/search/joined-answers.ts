@@ -9,7 +9,7 @@ import {
   compareCandidates,
   type Located,
   type WordStatistics,
-} from "../../search/index-port.ts";
+} from "../../indexes/search/index-port.ts";
 import type { LocateAnswer } from "./index-calls.ts";
 
 export function sumOfStatistics(parts: readonly WordStatistics[], words: readonly string[]): WordStatistics {

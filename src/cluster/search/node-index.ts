@@ -5,7 +5,7 @@
  */
 
 import { refused } from "../../core/reasons.ts";
-import type { ContextShare, EntryIndex, FilterQuery, Histogram } from "../../search/index-port.ts";
+import type { ContextShare, EntryIndex, FilterQuery, Histogram } from "../../indexes/search/index-port.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import type { Replicas } from "../replication/replicas.ts";
 import { notHome } from "../replication/refusals.ts";

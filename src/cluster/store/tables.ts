@@ -5,7 +5,7 @@
  */
 
 import type { Database } from "bun:sqlite";
-import { prepareAll, type Statements } from "../../store/statements.ts";
+import { prepareAll, type Statements } from "../../record/store/statements.ts";
 import type { Epoch } from "../rules/epoch.ts";
 import type { PeerFork } from "../rules/peer-messages.ts";
 import type { Terms } from "../rules/terms.ts";
@@ -14,10 +14,10 @@ import { hashBytes } from "../../core/hasher.ts";
 import { hex, unhex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
-import type { NewRow } from "../../ledger/store-port.ts";
-import type { Repair, TablesWriter } from "../../store/commit-writer.ts";
-import { queryOnce } from "../../store/sqlite-failure.ts";
-import type { TablesReader } from "../../store/sqlite-store.ts";
+import type { NewRow } from "../../record/ledger/store-port.ts";
+import type { Repair, TablesWriter } from "../../record/store/commit-writer.ts";
+import { queryOnce } from "../../record/store/sqlite-failure.ts";
+import type { TablesReader } from "../../record/store/sqlite-store.ts";
 
 /** What this node has promised and accepted of one context that it keeps, or may be asked to keep, with others. */
 export interface Replica extends Terms {

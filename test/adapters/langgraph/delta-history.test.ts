@@ -9,7 +9,7 @@ import type { RunnableConfig } from "@langchain/core/runnables";
 import { BaseCheckpointSaver, emptyCheckpoint } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
-import { SeededRandom } from "../../../src/demo/random.ts";
+import { SeededRandom } from "../../../src/server/demo/random.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
 import { checkpointWith, loop, ordersGraph } from "./prune-setup.ts";

@@ -5,7 +5,7 @@ import { AIMessage, HumanMessage } from "@langchain/core/messages";
 import { MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { markLifetimeMs } from "../../../src/conversations/erasure/late/mark.ts";
+import { markLifetimeMs } from "../../../src/answers/erasure/late/mark.ts";
 import { lateContextId } from "../../../src/core/own-contexts.ts";
 import { dayMs } from "../../../src/core/time-text.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";

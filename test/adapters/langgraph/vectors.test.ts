@@ -6,7 +6,7 @@
 
 import { expect, test } from "bun:test";
 import type { AIMessage, BaseMessage, ToolMessage } from "@langchain/core/messages";
-import { messagesIn } from "../../../src/conversations/formats/plain/reader.ts";
+import { messagesIn } from "../../../src/readers/formats/plain/reader.ts";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { checkpointKey, keyOf, type Namespace } from "../../../src/adapters/langgraph/layout.ts";
 import { growthOf, joinPieces } from "../../../src/adapters/langgraph/pieces.ts";

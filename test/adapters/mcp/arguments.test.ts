@@ -2,7 +2,7 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { tools } from "../../../src/mcp/tools.ts";
+import { tools } from "../../../src/api/mcp/tools.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 import type { Answer } from "./hosts.ts";
 

@@ -1,6 +1,6 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { rmSync, statSync } from "node:fs";
-import { liveAddress } from "../../../src/mcp/memory-address.ts";
+import { liveAddress } from "../../../src/api/mcp/memory-address.ts";
 import { bearer } from "../../access/guarded-server.ts";
 import { startMockEndpoint } from "../../search/meaning/mock-endpoint.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";

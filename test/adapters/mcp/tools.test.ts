@@ -1,7 +1,7 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { randomBytes } from "node:crypto";
-import { answerMcp } from "../../../src/mcp/http.ts";
-import { readingTurn } from "../../../src/mcp/reading-turns.ts";
+import { answerMcp } from "../../../src/api/mcp/http.ts";
+import { readingTurn } from "../../../src/api/mcp/reading-turns.ts";
 import { bearer, idOf, startGuarded } from "../../access/guarded-server.ts";
 import { callTool, mcpTypes, toolMessage } from "../../support/mcp-call.ts";
 import { patienceMs } from "../../support/until.ts";

@@ -5,12 +5,12 @@ import {
   GetVerifierKeysResponseSchema,
   ProveCosignedResponseSchema,
 } from "../../../src/gen/converge/ledger/v1/integrity_pb.ts";
-import { checkpointBody } from "../../../src/proofs/tlog/checkpoint.ts";
-import { formatEvidence, leafHash, parseEvidence } from "../../../src/proofs/tlog/evidence.ts";
-import { type HeadRecord, headRecord, parseHeadRecord } from "../../../src/proofs/tlog/records.ts";
-import { formatNote } from "../../../src/proofs/tlog/signed-note.ts";
-import { formatTwoSteps, parseTwoSteps } from "../../../src/proofs/tlog/two-steps.ts";
-import { formatVerifierKey, keyIdOf } from "../../../src/proofs/tlog/verifier-key.ts";
+import { checkpointBody } from "../../../src/core/tlog/checkpoint.ts";
+import { formatEvidence, leafHash, parseEvidence } from "../../../src/core/tlog/evidence.ts";
+import { type HeadRecord, headRecord, parseHeadRecord } from "../../../src/core/tlog/records.ts";
+import { formatNote } from "../../../src/core/tlog/signed-note.ts";
+import { formatTwoSteps, parseTwoSteps } from "../../../src/core/tlog/two-steps.ts";
+import { formatVerifierKey, keyIdOf } from "../../../src/core/tlog/verifier-key.ts";
 import { expectedRoot } from "../../support/expected-tree.ts";
 import { hasher } from "../../support/ledger-world.ts";
 

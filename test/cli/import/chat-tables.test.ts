@@ -4,7 +4,7 @@ import { runCli } from "../../../src/cli/cli.ts";
 import { RowSorter } from "../../../src/cli/import/tables/row-sorter.ts";
 import { rowTimeOf } from "../../../src/cli/import/tables/row-time.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { plainFactsOf, messagesIn } from "../../../src/conversations/formats/plain/reader.ts";
+import { plainFactsOf, messagesIn } from "../../../src/readers/formats/plain/reader.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 import { memoryIo } from "../../support/memory-io.ts";

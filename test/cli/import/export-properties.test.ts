@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { rowGroupsOf } from "../../../src/cli/import/telemetry/langfuse-rows.ts";
 import { resourceSpansOf } from "../../../src/cli/import/telemetry/langfuse-spans.ts";
-import { openWebUiChatOf } from "../../../src/conversations/formats/plain/open-webui-import.ts";
-import { openWebUiMessageOf } from "../../../src/conversations/formats/plain/open-webui.ts";
-import { Fields } from "../../../src/conversations/formats/record-fields.ts";
+import { openWebUiChatOf } from "../../../src/readers/formats/plain/open-webui-import.ts";
+import { openWebUiMessageOf } from "../../../src/readers/formats/plain/open-webui.ts";
+import { Fields } from "../../../src/readers/formats/record-fields.ts";
 import { testSeed } from "../../support/test-seed.ts";
 
 const settings = { seed: testSeed(64), numRuns: 100 };

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { decodeTextFile } from "../../../src/core/text-file.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../src/core/utf8.ts";
-import { asUtf8 } from "../../../src/json-lines/lines.ts";
+import { asUtf8 } from "../../../src/system/lines.ts";
 import { anyCodePoint } from "../../support/any-code-point.ts";
 
 const mark = "\u{FEFF}";

@@ -5,8 +5,8 @@ import { UsageError } from "../../../src/cli/errors.ts";
 import { count, metadataPair, wholeNumber } from "../../../src/cli/options.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { encodeUtf8 } from "../../../src/core/utf8.ts";
-import { parseEntryLine } from "../../../src/json-lines/entry-line.ts";
-import { readLines } from "../../../src/json-lines/lines.ts";
+import { parseEntryLine } from "../../../src/core/json-lines/entry-line.ts";
+import { readLines } from "../../../src/system/lines.ts";
 
 describe("parseEntryLine()", () => {
   const nothing = {

@@ -5,20 +5,20 @@
  */
 
 import { expect } from "bun:test";
-import { anonymous } from "../../../src/access/caller.ts";
-import { Pass } from "../../../src/access/pass.ts";
-import { ReservedContexts } from "../../../src/access/reserved-contexts.ts";
-import { Catalog } from "../../../src/catalog/catalog.ts";
-import { findRows } from "../../../src/catalog/stored-rows.ts";
+import { anonymous } from "../../../src/record/access/caller.ts";
+import { Pass } from "../../../src/record/access/pass.ts";
+import { ReservedContexts } from "../../../src/record/access/reserved-contexts.ts";
+import { Catalog } from "../../../src/indexes/catalog/catalog.ts";
+import { findRows } from "../../../src/indexes/catalog/stored-rows.ts";
 import { ClusterCatalog } from "../../../src/cluster/catalog/cluster-catalog.ts";
 import { ClusterErasures } from "../../../src/cluster/forwarding/cluster-erasures.ts";
 import type { ClusterParts } from "../../../src/cluster/forwarding/cluster-parts.ts";
 import type { CopyRules } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
-import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
-import type { Store } from "../../../src/ledger/store-port.ts";
-import { noPrices } from "../../../src/prices/pricer.ts";
-import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
+import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
+import type { Store } from "../../../src/record/ledger/store-port.ts";
+import { noPrices } from "../../../src/readers/prices/pricer.ts";
+import { ScanPool } from "../../../src/answers/scan/scan-pool.ts";
 import { systemRandom } from "../../../src/system/system-clock.ts";
 import type { CatalogCall } from "../../catalog/catalog-world.ts";
 import { rowsIn, wholeLedger } from "../../catalog/fresh-reading.ts";

@@ -1,7 +1,7 @@
 import { expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { reservedMetadataPrefix } from "../../../src/core/entry.ts";
-import { getDefaults } from "../../../src/ledger/ledger-api.ts";
-import { NoRoomError } from "../../../src/ledger/store-port.ts";
+import { getDefaults } from "../../../src/record/ledger/ledger-api.ts";
+import { NoRoomError } from "../../../src/record/ledger/store-port.ts";
 import { freshRows, rowsIn, viewOf } from "../../catalog/fresh-reading.ts";
 import { loadRecording } from "../../recordings/recordings.ts";
 import { input } from "../../support/ledger-world.ts";

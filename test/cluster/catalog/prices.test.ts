@@ -1,10 +1,10 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { anonymous } from "../../../src/access/caller.ts";
-import { Pass } from "../../../src/access/pass.ts";
-import { ReservedContexts } from "../../../src/access/reserved-contexts.ts";
+import { anonymous } from "../../../src/record/access/caller.ts";
+import { Pass } from "../../../src/record/access/pass.ts";
+import { ReservedContexts } from "../../../src/record/access/reserved-contexts.ts";
 import { pricesContextId } from "../../../src/core/own-contexts.ts";
-import type { PricedStep } from "../../../src/prices/pricer.ts";
-import { Prices } from "../../../src/prices/prices.ts";
+import type { PricedStep } from "../../../src/readers/prices/pricer.ts";
+import { Prices } from "../../../src/readers/prices/prices.ts";
 import { patienceMs } from "../../support/until.ts";
 import { CatalogCluster } from "./catalog-cluster.ts";
 

@@ -11,7 +11,7 @@ import type {
   ForkStatus,
   ReplicationView,
 } from "../../../src/cluster/replication/cluster-service.ts";
-import { memberStateNumber } from "../../../src/groups/discovery-service.ts";
+import { memberStateNumber } from "../../../src/api/rpc/discovery-service.ts";
 import { fakeCluster, member } from "../support/fake-cluster.ts";
 import { type Listening } from "../../support/ledger-listeners.ts";
 import { type MemoryIo, memoryIo, type MemoryIoOptions } from "../../support/memory-io.ts";

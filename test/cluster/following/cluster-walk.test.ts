@@ -5,7 +5,7 @@ import {
   noHashPrefix,
   OrderCursors,
   shortId,
-} from "../../../src/ledger/order/order-cursor.ts";
+} from "../../../src/record/ledger/order/order-cursor.ts";
 import { factsOf, input } from "../../support/ledger-world.ts";
 import { caughtUp, OrderReader } from "../../support/order-reader.ts";
 import { until } from "../../support/until.ts";

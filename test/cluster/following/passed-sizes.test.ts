@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { passedSizes, searchedPositions } from "../../../src/cluster/following/passed-sizes.ts";
-import type { ChangePage, ChangeRange } from "../../../src/ledger/store-port.ts";
+import type { ChangePage, ChangeRange } from "../../../src/record/ledger/store-port.ts";
 import { appendMany, ledgerWorld } from "../../support/ledger-world.ts";
 
 test("the size of a context at a position is found near it, and is unknown otherwise", async () => {

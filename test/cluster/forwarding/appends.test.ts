@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
-import { fromStoreError } from "../../../src/ledger/store-failure.ts";
-import { StoreError } from "../../../src/ledger/store-port.ts";
+import { fromStoreError } from "../../../src/record/ledger/store-failure.ts";
+import { StoreError } from "../../../src/record/ledger/store-port.ts";
 import { ClusterWorld, refusal } from "../support/cluster-world.ts";
 import { entriesOf, factsOf, failureOf, input } from "../../support/ledger-world.ts";
 import { turnClock } from "../../support/turn-clock.ts";

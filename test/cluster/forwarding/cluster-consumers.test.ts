@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { ClusterConsumers } from "../../../src/cluster/forwarding/cluster-consumers.ts";
 import type { ClusterParts } from "../../../src/cluster/forwarding/cluster-parts.ts";
 import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
-import { ConsumerStore } from "../../../src/consumers/consumer-store.ts";
+import { ConsumerStore } from "../../../src/record/consumers/consumer-store.ts";
 import type { ConsumerRow } from "../../../src/core/consumer.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import { outcome } from "../../access/guarded-server.ts";

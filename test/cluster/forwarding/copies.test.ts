@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
-import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
+import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
 import { ClusterWorld, refusal } from "../support/cluster-world.ts";
 import { appendMany, entriesOf, factsOf } from "../../support/ledger-world.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import type { GetRequest } from "../../../src/ledger/ledger-api.ts";
-import type { GetResult } from "../../../src/ledger/reader.ts";
+import type { GetRequest } from "../../../src/record/ledger/ledger-api.ts";
+import type { GetResult } from "../../../src/record/ledger/reader.ts";
 import { completed } from "../../../src/cluster/forwarding/cluster-reads.ts";
 import { append, appendBatch, ledgerWorld } from "../../support/ledger-world.ts";
 import { sized } from "../../support/sized.ts";

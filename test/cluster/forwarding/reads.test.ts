@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { GetRequest } from "../../../src/ledger/ledger-api.ts";
+import type { GetRequest } from "../../../src/record/ledger/ledger-api.ts";
 import { ClusterWorld } from "../support/cluster-world.ts";
 import { appendMany, factsOf, failureOf } from "../../support/ledger-world.ts";
 

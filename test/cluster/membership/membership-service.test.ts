@@ -13,8 +13,8 @@ import {
 import { ErrorInfoSchema } from "../../../src/gen/google/rpc/error_details_pb.ts";
 import type { Cluster } from "../../../src/cluster/membership/cluster.ts";
 import { createMembershipService } from "../../../src/cluster/membership/membership-service.ts";
-import { observeCalls, operationNames } from "../../../src/rpc/router.ts";
-import { shuttingDown } from "../../../src/rpc/shutdown.ts";
+import { observeCalls, operationNames } from "../../../src/api/rpc/router.ts";
+import { shuttingDown } from "../../../src/api/rpc/shutdown.ts";
 import { aloneCluster } from "../../../src/cluster/membership/membership.ts";
 import { fakeCluster, keyReport, member, stranger } from "../support/fake-cluster.ts";
 import { until } from "../../support/until.ts";

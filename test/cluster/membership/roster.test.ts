@@ -5,7 +5,7 @@ import { describe, expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
 import type { Member, MemberState } from "../../../src/cluster/membership/member.ts";
 import type { RosterMember } from "../../../src/cluster/store/tables.ts";
-import { openSqliteStore } from "../../../src/store/sqlite-store.ts";
+import { openSqliteStore } from "../../../src/record/store/sqlite-store.ts";
 import { type LedgerClock, nextTurn, outcomeOf } from "../../support/ledger-clock.ts";
 import { FaultyStore } from "../../support/ledger-store.ts";
 import { append, factsOf, type LedgerWorld } from "../../support/ledger-world.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { StoreError } from "../../../src/ledger/store-port.ts";
+import { StoreError } from "../../../src/record/ledger/store-port.ts";
 import { failure, handlersOf, nodeId, startNode, steadyClock, testKey } from "./peer-pair.ts";
 import { sampleAnswers, sampleRequests } from "./sample-messages.ts";
 import { until, within } from "../../support/until.ts";

@@ -1,5 +1,5 @@
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
-import type { GroupMember, GroupMessage } from "../../../src/groups/groups.ts";
+import type { GroupMember, GroupMessage } from "../../../src/record/groups/groups.ts";
 import type { GroupNews, PrepareResult, ReplicateResult } from "../../../src/cluster/rules/peer-messages.ts";
 
 type Samples = { readonly [Kind in PeerCallKind]: readonly PeerRequest<Kind>[] };

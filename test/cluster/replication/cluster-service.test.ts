@@ -10,7 +10,7 @@ import {
   GetContextStatusResponseSchema,
   ListForksResponseSchema,
 } from "../../../src/gen/converge/ledger/v1/cluster_pb.ts";
-import { memberStateNumber } from "../../../src/groups/discovery-service.ts";
+import { memberStateNumber } from "../../../src/api/rpc/discovery-service.ts";
 import {
   createClusterService,
   type ContextStatus,
@@ -19,9 +19,9 @@ import {
   type HolderStatus,
   type ReplicationView,
 } from "../../../src/cluster/replication/cluster-service.ts";
-import { observeCalls, operationNames } from "../../../src/rpc/router.ts";
-import { passKey } from "../../../src/rpc/guard.ts";
-import { Turns } from "../../../src/tasks/turns.ts";
+import { observeCalls, operationNames } from "../../../src/api/rpc/router.ts";
+import { passKey } from "../../../src/api/rpc/guard.ts";
+import { Turns } from "../../../src/system/tasks/turns.ts";
 import { LedgerClock } from "../../support/ledger-clock.ts";
 import { openPass } from "../../support/open-pass.ts";
 

@@ -8,7 +8,7 @@ import type { HolderChange } from "../../../src/cluster/rules/holder-change.ts";
 import { Lead } from "../../../src/cluster/rules/lead.ts";
 import type { Terms } from "../../../src/cluster/rules/terms.ts";
 import type { Replica } from "../../../src/cluster/store/tables.ts";
-import type { ContextState } from "../../../src/ledger/context-state.ts";
+import type { ContextState } from "../../../src/record/ledger/context-state.ts";
 import { type AskedPeer, FakeParts, unreachable } from "./fake-parts.ts";
 import { holding, later, own, terms } from "./later-holders.ts";
 

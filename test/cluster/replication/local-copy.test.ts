@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { SharedContext } from "../../../src/cluster/replication/shared-context.ts";
 import { noEpoch } from "../../../src/cluster/rules/epoch.ts";
-import type { ContextState } from "../../../src/ledger/context-state.ts";
+import type { ContextState } from "../../../src/record/ledger/context-state.ts";
 import { LocalCopy } from "../../../src/cluster/replication/local-copy.ts";
 import { FakeParts } from "./fake-parts.ts";
 import { own, terms } from "./later-holders.ts";

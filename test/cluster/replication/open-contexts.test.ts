@@ -2,7 +2,7 @@ import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { ContextReplica } from "../../../src/cluster/replication/context-replica.ts";
 import { OpenContexts } from "../../../src/cluster/replication/open-contexts.ts";
 import { limits } from "../../../src/core/limits.ts";
-import type { ContextState } from "../../../src/ledger/context-state.ts";
+import type { ContextState } from "../../../src/record/ledger/context-state.ts";
 import { contextId, hasNothing, holders, OneNode, rowsOf, second, third } from "./one-node.ts";
 import { kept } from "../store/cluster-commit.ts";
 import { nextTurn } from "../../support/ledger-clock.ts";

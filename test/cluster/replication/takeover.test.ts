@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Follower } from "../../../src/cluster/replication/follower.ts";
-import { SerialQueue } from "../../../src/tasks/serial.ts";
+import { SerialQueue } from "../../../src/system/tasks/serial.ts";
 import { CatchUp, takeOver } from "../../../src/cluster/replication/takeover.ts";
 import type { Holding } from "../../../src/cluster/rules/peer-messages.ts";
 import { placementOrder } from "../../../src/cluster/rules/placement.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
 import { GroupHome, type GroupSession, GroupOutbox } from "../../../src/cluster/rules/group-home.ts";
-import type { GroupMember, GroupMessage } from "../../../src/groups/groups.ts";
+import type { GroupMember, GroupMessage } from "../../../src/record/groups/groups.ts";
 import type { AnnounceItem } from "../../../src/cluster/rules/peer-messages.ts";
 
 function member(memberId: string, nodeId = "n1"): GroupMember {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { GroupSeats, type LocalSeat } from "../../../src/cluster/rules/group-seats.ts";
-import type { GroupMember } from "../../../src/groups/groups.ts";
+import type { GroupMember } from "../../../src/record/groups/groups.ts";
 import type { GroupNews } from "../../../src/cluster/rules/peer-messages.ts";
 
 function member(memberId: string, rest: Partial<GroupMember> = {}): GroupMember {

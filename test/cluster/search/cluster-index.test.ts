@@ -10,7 +10,7 @@ import { findCall, type FindQuestion } from "../../../src/cluster/search/index-c
 import { NodeIndex } from "../../../src/cluster/search/node-index.ts";
 import { refused } from "../../../src/core/reasons.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
-import type { Candidate, IndexQuery, IndexScope } from "../../../src/search/index-port.ts";
+import type { Candidate, IndexQuery, IndexScope } from "../../../src/indexes/search/index-port.ts";
 import { input } from "../../support/ledger-world.ts";
 import { turnClock } from "../../support/turn-clock.ts";
 import { until } from "../../support/until.ts";

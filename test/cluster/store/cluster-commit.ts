@@ -6,9 +6,16 @@ import {
   type Replica,
   type RosterMember,
 } from "../../../src/cluster/store/tables.ts";
-import type { Commit, CommitOutcome, Head, NewRow, Removal, Store } from "../../../src/ledger/store-port.ts";
-import type { LastingStore } from "../../../src/store/replaceable-store.ts";
-import type { SqliteReader } from "../../../src/store/sqlite-reader.ts";
+import type {
+  Commit,
+  CommitOutcome,
+  Head,
+  NewRow,
+  Removal,
+  Store,
+} from "../../../src/record/ledger/store-port.ts";
+import type { LastingStore } from "../../../src/record/store/replaceable-store.ts";
+import type { SqliteReader } from "../../../src/record/store/sqlite-reader.ts";
 
 /** A removal that keeps what it takes out, as replication does it. */
 export interface Truncation extends Removal {

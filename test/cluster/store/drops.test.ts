@@ -5,8 +5,8 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import type { Head } from "../../../src/ledger/store-port.ts";
-import type { LastingStore } from "../../../src/store/replaceable-store.ts";
+import type { Head } from "../../../src/record/ledger/store-port.ts";
+import type { LastingStore } from "../../../src/record/store/replaceable-store.ts";
 import { commit, kept } from "./cluster-commit.ts";
 import { sampleFork, sampleReplica, sampleTruncation, truncate } from "./sample-replicas.ts";
 import { createClusterStore } from "../support/shared-world.ts";

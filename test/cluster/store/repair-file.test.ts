@@ -4,7 +4,7 @@ import { clusterCommit } from "./cluster-commit.ts";
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { openSqliteStore, type SqliteStore } from "../../../src/store/sqlite-store.ts";
+import { openSqliteStore, type SqliteStore } from "../../../src/record/store/sqlite-store.ts";
 import { append, sampleRow, sampleRows, wholeLog, workerUrl } from "../../store/sample-rows.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { withEntryTable } from "../../store/entry-table.ts";

@@ -1,7 +1,7 @@
-import { StoreError } from "../../../src/ledger/store-port.ts";
-import { migrate, migrations } from "../../../src/store/migrations.ts";
-import { SqliteReader } from "../../../src/store/sqlite-reader.ts";
-import { openSqliteStore } from "../../../src/store/sqlite-store.ts";
+import { StoreError } from "../../../src/record/ledger/store-port.ts";
+import { migrate, migrations } from "../../../src/record/store/migrations.ts";
+import { SqliteReader } from "../../../src/record/store/sqlite-reader.ts";
+import { openSqliteStore } from "../../../src/record/store/sqlite-store.ts";
 import { clusterCommit, kept } from "./cluster-commit.ts";
 import { sampleFork, sampleReplica, sampleTruncation, truncate } from "./sample-replicas.ts";
 import { openWriter } from "../../store/open-writer.ts";

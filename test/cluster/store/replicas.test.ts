@@ -8,7 +8,7 @@ import { describe, expect, test } from "bun:test";
 import { noEpoch } from "../../../src/cluster/rules/epoch.ts";
 import type { ForkRecord, Replica } from "../../../src/cluster/store/tables.ts";
 import { limits } from "../../../src/core/limits.ts";
-import type { LastingStore } from "../../../src/store/replaceable-store.ts";
+import type { LastingStore } from "../../../src/record/store/replaceable-store.ts";
 import { type ClusterCommit, commit, kept } from "./cluster-commit.ts";
 import { sampleEpoch, sampleFork, sampleMember, sampleReplica } from "./sample-replicas.ts";
 import { createClusterStore } from "../support/shared-world.ts";

@@ -7,7 +7,7 @@
 import { describe, expect, test } from "bun:test";
 import type { RosterMember } from "../../../src/cluster/store/tables.ts";
 import { limits } from "../../../src/core/limits.ts";
-import type { LastingStore } from "../../../src/store/replaceable-store.ts";
+import type { LastingStore } from "../../../src/record/store/replaceable-store.ts";
 import { commit, kept } from "./cluster-commit.ts";
 import { sampleMember } from "./sample-replicas.ts";
 import { createClusterStore } from "../support/shared-world.ts";

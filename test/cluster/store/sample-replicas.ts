@@ -1,6 +1,6 @@
 import type { Epoch } from "../../../src/cluster/rules/epoch.ts";
 import type { ForkRecord, Replica, RosterMember } from "../../../src/cluster/store/tables.ts";
-import type { Head, Store } from "../../../src/ledger/store-port.ts";
+import type { Head, Store } from "../../../src/record/ledger/store-port.ts";
 import { commit, type Truncation } from "./cluster-commit.ts";
 import { sampleHead } from "../../store/sample-rows.ts";
 

@@ -1,6 +1,6 @@
 import { LedgerError } from "../../../src/core/errors.ts";
-import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
-import type { Ledger } from "../../../src/ledger/ledger.ts";
+import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
+import type { Ledger } from "../../../src/record/ledger/ledger.ts";
 import { ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
 import {
   type ClusterTiming,

@@ -2,13 +2,13 @@ import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messa
 import type { PeerAnswers } from "../../../src/cluster/replication/replication.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { Clock } from "../../../src/core/ports.ts";
-import { type GroupItem, groupStream } from "../../../src/groups/discovery-service.ts";
+import { type GroupItem, groupStream } from "../../../src/api/rpc/discovery-service.ts";
 import { ClusterGroups } from "../../../src/cluster/groups/cluster-groups.ts";
 import type { GroupTiming } from "../../../src/cluster/groups/group-answers.ts";
 import type { Peers, PeerStreamKind } from "../../../src/cluster/peers/peers.ts";
 import { Relays } from "../../../src/cluster/peers/relays.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
-import { delay } from "../../../src/tasks/delay.ts";
+import { delay } from "../../../src/system/tasks/delay.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 import { turnClock } from "../../support/turn-clock.ts";
 import { patienceMs, until } from "../../support/until.ts";

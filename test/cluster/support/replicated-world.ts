@@ -6,7 +6,7 @@ import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
-import type { Store } from "../../../src/ledger/store-port.ts";
+import type { Store } from "../../../src/record/ledger/store-port.ts";
 import { createZstd, inflate } from "../../../src/system/decoders.ts";
 import { systemRandom } from "../../../src/system/system-clock.ts";
 import { createClusterStore } from "./shared-world.ts";

@@ -3,8 +3,8 @@ import type { Epoch } from "../../../src/cluster/rules/epoch.ts";
 import type { PeerRow } from "../../../src/cluster/rules/peer-messages.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import type { ForkRecord, Replica } from "../../../src/cluster/store/tables.ts";
-import type { Appended } from "../../../src/ledger/append-unit.ts";
-import type { ContextState } from "../../../src/ledger/context-state.ts";
+import type { Appended } from "../../../src/record/ledger/append-unit.ts";
+import type { ContextState } from "../../../src/record/ledger/context-state.ts";
 import { append, get, type LedgerWorld } from "../../support/ledger-world.ts";
 
 export const first: Epoch = { counter: 1, nodeId: "a".repeat(32) };

@@ -1,6 +1,6 @@
 import { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { ClusterWriter } from "../../../src/cluster/store/tables.ts";
-import type { LastingStore } from "../../../src/store/replaceable-store.ts";
+import type { LastingStore } from "../../../src/record/store/replaceable-store.ts";
 import { stores } from "../../ledger/each-store.ts";
 import { FaultyStore } from "../../support/ledger-store.ts";
 import { type LedgerWorld, type LedgerWorldParts, ledgerWorld } from "../../support/ledger-world.ts";

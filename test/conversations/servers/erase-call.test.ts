@@ -5,7 +5,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { encodeEnvelope } from "@connectrpc/connect/protocol";
 import { createLedgerClient, type ErasureReport } from "../../../src/client/index.ts";
 import { EraseConversationsRequestSchema } from "../../../src/gen/converge/ledger/v1/erasure_pb.ts";
-import { schemas } from "../../../src/rpc/http/rest/openapi-schemas.ts";
+import { schemas } from "../../../src/api/rpc/http/rest/openapi-schemas.ts";
 import { bearer, clientOf, outcome } from "../../access/guarded-server.ts";
 import { send } from "../../console/recorded-traces.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";

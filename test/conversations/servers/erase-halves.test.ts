@@ -1,11 +1,11 @@
 /** The halves of a chat stay linked when one of them is erased. */
 
 import { afterAll, describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import * as rows from "../../../src/catalog/read-row.ts";
-import { RelatedRows } from "../../../src/catalog/related-rows.ts";
+import * as rows from "../../../src/indexes/catalog/read-row.ts";
+import { RelatedRows } from "../../../src/indexes/catalog/related-rows.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
-import { NoteStore } from "../../../src/conversations/erasure/halves/note-store.ts";
-import { ServerErasurePort } from "../../../src/conversations/erasure/server-port.ts";
+import { NoteStore } from "../../../src/answers/erasure/halves/note-store.ts";
+import { ServerErasurePort } from "../../../src/answers/erasure/server-port.ts";
 import { halvesContextId } from "../../../src/core/own-contexts.ts";
 import { refused } from "../../../src/core/reasons.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";

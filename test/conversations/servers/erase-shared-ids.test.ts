@@ -2,10 +2,10 @@
 
 import { afterAll, describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient, type ErasureReport } from "../../../src/client/index.ts";
-import { ServerErasurePort } from "../../../src/conversations/erasure/server-port.ts";
+import { ServerErasurePort } from "../../../src/answers/erasure/server-port.ts";
 import type { JsonObject } from "../../../src/core/json-values.ts";
 import { refused } from "../../../src/core/reasons.ts";
-import { feedbackKey, sessionFeedbackContext } from "../../../src/feedback/contexts.ts";
+import { feedbackKey, sessionFeedbackContext } from "../../../src/readers/feedback/contexts.ts";
 import { send } from "../../console/recorded-traces.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { patienceMs } from "../../support/until.ts";

@@ -5,7 +5,7 @@ import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type Transcript } from "../../../src/client/index.ts";
 import type { JsonObject } from "../../../src/core/json-values.ts";
 import { gauge } from "../../../src/core/memory-gauge.ts";
-import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
+import { ScanPool } from "../../../src/answers/scan/scan-pool.ts";
 import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
 import { send } from "../../console/recorded-traces.ts";
 import { type Copy, copyOf as recordingFor } from "../../recordings/copies.ts";

@@ -3,7 +3,7 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
-import { reworded } from "../../../src/conversations/export/plan.ts";
+import { reworded } from "../../../src/answers/export/plan.ts";
 import { startWithTokens } from "../../console/signed-in.ts";
 import { copyOf as recordingFor } from "../../recordings/copies.ts";
 import { patienceMs } from "../../support/until.ts";

@@ -2,10 +2,10 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
-import { uncitedTextsOf } from "../../../src/conversations/evidence/cite.ts";
-import { parseConversationFile } from "../../../src/conversations/evidence/file.ts";
-import { proveConversation } from "../../../src/conversations/evidence/make.ts";
-import { verifyConversation } from "../../../src/conversations/evidence/verify.ts";
+import { uncitedTextsOf } from "../../../src/answers/evidence/cite.ts";
+import { parseConversationFile } from "../../../src/answers/evidence/file.ts";
+import { proveConversation } from "../../../src/answers/evidence/make.ts";
+import { verifyConversation } from "../../../src/answers/evidence/verify.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { send, spanIdOf } from "../../console/recorded-traces.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";

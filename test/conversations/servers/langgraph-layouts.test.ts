@@ -2,8 +2,8 @@
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { proveConversation } from "../../../src/conversations/evidence/make.ts";
-import { verifyConversation } from "../../../src/conversations/evidence/verify.ts";
+import { proveConversation } from "../../../src/answers/evidence/make.ts";
+import { verifyConversation } from "../../../src/answers/evidence/verify.ts";
 import { erasureKey } from "../../../src/core/erasure.ts";
 import type { Entry } from "../../../src/gen/converge/context/v1/context_pb.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";

@@ -1,11 +1,11 @@
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
-import { firstRecordsLimit } from "../../../src/conversations/evidence/extract/newest-first.ts";
-import { fileLimits } from "../../../src/conversations/evidence/file.ts";
-import { proveConversation } from "../../../src/conversations/evidence/make.ts";
-import { refusalOf, verifyConversation } from "../../../src/conversations/evidence/verify.ts";
-import { unpackedLimit } from "../../../src/conversations/formats/otel/shared-contents.ts";
-import { largeReads } from "../../../src/conversations/large-reads.ts";
+import { firstRecordsLimit } from "../../../src/answers/evidence/extract/newest-first.ts";
+import { fileLimits } from "../../../src/answers/evidence/file.ts";
+import { proveConversation } from "../../../src/answers/evidence/make.ts";
+import { refusalOf, verifyConversation } from "../../../src/answers/evidence/verify.ts";
+import { unpackedLimit } from "../../../src/readers/formats/otel/shared-contents.ts";
+import { largeReads } from "../../../src/readers/large-reads.ts";
 import { shares } from "../../../src/core/memory-shares.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { send } from "../../console/recorded-traces.ts";

@@ -2,8 +2,8 @@
 
 import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { RuleWarnings } from "../../../src/conversations/retention/rule-warnings.ts";
-import { coverageOf } from "../../../src/conversations/retention/traces/rule-coverage.ts";
+import { RuleWarnings } from "../../../src/answers/retention/rule-warnings.ts";
+import { coverageOf } from "../../../src/answers/retention/traces/rule-coverage.ts";
 import { parseRetention } from "../../../src/core/retention.ts";
 import { createSystemClock } from "../../../src/system/system-clock.ts";
 import { catalogWorld } from "../../catalog/catalog-world.ts";

@@ -3,9 +3,9 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { ClosedPipeError } from "../../../src/cli/cli-io.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { formatConversationFile, parseConversationFile } from "../../../src/conversations/evidence/file.ts";
-import { proveConversation } from "../../../src/conversations/evidence/make.ts";
-import { verifyConversation } from "../../../src/conversations/evidence/verify.ts";
+import { formatConversationFile, parseConversationFile } from "../../../src/answers/evidence/file.ts";
+import { proveConversation } from "../../../src/answers/evidence/make.ts";
+import { verifyConversation } from "../../../src/answers/evidence/verify.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { send, spanIdOf } from "../../console/recorded-traces.ts";
 import { recordingFiles } from "../../recordings/recordings.ts";

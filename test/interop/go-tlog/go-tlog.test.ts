@@ -9,14 +9,14 @@ import {
   type NodeKeySet,
   rawPublicKey,
   signingKey,
-} from "../../../src/proofs/keys/ed25519.ts";
-import { consistencyPath } from "../../../src/proofs/merkle/consistency-proof.ts";
-import { inclusionPath } from "../../../src/proofs/merkle/inclusion-proof.ts";
-import { completeParts, nodeHash, type NodeRef, rootRef } from "../../../src/proofs/merkle/node-ref.ts";
-import { checkpointBody } from "../../../src/proofs/tlog/checkpoint.ts";
-import { leafHash, parseEvidence } from "../../../src/proofs/tlog/evidence.ts";
-import { formatTilePath } from "../../../src/proofs/tlog/tile-path.ts";
-import { formatVerifierKey } from "../../../src/proofs/tlog/verifier-key.ts";
+} from "../../../src/record/proofs/keys/ed25519.ts";
+import { consistencyPath } from "../../../src/core/merkle/consistency-proof.ts";
+import { inclusionPath } from "../../../src/core/merkle/inclusion-proof.ts";
+import { completeParts, nodeHash, type NodeRef, rootRef } from "../../../src/core/merkle/node-ref.ts";
+import { checkpointBody } from "../../../src/core/tlog/checkpoint.ts";
+import { leafHash, parseEvidence } from "../../../src/core/tlog/evidence.ts";
+import { formatTilePath } from "../../../src/core/tlog/tile-path.ts";
+import { formatVerifierKey } from "../../../src/core/tlog/verifier-key.ts";
 import { goLacks, type GoRequest, type GoTlog, startGoTlog } from "./go-tlog.ts";
 import { sampleKey, sampleRecord } from "../../proofs/tlog/sample-log.ts";
 import { patienceMs } from "../../support/until.ts";

@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { FollowEvent } from "../../../src/ledger/order/follow-port.ts";
+import type { FollowEvent } from "../../../src/record/ledger/order/follow-port.ts";
 import { callerWith, passOf } from "../../access/token-world.ts";
 import { erase, worldOf } from "../../erasure/erasing.ts";
 import { append, appendBatch, ledgerWorld } from "../../support/ledger-world.ts";

@@ -3,9 +3,9 @@ import fc from "fast-check";
 import { assert } from "../../../src/core/assert.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { refused } from "../../../src/core/reasons.ts";
-import type { FollowRequest } from "../../../src/ledger/order/follow-port.ts";
-import type { Store } from "../../../src/ledger/store-port.ts";
-import { DamageError, toStoreError } from "../../../src/store/sqlite-failure.ts";
+import type { FollowRequest } from "../../../src/record/ledger/order/follow-port.ts";
+import type { Store } from "../../../src/record/ledger/store-port.ts";
+import { DamageError, toStoreError } from "../../../src/record/store/sqlite-failure.ts";
 import { erase } from "../../erasure/erasing.ts";
 import {
   append,

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { isOrderCursor } from "../../../src/client/context-positions.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
-import { markNumberMax, OrderCursors, shortId } from "../../../src/ledger/order/order-cursor.ts";
+import { markNumberMax, OrderCursors, shortId } from "../../../src/record/ledger/order/order-cursor.ts";
 import { factsOf } from "../../support/ledger-world.ts";
 
 const eightBytes = fc.uint8Array({ minLength: 8, maxLength: 8 });

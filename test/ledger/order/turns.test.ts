@@ -2,10 +2,10 @@
 
 import { expect, spyOn, test } from "bun:test";
 import { ampleMemoryBytes, divideMemory } from "../../../src/core/memory-shares.ts";
-import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
-import type { FollowEvent } from "../../../src/ledger/order/follow-port.ts";
-import { shortPage, UntakenPages } from "../../../src/ledger/order/untaken-pages.ts";
-import { stepsRunningMax, Turns } from "../../../src/tasks/turns.ts";
+import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
+import type { FollowEvent } from "../../../src/record/ledger/order/follow-port.ts";
+import { shortPage, UntakenPages } from "../../../src/record/ledger/order/untaken-pages.ts";
+import { stepsRunningMax, Turns } from "../../../src/system/tasks/turns.ts";
 import { callerWith, passOf } from "../../access/token-world.ts";
 import { LedgerClock, nextTurn } from "../../support/ledger-clock.ts";
 import { append, appendMany, ledgerWorld } from "../../support/ledger-world.ts";

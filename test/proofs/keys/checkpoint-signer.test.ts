@@ -8,10 +8,10 @@ import {
   rawPublicKey,
   signingKey,
   verifyEd25519,
-} from "../../../src/proofs/keys/ed25519.ts";
-import { checkpointBody } from "../../../src/proofs/tlog/checkpoint.ts";
-import { parseNote } from "../../../src/proofs/tlog/signed-note.ts";
-import { parseVerifierKey } from "../../../src/proofs/tlog/verifier-key.ts";
+} from "../../../src/record/proofs/keys/ed25519.ts";
+import { checkpointBody } from "../../../src/core/tlog/checkpoint.ts";
+import { parseNote } from "../../../src/core/tlog/signed-note.ts";
+import { parseVerifierKey } from "../../../src/core/tlog/verifier-key.ts";
 import { referenceHasher as hasher } from "../../hash/reference-hasher.ts";
 import vectors from "../../vectors/entry-v1.json";
 import { privateKeyOfSeed } from "../../support/private-key-of-seed.ts";

@@ -6,7 +6,7 @@
  */
 
 import { hex } from "../../../src/core/hex.ts";
-import { openNodeKeys } from "../../../src/proofs/keys/node-keys.ts";
+import { openNodeKeys } from "../../../src/record/proofs/keys/node-keys.ts";
 import { createSystemClock } from "../../../src/system/system-clock.ts";
 
 const [directory = "", mode = "", times = "0"] = process.argv.slice(2);

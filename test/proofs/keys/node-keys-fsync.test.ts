@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { nodeKeyFile } from "../../../src/proofs/keys/node-keys.ts";
+import { nodeKeyFile } from "../../../src/record/proofs/keys/node-keys.ts";
 
 const canTrace = process.platform === "linux" && canStrace();
 

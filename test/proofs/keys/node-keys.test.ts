@@ -19,8 +19,8 @@ import { join } from "node:path";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { limits } from "../../../src/core/limits.ts";
-import type { NodeKeySet } from "../../../src/proofs/keys/ed25519.ts";
-import { nodeKeyFile, type NodeKeys, openNodeKeys } from "../../../src/proofs/keys/node-keys.ts";
+import type { NodeKeySet } from "../../../src/record/proofs/keys/ed25519.ts";
+import { nodeKeyFile, type NodeKeys, openNodeKeys } from "../../../src/record/proofs/keys/node-keys.ts";
 import { lines } from "../../support/lines.ts";
 import { savedText } from "../../support/saved-text.ts";
 

@@ -1,6 +1,6 @@
-import { nodeLogId, StoreError } from "../../../src/ledger/store-port.ts";
-import { askedGeneration, askForGeneration } from "../../../src/proofs/keys/new-generation.ts";
-import { NodeSigner } from "../../../src/proofs/keys/node-signer.ts";
+import { nodeLogId, StoreError } from "../../../src/record/ledger/store-port.ts";
+import { askedGeneration, askForGeneration } from "../../../src/record/proofs/keys/new-generation.ts";
+import { NodeSigner } from "../../../src/record/proofs/keys/node-signer.ts";
 import { createClusterStore } from "../../cluster/support/shared-world.ts";
 import { LedgerClock } from "../../support/ledger-clock.ts";
 import { FaultyStore } from "../../support/ledger-store.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { generateKeyPairSync } from "node:crypto";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { Notices } from "../../../src/core/log.ts";
-import { type NodeKeySet, signingKey } from "../../../src/proofs/keys/ed25519.ts";
-import { watchedKeys } from "../../../src/proofs/keys/node-signer.ts";
+import { type NodeKeySet, signingKey } from "../../../src/record/proofs/keys/ed25519.ts";
+import { watchedKeys } from "../../../src/record/proofs/keys/node-signer.ts";
 
 const set: NodeKeySet = { active: [signingKey(generateKeyPairSync("ed25519").privateKey)], retired: [] };
 const unreadable = new LedgerError("FAILED_PRECONDITION", "node.key cannot be read", {

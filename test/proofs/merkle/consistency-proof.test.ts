@@ -7,8 +7,8 @@ import {
   consistencyPath,
   type ConsistencyProof,
   verifyConsistency,
-} from "../../../src/proofs/merkle/consistency-proof.ts";
-import { completeParts, nodeHash, rootRef } from "../../../src/proofs/merkle/node-ref.ts";
+} from "../../../src/core/merkle/consistency-proof.ts";
+import { completeParts, nodeHash, rootRef } from "../../../src/core/merkle/node-ref.ts";
 import { LargeTree, packedLeaves } from "./large-tree.ts";
 import { flippedBits, otherHashLists, otherSizes } from "./mutations.ts";
 import { numberedLeaves, Rfc6962Tree } from "./naive-tree.ts";

@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { type Frontier, hashBytes, type ProfileName } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import { batchHashing } from "../../../src/proofs/merkle/batch-hashing.ts";
-import { emptyFrontier, frontierRoot, oneBits } from "../../../src/proofs/merkle/frontier.ts";
-import { completeParts, rootRef } from "../../../src/proofs/merkle/node-ref.ts";
+import { batchHashing } from "../../../src/core/merkle/batch-hashing.ts";
+import { emptyFrontier, frontierRoot, oneBits } from "../../../src/core/merkle/frontier.ts";
+import { completeParts, rootRef } from "../../../src/core/merkle/node-ref.ts";
 import { LargeTree, packedLeaves } from "./large-tree.ts";
 import { naiveTree, numberedLeaves } from "./naive-tree.ts";
 

@@ -3,9 +3,9 @@ import fc from "fast-check";
 import { hashBytes } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { loadMerkleCoreSync } from "../../../src/hash/merkle-core.ts";
-import { emptyFrontier, frontierRoot, oneBits } from "../../../src/proofs/merkle/frontier.ts";
-import { frontierRoots } from "../../../src/proofs/merkle/frontier-roots.ts";
-import { growTrees, type TreeGrowth } from "../../../src/proofs/merkle/grow-trees.ts";
+import { emptyFrontier, frontierRoot, oneBits } from "../../../src/core/merkle/frontier.ts";
+import { frontierRoots } from "../../../src/core/merkle/frontier-roots.ts";
+import { growTrees, type TreeGrowth } from "../../../src/core/merkle/grow-trees.ts";
 import { referenceHasher } from "../../hash/reference-hasher.ts";
 
 const core = loadMerkleCoreSync();

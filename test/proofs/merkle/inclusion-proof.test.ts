@@ -8,8 +8,8 @@ import {
   inclusionPath,
   type InclusionProof,
   verifyInclusion,
-} from "../../../src/proofs/merkle/inclusion-proof.ts";
-import { completeParts, nodeHash, rootRef } from "../../../src/proofs/merkle/node-ref.ts";
+} from "../../../src/core/merkle/inclusion-proof.ts";
+import { completeParts, nodeHash, rootRef } from "../../../src/core/merkle/node-ref.ts";
 import { LargeTree, packedLeaves } from "./large-tree.ts";
 import { flippedBits, otherHashLists, otherSizes } from "./mutations.ts";
 import { type NaiveTree, naiveTree, numberedLeaves } from "./naive-tree.ts";

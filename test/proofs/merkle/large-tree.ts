@@ -1,6 +1,6 @@
 import { assert } from "../../../src/core/assert.ts";
 import { type Hash, hashBytes, type Hasher, type ProfileName } from "../../../src/core/hasher.ts";
-import { completeParts, nodeHash, type NodeRef } from "../../../src/proofs/merkle/node-ref.ts";
+import { completeParts, nodeHash, type NodeRef } from "../../../src/core/merkle/node-ref.ts";
 
 /** All complete nodes of a tree, as a ledger would store them. */
 export class LargeTree {

@@ -5,7 +5,7 @@ import type { Entry } from "../../../src/core/entry.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import { legacyLeaf } from "../../../src/proofs/merkle/legacy-leaf.ts";
+import { legacyLeaf } from "../../../src/core/merkle/legacy-leaf.ts";
 import { vectorEntries } from "../../core/vector-entries.ts";
 import entryVectors from "../../vectors/entry-v1.json";
 import firstHashes from "../../vectors/first-implementation/entry_hash.json";

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 
 import { assert } from "../../../src/core/assert.ts";
 import type { Hash, ProfileName } from "../../../src/core/hasher.ts";
-import type { NodeRef } from "../../../src/proofs/merkle/node-ref.ts";
+import type { NodeRef } from "../../../src/core/merkle/node-ref.ts";
 
 /** A step of a proof: the hash, on which side of the path it stands, and whether it is the path's own node. */
 export interface NaiveStep {

@@ -10,7 +10,7 @@ import {
   type NodeRef,
   rootRef,
   siblingsAbove,
-} from "../../../src/proofs/merkle/node-ref.ts";
+} from "../../../src/core/merkle/node-ref.ts";
 import { naiveTree, numberedLeaves } from "./naive-tree.ts";
 
 const hasher = await loadHasher();

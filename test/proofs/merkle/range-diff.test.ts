@@ -10,7 +10,7 @@ import {
   type NodeRun,
   type RangeDiff,
   rangeDiff,
-} from "../../../src/proofs/merkle/range-diff.ts";
+} from "../../../src/core/merkle/range-diff.ts";
 import { LargeTree, packedLeaves } from "./large-tree.ts";
 
 const hasher = await loadHasher();

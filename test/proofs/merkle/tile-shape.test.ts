@@ -3,7 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { hashBytes } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import { pyramidOffset, type TileNode, tileNode } from "../../../src/proofs/merkle/tile-shape.ts";
+import { pyramidOffset, type TileNode, tileNode } from "../../../src/core/merkle/tile-shape.ts";
 import { naiveTree, numberedLeaves } from "./naive-tree.ts";
 
 const hasher = await loadHasher();

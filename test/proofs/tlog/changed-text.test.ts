@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { asWritten } from "../../../src/core/text-file.ts";
-import { parseEvidence } from "../../../src/proofs/tlog/evidence.ts";
-import { parseNote } from "../../../src/proofs/tlog/signed-note.ts";
-import { parseVerifierKey } from "../../../src/proofs/tlog/verifier-key.ts";
+import { parseEvidence } from "../../../src/core/tlog/evidence.ts";
+import { parseNote } from "../../../src/core/tlog/signed-note.ts";
+import { parseVerifierKey } from "../../../src/core/tlog/verifier-key.ts";
 import { referenceHasher } from "../../hash/reference-hasher.ts";
 import { golden } from "../../support/golden-evidence.ts";
 

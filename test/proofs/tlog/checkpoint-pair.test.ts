@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
-import { verifyEd25519 } from "../../../src/proofs/keys/ed25519.ts";
-import { checkCheckpointPair, type CheckedPair } from "../../../src/proofs/tlog/checkpoint.ts";
+import { verifyEd25519 } from "../../../src/record/proofs/keys/ed25519.ts";
+import { checkCheckpointPair, type CheckedPair } from "../../../src/core/tlog/checkpoint.ts";
 import { referenceHasher as hasher } from "../../hash/reference-hasher.ts";
 import {
   growthOf,

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../src/core/utf8.ts";
-import { verifyEd25519 } from "../../../src/proofs/keys/ed25519.ts";
+import { verifyEd25519 } from "../../../src/record/proofs/keys/ed25519.ts";
 import {
   type EvidenceMismatch,
   type EvidenceOptions,
@@ -10,9 +10,9 @@ import {
   type OpenedEvidence,
   openEvidence,
   parseEvidence,
-} from "../../../src/proofs/tlog/evidence.ts";
-import { headRecord } from "../../../src/proofs/tlog/records.ts";
-import { parseVerifierKey } from "../../../src/proofs/tlog/verifier-key.ts";
+} from "../../../src/core/tlog/evidence.ts";
+import { headRecord } from "../../../src/core/tlog/records.ts";
+import { parseVerifierKey } from "../../../src/core/tlog/verifier-key.ts";
 import { referenceHasher as hasher } from "../../hash/reference-hasher.ts";
 import {
   pathOf,

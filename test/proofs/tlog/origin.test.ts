@@ -11,7 +11,7 @@ import {
   parseLogSegment,
   parseNodeOrigin,
   unescapeContextId,
-} from "../../../src/proofs/tlog/origin.ts";
+} from "../../../src/core/tlog/origin.ts";
 import vectors from "../../vectors/entry-v1.json";
 import { anyCodePoint } from "../../support/any-code-point.ts";
 

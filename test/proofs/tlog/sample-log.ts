@@ -10,16 +10,16 @@ import { ByteWriter } from "../../../src/core/byte-writer.ts";
 import { type Entry, writeRecord } from "../../../src/core/entry.ts";
 import type { Hash } from "../../../src/core/hasher.ts";
 import { encodeUtf8 } from "../../../src/core/utf8.ts";
-import { rawPublicKey, signEd25519 } from "../../../src/proofs/keys/ed25519.ts";
-import { checkpointBody } from "../../../src/proofs/tlog/checkpoint.ts";
-import { formatEvidence } from "../../../src/proofs/tlog/evidence.ts";
-import { formatNote } from "../../../src/proofs/tlog/signed-note.ts";
+import { rawPublicKey, signEd25519 } from "../../../src/record/proofs/keys/ed25519.ts";
+import { checkpointBody } from "../../../src/core/tlog/checkpoint.ts";
+import { formatEvidence } from "../../../src/core/tlog/evidence.ts";
+import { formatNote } from "../../../src/core/tlog/signed-note.ts";
 import {
   formatVerifierKey,
   keyIdOf,
   parseVerifierKey,
   type VerifierKey,
-} from "../../../src/proofs/tlog/verifier-key.ts";
+} from "../../../src/core/tlog/verifier-key.ts";
 import { vectorEntries } from "../../core/vector-entries.ts";
 import { referenceHasher } from "../../hash/reference-hasher.ts";
 import { privateKeyOfSeed } from "../../support/private-key-of-seed.ts";

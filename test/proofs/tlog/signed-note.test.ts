@@ -2,10 +2,10 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { checkpointBody, parseCheckpoint } from "../../../src/proofs/tlog/checkpoint.ts";
-import { formatNote, parseNote } from "../../../src/proofs/tlog/signed-note.ts";
+import { checkpointBody, parseCheckpoint } from "../../../src/core/tlog/checkpoint.ts";
+import { formatNote, parseNote } from "../../../src/core/tlog/signed-note.ts";
 import { encodeUtf8 } from "../../../src/core/utf8.ts";
-import { signEd25519 } from "../../../src/proofs/keys/ed25519.ts";
+import { signEd25519 } from "../../../src/record/proofs/keys/ed25519.ts";
 import vectors from "../../vectors/entry-v1.json";
 import { privateKeyOfSeed } from "../../support/private-key-of-seed.ts";
 

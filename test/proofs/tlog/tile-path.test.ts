@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { formatTilePath, parseTilePath, type TilePath } from "../../../src/proofs/tlog/tile-path.ts";
+import { formatTilePath, parseTilePath, type TilePath } from "../../../src/core/tlog/tile-path.ts";
 
 describe("tile paths", () => {
   test.each<[string, TilePath]>([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
-import { rawPublicKey } from "../../../src/proofs/keys/ed25519.ts";
-import { formatVerifierKey, keyIdOf, parseVerifierKey } from "../../../src/proofs/tlog/verifier-key.ts";
+import { rawPublicKey } from "../../../src/record/proofs/keys/ed25519.ts";
+import { formatVerifierKey, keyIdOf, parseVerifierKey } from "../../../src/core/tlog/verifier-key.ts";
 import { referenceHasher } from "../../hash/reference-hasher.ts";
 import vectors from "../../vectors/entry-v1.json";
 import { privateKeyOfSeed } from "../../support/private-key-of-seed.ts";

@@ -5,7 +5,7 @@ import { entry } from "../../../scripts/record-release/content.ts";
 import { append } from "../../../scripts/record-release/fill.ts";
 import { embeddingFlags, untilIndexed } from "../../../scripts/record-release/indexes.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
-import { decodeManifest } from "../../../src/derived/manifest.ts";
+import { decodeManifest } from "../../../src/indexes/derived/manifest.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { startMockEndpoint } from "../../search/meaning/mock-endpoint.ts";
 import { completeAnswer } from "../expectations.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
-import type { Ledger } from "../../../src/ledger/ledger.ts";
-import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
-import { ContextsFollower } from "../../../src/rpc/contexts/contexts-follower.ts";
-import { ContextsWatched } from "../../../src/rpc/contexts/contexts-watched.ts";
-import { contextsStream } from "../../../src/rpc/contexts/watch-contexts.ts";
+import type { Ledger } from "../../../src/record/ledger/ledger.ts";
+import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
+import { ContextsFollower } from "../../../src/api/rpc/contexts/contexts-follower.ts";
+import { ContextsWatched } from "../../../src/api/rpc/contexts/contexts-watched.ts";
+import { contextsStream } from "../../../src/api/rpc/contexts/watch-contexts.ts";
 import { ContextsReader, quickTiming } from "../../support/contexts-reader.ts";
 import { nextTurn } from "../../support/ledger-clock.ts";
 import { append, appendBatch, ledgerWorld } from "../../support/ledger-world.ts";

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { keepaliveMs } from "../../../src/http2/keepalive.ts";
+import { keepaliveMs } from "../../../src/api/http2/keepalive.ts";
 import {
   DATA,
   END,

@@ -5,7 +5,7 @@ import {
   GetRequestSchema,
   WatchRequestSchema,
 } from "../../../src/gen/converge/context/v1/context_pb.ts";
-import { MessageMeter } from "../../../src/rpc/grpc/grpc-answer.ts";
+import { MessageMeter } from "../../../src/api/rpc/grpc/grpc-answer.ts";
 import { GrpcConnection } from "../../support/grpc-connection.ts";
 import { frame, startListeners } from "../../support/ledger-listeners.ts";
 import { append } from "../../support/ledger-world.ts";

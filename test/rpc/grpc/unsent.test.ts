@@ -1,9 +1,9 @@
 import { afterAll, expect, spyOn, test } from "bun:test";
-import { pieceBytes } from "../../../src/http2/sender.ts";
-import type { Stream } from "../../../src/http2/stream.ts";
+import { pieceBytes } from "../../../src/api/http2/sender.ts";
+import type { Stream } from "../../../src/api/http2/stream.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { ByteBudget } from "../../../src/rpc/byte-budget.ts";
-import { HeldAnswer, PacedWriter, Unsent } from "../../../src/rpc/grpc/unsent.ts";
+import { ByteBudget } from "../../../src/api/rpc/byte-budget.ts";
+import { HeldAnswer, PacedWriter, Unsent } from "../../../src/api/rpc/grpc/unsent.ts";
 import { MemoryClient, ok } from "../../http2/memory-client.ts";
 import { bodyOf, grant } from "../../http2/raw-frames.ts";
 

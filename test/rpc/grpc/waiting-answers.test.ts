@@ -8,8 +8,8 @@ import {
   GetRequestSchema,
   WatchRequestSchema,
 } from "../../../src/gen/converge/context/v1/context_pb.ts";
-import { ByteBudget } from "../../../src/rpc/byte-budget.ts";
-import { type Rooms, Unsent } from "../../../src/rpc/grpc/unsent.ts";
+import { ByteBudget } from "../../../src/api/rpc/byte-budget.ts";
+import { type Rooms, Unsent } from "../../../src/api/rpc/grpc/unsent.ts";
 import { GrpcConnection } from "../../support/grpc-connection.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 import { append, get, type LedgerWorld } from "../../support/ledger-world.ts";

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, test } from "bun:test";
-import { ConnectionBound } from "../../../src/rpc/http/connection-bound.ts";
-import { acceptBeforeFirstBytes } from "../../../src/rpc/stop-accepting.ts";
+import { ConnectionBound } from "../../../src/api/rpc/http/connection-bound.ts";
+import { acceptBeforeFirstBytes } from "../../../src/api/rpc/stop-accepting.ts";
 import { openFiles } from "../../../src/system/process-reading.ts";
 import { until } from "../../support/until.ts";
 

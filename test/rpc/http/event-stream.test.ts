@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
-import { EventStream } from "../../../src/rpc/http/event-stream.ts";
+import { EventStream } from "../../../src/api/rpc/http/event-stream.ts";
 
 test.each([1, 3 * limits.watcherBufferBytes])(
   "no message comes within or between two that are written in a row, the first of %d bytes",

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { excessConnections, type SpareConnection } from "../../../src/rpc/http/excess-connections.ts";
+import { excessConnections, type SpareConnection } from "../../../src/api/rpc/http/excess-connections.ts";
 
 const idle = { receivedSegments: 1, unsentBytes: 0, isSending: false };
 

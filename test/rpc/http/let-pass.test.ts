@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
-import { letPass } from "../../../src/rpc/http/received-body.ts";
+import { letPass } from "../../../src/api/rpc/http/received-body.ts";
 
 afterEach(() => void jest.useRealTimers());
 

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import tls from "node:tls";
 import { expect, test } from "bun:test";
-import type { Tls } from "../../../src/rpc/listeners.ts";
+import type { Tls } from "../../../src/api/rpc/listeners.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 import { append } from "../../support/ledger-world.ts";
 import { canSign, selfSigned } from "../../support/self-signed.ts";

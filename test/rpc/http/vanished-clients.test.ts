@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { readFile } from "node:fs/promises";
-import { SilentConnections, unconfirmed } from "../../../src/rpc/http/vanished-clients.ts";
+import { SilentConnections, unconfirmed } from "../../../src/api/rpc/http/vanished-clients.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 
 const port = 8080;

@@ -9,7 +9,7 @@ import {
 } from "../../../src/gen/converge/context/v1/context_pb.ts";
 import { GetTreeHeadRequestSchema } from "../../../src/gen/converge/ledger/v1/integrity_pb.ts";
 import { AppendBatchRequestSchema } from "../../../src/gen/converge/ledger/v1/ledger_pb.ts";
-import { meantJson } from "../../../src/rpc/incoming/json-message.ts";
+import { meantJson } from "../../../src/api/rpc/incoming/json-message.ts";
 
 function meant(value: JsonValue, desc: DescMessage = AppendRequestSchema): JsonValue {
   return meantJson(value, desc).value;

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import fc from "fast-check";
 import { readableMark } from "../../../src/core/erasure.ts";
 import { parseTime } from "../../../src/core/time-text.ts";
-import { pastTime, schemas } from "../../../src/rpc/http/rest/openapi-schemas.ts";
+import { pastTime, schemas } from "../../../src/api/rpc/http/rest/openapi-schemas.ts";
 import { type Listening, startListeners } from "../../support/ledger-listeners.ts";
 
 interface Operation {

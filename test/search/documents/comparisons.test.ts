@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { type Operator, operators, parseFilter } from "../../../src/core/filter-text.ts";
-import { Matcher } from "../../../src/search/documents/matcher.ts";
-import { filterGroups } from "../../../src/search/documents/terms.ts";
+import { Matcher } from "../../../src/indexes/search/documents/matcher.ts";
+import { filterGroups } from "../../../src/indexes/search/documents/terms.ts";
 import { entryWith, selectionOf } from "./entries.ts";
 
 /** `hundredths` is the value of a number, and of a string that holds one. */

@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import type { Entry } from "../../../src/core/entry.ts";
 import { erasureKey } from "../../../src/core/erasure.ts";
-import { excerptOf } from "../../../src/search/documents/excerpt.ts";
-import { checkSelection } from "../../../src/search/documents/check-selection.ts";
-import { fieldValues } from "../../../src/search/documents/fields.ts";
-import { Matcher } from "../../../src/search/documents/matcher.ts";
-import { filterGroups } from "../../../src/search/documents/terms.ts";
+import { excerptOf } from "../../../src/indexes/search/documents/excerpt.ts";
+import { checkSelection } from "../../../src/indexes/search/documents/check-selection.ts";
+import { fieldValues } from "../../../src/indexes/search/documents/fields.ts";
+import { Matcher } from "../../../src/indexes/search/documents/matcher.ts";
+import { filterGroups } from "../../../src/indexes/search/documents/terms.ts";
 import { documentOf, termsOf } from "./terms-of.ts";
-import { parseQueryText } from "../../../src/search/text/query-text.ts";
+import { parseQueryText } from "../../../src/indexes/search/text/query-text.ts";
 import { entryWith, hitsOf, selectionOf } from "./entries.ts";
 
 const termsIn = (entry: Entry): ReturnType<typeof termsOf> =>

@@ -1,7 +1,7 @@
 import type { Entry } from "../../../src/core/entry.ts";
-import { Matcher } from "../../../src/search/documents/matcher.ts";
-import { Repeats } from "../../../src/search/documents/repeats.ts";
-import type { Selection } from "../../../src/search/selection.ts";
+import { Matcher } from "../../../src/indexes/search/documents/matcher.ts";
+import { Repeats } from "../../../src/indexes/search/documents/repeats.ts";
+import type { Selection } from "../../../src/indexes/search/selection.ts";
 
 /** Text and bytes are the payload as they are; any other value becomes JSON. */
 export function entryWith(

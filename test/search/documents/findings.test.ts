@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import type { Entry } from "../../../src/core/entry.ts";
-import { findingsOf } from "../../../src/search/documents/findings.ts";
-import { UnmatchedTexts } from "../../../src/search/documents/unmatched-texts.ts";
-import { parseQueryText, type QueryText } from "../../../src/search/text/query-text.ts";
+import { findingsOf } from "../../../src/indexes/search/documents/findings.ts";
+import { UnmatchedTexts } from "../../../src/indexes/search/documents/unmatched-texts.ts";
+import { parseQueryText, type QueryText } from "../../../src/indexes/search/text/query-text.ts";
 
 const history = Array.from({ length: 20 }, (_, turn) => `Turn ${turn}: ${"the parcel is late ".repeat(200)}`);
 const question = "Where is the kettle that I ordered last week?";

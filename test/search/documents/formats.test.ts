@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { unpacked } from "../../../src/conversations/formats/langgraph/msgpack.ts";
+import { unpacked } from "../../../src/readers/formats/langgraph/msgpack.ts";
 import { entryWith, hitsOf } from "./entries.ts";
 
 const order = { id: "alpha", type: "bravo", role: "charlie", status: "delta", content: "echo" };

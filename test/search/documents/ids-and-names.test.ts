@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { decodeEntry } from "../../../src/core/entry-wire.ts";
-import { excerptOf } from "../../../src/search/documents/excerpt.ts";
-import { findingsOf } from "../../../src/search/documents/findings.ts";
-import { createEngine } from "../../../src/search/segments/engine.ts";
-import { parseQueryText } from "../../../src/search/text/query-text.ts";
+import { excerptOf } from "../../../src/indexes/search/documents/excerpt.ts";
+import { findingsOf } from "../../../src/indexes/search/documents/findings.ts";
+import { createEngine } from "../../../src/indexes/search/segments/engine.ts";
+import { parseQueryText } from "../../../src/indexes/search/text/query-text.ts";
 import { queryOf } from "../../derived/index-world.ts";
 import { seed, setOf, sourceEntry, StoredSegments } from "../segments/stored-segments.ts";
 

@@ -3,10 +3,10 @@ import fc from "fast-check";
 import { parseExactJson } from "../../../src/core/exact-json.ts";
 import { quoteNonFinite } from "../../../src/core/python-json.ts";
 import { totalsOf } from "../../../src/core/tally.ts";
-import { fieldValues } from "../../../src/search/documents/fields.ts";
-import { Matcher } from "../../../src/search/documents/matcher.ts";
+import { fieldValues } from "../../../src/indexes/search/documents/fields.ts";
+import { Matcher } from "../../../src/indexes/search/documents/matcher.ts";
 import { scalarText } from "../../../src/core/json-values.ts";
-import { filterGroups } from "../../../src/search/documents/terms.ts";
+import { filterGroups } from "../../../src/indexes/search/documents/terms.ts";
 import { documentOf, termsOf } from "./terms-of.ts";
 import { entryWith, selectionOf } from "./entries.ts";
 

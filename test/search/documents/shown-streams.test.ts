@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { ShownStreams } from "../../../src/search/documents/shown-streams.ts";
+import { ShownStreams } from "../../../src/indexes/search/documents/shown-streams.ts";
 
 /** Tells if a whole message is shown after batches of chunks, each of a stream of its own. */
 function isShownAfter(pieces: readonly string[], message: string): boolean {

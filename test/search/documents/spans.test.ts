@@ -5,7 +5,7 @@
 
 import { describe, expect, test } from "bun:test";
 import type { Entry } from "../../../src/core/entry.ts";
-import { fieldValues } from "../../../src/search/documents/fields.ts";
+import { fieldValues } from "../../../src/indexes/search/documents/fields.ts";
 import { entryWith, hitsOf } from "./entries.ts";
 import recorded from "./recorded-spans.json";
 

@@ -1,12 +1,12 @@
 import type { Entry } from "../../../src/core/entry.ts";
 import { documentLimits } from "../../../src/core/document-limits.ts";
-import { indexedFieldsOf } from "../../../src/search/documents/fields.ts";
-import { entryTextOf, labelledText } from "../../../src/search/documents/passages.ts";
-import { isSearchable } from "../../../src/search/documents/searchable.ts";
-import type { Field } from "../../../src/conversations/formats/otel/span-fields.ts";
-import { lengthMin, overflowTerm } from "../../../src/search/documents/terms.ts";
-import { aliasTerm } from "../../../src/search/text/word-forms.ts";
-import { visitWords } from "../../../src/search/text/words.ts";
+import { indexedFieldsOf } from "../../../src/indexes/search/documents/fields.ts";
+import { entryTextOf, labelledText } from "../../../src/indexes/search/documents/passages.ts";
+import { isSearchable } from "../../../src/indexes/search/documents/searchable.ts";
+import type { Field } from "../../../src/readers/formats/otel/span-fields.ts";
+import { lengthMin, overflowTerm } from "../../../src/indexes/search/documents/terms.ts";
+import { aliasTerm } from "../../../src/indexes/search/text/word-forms.ts";
+import { visitWords } from "../../../src/indexes/search/text/words.ts";
 
 export interface EntryDocument {
   readonly passages: readonly string[];

@@ -1,8 +1,8 @@
 /** Entry file of a Worker whose engine only shows what has reached it. */
 
-import { SegmentError } from "../../../src/derived/segments.ts";
-import type { IndexEngine, ReadRows } from "../../../src/search/index/engine-port.ts";
-import { serveEngine } from "../../../src/search/index/engine-worker-server.ts";
+import { SegmentError } from "../../../src/indexes/derived/segments.ts";
+import type { IndexEngine, ReadRows } from "../../../src/indexes/search/index/engine-port.ts";
+import { serveEngine } from "../../../src/indexes/search/index/engine-worker-server.ts";
 
 serveEngine((readRows: ReadRows): IndexEngine => {
   const summary = { entries: 0, bytes: 0, firstMs: 0, lastMs: 0 };

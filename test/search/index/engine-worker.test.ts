@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from "bun:test";
 import fc from "fast-check";
-import { SegmentError, type SegmentSet } from "../../../src/derived/segments.ts";
-import { DatabaseError } from "../../../src/ledger/store-port.ts";
-import { pack, unpack } from "../../../src/search/index/engine-worker-packing.ts";
-import { EngineCrashError, startEngineWorker } from "../../../src/search/index/engine-worker.ts";
+import { SegmentError, type SegmentSet } from "../../../src/indexes/derived/segments.ts";
+import { DatabaseError } from "../../../src/record/ledger/store-port.ts";
+import { pack, unpack } from "../../../src/indexes/search/index/engine-worker-packing.ts";
+import { EngineCrashError, startEngineWorker } from "../../../src/indexes/search/index/engine-worker.ts";
 
 const url = new URL("./echo-engine-worker.ts", import.meta.url);
 

@@ -2,14 +2,14 @@
 
 import { describe, expect, test } from "bun:test";
 import { quantized, type Vector } from "../../../src/core/vector.ts";
-import { IndexJob } from "../../../src/derived/index-job.ts";
-import { EndpointError } from "../../../src/search/meaning/model-endpoint.ts";
-import { embeddingsBuilder, withEmbeddings } from "../../../src/search/meaning/embedding-index.ts";
-import { type EmbeddedEntry, EntryEmbedder } from "../../../src/search/meaning/entry-embedder.ts";
-import { ModelCheck } from "../../../src/search/meaning/model-check.ts";
-import { ProbedEndpoint, probeText } from "../../../src/search/meaning/probed-endpoint.ts";
-import { QuestionEmbedder } from "../../../src/search/meaning/question-embedder.ts";
-import type { EntryIndex } from "../../../src/search/index-port.ts";
+import { IndexJob } from "../../../src/indexes/derived/index-job.ts";
+import { EndpointError } from "../../../src/indexes/search/meaning/model-endpoint.ts";
+import { embeddingsBuilder, withEmbeddings } from "../../../src/indexes/search/meaning/embedding-index.ts";
+import { type EmbeddedEntry, EntryEmbedder } from "../../../src/indexes/search/meaning/entry-embedder.ts";
+import { ModelCheck } from "../../../src/indexes/search/meaning/model-check.ts";
+import { ProbedEndpoint, probeText } from "../../../src/indexes/search/meaning/probed-endpoint.ts";
+import { QuestionEmbedder } from "../../../src/indexes/search/meaning/question-embedder.ts";
+import type { EntryIndex } from "../../../src/indexes/search/index-port.ts";
 import {
   everything,
   type IndexServer,

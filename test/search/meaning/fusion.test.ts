@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import { gistOf } from "../../../src/search/documents/gist.ts";
-import { Repeats } from "../../../src/search/documents/repeats.ts";
-import type { Candidate } from "../../../src/search/index-port.ts";
-import { fused } from "../../../src/search/meaning/fusion.ts";
-import { parseQueryText } from "../../../src/search/text/query-text.ts";
+import { gistOf } from "../../../src/indexes/search/documents/gist.ts";
+import { Repeats } from "../../../src/indexes/search/documents/repeats.ts";
+import type { Candidate } from "../../../src/indexes/search/index-port.ts";
+import { fused } from "../../../src/indexes/search/meaning/fusion.ts";
+import { parseQueryText } from "../../../src/indexes/search/text/query-text.ts";
 import { entryWith } from "../documents/entries.ts";
 
 function ranking(...scores: readonly (readonly [sequence: number, score: number])[]): Candidate[] {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { probeText } from "../../../src/search/meaning/probed-endpoint.ts";
+import { probeText } from "../../../src/indexes/search/meaning/probed-endpoint.ts";
 
 export interface MockEndpoint extends Disposable {
   readonly url: string;

@@ -1,9 +1,9 @@
 import { afterAll, beforeEach, expect, test } from "bun:test";
 import { createLedgerClient, type SearchOptions } from "../../../src/client/index.ts";
-import { piecesLengthMax, piecesMax, piecesOf } from "../../../src/search/documents/gist.ts";
-import { embeddingsDefinition } from "../../../src/search/meaning/embedding-index.ts";
-import { parseScores } from "../../../src/search/meaning/model-answers.ts";
-import { parseRankToken, rankToken } from "../../../src/search/page-token.ts";
+import { piecesLengthMax, piecesMax, piecesOf } from "../../../src/indexes/search/documents/gist.ts";
+import { embeddingsDefinition } from "../../../src/indexes/search/meaning/embedding-index.ts";
+import { parseScores } from "../../../src/indexes/search/meaning/model-answers.ts";
+import { parseRankToken, rankToken } from "../../../src/answers/search/page-token.ts";
 import { workerUrl } from "../../store/sample-rows.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { found } from "../search-checks.ts";

@@ -3,7 +3,7 @@
 import { Database } from "bun:sqlite";
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { dataPaths } from "../../../src/store/data-directory.ts";
+import { dataPaths } from "../../../src/record/store/data-directory.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { workerUrl } from "../../store/sample-rows.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";

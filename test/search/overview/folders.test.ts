@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { compareCodePoints } from "../../../src/core/entry.ts";
-import type { ContextInfo } from "../../../src/ledger/ledger-api.ts";
-import { type FolderList, listFolders } from "../../../src/search/overview/folders.ts";
+import type { ContextInfo } from "../../../src/record/ledger/ledger-api.ts";
+import { type FolderList, listFolders } from "../../../src/answers/search/overview/folders.ts";
 
 const bounds = {
   longPage: 6,

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { countEntries } from "../../../src/search/scan/count.ts";
-import { scanEntries } from "../../../src/search/scan/scan.ts";
-import type { ScannedLedger } from "../../../src/search/scan/selection-reader.ts";
+import { countEntries } from "../../../src/answers/scan/count.ts";
+import { scanEntries } from "../../../src/answers/scan/scan.ts";
+import type { ScannedLedger } from "../../../src/answers/scan/selection-reader.ts";
 import { ledgerWorld } from "../../support/ledger-world.ts";
 import { appendAt, callOf, selection, withSilentNode } from "./scanning.ts";
 

@@ -8,10 +8,10 @@ import {
   countEntries,
   type CountPage,
   type CountRequest,
-} from "../../../src/search/scan/count.ts";
-import type { ScanCall } from "../../../src/search/scan/scan.ts";
-import { TimeZone } from "../../../src/search/scan/time-buckets.ts";
-import { formatCountToken, parseCountToken, parseScanToken } from "../../../src/search/scan/tokens.ts";
+} from "../../../src/answers/scan/count.ts";
+import type { ScanCall } from "../../../src/answers/scan/scan.ts";
+import { TimeZone } from "../../../src/answers/scan/time-buckets.ts";
+import { formatCountToken, parseCountToken, parseScanToken } from "../../../src/answers/scan/tokens.ts";
 import { append, appendMany, failureOf, ledgerWorld } from "../../support/ledger-world.ts";
 import { sized } from "../../support/sized.ts";
 import { appendAt, appendSplit, callOf, damage, selection, withSilentNode } from "./scanning.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { csvRecord } from "../../../src/search/scan/output/csv.ts";
+import { csvRecord } from "../../../src/answers/scan/output/csv.ts";
 
 test.each(["=A1", "+A1", "-1+A1", "@SUM(A1)", "  =A1", "\0=A1", "\u{ff1d}A1"])(
   "the formula %j stays text",

@@ -3,12 +3,12 @@
 import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { limits } from "../../../src/core/limits.ts";
-import { latestEntries } from "../../../src/latest/latest.ts";
-import { noPrices } from "../../../src/prices/pricer.ts";
-import { countEntries } from "../../../src/search/scan/count.ts";
-import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
-import { type ScanCall, scanEntries, type ScannedEntry } from "../../../src/search/scan/scan.ts";
-import type { FieldFilter, Selection } from "../../../src/search/selection.ts";
+import { latestEntries } from "../../../src/answers/latest/latest.ts";
+import { noPrices } from "../../../src/readers/prices/pricer.ts";
+import { countEntries } from "../../../src/answers/scan/count.ts";
+import { ScanPool } from "../../../src/answers/scan/scan-pool.ts";
+import { type ScanCall, scanEntries, type ScannedEntry } from "../../../src/answers/scan/scan.ts";
+import type { FieldFilter, Selection } from "../../../src/indexes/search/selection.ts";
 import { type IndexServer, IndexWorld, never } from "../../derived/index-world.ts";
 import { erase } from "../../erasure/erasing.ts";
 import { append, appendBatch, appendMany } from "../../support/ledger-world.ts";

@@ -2,14 +2,14 @@ import { describe, expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { compareCodePoints } from "../../../src/core/entry.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
+import { ScanPool } from "../../../src/answers/scan/scan-pool.ts";
 import {
   type ScanBatch,
   type ScanBounds,
   type ScanCall,
   scanEntries,
   type ScanRequest,
-} from "../../../src/search/scan/scan.ts";
+} from "../../../src/answers/scan/scan.ts";
 import { erase } from "../../erasure/erasing.ts";
 import {
   append,

@@ -1,10 +1,10 @@
 import { splitValue } from "../../../src/client/split-value.ts";
-import type { Ledger } from "../../../src/ledger/ledger.ts";
-import { noPrices } from "../../../src/prices/pricer.ts";
-import { ScanPool } from "../../../src/search/scan/scan-pool.ts";
-import type { ScanCall } from "../../../src/search/scan/scan.ts";
-import type { ScannedLedger } from "../../../src/search/scan/selection-reader.ts";
-import type { Selection } from "../../../src/search/selection.ts";
+import type { Ledger } from "../../../src/record/ledger/ledger.ts";
+import { noPrices } from "../../../src/readers/prices/pricer.ts";
+import { ScanPool } from "../../../src/answers/scan/scan-pool.ts";
+import type { ScanCall } from "../../../src/answers/scan/scan.ts";
+import type { ScannedLedger } from "../../../src/answers/scan/selection-reader.ts";
+import type { Selection } from "../../../src/indexes/search/selection.ts";
 import { append, type input, type LedgerWorld } from "../../support/ledger-world.ts";
 
 export function selection(parts: Partial<Selection> = {}): Selection {

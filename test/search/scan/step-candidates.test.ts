@@ -1,8 +1,8 @@
 /** A dump of steps gives the same entries with the catalog as without, and reads only their conversations. */
 
 import { expect, spyOn, test } from "bun:test";
-import { type ScanCall, scanEntries, type ScannedEntry } from "../../../src/search/scan/scan.ts";
-import type { Selection } from "../../../src/search/selection.ts";
+import { type ScanCall, scanEntries, type ScannedEntry } from "../../../src/answers/scan/scan.ts";
+import type { Selection } from "../../../src/indexes/search/selection.ts";
 import { type CatalogWorld, catalogWorld } from "../../catalog/catalog-world.ts";
 import { appendEntries } from "../../catalog/fresh-reading.ts";
 import { erase } from "../../erasure/erasing.ts";

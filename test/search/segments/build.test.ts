@@ -1,12 +1,12 @@
 import { expect, spyOn, test } from "bun:test";
 import { encodeEntry } from "../../../src/core/entry-wire.ts";
 import type { Entry } from "../../../src/core/entry.ts";
-import type { BuiltSegment } from "../../../src/derived/segments.ts";
-import { termHash } from "../../../src/search/segments/format/hashes.ts";
-import { Postings } from "../../../src/search/segments/format/term-pages.ts";
-import { buildSegment } from "../../../src/search/segments/write/build.ts";
-import { SegmentWriter } from "../../../src/search/segments/write/segment-writer.ts";
-import { wordsRevision } from "../../../src/search/text/words.ts";
+import type { BuiltSegment } from "../../../src/indexes/derived/segments.ts";
+import { termHash } from "../../../src/indexes/search/segments/format/hashes.ts";
+import { Postings } from "../../../src/indexes/search/segments/format/term-pages.ts";
+import { buildSegment } from "../../../src/indexes/search/segments/write/build.ts";
+import { SegmentWriter } from "../../../src/indexes/search/segments/write/segment-writer.ts";
+import { wordsRevision } from "../../../src/indexes/search/text/words.ts";
 import { entryWith } from "../documents/entries.ts";
 import { documentOf, termsOf } from "../documents/terms-of.ts";
 import { largeEntries, RandomDocuments } from "./random-documents.ts";

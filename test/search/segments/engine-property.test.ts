@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { SegmentInfo, SequenceRange } from "../../../src/derived/segments.ts";
-import { createEngine, type EngineSizes } from "../../../src/search/segments/engine.ts";
-import { headerRow, rowNumber, sections } from "../../../src/search/segments/format.ts";
-import { Header } from "../../../src/search/segments/format/header.ts";
-import { runsOfPage } from "../../../src/search/segments/format/vector-pages.ts";
+import type { SegmentInfo, SequenceRange } from "../../../src/indexes/derived/segments.ts";
+import { createEngine, type EngineSizes } from "../../../src/indexes/search/segments/engine.ts";
+import { headerRow, rowNumber, sections } from "../../../src/indexes/search/segments/format.ts";
+import { Header } from "../../../src/indexes/search/segments/format/header.ts";
+import { runsOfPage } from "../../../src/indexes/search/segments/format/vector-pages.ts";
 import { PlainScan } from "../plain-scan.ts";
 import { type PlacedEntry, RandomLedger } from "./random-ledger.ts";
 import { seed, setOf, StoredSegments } from "./stored-segments.ts";

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { encodeEntry, encodeErased } from "../../../src/core/entry-wire.ts";
 import { erasureKey } from "../../../src/core/erasure.ts";
-import { SegmentError, type SegmentInfo } from "../../../src/derived/segments.ts";
-import type { SourceEntry } from "../../../src/search/index/engine-port.ts";
-import { createEngine } from "../../../src/search/segments/engine.ts";
-import { rowNumber, sections } from "../../../src/search/segments/format.ts";
+import { SegmentError, type SegmentInfo } from "../../../src/indexes/derived/segments.ts";
+import type { SourceEntry } from "../../../src/indexes/search/index/engine-port.ts";
+import { createEngine } from "../../../src/indexes/search/segments/engine.ts";
+import { rowNumber, sections } from "../../../src/indexes/search/segments/format.ts";
 import { PlainScan } from "../plain-scan.ts";
 import { queryOf, seed, setOf, sourceEntry, StoredSegments } from "./stored-segments.ts";
 

@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import { GarbageMeter } from "../../../src/search/segments/garbage-meter.ts";
+import { GarbageMeter } from "../../../src/indexes/search/segments/garbage-meter.ts";
 
 test("garbage is collected once for each 16 MiB", () => {
   let collections = 0;

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { SegmentInfo } from "../../../src/derived/segments.ts";
-import type { HistogramQuery } from "../../../src/search/index-port.ts";
-import { createEngine } from "../../../src/search/segments/engine.ts";
+import type { SegmentInfo } from "../../../src/indexes/derived/segments.ts";
+import type { HistogramQuery } from "../../../src/indexes/search/index-port.ts";
+import { createEngine } from "../../../src/indexes/search/segments/engine.ts";
 import { seed, setOf, sourceEntry, StoredSegments } from "./stored-segments.ts";
 
 /** Three segments of two pages each, with a millisecond between entries. */

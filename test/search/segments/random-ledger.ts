@@ -1,9 +1,9 @@
 import { compareCodePoints } from "../../../src/core/entry.ts";
-import type { SequenceRange } from "../../../src/derived/segments.ts";
-import { filterGroups } from "../../../src/search/documents/terms.ts";
-import type { ContextShare, IndexQuery, Ranking } from "../../../src/search/index-port.ts";
-import type { SourceEntry } from "../../../src/search/index/engine-port.ts";
-import type { ContextPart } from "../../../src/search/selection.ts";
+import type { SequenceRange } from "../../../src/indexes/derived/segments.ts";
+import { filterGroups } from "../../../src/indexes/search/documents/terms.ts";
+import type { ContextShare, IndexQuery, Ranking } from "../../../src/indexes/search/index-port.ts";
+import type { SourceEntry } from "../../../src/indexes/search/index/engine-port.ts";
+import type { ContextPart } from "../../../src/indexes/search/selection.ts";
 import type { Vector } from "../../../src/core/vector.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { sourceEntry, vectorMetadata } from "./stored-segments.ts";

@@ -1,11 +1,11 @@
 import { encodeEntry } from "../../../src/core/entry-wire.ts";
 import type { Metadata } from "../../../src/core/entry.ts";
 import { encodeUtf8 } from "../../../src/core/utf8.ts";
-import type { RowAddress } from "../../../src/derived/index-store.ts";
-import type { BuiltSegment, SegmentInfo, SegmentSet } from "../../../src/derived/segments.ts";
-import type { IndexQuery } from "../../../src/search/index-port.ts";
+import type { RowAddress } from "../../../src/record/store/index-store.ts";
+import type { BuiltSegment, SegmentInfo, SegmentSet } from "../../../src/indexes/derived/segments.ts";
+import type { IndexQuery } from "../../../src/indexes/search/index-port.ts";
 import type { Vector } from "../../../src/core/vector.ts";
-import type { ReadRows, SourceEntry } from "../../../src/search/index/engine-port.ts";
+import type { ReadRows, SourceEntry } from "../../../src/indexes/search/index/engine-port.ts";
 
 export const seed: number = 0x9e37_79b9;
 

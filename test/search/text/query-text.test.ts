@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { type Phrase, PhraseFinder, phraseOf } from "../../../src/search/text/phrase.ts";
-import { parseQueryText } from "../../../src/search/text/query-text.ts";
-import { shortIdTerm } from "../../../src/search/text/word-forms.ts";
-import { visitWords, wordsOf } from "../../../src/search/text/words.ts";
+import { type Phrase, PhraseFinder, phraseOf } from "../../../src/indexes/search/text/phrase.ts";
+import { parseQueryText } from "../../../src/indexes/search/text/query-text.ts";
+import { shortIdTerm } from "../../../src/indexes/search/text/word-forms.ts";
+import { visitWords, wordsOf } from "../../../src/indexes/search/text/words.ts";
 import { sized } from "../../support/sized.ts";
 
 test.each([

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { createHash } from "node:crypto";
 import fc from "fast-check";
-import { stemOf } from "../../../src/search/text/stem.ts";
-import { visitWords, wordsOf } from "../../../src/search/text/words.ts";
+import { stemOf } from "../../../src/indexes/search/text/stem.ts";
+import { visitWords, wordsOf } from "../../../src/indexes/search/text/words.ts";
 
 const uuid = "550e8400-e29b-41d4-a716-446655440000";
 

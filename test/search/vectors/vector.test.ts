@@ -4,7 +4,7 @@ import { decodeEntry } from "../../../src/core/entry-wire.ts";
 import type { Metadata } from "../../../src/core/entry.ts";
 import { quantized } from "../../../src/core/vector.ts";
 import type { Vector } from "../../../src/core/vector.ts";
-import { vectorOf } from "../../../src/search/vectors/vector.ts";
+import { vectorOf } from "../../../src/indexes/search/vectors/vector.ts";
 import { sourceEntry, vectorMetadata } from "../segments/stored-segments.ts";
 
 function vectorIn(metadata: Metadata): Vector | undefined {

@@ -1,5 +1,5 @@
 import { hex } from "../../../src/core/hex.ts";
-import { parseHeadRecord } from "../../../src/proofs/tlog/records.ts";
+import { parseHeadRecord } from "../../../src/core/tlog/records.ts";
 import type { SimulatedNode } from "./node.ts";
 import type { World } from "./world.ts";
 

@@ -2,7 +2,7 @@ import { kept } from "../../cluster/store/cluster-commit.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { encodeUtf8 } from "../../../src/core/utf8.ts";
-import type { Receipt } from "../../../src/ledger/append-unit.ts";
+import type { Receipt } from "../../../src/record/ledger/append-unit.ts";
 import type { AppendInput } from "../../../src/core/validate.ts";
 import { copiesRequired } from "../../../src/core/write-copies.ts";
 import { hasBegun } from "../../../src/cluster/rules/terms.ts";

@@ -1,6 +1,6 @@
 import { unhex } from "../../../src/core/hex.ts";
-import { type Commit, type CommitOutcome, StoreError } from "../../../src/ledger/store-port.ts";
-import type { LastingStore } from "../../../src/store/replaceable-store.ts";
+import { type Commit, type CommitOutcome, StoreError } from "../../../src/record/ledger/store-port.ts";
+import type { LastingStore } from "../../../src/record/store/replaceable-store.ts";
 import { createClusterStore } from "../../cluster/support/shared-world.ts";
 import type { SeededRandom } from "../harness/seeded-random.ts";
 import type { Process } from "./process.ts";

@@ -1,6 +1,6 @@
 import { hex } from "../../../src/core/hex.ts";
-import type { Ledger } from "../../../src/ledger/ledger.ts";
-import type { LedgerApi } from "../../../src/ledger/ledger-api.ts";
+import type { Ledger } from "../../../src/record/ledger/ledger.ts";
+import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
 import type { Replication } from "../../../src/cluster/replication/replication.ts";
 
 /** Remembers under which epoch entries were acknowledged. */

@@ -1,6 +1,6 @@
 import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
-import type { FollowNews } from "../../../src/ledger/order/follow-port.ts";
+import type { FollowNews } from "../../../src/record/ledger/order/follow-port.ts";
 import { SeededRandom } from "../harness/seeded-random.ts";
 import type { World } from "./world.ts";
 

@@ -2,7 +2,7 @@ import { kept } from "../../cluster/store/cluster-commit.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import type { Cursor } from "../../../src/core/cursor.ts";
-import type { Watcher, WatchSink } from "../../../src/ledger/watcher.ts";
+import type { Watcher, WatchSink } from "../../../src/record/ledger/watcher.ts";
 import type { SimulatedNode } from "./node.ts";
 import type { VirtualTime } from "./virtual-time.ts";
 import type { World } from "./world.ts";

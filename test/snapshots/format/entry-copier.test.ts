@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { contentHash } from "../../../src/core/entry.ts";
-import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts";
+import { SnapshotReader } from "../../../src/record/snapshots/format/snapshot-reader.ts";
 import { anyCodePoint } from "../../support/any-code-point.ts";
 import { copiedId } from "../../support/copied-id.ts";
 import { sized } from "../../support/sized.ts";

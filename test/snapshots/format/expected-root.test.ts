@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
-import { checkExpectedRoot, parseExpectedRoot } from "../../../src/snapshots/format/load-reader.ts";
+import { checkExpectedRoot, parseExpectedRoot } from "../../../src/record/snapshots/format/load-reader.ts";
 import { sampleEntries, write } from "./snapshot-fixtures.ts";
 
 const hash = "0123456789abcdef".repeat(4);

@@ -8,7 +8,7 @@
 import zlib from "node:zlib";
 
 import { LedgerError } from "../../../src/core/errors.ts";
-import { createLoadReader, type LoadSummary } from "../../../src/snapshots/format/load-reader.ts";
+import { createLoadReader, type LoadSummary } from "../../../src/record/snapshots/format/load-reader.ts";
 import { inflate } from "../../../src/system/decoders.ts";
 import { decoded, hasher, joined, type ReadEntry, sha256, u32, zstd } from "./snapshot-fixtures.ts";
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from "bun:test";
 import { contentHash } from "../../../src/core/entry.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { createLoadReader } from "../../../src/snapshots/format/load-reader.ts";
+import { createLoadReader } from "../../../src/record/snapshots/format/load-reader.ts";
 import { inflate } from "../../../src/system/decoders.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
 import {

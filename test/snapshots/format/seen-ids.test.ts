@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 
 import { LedgerError } from "../../../src/core/errors.ts";
-import { createSeenIds, type SeenIds } from "../../../src/snapshots/format/seen-ids.ts";
+import { createSeenIds, type SeenIds } from "../../../src/record/snapshots/format/seen-ids.ts";
 import { hasher } from "./snapshot-fixtures.ts";
 import { anyCodePoint } from "../../support/any-code-point.ts";
 

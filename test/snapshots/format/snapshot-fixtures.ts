@@ -8,9 +8,9 @@ import { type Entry, entryBytes, sortMetadata } from "../../../src/core/entry.ts
 import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
-import type { LoadedEntry } from "../../../src/snapshots/format/snapshot-entry.ts";
-import type { SnapshotSummary } from "../../../src/snapshots/format/snapshot-format.ts";
-import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts";
+import type { LoadedEntry } from "../../../src/record/snapshots/format/snapshot-entry.ts";
+import type { SnapshotSummary } from "../../../src/record/snapshots/format/snapshot-format.ts";
+import { SnapshotReader } from "../../../src/record/snapshots/format/snapshot-reader.ts";
 import { createZstd } from "../../../src/system/decoders.ts";
 import { snapshotOfEntries } from "../../support/ledger-snapshot.ts";
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { SnapshotReader } from "../../../src/snapshots/format/snapshot-reader.ts";
+import { SnapshotReader } from "../../../src/record/snapshots/format/snapshot-reader.ts";
 import {
   anyEnd,
   block,

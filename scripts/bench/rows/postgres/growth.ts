@@ -1,4 +1,4 @@
-import { Postgres } from "../../../../src/store/postgres/postgres-store.ts";
+import { Postgres } from "../../../../src/record/store/postgres/postgres-store.ts";
 import { until } from "../../../../test/support/until.ts";
 import { methods, mustCall } from "../../../trials/world/call.ts";
 import type { Line } from "../../line.ts";

@@ -1,4 +1,4 @@
-import { stopWords } from "../../../../src/search/text/stop-words.ts";
+import { stopWords } from "../../../../src/indexes/search/text/stop-words.ts";
 import { SeededRandom } from "../../../../test/sim/harness/seeded-random.ts";
 
 export const entryBytes = 330;

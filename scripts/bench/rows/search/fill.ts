@@ -1,8 +1,8 @@
 import type { Cause } from "../../../../src/core/causes.ts";
 import { checkAppend, withStoredCauses } from "../../../../src/core/validate.ts";
-import { ContextState } from "../../../../src/ledger/context-state.ts";
-import { type Origin, planEntries } from "../../../../src/ledger/plan-entries.ts";
-import type { HeadChange, NewRow, OpenStore } from "../../../../src/ledger/store-port.ts";
+import { ContextState } from "../../../../src/record/ledger/context-state.ts";
+import { type Origin, planEntries } from "../../../../src/record/ledger/plan-entries.ts";
+import type { HeadChange, NewRow, OpenStore } from "../../../../src/record/ledger/store-port.ts";
 import { fillOrigin, openStore } from "../../run/fill-contexts.ts";
 
 /** Writes messages straight into a store, one for each context in every commit, so that the contexts are interleaved. */

@@ -6,7 +6,7 @@
  */
 
 import { Database } from "bun:sqlite";
-import { idleMs, quietMs } from "../../../../src/catalog/quiet-marks.ts";
+import { idleMs, quietMs } from "../../../../src/indexes/catalog/quiet-marks.ts";
 import { createLedgerClient } from "../../../../src/client/index.ts";
 import { until } from "../../../../test/support/until.ts";
 import { cpuSeconds } from "../../measure/cpu-seconds.ts";

@@ -1,6 +1,6 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import type { JsonObject } from "../../../../src/core/json-values.ts";
-import { type Field, type Shape, traces } from "../../../../src/otel/schema.ts";
+import { type Field, type Shape, traces } from "../../../../src/api/otel/schema.ts";
 import { otlpRequestsOf } from "../../../../test/console/recorded-traces.ts";
 
 /** Returns the export request of stored spans. */

@@ -4,13 +4,13 @@
  * @module
  */
 
-import type { Draft } from "../../../conversations/formats/import-shape.ts";
-import { conversationKey } from "../../../conversations/formats/plain/import.ts";
-import { messagesIn, plainFactsOf } from "../../../conversations/formats/plain/reader.ts";
-import { userIn } from "../../../conversations/formats/message-of.ts";
-import { frameworkOf } from "../../../conversations/formats/recognise.ts";
-import { parseJson } from "../../../conversations/formats/values.ts";
-import type { Message } from "../../../conversations/message.ts";
+import type { Draft } from "../../../readers/formats/import-shape.ts";
+import { conversationKey } from "../../../readers/formats/plain/import.ts";
+import { messagesIn, plainFactsOf } from "../../../readers/formats/plain/reader.ts";
+import { userIn } from "../../../readers/formats/message-of.ts";
+import { frameworkOf } from "../../../readers/formats/recognise.ts";
+import { parseJson } from "../../../readers/formats/values.ts";
+import type { Message } from "../../../readers/message.ts";
 import { asObject } from "../../../core/json-values.ts";
 import type { ImportedEntry } from "../entry-maker.ts";
 

@@ -4,14 +4,14 @@
  * @module
  */
 
-import { clientPort } from "../../../conversations/client-port.ts";
-import { usersOf } from "../../../conversations/conversation-users.ts";
-import { type ConversationPort, sampleEntries } from "../../../conversations/conversation.ts";
-import { conversationKey, messageKeyOf } from "../../../conversations/formats/plain/import.ts";
-import { readerOf } from "../../../conversations/formats/recognise.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
-import { identify } from "../../../conversations/members.ts";
-import { outlinePort } from "../../../conversations/read-context.ts";
+import { clientPort } from "../../../readers/client-port.ts";
+import { usersOf } from "../../../readers/conversation-users.ts";
+import { type ConversationPort, sampleEntries } from "../../../readers/conversation.ts";
+import { conversationKey, messageKeyOf } from "../../../readers/formats/plain/import.ts";
+import { readerOf } from "../../../readers/formats/recognise.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
+import { identify } from "../../../readers/members.ts";
+import { outlinePort } from "../../../readers/read-context.ts";
 import { isJsonText, utf8Of } from "../../../core/readable-payload.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import type { ImportOptions } from "../../commands/import.ts";

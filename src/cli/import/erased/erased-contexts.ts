@@ -6,7 +6,7 @@
 
 import { readFailure } from "../../../client/failure.ts";
 import type { LedgerClient } from "../../../client/ledger-client.ts";
-import { parseJson } from "../../../conversations/formats/values.ts";
+import { parseJson } from "../../../readers/formats/values.ts";
 import { erasureKey, isRequested, type RecordedErasure, recordedErasure } from "../../../core/erasure.ts";
 import { asObject, type JsonObject } from "../../../core/json-values.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";

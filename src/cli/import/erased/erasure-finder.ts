@@ -7,7 +7,7 @@
 
 import { statSync } from "node:fs";
 import type { LedgerClient } from "../../../client/ledger-client.ts";
-import { isUniqueLineId } from "../../../conversations/formats/coding-agents.ts";
+import { isUniqueLineId } from "../../../readers/formats/coding-agents.ts";
 import type { LineIds } from "../../hook/line-ids.ts";
 import { ErasedContexts, skewMsMax } from "./erased-contexts.ts";
 import { Erased, LineFilter } from "./line-filter.ts";

@@ -5,8 +5,8 @@
  */
 
 import { hash } from "node:crypto";
-import { isAcknowledgement } from "../../../conversations/formats/gemini/messages.ts";
-import { parseJson } from "../../../conversations/formats/values.ts";
+import { isAcknowledgement } from "../../../readers/formats/gemini/messages.ts";
+import { parseJson } from "../../../readers/formats/values.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import { withheldName } from "../context-index.ts";

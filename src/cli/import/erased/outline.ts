@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isAcknowledgement } from "../../../conversations/formats/gemini/messages.ts";
-import { objectsIn } from "../../../conversations/formats/words.ts";
+import { isAcknowledgement } from "../../../readers/formats/gemini/messages.ts";
+import { objectsIn } from "../../../readers/formats/words.ts";
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { TranscriptFile } from "../../hook/transcript-file.ts";

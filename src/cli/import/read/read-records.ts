@@ -7,7 +7,7 @@
 import { limits } from "../../../core/limits.ts";
 import { quoteNonFinite } from "../../../core/python-json.ts";
 import { isJsonText } from "../../../core/readable-payload.ts";
-import { asUtf8 } from "../../../json-lines/lines.ts";
+import { asUtf8 } from "../../../system/lines.ts";
 import type { ImportOptions } from "../../commands/import.ts";
 import { readCsvRecords } from "./csv-records.ts";
 import { decodeText, transcode } from "./decode-text.ts";

@@ -7,8 +7,8 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { encodeName } from "../../../adapters/names.ts";
-import { jsonContents, type Shape } from "../../../conversations/formats/import-shape.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { jsonContents, type Shape } from "../../../readers/formats/import-shape.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
 
 /** The members that name the thread which has started a subagent or a review, the outermost first. */
 const codexOwners = ["session_id", "parent_thread_id", "source.subagent.thread_spawn.parent_thread_id"];

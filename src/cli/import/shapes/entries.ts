@@ -1,9 +1,9 @@
 import { authorMetadataName } from "../../../core/entry.ts";
 import { limits } from "../../../core/limits.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
-import { parseEntryLine } from "../../../json-lines/entry-line.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
-import type { Shape } from "../../../conversations/formats/import-shape.ts";
+import { parseEntryLine } from "../../../core/json-lines/entry-line.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
+import type { Shape } from "../../../readers/formats/import-shape.ts";
 
 /** Each record describes an entry, as those of `dump` and `get --json` do. Erased entries and erasure records give none. */
 export function entriesShape(defaultContext: string | undefined): Shape {

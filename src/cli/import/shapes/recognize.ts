@@ -5,7 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { isFromLedger } from "../../../json-lines/entry-line.ts";
+import { isFromLedger } from "../../../core/json-lines/entry-line.ts";
 import { peek } from "../read/peek.ts";
 import type { SourceRecord } from "../read/record.ts";
 import type { Source } from "../source.ts";
@@ -16,17 +16,17 @@ import {
   isConversation,
   isMessage,
   messagesShape,
-} from "../../../conversations/formats/plain/import.ts";
+} from "../../../readers/formats/plain/import.ts";
 import {
   claudeShape,
   isBookkeeping,
   isTranscriptPath,
   isTurn,
-} from "../../../conversations/formats/claude/import.ts";
+} from "../../../readers/formats/claude/import.ts";
 import { agentShape, type HasContext } from "./coding-agents.ts";
 import { entriesShape } from "./entries.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
-import { jsonContents, type Shape, type ShapeName } from "../../../conversations/formats/import-shape.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
+import { jsonContents, type Shape, type ShapeName } from "../../../readers/formats/import-shape.ts";
 
 export interface Recognized {
   readonly name: ShapeName;

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { isErrorText } from "../../../conversations/formats/plain/failed-answer.ts";
-import type { Fields } from "../../../conversations/formats/record-fields.ts";
+import { isErrorText } from "../../../readers/formats/plain/failed-answer.ts";
+import type { Fields } from "../../../readers/formats/record-fields.ts";
 import { defined } from "../../../core/defined.ts";
 import { columnNames, columnsNamed } from "./names.ts";
 

@@ -5,10 +5,10 @@
  */
 
 import { hash } from "node:crypto";
-import { roles } from "../../../conversations/formats/message-of.ts";
-import { conversationIdNames, messageKeyOf } from "../../../conversations/formats/plain/import.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
-import { compactJson } from "../../../json-lines/compact-json.ts";
+import { roles } from "../../../readers/formats/message-of.ts";
+import { conversationIdNames, messageKeyOf } from "../../../readers/formats/plain/import.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
+import { compactJson } from "../../../core/json-lines/compact-json.ts";
 import { CallColumns } from "./call-columns.ts";
 import { embeddedMessageOf, type Layout, type PairForm, type SpokenForm } from "./layout.ts";
 

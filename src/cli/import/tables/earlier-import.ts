@@ -5,8 +5,8 @@
  */
 
 import { readFailure } from "../../../client/failure.ts";
-import { isMessage, messageKeyOf } from "../../../conversations/formats/plain/import.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { isMessage, messageKeyOf } from "../../../readers/formats/plain/import.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
 import { idempotentId } from "../../../core/entry-id.ts";
 import { erasedId } from "../../../core/erasure.ts";
 import { hex } from "../../../core/hex.ts";

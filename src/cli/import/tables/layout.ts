@@ -4,9 +4,9 @@
  * @module
  */
 
-import { messageOf } from "../../../conversations/formats/message-of.ts";
-import { isMessage } from "../../../conversations/formats/plain/import.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { messageOf } from "../../../readers/formats/message-of.ts";
+import { isMessage } from "../../../readers/formats/plain/import.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
 import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { ImportOptions } from "../../commands/import.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { chatsPrefix, isMessage } from "../../../conversations/formats/plain/import.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { chatsPrefix, isMessage } from "../../../readers/formats/plain/import.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
 import { quote } from "../../../core/errors.ts";
 import type { ImportOptions } from "../../commands/import.ts";
 import type { Session } from "../../session.ts";

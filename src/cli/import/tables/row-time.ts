@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Fields } from "../../../conversations/formats/record-fields.ts";
+import type { Fields } from "../../../readers/formats/record-fields.ts";
 import { dayMs } from "../../../core/time-text.ts";
 import { type DateOrder, isoTimeOf } from "../source-time.ts";
 

@@ -4,9 +4,9 @@
  * @module
  */
 
-import { type Draft, jsonContents, type RecordKind } from "../../../conversations/formats/import-shape.ts";
-import { chatsPrefix, isLongId } from "../../../conversations/formats/plain/import.ts";
-import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { type Draft, jsonContents, type RecordKind } from "../../../readers/formats/import-shape.ts";
+import { chatsPrefix, isLongId } from "../../../readers/formats/plain/import.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
 import { asError, quote } from "../../../core/errors.ts";
 import { fieldTimeNs } from "../../../core/field-time.ts";
 import type { ImportOptions } from "../../commands/import.ts";

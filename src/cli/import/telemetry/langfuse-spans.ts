@@ -5,8 +5,8 @@
  */
 
 import { hash } from "node:crypto";
-import { wholeTraceScope } from "../../../conversations/formats/otel/imported-traces.ts";
-import { timeNsOf } from "../../../conversations/formats/values.ts";
+import { wholeTraceScope } from "../../../readers/formats/otel/imported-traces.ts";
+import { timeNsOf } from "../../../readers/formats/values.ts";
 import { quote } from "../../../core/errors.ts";
 import { asObject, firstText, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { decoded, type Row, type RowGroup } from "./langfuse-rows.ts";

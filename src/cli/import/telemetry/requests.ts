@@ -4,9 +4,9 @@
  * @module
  */
 
-import { Fields } from "../../../conversations/formats/record-fields.ts";
+import { Fields } from "../../../readers/formats/record-fields.ts";
 import { asError } from "../../../core/errors.ts";
-import { logs, type Signal, traces } from "../../../otel/schema.ts";
+import { logs, type Signal, traces } from "../../../api/otel/schema.ts";
 import { LineError, type SourceRecord } from "../read/record.ts";
 import { rowGroupsOf } from "./langfuse-rows.ts";
 import { resourceSpansOf } from "./langfuse-spans.ts";

@@ -9,8 +9,8 @@ import { describeAnswer } from "../../../client/foreign-answer.ts";
 import { pause } from "../../../client/pause.ts";
 import { asObject, firstText, isJsonObject } from "../../../core/json-values.ts";
 import { jsonIfValid } from "../../../core/unless-thrown.ts";
-import { countHeaders } from "../../../otel/count-headers.ts";
-import type { Signal } from "../../../otel/schema.ts";
+import { countHeaders } from "../../../api/otel/count-headers.ts";
+import type { Signal } from "../../../api/otel/schema.ts";
 import type { Session } from "../../session.ts";
 
 /** Counts spans or log records. */

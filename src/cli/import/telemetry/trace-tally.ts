@@ -1,8 +1,8 @@
-import { isWholeTrace } from "../../../conversations/formats/otel/imported-traces.ts";
-import { TraceReader } from "../../../conversations/formats/otel/trace-reader.ts";
-import { type Span, traceOf } from "../../../conversations/formats/otel/trace.ts";
+import { isWholeTrace } from "../../../readers/formats/otel/imported-traces.ts";
+import { TraceReader } from "../../../readers/formats/otel/trace-reader.ts";
+import { type Span, traceOf } from "../../../readers/formats/otel/trace.ts";
 import { serviceSegmentOf } from "../../../core/trace-contexts.ts";
-import { type Destination, segmentOf } from "../../../otel/layout.ts";
+import { type Destination, segmentOf } from "../../../api/otel/layout.ts";
 
 /** Counts the conversations and users of traces, whose spans may be spread over requests and files. */
 export class TraceTally {

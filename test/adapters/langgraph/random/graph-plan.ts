@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { SeededRandom } from "../../../../src/demo/random.ts";
+import type { SeededRandom } from "../../../../src/server/demo/random.ts";
 
 const parallelActions = ["say", "say", "note", "archive", "ask", "retry"] as const;
 /** A node that runs at the same time would race with these. */

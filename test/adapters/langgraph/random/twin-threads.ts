@@ -7,7 +7,7 @@
 
 import { expect } from "bun:test";
 import { createLedgerClient } from "../../../../src/client/index.ts";
-import { SeededRandom } from "../../../../src/demo/random.ts";
+import { SeededRandom } from "../../../../src/server/demo/random.ts";
 import type { ApplicationProcess } from "./application-process.ts";
 import { linesOf, subtract, withoutIds } from "./comparable.ts";
 import { type GraphPlan, hasKeptState, randomGraph, usesDeltaChannel } from "./graph-plan.ts";

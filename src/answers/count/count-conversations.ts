@@ -1,0 +1,73 @@
+/**
+ * CountConversations. The work of a quick count does not grow with the ledger, so its large numbers are lower bounds.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import {
+  type CountConversationsResponse,
+  CountConversationsResponseSchema,
+  ListConversationsRequestSchema,
+} from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { withoutEstimates } from "../../readers/prices/pricer.ts";
+import { type ListRequest, questionOf } from "../list/question.ts";
+import { listCallOf } from "../list/source.ts";
+import { TextFilter } from "../list/text-filter.ts";
+import { type ConversationCall, ScanReader, unansweredGaps } from "../scan-reader.ts";
+import { countByColumns, needsOnlyColumns } from "./by-columns.ts";
+import { ChatCounter } from "./chat-counter.ts";
+import { countOtherEntries } from "./other-entries.ts";
+import { type Counts, subsets } from "./subsets.ts";
+
+const catalogWaitMs = 2000;
+const ignored = {
+  failed: false,
+  waiting: false,
+  feedback: "",
+  sort: "",
+  byId: false,
+  limit: 0,
+  pageToken: "",
+};
+
+/** Rejects with LedgerError. */
+export async function countConversations(
+  call: ConversationCall,
+  list: ListRequest = create(ListConversationsRequestSchema),
+  isQuick = false,
+): Promise<CountConversationsResponse> {
+  const question = questionOf({ ...list, ...ignored });
+  using reader = new ScanReader(call);
+  const listCall = listCallOf(call, reader, withoutEstimates);
+  const opened = await call.catalog?.view(listCall, {
+    prefix: list.prefix,
+    by: "main",
+    waitMs: catalogWaitMs,
+  });
+  const view = opened?.kind === "view" ? opened : undefined;
+  const text = question.words && (await TextFilter.open(listCall, question.words));
+  const counter = new ChatCounter(listCall, view, text, isQuick);
+  const byColumns = view !== undefined && needsOnlyColumns(view, question);
+  const countOf = async (name: keyof Counts): Promise<Counts> => {
+    const tallied = byColumns
+      ? await countByColumns(view, counter, question, subsets[name].flags)
+      : undefined;
+    if (tallied !== undefined && (isQuick || !tallied[name].atLeast)) return tallied;
+    return await counter.walk(questionOf({ ...list, ...ignored, ...subsets[name].filter }));
+  };
+
+  const counts = await countOf("all");
+  // The catalog has an index of each subset, which may be small.
+  if (view !== undefined && counts.all.atLeast)
+    for (const name of ["failed", "waiting", "flagged"] as const) {
+      const own = (await countOf(name))[name];
+      if (!own.atLeast || own.count > counts[name].count) counts[name] = own;
+    }
+  return create(CountConversationsResponseSchema, {
+    ...counts,
+    ...(text && { otherEntries: await countOtherEntries(listCall, text, list.prefix) }),
+    agents: await counter.agents(question),
+    gaps: [...listCall.gaps, ...unansweredGaps(reader)],
+  });
+}

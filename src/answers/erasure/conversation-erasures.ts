@@ -1,0 +1,61 @@
+/**
+ * The erasures of conversations that one server carries out, and the exports that share their plan. The readers are loaded with the first.
+ *
+ * @module
+ */
+
+import type { Pass } from "../../record/access/pass.ts";
+import { FairQueue } from "../../system/tasks/fair-queue.ts";
+import type { ExportEvent, ExportRequest } from "../export/export-user.ts";
+import type { ErasureEvent, ErasureRequest } from "./request.ts";
+import type { ServerPortParts } from "./server-port.ts";
+
+/** A step takes up to two places among the scans. */
+const runningMax = 4;
+const waitingMax = 1024;
+
+export class ConversationErasures {
+  readonly #parts: ServerPortParts;
+  readonly #steps = new FairQueue({ runningMax, waitingMax, calls: "erasures of conversations" });
+  readonly #exportSteps = new FairQueue({ runningMax: 2, waitingMax, calls: "exports of users" });
+
+  constructor(parts: ServerPortParts) {
+    this.#parts = parts;
+  }
+
+  /** Works at the pace of the consumer, which holds no place while it waits. Throws LedgerError, or the reason of the signal. */
+  async *erase(pass: Pass, request: ErasureRequest, signal: AbortSignal): AsyncGenerator<ErasureEvent, void> {
+    const [{ eraseConversations }, { ServerErasurePort }] = await Promise.all([
+      import("./erase.ts"),
+      import("./server-port.ts"),
+    ]);
+    const events = eraseConversations(new ServerErasurePort(this.#parts, pass, signal), request);
+    for (;;) {
+      const { done, value } = await this.#steps.run(pass.caller, signal, () => events.next());
+      if (done === true) return;
+      yield value;
+    }
+  }
+
+  /** Like `erase`. While the consumer takes a conversation's files, the export has a place among the scans. */
+  async *exportUser(
+    pass: Pass,
+    request: ExportRequest,
+    signal: AbortSignal,
+  ): AsyncGenerator<ExportEvent, void> {
+    const [{ exportUser }, { ExportPort }] = await Promise.all([
+      import("../export/export-user.ts"),
+      import("../export/export-port.ts"),
+    ]);
+    const events = exportUser(new ExportPort(this.#parts, pass, signal), request);
+    try {
+      for (;;) {
+        const { done, value } = await this.#exportSteps.run(pass.caller, signal, () => events.next());
+        if (done === true) return;
+        yield value;
+      }
+    } finally {
+      await events.return();
+    }
+  }
+}

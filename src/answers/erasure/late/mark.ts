@@ -1,0 +1,123 @@
+/**
+ * A mark is what the server remembers of an erasure on request, to recognise the records that were still in an exporter. Marks have
+ * ids, times and hashes of ids, and nothing that is derived from a message's text. Users and the names of chats are as `digestOf`
+ * returns them.
+ *
+ * @module
+ */
+
+import type { Scopes } from "../../../record/access/scopes.ts";
+import { dayMs } from "../../../core/time-text.ts";
+import type { ConversationSource } from "../../../readers/conversation.ts";
+
+/** It outlasts a collector's queue on disk over a long weekend. */
+export const markLifetimeMs = 7 * dayMs;
+
+export interface Place {
+  readonly id: string;
+  readonly source: ConversationSource | undefined;
+}
+
+/** The time, author and reason of an erasure. */
+export interface Cause {
+  readonly atMs: number;
+  readonly by: string;
+  readonly reason: string;
+}
+
+/** It is written before the erasure, and again with the time of its end: a turn that begins in between may have read the history. */
+export interface ErasureMark extends Cause {
+  readonly kind: "erasure";
+  readonly id: string;
+  /** The caller's scopes to erase. Nothing outside them is kept out. */
+  readonly scopes: Scopes;
+  readonly user?: string | undefined;
+  readonly prefix: string;
+  /** The folders of the services that have halves of the user's chats, and belong to the prefix's application. */
+  readonly folders: readonly string[];
+}
+
+export interface ChatMark {
+  readonly kind: "chat";
+  /** The id of its `ErasureMark`. */
+  readonly erasure: string;
+  readonly name: string;
+  /** Those whose turns were erased. Empty if the chat named none. */
+  readonly users: readonly string[];
+  /** The contexts of its traced halves. */
+  readonly traced: readonly string[];
+  /** Missing if it had none, or had been idle for the lifetime of a mark. */
+  readonly stored?: StoredHalf | undefined;
+  /** True if other people's traces have its id, and stay. */
+  readonly isShared: boolean;
+  /** True if its traces name their user, or if traces of its id that name none have been left in doubt. */
+  readonly needsUser: boolean;
+  /** If the id has had other owners: a trace without a user is the chat's only if it began between these times. */
+  readonly sinceMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+  /** The contexts of its latest traces, which may get further spans: those erased whole, and those erased in part. */
+  readonly wholeTraces: readonly string[];
+  readonly partTraces: readonly string[];
+}
+
+export interface StoredHalf extends Place {
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** As in `Note`. */
+  readonly marks: readonly number[];
+  /** The other stored conversations of its name. */
+  readonly rivals: readonly Place[];
+  /** The traced conversations of its name that the erasure has left. */
+  readonly unrelated: readonly string[];
+}
+
+/** Where a span or log record stands in its trace, and whom it names. */
+export interface RecordLinks {
+  /** Missing for a log record. */
+  readonly id?: string | undefined;
+  /** The parent of a span, or the span of a log record. Empty for a root. */
+  readonly parentId: string;
+  /** As in `SpanFacts`. */
+  readonly kind?: string | undefined;
+  /** The contexts of its service, and of the conversation that it names. */
+  readonly service: string;
+  readonly list?: string | undefined;
+  readonly user?: string | undefined;
+  /** The mark of its response or tool call, as in `Note`. */
+  readonly mark?: number | undefined;
+}
+
+/** Adds to the earlier marks of its trace. */
+export interface TraceMark extends Cause {
+  readonly kind: "trace";
+  readonly contextId: string;
+  readonly beganMs: number;
+  /** The records that were kept out or erased. */
+  readonly gone: readonly RecordLinks[];
+  /** The users who may own stored records that cannot be judged yet. It replaces the earlier list. */
+  readonly doubtfulUsers: readonly string[];
+}
+
+export type Mark = ErasureMark | ChatMark | TraceMark;
+
+/** Leads a later erasure of a user to a place that may have got the user's words since. Only the newest for a context counts. */
+export interface Lead {
+  readonly atMs: number;
+  readonly contextId: string;
+  /**
+   * `member`: of a stored half, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased.
+   * `kept-out`: the traced conversation that a late trace has named. It counts beside the other leads to that context.
+   */
+  readonly role: "stored" | "member" | "traced" | "trace" | "settled" | "kept-out";
+  /** Of a trace: the context of the service whose records are in doubt. */
+  readonly service?: string | undefined;
+  /** The users of a stored half, unless it had very many. */
+  readonly users?: readonly string[] | undefined;
+  /** Of a stored half, as in `StoredHalf`. */
+  readonly source?: ConversationSource | undefined;
+  readonly unrelated?: readonly string[] | undefined;
+}
+
+export interface UsersLead extends Lead {
+  readonly user: string;
+}

@@ -1,0 +1,154 @@
+/**
+ * The ledger as an erasure of conversations uses it, within the rights of one caller.
+ *
+ * @module
+ */
+
+import type { Scope } from "../../record/access/scopes.ts";
+import type { EntryReference } from "../../core/causes.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ConversationPort } from "../../readers/conversation.ts";
+import type { EntrySelection } from "../../readers/formats/format.ts";
+import type { HalfLinks } from "./halves/note.ts";
+
+/** Both ends are inclusive. */
+export interface Range {
+  readonly from: bigint;
+  readonly to: bigint;
+}
+
+export interface ContextState {
+  readonly size: bigint;
+  readonly isErased: boolean;
+}
+
+export interface FoundEntry {
+  readonly contextId: string;
+  readonly entry: Entry;
+}
+
+export interface ListedChat {
+  readonly id: string;
+  readonly twins: readonly string[];
+}
+
+export interface ListedPage {
+  readonly chats: readonly ListedChat[];
+  readonly examined: number;
+  /** Empty for the last page. */
+  readonly nextPageToken: string;
+}
+
+export interface Half {
+  readonly id: string;
+  readonly source: string;
+  readonly matchingTrace: string;
+}
+
+export interface PhraseHits {
+  readonly hits: readonly { readonly contextId: string; readonly text: string }[];
+  readonly isComplete: boolean;
+}
+
+export interface SearchScope {
+  readonly prefix: string;
+  readonly sinceNs: bigint;
+  readonly untilNs: bigint;
+}
+
+/** The first words of a user's message, and the traces that arrived at about its time. */
+export interface Question extends SearchScope {
+  readonly phrase: string;
+}
+
+export interface ReadOptions {
+  /** As in `ContextReadOptions`. */
+  readonly apart?: string;
+  /** Awaited before the entries of a context are read. */
+  readonly onContext?: (contextId: string) => Promise<void>;
+}
+
+export interface UnconfirmedRecord extends EntryReference {
+  /** That of the request, or empty. A chat's traces lie outside it. */
+  readonly prefix: string;
+}
+
+/** The parts of a user's erasure that were pending. Only a server has them. Failures become gaps. */
+export interface UnconfirmedErasures {
+  add(user: string, record: UnconfirmedRecord): Promise<void>;
+  /** Asks again about those that the prefix may cover and the caller may erase, and adds a gap for a node that has still not finished. */
+  confirm(user: string, prefix: string): Promise<void>;
+}
+
+/** Reads beyond the rights of a caller, who must learn only that something of its own stays. */
+export interface UnrestrictedReads {
+  /** It may not erase, and has gaps of its own. */
+  readonly port: ErasurePort;
+  /** The ids and prefixes that the caller may read. */
+  readonly callersPrefixes: readonly string[];
+}
+
+/** Methods reject with the failure of the ledger or of the client, which `readFailure` reads. */
+export interface ErasurePort {
+  readonly signal: AbortSignal;
+  /** The reasons why something was not read or not erased. The port and its user add to them. */
+  readonly gaps: Set<string>;
+  readonly links?: HalfLinks;
+  readonly unconfirmed?: UnconfirmedErasures;
+  may(scope: Scope): boolean;
+  /** Tells if the caller may read any context with the prefix. */
+  mayReadWithin(prefix: string): boolean;
+  /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
+  read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
+  /** Returns undefined if the context has no entries. */
+  stateOf(contextId: string): Promise<ContextState | undefined>;
+  /** Yields a split value as it is stored, part by part. */
+  scan(selection: EntrySelection): AsyncIterable<FoundEntry>;
+  contextsWith(selection: EntrySelection): Promise<string[]>;
+  /** Returns the sequences of the entries with a key. Unlike a scan, it may be called during one. */
+  sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]>;
+  /** Yields the contexts that have one of the encoded labels in their ids, as `CallerCatalog.labelled` does. It is a scan. */
+  labelled(labels: readonly string[]): AsyncIterable<string>;
+  /** Yields the spans and log records with the prefix that name the user, among others. It may leave out spans with very many attributes. */
+  recordsOf(user: string, prefix?: string): AsyncIterable<FoundEntry>;
+  /** Counts the listed chats that name no user. Returns undefined if that is not known. */
+  countWithoutUser(prefix: string): Promise<number | undefined>;
+  /** Takes words, or a phrase in quotation marks. */
+  search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
+  /** Takes a traced conversation. Only a server has it. */
+  questionsOf?(id: string): Promise<Question[]>;
+  /** Answers for any context, whatever the caller's scopes. Only a server has it. */
+  hasFeedback?(contextId: string): Promise<boolean>;
+  /** Only a server has it. */
+  unrestricted?(): UnrestrictedReads;
+  /** Returns the nodes of a cluster that do not answer, dead ones too. Only a server has it. */
+  silentNodes?(): Promise<readonly string[]>;
+  chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
+  /** Returns none unless the context belongs to a chat that is stored and traced. */
+  halvesOf(id: string): Promise<readonly Half[]>;
+  /** With `onlyRecords` it may leave the work to the next erasure in the context, whose answer then stands for both. */
+  erase(
+    contextId: string,
+    range: Range | "all",
+    reason: string,
+    onlyRecords?: boolean,
+  ): Promise<EraseResponse>;
+}
+
+export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };
+
+/** Returns a port that awaits `onContext` before each read. */
+export function announcing(port: ConversationPort, { onContext }: ReadOptions): ConversationPort {
+  return {
+    contexts: (prefix) => port.contexts(prefix),
+    async *entries(contextId, after, isProbe) {
+      await onContext?.(contextId);
+      yield* port.entries(contextId, after, isProbe);
+    },
+  };
+}
+
+export function unansweredGap(node: string): string {
+  return `the node ${node} did not answer; repeat the erasure when it is back`;
+}

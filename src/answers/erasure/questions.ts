@@ -1,0 +1,49 @@
+/**
+ * The phrases by which a server looks for the stray traces of a chat.
+ *
+ * @module
+ */
+
+import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { Conversation } from "../../readers/conversation.ts";
+import { readLean } from "../../readers/lean-reading.ts";
+import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import type { Question } from "./port.ts";
+
+const nearNs = 5n * 60_000_000_000n;
+/** Greetings and words of consent are shorter. */
+const phraseLengthMin = 12;
+const phraseWordsMax = 10;
+const catalogWaitMs = 2000;
+
+/** Returns none if every trace with the prefix of the traced conversation `id` names a conversation: phrases cost much. */
+export async function questionsOf(call: ConversationCall, id: string): Promise<Question[]> {
+  using reader = new ScanReader(call);
+  const prefix = id.replace(/[^/]+\/[^/]+$/, "traces/");
+  const reading = { ...reader.slot.reading, ledger: call.ledger };
+  const view = await call.catalog?.view(reading, { prefix, by: "main", waitMs: catalogWaitMs });
+  if (view?.kind === "view" && !(await hasRows(view))) return [];
+  const { conversation } = await readLean(reader, id, { cutsAtLimit: true });
+  return conversation === undefined ? [] : questionsIn(conversation);
+}
+
+async function hasRows(view: CatalogView): Promise<boolean> {
+  let page = await view.rows({ order: "id", after: undefined, limit: 1 });
+  while (page.rows.length === 0 && page.next !== undefined)
+    page = await view.rows({ order: "id", after: page.next, limit: 1 });
+  return page.rows.length > 0;
+}
+
+function questionsIn({ messages, members }: Conversation): Question[] {
+  const arrivals = new Map(members.map(({ contextId, updatedAtNs }) => [contextId, updatedAtNs]));
+  return messages.flatMap(({ role, parts, contextId }) => {
+    if (role !== "user") return [];
+    const [text = ""] = parts.flatMap((part) => (part.kind === "text" ? [part.text] : []));
+    const words = text.slice(0, 1000).match(/[\p{L}\p{N}\p{M}'’.,]+/gu) ?? [];
+    const phrase = words.slice(0, phraseWordsMax).join(" ");
+    const [prefix, atNs] = [tracePrefixOf(contextId), arrivals.get(contextId)];
+    if (phrase.length < phraseLengthMin || prefix === undefined || atNs === undefined) return [];
+    return [{ phrase, prefix: `${prefix}traces/`, sinceNs: atNs - nearNs, untilNs: atNs + nearNs }];
+  });
+}

@@ -1,0 +1,85 @@
+/**
+ * Describes the plan and the limits of an erasure to its caller.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { onAll } from "../../record/access/scopes.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import {
+  PlannedConversationSchema,
+  type PlannedPart,
+  PlannedPartSchema,
+} from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
+import type { Chat } from "./chats.ts";
+import type { Part } from "./parts.ts";
+import type { Plan } from "./plan.ts";
+import type { Erasure, ErasureEvent } from "./request.ts";
+
+const loneTraceText =
+  'a trace that names no conversation is erased alone, and the other traces of its chat may repeat its text: find them with "converge-ledger search WORDS", and set gen_ai.conversation.id from now on';
+const traceScopesText =
+  "a traced conversation needs the scopes read and erase for three places, such as otel/shop/*, otel/shop and otel/traces/*";
+
+export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] {
+  return plans.map(({ id, otherUsers = [], sparedTurns = 0, parts }) => ({
+    case: "conversation",
+    value: create(PlannedConversationSchema, {
+      id,
+      chat,
+      otherUsers: [...otherUsers],
+      sparedTurns,
+      parts: parts.map(plannedPart),
+    }),
+  }));
+}
+
+export function plannedPart(part: Part): PlannedPart {
+  const { contextId, role, ranges, size, sharedWith = [], commonSpans = 0, isErased = false } = part;
+  return create(PlannedPartSchema, {
+    contextId,
+    role,
+    entries: ranges?.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) ?? size ?? part.entries,
+    whole: ranges === undefined,
+    erased: isErased,
+    sharedWith: [...sharedWith],
+    commonSpans,
+  });
+}
+
+export function otherUsersOfTraces(parts: readonly Part[]): string[] {
+  return parts.flatMap(({ otherUsers = [] }) => otherUsers);
+}
+
+/** Returns the folders of the chats. That of a traced half belongs to the application of its stored half. */
+export function applicationsOf(chats: readonly Chat[]): string[] {
+  const folderOf = ({ id }: { readonly id: string }): string => id.slice(0, id.lastIndexOf("/") + 1);
+  const ofTracedHalves = chats
+    .filter(({ plans }) => plans.some(({ source }) => source !== "otel"))
+    .flatMap((chat) => chat.plans.map(folderOf).filter((folder) => folder !== folderOf(chat)));
+  return [...new Set(chats.map(folderOf)).difference(new Set(ofTracedHalves))];
+}
+
+/** Returns the limits that this erasure has met. Those that hold for every erasure are in the manual. */
+export function limitsOf({ port, request: { user, prefix } }: Erasure, plans: readonly Plan[]): string[] {
+  const limits: string[] = [];
+  if (prefix !== undefined && !port.may({ verb: "read", id: prefix, isPrefix: true }))
+    limits.push("this token may read only a part of the prefix; the user's conversations in the rest stay");
+  // With the wrong token, an erasure in all applications would pass for complete.
+  if (prefix === undefined && user !== undefined && plans.length === 0 && !port.may(onAll("read")))
+    limits.push("no conversation names this user, but contexts that this token may not read stay");
+  if (port.gaps.size > 0 && !port.may(onAll("read"))) limits.push(traceScopesText);
+  // The other traces of a user's chat name the user too.
+  if (
+    user === undefined &&
+    plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined)
+  )
+    limits.push(loneTraceText);
+  if (plans.some(({ source = "" }) => isCodingAgent(source)))
+    limits.push(
+      "the coding agent's own transcript still has the text; delete it too, with its forks, which may otherwise bring the text back",
+    );
+  return limits;
+}

@@ -1,0 +1,299 @@
+/**
+ * The port of an erasure that a server carries out. It has a place among the scans only during each read.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import type { Pass } from "../../record/access/pass.ts";
+import { onContext, type Scope } from "../../record/access/scopes.ts";
+import type { Catalog } from "../../indexes/catalog/catalog.ts";
+import { readFailure } from "../../client/failure.ts";
+import { limits } from "../../core/limits.ts";
+import { decodeUtf8 } from "../../core/utf8.ts";
+import type { EraseInput } from "../../record/erasure/erasures.ts";
+import { feedbackSequences } from "../../readers/feedback/stored-entries.ts";
+import { ListConversationsRequestSchema } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { getDefaults } from "../../record/ledger/ledger-api.ts";
+import { noPrices } from "../../readers/prices/pricer.ts";
+import { countEntries } from "../scan/count.ts";
+import type { ScanPool } from "../scan/scan-pool.ts";
+import { scanEntries } from "../scan/scan.ts";
+import type { Searcher } from "../search/searcher.ts";
+import type { Selection } from "../../indexes/search/selection.ts";
+import type { ConversationPort } from "../../readers/conversation.ts";
+import type { EntrySelection } from "../../readers/formats/format.ts";
+import { entryMessageOf } from "../../readers/ledger-port.ts";
+import { listConversations } from "../list.ts";
+import { outlinePort } from "../../readers/read-context.ts";
+import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import { listHalves } from "../list-halves.ts";
+import type { NoteParts } from "./halves/note-taker.ts";
+import { ServerHalfLinks } from "./halves/server-links.ts";
+import {
+  allRecords,
+  announcing,
+  type ContextState,
+  type ErasurePort,
+  type FoundEntry,
+  type Half,
+  type ListedPage,
+  type PhraseHits,
+  type Question,
+  type Range,
+  type ReadOptions,
+  type SearchScope,
+  unansweredGap,
+  type UnrestrictedReads,
+} from "./port.ts";
+import { readsWithin } from "./scopes.ts";
+import { ServerUnconfirmedErasures } from "./unconfirmed.ts";
+import { indexOfUserRecords } from "./user-index.ts";
+import { questionsOf } from "./questions.ts";
+
+/** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
+export type EraseEntries = (
+  pass: Pass,
+  input: Omit<EraseInput, "by">,
+  signal: AbortSignal,
+  onlyRecords?: boolean,
+) => Promise<EraseResponse>;
+
+export interface ServerPortParts {
+  readonly scans: ScanPool;
+  readonly searcher: Searcher;
+  readonly catalog: Catalog | undefined;
+  readonly eraseEntries: EraseEntries;
+  readonly notes: NoteParts;
+}
+
+const pageBytes = 256 * 1024;
+
+export class ServerErasurePort implements ErasurePort {
+  readonly signal: AbortSignal;
+  readonly gaps = new Set<string>();
+  readonly links: ServerHalfLinks;
+  readonly unconfirmed: ServerUnconfirmedErasures;
+  readonly #parts: ServerPortParts;
+  readonly #pass: Pass;
+  readonly #call: ConversationCall;
+
+  constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
+    this.signal = signal;
+    this.links = new ServerHalfLinks(parts.notes, pass, signal, this.gaps);
+    this.unconfirmed = new ServerUnconfirmedErasures(parts.notes, pass, signal, this.gaps);
+    this.#parts = parts;
+    this.#pass = pass;
+    this.#call = {
+      pool: parts.scans,
+      ledger: pass.ledger,
+      index: parts.searcher.indexOf(pass),
+      catalog: parts.catalog?.of(pass),
+      prices: noPrices,
+      holder: pass.caller,
+      signal,
+    };
+  }
+
+  may(scope: Scope): boolean {
+    return this.#pass.may(scope);
+  }
+
+  mayReadWithin(prefix: string): boolean {
+    return readsWithin(this.#pass.caller.scopes, prefix);
+  }
+
+  async read<Result>(
+    work: (outlines: ConversationPort) => Promise<Result>,
+    options: ReadOptions = {},
+  ): Promise<Result> {
+    using reader = new ScanReader(this.#call);
+    const result = await work(outlinePort(announcing(reader, options), options.apart, reader.options));
+    this.#addGaps(Array.from(reader.unanswered, unansweredGap));
+    return result;
+  }
+
+  async stateOf(contextId: string): Promise<ContextState | undefined> {
+    try {
+      const { head, hiddenAt } = await this.#pass.ledger.describe(contextId);
+      return { size: BigInt(head.latest), isErased: hiddenAt === head.latest };
+    } catch (error) {
+      if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return undefined;
+      throw error;
+    }
+  }
+
+  scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+    return this.#scan(this.#callFor(selected), selected);
+  }
+
+  recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
+    const index = indexOfUserRecords(this.#parts.searcher.indexOf(this.#pass), user);
+    return this.#scan({ ...this.#call, index }, { ...allRecords, prefix });
+  }
+
+  async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {
+    using reader = new ScanReader(this.#call);
+    const hasAnswered = yield* this.#labelledInCatalog(reader, labels);
+    if (!hasAnswered) yield* reader.contexts("");
+    this.#addGaps(Array.from(reader.unanswered, unansweredGap));
+  }
+
+  /** Returns false if the catalog cannot be used, or fails on the way. */
+  async *#labelledInCatalog(
+    { reading }: ScanReader,
+    labels: readonly string[],
+  ): AsyncGenerator<string, boolean> {
+    try {
+      const pages = await this.#call.catalog?.labelled(reading, labels);
+      for await (const contextIds of pages ?? []) {
+        yield* contextIds;
+        await reading.pause();
+      }
+      return pages !== undefined;
+    } catch {
+      this.signal.throwIfAborted();
+      return false;
+    }
+  }
+
+  async countWithoutUser(prefix: string): Promise<number | undefined> {
+    using reader = new ScanReader(this.#call);
+    return await this.#call.catalog?.countWithoutUser(reader.reading, prefix);
+  }
+
+  /** Few entries below a prefix are one person's, so the index is asked before any is read. */
+  #callFor({ context }: EntrySelection): ConversationCall {
+    if (context !== undefined) return this.#call;
+    return { ...this.#call, index: { ...this.#parts.searcher.indexOf(this.#pass), costEntries: 0 } };
+  }
+
+  async *#scan(call: ConversationCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+    const request = { selection: selectionOf(selected), keepParts: true, allowGaps: true, resumeToken: "" };
+    for await (const { entries, gaps } of scanEntries(call, request)) {
+      this.#addGaps(gaps);
+      for (const { contextId, entry } of entries) yield { contextId, entry: entryMessageOf(entry) };
+    }
+  }
+
+  async contextsWith(selected: EntrySelection): Promise<string[]> {
+    return [...new Set((await this.groupsOf(selected, ["context"])).flat())];
+  }
+
+  /** Returns the values of the fields in the selected entries. A group may come more than once. */
+  protected async groupsOf(selected: EntrySelection, groupBy: readonly string[]): Promise<string[][]> {
+    const selection = selectionOf(selected);
+    const request = { selection, groupBy, sums: [], timeZone: "", allowGaps: true };
+    const groups: string[][] = [];
+    let pageToken = "";
+    do {
+      const page = await countEntries(this.#callFor(selected), { ...request, pageToken });
+      for (const { values } of page.tally.groups()) groups.push(values.map((value) => value ?? ""));
+      this.#addGaps(page.gaps);
+      pageToken = page.nextPageToken;
+    } while (pageToken !== "");
+    return groups;
+  }
+
+  async sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]> {
+    const { ledger, holder, signal } = this.#call;
+    const request = { ...getDefaults, contextId, key, maxBytes: pageBytes, holder };
+    const sequences: bigint[] = [];
+    for (;;) {
+      const { entries } = await ledger.get({ ...request, afterSequence: sequences.at(-1) ?? 0n }, signal);
+      const earlier = entries.filter(({ sequence }) => sequence < before);
+      if (earlier.length === 0) return sequences;
+      sequences.push(...earlier.map(({ sequence }) => BigInt(sequence)));
+    }
+  }
+
+  async search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {
+    const { pool, holder, signal } = this.#call;
+    using slot = pool.open(holder, signal);
+    const selection = {
+      ...selectionOf(scope ?? {}),
+      sinceNs: scope?.sinceNs,
+      untilNs: scope?.untilNs,
+      text,
+    };
+    const options = { around: 0, newest: false, near: false, withoutMeaning: true, pageToken: "" };
+    const request = { ...options, selection, limit, hold: slot.reading.hold };
+    const { hits, gaps, nextPageToken } = await this.#parts.searcher.search(this.#pass, request, signal);
+    return {
+      hits: hits.map(({ contextId, found }) => ({
+        contextId,
+        text: `${found.excerpt} ${decodeUtf8(found.entry.payload)}`,
+      })),
+      isComplete: gaps.length === 0 && nextPageToken === "",
+    };
+  }
+
+  questionsOf(id: string): Promise<Question[]> {
+    return questionsOf(this.#call, id);
+  }
+
+  async hasFeedback(contextId: string): Promise<boolean> {
+    return (await feedbackSequences(this.#parts.notes.ledger, contextId)).length > 0;
+  }
+
+  unrestricted(): UnrestrictedReads {
+    return {
+      port: new ServerErasurePort(this.#parts, this.#pass.readingAll(), this.signal),
+      callersPrefixes: this.#pass.caller.scopes.filter(({ verb }) => verb === "read").map(({ id }) => id),
+    };
+  }
+
+  async silentNodes(): Promise<readonly string[]> {
+    const { unanswered = [] } = await this.#parts.notes.ledger.list({ prefix: "", startAfter: "", limit: 1 });
+    return unanswered;
+  }
+
+  async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {
+    const request = { ...query, byId: true, joinTwins: true, limit: limits.conversationsMax };
+    const page = await listConversations(this.#call, create(ListConversationsRequestSchema, request));
+    this.#addGaps(page.gaps);
+    return { chats: page.conversations, examined: page.examined, nextPageToken: page.nextPageToken };
+  }
+
+  async halvesOf(id: string): Promise<readonly Half[]> {
+    try {
+      const { halves, gaps } = await listHalves(this.#call, id);
+      this.#addGaps(gaps);
+      return halves;
+    } catch (error) {
+      if (readFailure(error).reason === "CONVERSATION_NOT_FOUND") return [];
+      throw error;
+    }
+  }
+
+  async erase(
+    contextId: string,
+    range: Range | "all",
+    reason: string,
+    onlyRecords?: boolean,
+  ): Promise<EraseResponse> {
+    this.signal.throwIfAborted();
+    this.#pass.demand(onContext("erase", contextId));
+    const { from, to } = range === "all" ? {} : range;
+    // The key keeps a cluster's own retry from erasing newer entries.
+    const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
+    return await this.#parts.eraseEntries(this.#pass, input, this.signal, onlyRecords);
+  }
+
+  #addGaps(gaps: readonly string[]): void {
+    for (const gap of gaps) this.gaps.add(gap);
+  }
+}
+
+function selectionOf({ context, prefix = "", key, where }: EntrySelection): Selection {
+  const fields = Object.entries({ ...(key !== undefined && { key }), ...where });
+  return {
+    contexts: { id: context ?? prefix, isPrefix: context === undefined },
+    text: "",
+    filters: fields.map(([field, values]) => ({ field, values: [values].flat() })),
+    sinceNs: undefined,
+    untilNs: undefined,
+    timeField: "",
+  };
+}

@@ -1,0 +1,124 @@
+/**
+ * The person whom an erasure takes from a conversation id that others use too.
+ *
+ * @module
+ */
+
+import { decodeUtf8 } from "../../../core/utf8.ts";
+import type { ConversationPort } from "../../../readers/conversation.ts";
+import type { Part } from "../parts.ts";
+import type { Plan } from "../plan.ts";
+import { type Finding, PersonsWords, type Verdict } from "./persons-words.ts";
+import { type Texts, textsOfStoredChat, textsOfTurns, visitTurns } from "./turn-texts.ts";
+import type { Turn } from "./turns.ts";
+
+/** The turns of each part of a conversation. */
+export type TurnsByPart = ReadonlyMap<Part, readonly Turn[]>;
+
+export interface Judgement {
+  readonly verdict: Verdict;
+  /** True for a turn of the person. The others' verdicts depend on it, so it is erased after them. */
+  readonly isPersons: boolean;
+  readonly hasTexts: boolean;
+}
+
+/** Keeps the person's words from one plan of a chat to the next, when their entries are erased. */
+export class Person {
+  /** The request's user, and the users of a stored chat that is erased whole. */
+  readonly users: ReadonlySet<string>;
+  readonly #unreadChats: Plan[];
+  readonly #words: PersonsWords;
+  #isCompared = false;
+
+  /** With `isStrict`, only a shared history ties another turn to the person. */
+  constructor(users: Iterable<string>, storedHalves: readonly Plan[], { isStrict = false } = {}) {
+    this.#words = new PersonsWords(isStrict);
+    this.users = new Set(users);
+    this.#unreadChats = [...storedHalves];
+  }
+
+  /** True once the words have been read. */
+  get isCompared(): boolean {
+    return this.#isCompared;
+  }
+
+  get hasWords(): boolean {
+    return !this.#words.isEmpty;
+  }
+
+  isOther(user: string | undefined): user is string {
+    return user !== undefined && !this.users.has(user);
+  }
+
+  async judgeTurns(outlines: ConversationPort, turns: TurnsByPart): Promise<Map<Turn, Judgement>> {
+    const judgements = await this.#readWords(outlines, turns);
+    const findings = await this.#compare(outlines, turns, (turn) => !judgements.has(turn));
+    for (const [turn, finding] of findings) {
+      const verdict = this.#words.verdictOf(finding);
+      judgements.set(turn, {
+        verdict: verdict === "spared" && turn.user === undefined ? "doubtful" : verdict,
+        isPersons: false,
+        hasTexts: finding.hasTexts,
+      });
+    }
+    return judgements;
+  }
+
+  /** Takes a stored half that does not name the person, after the turns of the traced halves. */
+  async judgeStored(outlines: ConversationPort, plan: Plan, namesUsers: boolean): Promise<Verdict> {
+    const texts = await textsOfStoredChat(outlines, plan);
+    const verdict = this.#words.verdictOfStored(texts);
+    if (namesUsers || verdict === "erased") return verdict;
+    return this.#words.repeats(texts) ? "erased" : "doubtful";
+  }
+
+  /** Returns the judgements of the person's turns, which include those without a user that the others repeat. */
+  async #readWords(outlines: ConversationPort, turns: TurnsByPart): Promise<Map<Turn, Judgement>> {
+    const words = this.#words;
+    const judgements = new Map<Turn, Judgement>();
+    const take = (turn: Turn, texts: Texts): void => {
+      words.add(texts, turn);
+      judgements.set(turn, { verdict: "erased", isPersons: true, hasTexts: texts.all.size > 0 });
+    };
+    for (const plan of this.#unreadChats.splice(0)) words.add(await textsOfStoredChat(outlines, plan));
+    const namesPerson = ({ user }: Turn): boolean => user !== undefined && this.users.has(user);
+    for await (const [turn, texts] of textsOf(outlines, turns, namesPerson)) take(turn, texts);
+    for await (const [turn, texts] of textsOf(outlines, turns, ({ user }) => user === undefined))
+      if (!turn.isCommon && words.repeats(texts)) take(turn, texts);
+    this.#isCompared = true;
+    return judgements;
+  }
+
+  async #compare(
+    outlines: ConversationPort,
+    turns: TurnsByPart,
+    isWanted: (turn: Turn) => boolean,
+  ): Promise<Map<Turn, Finding>> {
+    const words = this.#words;
+    const findings = new Map<Turn, Finding>();
+    for await (const [turn, texts] of textsOf(outlines, turns, isWanted))
+      findings.set(turn, words.compare(turn, texts));
+    // Whole records cost the most, and the messages have decided most turns of a group chat.
+    const isOpen = (turn: Turn): boolean => {
+      const finding = findings.get(turn);
+      return finding !== undefined && words.verdictOf(finding) !== "erased";
+    };
+    const open = new Set(words.isEmpty ? [] : findings.keys().filter(isOpen));
+    for (const [part, ofPart] of turns) {
+      const wanted = ofPart.filter((turn) => open.has(turn));
+      await visitTurns(outlines, part, wanted, (turn, { payload }) => {
+        const finding = findings.get(turn);
+        if (finding !== undefined) findings.set(turn, words.withRecord(finding, turn, decodeUtf8(payload)));
+      });
+    }
+    return findings;
+  }
+}
+
+async function* textsOf(
+  outlines: ConversationPort,
+  turns: TurnsByPart,
+  isWanted: (turn: Turn) => boolean,
+): AsyncGenerator<[Turn, Texts], void> {
+  for (const [part, ofPart] of turns) yield* await textsOfTurns(outlines, part, ofPart.filter(isWanted));
+}

@@ -1,0 +1,70 @@
+/**
+ * A framework may do a part of a turn in a trace that names neither the chat nor the user, as AutoGen's runtime and Agno's memory
+ * manager do. Such a trace repeats the question. Another person may have asked the same, so it is named and not erased.
+ *
+ * @module
+ */
+
+import { readTrace } from "../../readers/read-context.ts";
+import type { Chat } from "./chats.ts";
+import type { Stay } from "./parts.ts";
+import type { ErasurePort } from "./port.ts";
+import type { Erasure } from "./request.ts";
+
+/** A service that has no stray trace for so many questions is taken to make none. */
+const probesMax = 6;
+const hitsMax = 100;
+const why = "names no conversation, and repeats a question of the chat at its time";
+
+export async function withStrayTraces({ port, notices }: Erasure, chats: readonly Chat[]): Promise<Chat[]> {
+  const search = new StraySearch(port, chats);
+  return await Array.fromAsync(chats, async (chat) => {
+    const stays: Stay[] = [...chat.stays];
+    try {
+      for (const { id, source, keepsTraces } of chat.plans)
+        if (source === "otel" && keepsTraces !== true)
+          for await (const contextId of search.straysOf(id)) stays.push({ contextId, why });
+    } catch {
+      port.signal.throwIfAborted();
+      notices.add('traces that name no conversation were not searched; "dump --text WORDS" finds them');
+    }
+    return { ...chat, stays };
+  });
+}
+
+class StraySearch {
+  readonly #port: ErasurePort;
+  readonly #seen: Set<string>;
+  /** By service. */
+  readonly #probes = new Map<string, { left: number }>();
+
+  constructor(port: ErasurePort, chats: readonly Chat[]) {
+    const parts = chats.flatMap(({ plans }) => plans.flatMap((plan) => plan.parts));
+    this.#port = port;
+    this.#seen = new Set(parts.map(({ contextId }) => contextId));
+  }
+
+  async *straysOf(id: string): AsyncGenerator<string, void> {
+    const port = this.#port;
+    const probes = this.#probes.getOrInsert(id.slice(0, id.lastIndexOf("/")), { left: probesMax });
+    if (probes.left === 0) return;
+    const questions = (await port.questionsOf?.(id)) ?? [];
+    if (questions.length === 0) probes.left -= 1;
+    for (const question of questions) {
+      for (const { contextId } of (await port.search(`"${question.phrase}"`, hitsMax, question)).hits) {
+        if (!(await this.#isNewStray(contextId))) continue;
+        probes.left = Infinity;
+        yield contextId;
+      }
+      probes.left -= 1;
+      if (probes.left === 0) return;
+    }
+  }
+
+  async #isNewStray(contextId: string): Promise<boolean> {
+    if (this.#seen.has(contextId)) return false;
+    this.#seen.add(contextId);
+    const { conversations, spans } = await this.#port.read((outlines) => readTrace(outlines, contextId));
+    return conversations.length === 0 && spans.every(({ user }) => user === undefined);
+  }
+}

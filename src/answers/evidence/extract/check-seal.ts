@@ -1,0 +1,73 @@
+/**
+ * Checks the seal of an extract. Anybody can replace an entry with its hash, so only the operator's signature makes an extract count.
+ *
+ * @module
+ */
+
+import { checkSignatures } from "../../../client/check-signatures.ts";
+import type { VerifyEvidenceOptions } from "../../../client/evidence.ts";
+import type { LedgerError } from "../../../core/errors.ts";
+import { hex } from "../../../core/hex.ts";
+import { refused } from "../../../core/reasons.ts";
+import { extractSealText } from "../../../core/tlog/extract-seal.ts";
+import { parseNodeOrigin } from "../../../core/tlog/origin.ts";
+import { parsePolicy } from "../../../core/tlog/policy.ts";
+import { matchKeys, parseNote } from "../../../core/tlog/signed-note.ts";
+import { parseVerifierKey, type VerifierKey } from "../../../core/tlog/verifier-key.ts";
+import type { ProvenContext } from "../open.ts";
+import type { Reading, SealedTree } from "../reading.ts";
+
+/** Returns the trusted keys that have signed `reading`. Rejects with EVIDENCE_MISMATCH, SIGNATURE_INVALID or NOTE_MALFORMED. */
+export async function checkSeal(
+  seal: string,
+  reading: string,
+  contexts: readonly ProvenContext[],
+  { keys = [], policy, hasher }: VerifyEvidenceOptions,
+): Promise<VerifierKey[]> {
+  const note = parseNote(seal);
+  const origin = note.signatures[0]?.name ?? "";
+  if (note.text !== extractSealText(reading, hasher) || parseNodeOrigin(origin) === undefined)
+    throw unsealed("is not of this file's reading");
+  const trusted = [
+    ...keys.map((key) => parseVerifierKey(key, hasher)),
+    ...(policy === undefined ? [] : parsePolicy(policy, hasher).logs),
+    // The key of the main context stands for that of its node.
+    ...(contexts[0]?.proven.signers ?? []),
+  ];
+  const matched = matchKeys(note, origin, trusted);
+  if (typeof matched === "string")
+    throw refused("EVIDENCE_MISMATCH", `the extract is sealed by ${origin}, whose key was not given`, {
+      field: "key",
+      remedy: "ask the operator for the key that `converge-ledger key` prints on that node",
+    });
+  await checkSignatures(matched.signatures);
+  return matched.signatures.map(({ key }) => key);
+}
+
+/** Throws EVIDENCE_MISMATCH unless the reading has the size, the root and the withheld entries of each context. */
+export function checkSealedTrees(
+  reading: Reading<unknown> | undefined,
+  contexts: readonly ProvenContext[],
+): void {
+  const trees = contexts.map(({ entries, root, withheld }) => sealedTreeOf(entries.length, root, withheld));
+  if (JSON.stringify(reading?.extract?.trees) !== JSON.stringify(trees))
+    throw unsealed("is of other contexts, other withheld entries or another version");
+}
+
+/** `withheld` is ascending. */
+export function sealedTreeOf(size: number, root: Uint8Array, withheld: Iterable<number>): SealedTree {
+  const runs: [number, number][] = [];
+  for (const sequence of withheld) {
+    const last = runs.at(-1);
+    if (last?.[1] === sequence - 1) last[1] = sequence;
+    else runs.push([sequence, sequence]);
+  }
+  return { size, root: hex(root), withheld: runs };
+}
+
+function unsealed(fault: string): LedgerError {
+  return refused("EVIDENCE_MISMATCH", `the operator's seal of the extract ${fault}`, {
+    field: "seal",
+    remedy: "ask for the file as it was made",
+  });
+}

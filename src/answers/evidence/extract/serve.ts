@@ -1,0 +1,147 @@
+/**
+ * SealExtract: the server reads a conversation, selects its extract, and signs the reading. It never signs a reading of a client.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { quote } from "../../../core/errors.ts";
+import { refused } from "../../../core/reasons.ts";
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { checkContextId } from "../../../core/validate.ts";
+import {
+  type SealExtractRequest,
+  type SealExtractResponse,
+  SealExtractResponseSchema,
+} from "../../../gen/converge/ledger/v1/conversations_pb.ts";
+import { noConversation } from "../../../readers/members.ts";
+import { type ConversationCall, ScanReader } from "../../scan-reader.ts";
+import { citedReading } from "../cite.ts";
+import { checkFileLimit } from "../file.ts";
+import { pageVersion } from "../page.ts";
+import { type DisclosedOptions, readContexts, type ReadDisclosed } from "../read-disclosed.ts";
+import { formatReading } from "../reading-lines.ts";
+import type { SealedTree } from "../reading.ts";
+import { sealedTreeOf } from "./check-seal.ts";
+import { firstRecordsLimit, newestFirst } from "./newest-first.ts";
+import { selectExtract } from "./select.ts";
+import { SignedEntries } from "./signed-entries.ts";
+
+/** Characters of the reading in one response. */
+const responseLength = 128 * 1024;
+
+/** Yields the responses at the pace of the client. Throws LedgerError. */
+export async function* streamExtract(
+  call: ConversationCall,
+  request: SealExtractRequest,
+): AsyncGenerator<SealExtractResponse, void> {
+  using reader = new ScanReader(call);
+  let reading = await readingOf(call, reader, request);
+  reader.release();
+  reader.slot.hold("value", reading.length);
+  const { note: seal, keys } = await call.ledger.integrity.sealExtract(reading);
+  reader.slot.onEndWhileWaiting(() => (reading = ""));
+  for (let at = 0; at < reading.length; at += responseLength) {
+    reader.slot.waitForClient();
+    yield create(SealExtractResponseSchema, { reading: reading.slice(at, at + responseLength) });
+    await reader.slot.pause();
+  }
+  yield create(SealExtractResponseSchema, { seal, verifierKeys: [...keys] });
+}
+
+async function readingOf(
+  { ledger }: ConversationCall,
+  reader: ScanReader,
+  { contextId: id, lastEntries, withhold, withEarlierWordings }: SealExtractRequest,
+): Promise<string> {
+  checkContextId(id);
+  checkFileLimit("contexts", lastEntries.length);
+  checkFileLimit("entries", withhold.length);
+  const sizes = new Map([
+    [id, 0],
+    ...lastEntries.map(({ contextId, sequence }) => [contextId, Number(sequence)] as const),
+  ]);
+  for (const contextId of sizes.keys()) checkContextId(contextId);
+  const signed = new SignedEntries(reader, sizes);
+  const { pause, bytes, hold } = reader.options;
+  const options = { withEarlierWordings, pause, bytes, payloads: signed };
+  const whole = await readWhole(signed, new Set(sizes.keys()), { ...options, hold });
+  if (whole === undefined) throw noConversation(id);
+  // A trace that is cut off before the span that names the conversation would vanish without a mark.
+  const members = new Set(whole.reading.members.map(({ contextId }) => contextId));
+  const [stranger] = new Set(sizes.keys()).difference(members);
+  if (stranger !== undefined)
+    throw refused(
+      "PARAMETER_INVALID",
+      `up to its last entry, ${quote(stranger)} is no part of ${quote(id)}`,
+      {
+        field: "last_entries",
+        remedy: "name the last signed entry of each context of the conversation, and no other",
+      },
+    );
+  const places = withhold.map(({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }));
+  await signed.list(places.map(({ contextId }) => contextId));
+  await signed.list((await neededTraces(signed, whole, options)) ?? members);
+  const selection = await selectExtract(signed.listed, whole, { ...options, withhold: places });
+  const trees: SealedTree[] = [];
+  for (const [contextId, entries] of selection.disclosed) {
+    const size = sizes.get(contextId) ?? 0;
+    const { root } = await ledger.integrity.treeHead({ kind: "context", contextId }, BigInt(size), "rfc6962");
+    const sequences = new Set(Array.from({ length: size }, (_, at) => at + 1));
+    trees.push(
+      sealedTreeOf(
+        size,
+        root,
+        sequences.difference(new Set(entries.map(({ sequence }) => Number(sequence)))),
+      ),
+    );
+  }
+  const omitted = [...members.difference(selection.disclosed)];
+  const extract = {
+    trees,
+    omittedContexts: omitted.length,
+    omittedEntries: omitted.reduce((sum, each) => sum + (sizes.get(each) ?? 0), 0),
+  };
+  // No signature in the file shows where an omitted context ends, so a client must not cut its messages off.
+  const missing = [...whole.reading.missing, ...omitted.filter((each) => signed.grown.has(each))];
+  const cited = await citedReading(selection, selection.disclosed, options);
+  return formatReading({ version: pageVersion, reading: { ...cited, missing, extract } });
+}
+
+/** Lists all contexts but the traces without erasures, of which an extract may need few. */
+async function readWhole(
+  signed: SignedEntries,
+  contextIds: ReadonlySet<string>,
+  options: DisclosedOptions,
+): Promise<ReadDisclosed | undefined> {
+  await signed.list([...contextIds].filter((id, at) => at === 0 || tracePrefixOf(id) === undefined));
+  const whole = await readContexts(contextIds, (id) => signed.entriesOf(id), options);
+  const withErasures =
+    whole?.conversation.members.filter(
+      ({ contextId, erased }) => erased > 0 && !signed.listed.has(contextId),
+    ) ?? [];
+  if (withErasures.length === 0) return whole;
+  await signed.list(withErasures.map(({ contextId }) => contextId));
+  return await readContexts(contextIds, (id) => signed.entriesOf(id), options);
+}
+
+/** Returns undefined if the entries of all traces are candidates. */
+async function neededTraces(
+  signed: SignedEntries,
+  { reading }: ReadDisclosed,
+  options: DisclosedOptions,
+): Promise<Set<string> | undefined> {
+  const unlisted = reading.members.length - signed.listed.size;
+  if (signed.storedBytes <= firstRecordsLimit.bytes || unlisted <= 1) return undefined;
+  return await newestFirst(reading, {
+    of: ({ contextId }) => [contextId],
+    async read(chosen) {
+      const contextIds = new Set([...signed.listed.keys(), ...chosen]);
+      const read = await readContexts(contextIds, (id) => signed.entriesOf(id), {
+        ...options,
+        isExtract: true,
+      });
+      return read?.reading;
+    },
+  });
+}

@@ -1,0 +1,139 @@
+/**
+ * Reads a conversation with today's readers, from the entries of a file and from nothing else.
+ *
+ * @module
+ */
+
+import { compareCodePoints } from "../../core/entry.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import type { Conversation, ConversationPort, PlacedMessage } from "../../readers/conversation.ts";
+import { ContextReads } from "../../readers/read-context.ts";
+import type { ReadOptions } from "../../readers/read-conversation.ts";
+import { earlierWordingsOf, transcriptItems, wireMessage } from "../../readers/transcript.ts";
+import { turnOf } from "../../readers/turns.ts";
+import { readProvenChat } from "../../readers/twins/chat.ts";
+import { withFeedbackMessages } from "./feedback.ts";
+import type { Disclosed } from "./open.ts";
+import { type Payloads, payloadsInMemory } from "./payloads.ts";
+import {
+  type Place,
+  placeText,
+  type Reading,
+  type ReadingMessage,
+  readingMessageOf,
+  readingOf,
+} from "./reading.ts";
+
+export interface DisclosedOptions extends Pick<ReadOptions, "isExtract" | "pause" | "bytes" | "hold"> {
+  readonly payloads?: Payloads | undefined;
+  readonly withEarlierWordings?: boolean | undefined;
+}
+
+type EntriesOf = (contextId: string) => AsyncIterable<Entry> | Iterable<Entry>;
+
+export interface ReadDisclosed {
+  readonly conversation: Conversation;
+  readonly reading: Reading;
+  /** The earlier wordings of rewritten messages, whether the reading shows them or not. */
+  readonly earlier: readonly ReadingMessage[];
+  /** Returns the sequences, ascending, of all entries that the messages at a place are read from. */
+  readonly sourcesOf: (place: Place) => number[];
+}
+
+/** Returns undefined unless the first context is the main one of a conversation. */
+export function readDisclosed(
+  disclosed: Disclosed,
+  options: DisclosedOptions = {},
+): Promise<ReadDisclosed | undefined> {
+  const { payloads = payloadsInMemory } = options;
+  return readContexts(
+    new Set(disclosed.keys()),
+    (id) => payloads.loaded(id, disclosed.get(id) ?? []),
+    options,
+  );
+}
+
+/** Like {@link readDisclosed}, for contexts whose entries are streamed. */
+export async function readContexts(
+  contextIds: ReadonlySet<string>,
+  entriesOf: EntriesOf,
+  options: DisclosedOptions,
+): Promise<ReadDisclosed | undefined> {
+  const [id = ""] = contextIds;
+  const missing = new Set<string>();
+  const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, options);
+  const chat = await readProvenChat(reads, contextIds, options);
+  if (chat === undefined) return undefined;
+  const conversation = [...contextIds].some(isFeedbackContext)
+    ? await withFeedbackMessages(reads, chat)
+    : chat;
+  // For a reader who lacks its conversation, a trace is one of its own.
+  if (tracePrefixOf(id) !== undefined)
+    for (const named of (await reads.trace(id)).conversations) missing.add(named);
+  return await readingFrom(conversation, { contextIds, missing }, options);
+}
+
+/** `contextIds` are those of the file, and `missing` those that its entries name besides. */
+export async function readingFrom(
+  conversation: Conversation,
+  { contextIds, missing }: Record<"contextIds" | "missing", ReadonlySet<string>>,
+  { withEarlierWordings = false, pause }: DisclosedOptions,
+): Promise<ReadDisclosed> {
+  const messages: ReadingMessage[] = [];
+  const earlier: ReadingMessage[] = [];
+  for (const item of transcriptItems(conversation)) {
+    await pause?.();
+    const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);
+    for (const wording of wordings) {
+      earlier.push(wording);
+      if (withEarlierWordings) messages.push(wording);
+    }
+    messages.push(readingMessageOf(item.message, wordings.length > 0 ? ["rewritten"] : []));
+  }
+  const members = conversation.members.filter(({ contextId }) => contextIds.has(contextId));
+  const reading = readingOf(
+    { ...conversation, members },
+    { messages, missing: [...missing], withEarlierWordings },
+  );
+  return { conversation, reading, earlier, sourcesOf: sourcesIn(conversation) };
+}
+
+function wordingOf(message: PlacedMessage): ReadingMessage {
+  return readingMessageOf(wireMessage(turnOf(message)), ["earlier"]);
+}
+
+function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {
+  const sources = new Map<string, Set<number>>();
+  for (const message of messages)
+    for (const { sequence, alsoIn = [] } of [message, ...(message.earlier ?? [])]) {
+      if (alsoIn.length === 0) continue;
+      const key = placeText({ contextId: message.contextId, sequence: Number(sequence) });
+      const known = sources.get(key) ?? new Set([Number(sequence)]);
+      for (const other of alsoIn) known.add(Number(other));
+      sources.set(key, known);
+    }
+  return (place) => [...(sources.get(placeText(place)) ?? [place.sequence])].toSorted((a, b) => a - b);
+}
+
+function portOver(
+  contexts: ReadonlySet<string>,
+  entriesOf: EntriesOf,
+  missing: Set<string>,
+): ConversationPort {
+  const [main = ""] = contexts;
+  const ids = [...contexts].toSorted(compareCodePoints);
+  return {
+    async *entries(contextId, after, isProbe = false) {
+      // The id of a subagent names its session.
+      const isNamed = !isProbe || main.startsWith(`${contextId}/`);
+      if (isNamed && !contexts.has(contextId)) missing.add(contextId);
+      for await (const entry of contexts.has(contextId) ? entriesOf(contextId) : [])
+        if (entry.sequence > after) yield entry;
+    },
+    async *contexts(prefix) {
+      yield* ids.filter((id) => id.startsWith(prefix));
+    },
+  };
+}

@@ -1,0 +1,100 @@
+/**
+ * The port on which an export makes the plan of an erasure. It cannot erase, and waits while the server is busy.
+ *
+ * @module
+ */
+
+import type { Pass } from "../../record/access/pass.ts";
+import type { Scope } from "../../record/access/scopes.ts";
+import type { Row } from "../../readers/rows/row.ts";
+import { noPrices } from "../../readers/prices/pricer.ts";
+import type { ConversationPort } from "../../readers/conversation.ts";
+import { ServerHalfLinks } from "../erasure/halves/server-links.ts";
+import type { FoundEntry, Half, ListedPage, PhraseHits, ReadOptions, SearchScope } from "../erasure/port.ts";
+import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
+import type { EntrySelection } from "../../readers/formats/format.ts";
+import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import { patiently, patientScan } from "./patience.ts";
+
+export class ExportPort extends ServerErasurePort {
+  override readonly links: ServerHalfLinks;
+  readonly #call: ConversationCall;
+
+  constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
+    super(
+      { ...parts, eraseEntries: () => Promise.reject(new Error("an export erases nothing")) },
+      pass,
+      signal,
+    );
+    this.links = new (class extends ServerHalfLinks {
+      override namesakesOf(id: string): Promise<readonly Row[]> {
+        return patiently(signal, () => super.namesakesOf(id));
+      }
+
+      override tracedAloneOf(user: string): Promise<string[] | undefined> {
+        return patiently(signal, () => super.tracedAloneOf(user));
+      }
+    })(parts.notes, pass, signal, this.gaps);
+    this.#call = {
+      pool: parts.scans,
+      ledger: pass.ledger,
+      index: parts.searcher.indexOf(pass),
+      catalog: parts.catalog?.of(pass),
+      prices: noPrices,
+      holder: pass.caller,
+      signal,
+    };
+  }
+
+  /** The plan leaves out what the caller may not erase. A copy needs only that the caller may read it. */
+  override may(scope: Scope): boolean {
+    return super.may(scope.verb === "erase" ? { ...scope, verb: "read" } : scope);
+  }
+
+  openReader(): ScanReader {
+    return new ScanReader(this.#call);
+  }
+
+  override read<Result>(
+    work: (outlines: ConversationPort) => Promise<Result>,
+    options?: ReadOptions,
+  ): Promise<Result> {
+    return patiently(this.signal, () => super.read(work, options));
+  }
+
+  override chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {
+    return patiently(this.signal, () => super.chatsOf(query));
+  }
+
+  override halvesOf(id: string): Promise<readonly Half[]> {
+    return patiently(this.signal, () => super.halvesOf(id));
+  }
+
+  override contextsWith(selected: EntrySelection): Promise<string[]> {
+    return patiently(this.signal, () => super.contextsWith(selected));
+  }
+
+  override countWithoutUser(prefix: string): Promise<number | undefined> {
+    return patiently(this.signal, () => super.countWithoutUser(prefix));
+  }
+
+  override search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {
+    return patiently(this.signal, () => super.search(text, limit, scope));
+  }
+
+  override scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+    return patientScan(this.signal, () => super.scan(selected), placeOf);
+  }
+
+  override recordsOf(user: string, prefix?: string): AsyncGenerator<FoundEntry, void> {
+    return patientScan(this.signal, () => super.recordsOf(user, prefix), placeOf);
+  }
+
+  override labelled(labels: readonly string[]): AsyncGenerator<string, void> {
+    return patientScan(this.signal, () => super.labelled(labels), String);
+  }
+}
+
+function placeOf({ contextId, entry }: FoundEntry): string {
+  return `${entry.sequence} ${contextId}`;
+}

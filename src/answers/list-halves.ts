@@ -1,0 +1,42 @@
+/**
+ * ListHalves: the halves of a chat, for the clients that prove, erase or follow it from its entries.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import type { Row } from "../readers/rows/row.ts";
+import { checkContextId } from "../core/validate.ts";
+import {
+  type ListHalvesResponse,
+  ListHalvesResponseSchema,
+} from "../gen/converge/ledger/v1/conversations_pb.ts";
+import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
+import { weightOf } from "../readers/twins/likeness.ts";
+import { tracedCopies } from "../readers/twins/step-pairs.ts";
+
+/** Rejects with LedgerError. */
+export async function listHalves(call: ConversationCall, contextId: string): Promise<ListHalvesResponse> {
+  checkContextId(contextId);
+  using reader = new ScanReader(call);
+  const { halves } = await reader.chatOf(contextId);
+  const storedSteps = halves.find(({ source }) => source !== "otel")?.steps ?? [];
+  return create(ListHalvesResponseSchema, {
+    halves: halves.map(({ id, source = "", steps }) => ({
+      id,
+      source,
+      matchingTrace: source === "otel" ? matchingTraceOf(storedSteps, steps) : "",
+    })),
+    gaps: unansweredGaps(reader),
+  });
+}
+
+function matchingTraceOf(stored: Row["steps"], traced: Row["steps"]): string {
+  let best = { contextId: "", weight: 0 };
+  for (const [contextId, pairs] of Map.groupBy(tracedCopies(stored, traced), ([, copy]) => copy.contextId)) {
+    // The number of pairs decides between traces without text.
+    const weight = pairs.reduce((sum, pair) => sum + weightOf(pair), pairs.length / traced.length);
+    if (weight > best.weight) best = { contextId, weight };
+  }
+  return best.contextId;
+}

@@ -1,0 +1,69 @@
+/**
+ * The steps of a listed chat, with the filters and the sum that need nothing else.
+ *
+ * @module
+ */
+
+import type { ListedRow, Row } from "../../readers/rows/row.ts";
+import type { Spend } from "../../gen/converge/ledger/v1/prices_pb.ts";
+import type { Pricer } from "../../readers/prices/pricer.ts";
+import { spendOf } from "../../readers/prices/spend-sum.ts";
+import type { StepRow } from "../../readers/rows/step-rows.ts";
+import { hasAgent } from "../../readers/agents.ts";
+import { failureKeyOf } from "../../readers/failure-key.ts";
+import { failsConversation, ownTimesOf } from "../../readers/summary.ts";
+import { joinedSteps } from "../../readers/twins/step-pairs.ts";
+import { hasSeveralUsers, stepsOfUser } from "./own-part.ts";
+import type { Question } from "./question.ts";
+import type { Chat } from "./source.ts";
+
+/** As a value of `tool`, `model` or `error`, it selects the steps that have none. */
+const unnamed = "-";
+
+/** Each step once. With a user, those of the turns of others are left out. */
+export function stepsOfChat({ listed, halves }: Chat<Row>, user: string): readonly StepRow[] {
+  const steps = halves.length === 1 ? listed.steps : (halves[0]?.standIn?.steps ?? joinedSteps(halves));
+  return stepsOfUser(steps, user);
+}
+
+export function spendOfChat(chat: Chat<Row>, { user }: Question, pricer: Pricer): Spend {
+  return spendOf(pricer, stepsOfChat(chat, user));
+}
+
+/** Applies `agent`, `tool`, `model` and `error`. */
+export function hasWantedSteps(
+  chat: Chat<Row>,
+  { user, agent, tool, model, error, during }: Question,
+): boolean {
+  if (agent !== "" && !hasAgent(chat.halves, agent)) return false;
+  if (tool === "" && model === "" && error === "") return true;
+  const kind = tool === "" ? "model" : "tool";
+  return stepsOfChat(chat, user).some(
+    (step) =>
+      (tool === "" || (step.tool || unnamed) === tool) &&
+      (model === "" || (step.model || unnamed) === model) &&
+      isDuring(step.timeMs, during) &&
+      (error === ""
+        ? step.kind === kind
+        : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error),
+  );
+}
+
+export function hasFailed(chat: Chat<Row>, { user, during }: Question): boolean {
+  return stepsOfChat(chat, user).some((step) => failsConversation(step) && isDuring(step.timeMs, during));
+}
+
+/** Takes the user's steps. The times of messages without steps have no user. */
+export function hasTimeIn(
+  halves: readonly ListedRow[],
+  steps: readonly StepRow[],
+  user: string,
+  during: Question["during"],
+): boolean {
+  const lines = user !== "" && hasSeveralUsers(halves) ? [] : halves.map(({ line }) => line);
+  return ownTimesOf(lines, steps).some((timeMs) => isDuring(timeMs, during));
+}
+
+export function isDuring(timeMs: number, during: Question["during"]): boolean {
+  return during === undefined || (timeMs >= during.firstMs && timeMs <= during.lastMs);
+}

@@ -1,0 +1,84 @@
+/**
+ * Checks a request for the list of conversations.
+ *
+ * @module
+ */
+
+import type { RowQuery } from "../../record/store/catalog-store.ts";
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { parsePeriod, type Period } from "../../core/period.ts";
+import { distinctPrefixes } from "../../core/prefix-list.ts";
+import { refused } from "../../core/reasons.ts";
+import { type FeedbackTest, parseFeedbackFilter } from "../../readers/feedback/summary.ts";
+import type { ListConversationsRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { checkListLimit } from "../../record/ledger/request-checks.ts";
+import { AllWords } from "./all-words.ts";
+import { frameworks } from "../../readers/formats/formats.ts";
+import { FileFilter } from "./file-filter.ts";
+import { endOfRank, type ListOrder, ordersBySort } from "./order.ts";
+import { type ListToken, parseListToken } from "./page-token.ts";
+
+export type ListRequest = Omit<ListConversationsRequest, "$typeName">;
+
+export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byId" | "pageToken"> {
+  readonly order: ListOrder;
+  readonly during: RowQuery["during"];
+  readonly words: AllWords | undefined;
+  readonly files: FileFilter | undefined;
+  readonly feedbackTest: FeedbackTest | undefined;
+  readonly token: ListToken;
+}
+
+const sources = [...Object.keys(frameworks), "plain", "otel"];
+
+/** Throws INVALID_ARGUMENT. */
+export function questionOf(request: ListRequest): Question {
+  const { source, during, untilNs } = request;
+  checkListLimit(request.limit);
+  if (source !== "" && !sources.includes(source)) throw unknownChoice("source", source, sources);
+  const order = orderOf(request);
+  const token = parseListToken(request.pageToken, request.sort, "page_token");
+  const nowMs = during === "" ? undefined : (token.nowMs ?? Date.now());
+  const beginsAtUntil = order === "updatedAtNs" && untilNs > 0n && untilNs <= limits.timeNsMax;
+  return {
+    ...request,
+    limit: request.limit || limits.conversationsDefault,
+    sinceNs: request.sinceNs < limits.timeNsMax ? request.sinceNs : limits.timeNsMax,
+    order,
+    words: /^[\s*]*$/.test(request.text) ? undefined : new AllWords(request.text),
+    prefixes: distinctPrefixes(request.prefixes),
+    files: request.changedFiles.length === 0 ? undefined : new FileFilter(request.changedFiles),
+    feedbackTest: request.feedback === "" ? undefined : parseFeedbackFilter(request.feedback),
+    during: nowMs === undefined ? undefined : millisecondsOf(parsePeriod(during, nowMs, request.timeZone)),
+    token: { ...token, nowMs, after: token.after ?? (beginsAtUntil ? endOfRank(untilNs) : undefined) },
+  };
+}
+
+/** True if it has a filter that neither the ids nor the columns of the catalog decide. */
+export function needsRows(question: Question): boolean {
+  const { user, source, agent, tool, model, error, feedback, words, files, prefixes } = question;
+  return (
+    [user, source, agent, tool, model, error, feedback, words, files].some(Boolean) || prefixes.length > 0
+  );
+}
+
+function orderOf({ sort, byId }: ListRequest): ListOrder {
+  if (sort === "") return byId ? "id" : "updatedAtNs";
+  const order = ordersBySort.get(sort);
+  if (order === undefined) throw unknownChoice("sort", sort, [...ordersBySort.keys()]);
+  if (!byId) return order;
+  const facts = { field: "sort", value: sort, remedy: "ask for one of the two orders" };
+  throw refused("PARAMETER_INVALID", `a list by id cannot be sorted by ${sort}`, facts);
+}
+
+function unknownChoice(field: string, given: string, choices: readonly string[]): Error {
+  const value = given.slice(0, 64);
+  const facts = { field, value, remedy: `give one of ${choices.join(", ")}` };
+  return refused("PARAMETER_INVALID", `there is no ${field} ${quote(value)}`, facts);
+}
+
+export function millisecondsOf({ sinceNs = 0n, untilNs = limits.timeNsMax }: Period): RowQuery["during"] {
+  const msOf = (ns: bigint): number => Math.max(0, Number(ns / 1_000_000n));
+  return { firstMs: msOf(sinceNs), lastMs: msOf(untilNs - 1n) };
+}

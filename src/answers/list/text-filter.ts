@@ -1,0 +1,107 @@
+/**
+ * The filter `text`. The index names the contexts that may have the words, and a reading of the chat decides.
+ *
+ * @module
+ */
+
+import { LedgerError } from "../../core/errors.ts";
+import { coversContext, coversPrefix } from "../../core/index-patterns.ts";
+import type {
+  ConversationMatch,
+  ConversationSummary,
+} from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { matchingMessage } from "./matching-message.ts";
+import { matchingOutput } from "./matching-output.ts";
+import type { Located } from "../../indexes/search/index-port.ts";
+import type { AllWords } from "./all-words.ts";
+import { LedgerPort } from "../../readers/ledger-port.ts";
+import { joinedChat, readHalves } from "../../readers/twins/chat.ts";
+import { gapTextOf, undecidedText } from "./gaps.ts";
+import { messagesOfUser } from "./own-part.ts";
+import type { Chat, ChatSource, ListCall } from "./source.ts";
+
+/** The chats of so many contexts are looked up. With more, matches are frequent enough for a walk through the list. */
+const lookedUpMax = 500;
+
+export class TextFilter {
+  readonly words: AllWords;
+  /** Undefined if the words are in too many entries, or the index cannot tell. */
+  readonly located: Located | undefined;
+  readonly #call: ListCall;
+  readonly #contextIds: ReadonlySet<string>;
+  readonly #matches = new Map<string, Promise<ConversationMatch | undefined>>();
+
+  static async open(call: ListCall, words: AllWords): Promise<TextFilter> {
+    return new TextFilter(call, words, await locate(call, words));
+  }
+
+  private constructor(call: ListCall, words: AllWords, located: Located | undefined) {
+    this.words = words;
+    this.located = located;
+    this.#call = call;
+    this.#contextIds = new Set(located?.ranges.map(({ contextId }) => contextId));
+  }
+
+  /** True if no entry outside `located` has the words. */
+  get hasLocatedAll(): boolean {
+    return this.located !== undefined && coversPrefix(this.located.patterns, "");
+  }
+
+  /** Returns a source without the chats that the index rules out. */
+  narrowed(source: ChatSource): ChatSource {
+    const possible = (chats: readonly Chat[]): Chat[] => chats.filter((chat) => this.#mayMatch(chat));
+    const contextIds = [...this.#contextIds];
+    const areFew = this.hasLocatedAll && contextIds.length <= lookedUpMax;
+    return {
+      ...source,
+      chatsOf: async (ids) => possible(await source.chatsOf(ids)),
+      async read(cursor, wanted) {
+        if (areFew && cursor === undefined)
+          return { chats: await source.chatsAround(contextIds), examined: contextIds.length, cursor };
+        const batch = await source.read(cursor, wanted);
+        return { ...batch, chats: possible(batch.chats) };
+      },
+      cursors: areFew ? "unordered" : source.cursors,
+    };
+  }
+
+  /** A chat that cannot be read becomes a gap. With a user, the words of unrelated users do not count. */
+  matchIn(summary: ConversationSummary, user: string): Promise<ConversationMatch | undefined> {
+    return this.#matches.getOrInsertComputed(summary.id, () => this.#read(summary, user));
+  }
+
+  async #read({ id, twins }: ConversationSummary, user: string): Promise<ConversationMatch | undefined> {
+    using port = new LedgerPort(this.#call);
+    try {
+      const halves = await readHalves(port.reads(id), [id, ...twins], port.options);
+      const chat = joinedChat(halves);
+      if (chat === undefined) return undefined;
+      const isShared = user !== "" && chat.caveats.some(({ kind }) => kind === "shared");
+      const messages = isShared ? messagesOfUser(halves, user) : chat.messages;
+      const match = await matchingMessage(messages, this.words, port.options.pause);
+      return match ?? (await matchingOutput(port, chat, this.words));
+    } catch (error) {
+      this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));
+      return undefined;
+    }
+  }
+
+  #mayMatch({ halves }: Chat): boolean {
+    const { patterns = [] } = this.located ?? {};
+    return halves.some(({ members }) =>
+      members.some((member) => this.#contextIds.has(member) || !coversContext(patterns, member)),
+    );
+  }
+}
+
+/** The members of a chat may lie outside the list's prefix. A failure of the index is none of the list. */
+async function locate({ index, signal }: ListCall, { required }: AllWords): Promise<Located | undefined> {
+  if (required.length === 0) return { ranges: [], patterns: ["*"] };
+  try {
+    const conditions = { required, fromMs: undefined, throughMs: undefined };
+    return await index?.locate({ id: "", isPrefix: true }, conditions, signal);
+  } catch (error) {
+    if (signal.aborted || !(error instanceof LedgerError)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Applies the filters of a list to one chat.
+ *
+ * @module
+ */
+
+import { isWorthListing, summaryOfRows } from "../../indexes/catalog/line.ts";
+import { quote } from "../../core/errors.ts";
+import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { hasFailed, hasTimeIn, hasWantedSteps, stepsOfChat } from "./chat-steps.ts";
+import { unknownFilesOf } from "./file-filter.ts";
+import { undecidedText } from "./gaps.ts";
+import { mayHideUser } from "./hidden-user.ts";
+import { hasSeveralUsers, summaryOfUser } from "./own-part.ts";
+import type { Question } from "./question.ts";
+import type { Chat } from "./source.ts";
+
+/** Without a summary or a gap, the chat is not listed. */
+interface Verdict {
+  readonly summary?: ConversationSummary;
+  readonly gap?: string;
+}
+
+export async function verdictOf(call: ReadingCall, chat: Chat, question: Question): Promise<Verdict> {
+  const { listed, halves } = chat;
+  const { source, user, failed, waiting, during, sinceNs, untilNs, files, prefixes } = question;
+  if (prefixes.length > 0 && !prefixes.some((prefix) => listed.id.startsWith(prefix))) return {};
+  if (files !== undefined && !halves.some((half) => half.source === undefined || isCodingAgent(half.source)))
+    return {};
+  if (source !== "" && !halves.some((half) => (half.source ?? source) === source)) return {};
+  const changedFile = files?.matchIn(chat);
+  const whole = changedFile === undefined ? summaryOfChat(chat) : { ...summaryOfChat(chat), changedFile };
+  const isDivided = user !== "" && hasSeveralUsers(halves);
+  const summary = isDivided ? summaryOfUser(whole, halves, user, stepsOfChat(chat, user)) : whole;
+  if (summary.updatedAtNs < sinceNs || (untilNs > 0n && summary.updatedAtNs >= untilNs)) return {};
+
+  const undecided = (problem: string | undefined): Verdict =>
+    problem === undefined ? {} : { gap: undecidedText(listed.id, problem) };
+  const gaps = halves.flatMap(({ gap }) => gap ?? []);
+  // All users of a conversation that is merely too large are known.
+  const fault = gaps.find(({ cause }) => cause !== "too-large")?.text;
+  const unread = halves.map(({ line }) => line.unread).find(Boolean);
+  const isInPeriod = during === undefined || hasTimeIn(halves, stepsOfChat(chat, user), user, during);
+  if (listed.source === undefined || (!isInPeriod && gaps.length === 0)) return undecided(gaps[0]?.text);
+  if (user !== "" && !halves.some(({ users }) => users.includes(user)))
+    return undecided(fault ?? (unread && (await mayHideUser(call, halves, user)) ? unread : undefined));
+  if (
+    !isInPeriod ||
+    (failed && !isFailed(chat, summary, question)) ||
+    (waiting && summary.waitsFor === "") ||
+    !hasWantedSteps(chat, question)
+  )
+    return undecided(gaps[0]?.text ?? unread);
+  if (files !== undefined && changedFile === undefined)
+    return undecided(gaps[0]?.text ?? unread ?? unknownFilesOf(chat));
+  if (question.feedbackTest?.(summary.feedback) === false) return undecided(gaps[0]?.text);
+
+  if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };
+  // An erasure by user must also find the traces and threads that have no messages.
+  return isWorthListing(halves) || user !== "" ? { summary } : {};
+}
+
+/** With a period, the failure must be within it. */
+export function isFailed(chat: Chat, { failed }: ConversationSummary, question: Question): boolean {
+  return failed && (question.during === undefined || hasFailed(chat, question));
+}
+
+function summaryOfChat({ listed, halves }: Chat): ConversationSummary {
+  const summary = summaryOfRows(halves);
+  if (summary.id === listed.id) return summary;
+  const twins = halves.filter((half) => half !== listed).map(({ id }) => id);
+  return { ...summary, id: listed.id, source: listed.line.summary.source, twins };
+}

@@ -1,0 +1,149 @@
+/**
+ * Adds the selected steps of conversations to a count, each once, wherever their rows come from.
+ *
+ * @module
+ */
+
+import { PackedCursor } from "../../indexes/catalog/packed-steps.ts";
+import { stepCursorOf } from "../../indexes/catalog/row-body.ts";
+import type { Entry } from "../../core/entry.ts";
+import { quote } from "../../core/errors.ts";
+import { refused } from "../../core/reasons.ts";
+import { fieldValues } from "../../indexes/search/documents/fields.ts";
+import { isStepField } from "../../indexes/search/documents/step-fields.ts";
+import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
+import type { StepCursor, StepRow } from "../../readers/rows/step-rows.ts";
+import { type Chat, type Half, stepReader, timeNsOf } from "../../readers/rows/step-values.ts";
+import type { CountPart } from "./count-part.ts";
+import type { CountedOrigins } from "./counted-origins.ts";
+import { type Counted, isOfEntry } from "./grouping.ts";
+
+/** So many take well under a time slice. */
+const stepsAtOnceMax = 1000;
+
+export class StepAdder {
+  readonly #part: CountPart;
+  readonly #matcher: StepMatcher;
+  readonly #origins: CountedOrigins;
+  readonly #needsEntry: boolean;
+  readonly #packed = new PackedCursor();
+
+  constructor(part: CountPart, matcher: StepMatcher, origins: CountedOrigins) {
+    this.#part = part;
+    this.#matcher = matcher;
+    this.#origins = origins;
+    this.#needsEntry = matcher.needsEntry || part.options.counter.fields.some(isOfEntry);
+  }
+
+  /** With `contextId`, it adds only the steps of that member. Returns a promise only if it reads entries or must pause. */
+  add(half: Half, comparison: Comparison, contextId?: string): Promise<void> | undefined {
+    const { filter } = this.#matcher;
+    const { chat } = comparison;
+    if (!filter.passesChat(chat)) return undefined;
+    this.#addNotices(half);
+    const cursor = stepCursorOf(contextId === undefined ? half : stepsIn(half, contextId), this.#packed);
+    for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
+      const step = cursor.next();
+      if (step === undefined) return undefined;
+      if (this.#selects(step, comparison)) this.#addSelected(step, comparison);
+    }
+    return this.#addWithPauses(cursor, comparison);
+  }
+
+  /** Takes a stored half after its stand-in was added. Its steps do not count, and keep those of its forks from counting. */
+  addReplaced(stored: Half, chat: Chat): void {
+    if (!this.#matcher.filter.passesChat(chat)) return;
+    this.#addNotices(stored);
+    const cursor = stepCursorOf(stored, this.#packed);
+    for (let step = cursor.next(); step !== undefined; step = cursor.next())
+      if (step.origin !== undefined && this.#passes(step, chat)) this.#origins.add(step.origin);
+  }
+
+  #addNotices(half: Half): void {
+    const { notices } = this.#part;
+    // The test of the period decodes all steps, and many conversations have the same notice.
+    for (const notice of half.notices)
+      if (!notices.has(notice) && this.#matcher.filter.mayOverlapPeriod(half.steps)) notices.add(notice);
+  }
+
+  async #addWithPauses(cursor: StepCursor, comparison: Comparison): Promise<void> {
+    const { slot } = this.#part.options;
+    for (let step = cursor.next(); step !== undefined; step = cursor.next()) {
+      if (slot.mustPause) await slot.pause();
+      if (!this.#selects(step, comparison)) continue;
+      if (this.#needsEntry) {
+        const entry = await this.#matcher.matchingEntry(step);
+        if (entry !== undefined && this.#claims(step, comparison))
+          this.#part.add(this.#counted(withCost(step, comparison), comparison.chat, entry));
+      } else this.#addSelected(step, comparison);
+    }
+  }
+
+  #addSelected(step: StepRow, comparison: Comparison): void {
+    const { counter, observer } = this.#part.options;
+    if (!this.#claims(step, comparison)) observer?.addCopy(step);
+    else if (observer === undefined) counter.addStep(withCost(step, comparison), comparison.chat);
+    else observer.addStep(withCost(step, comparison));
+  }
+
+  /** A step that counts as its copy in the other half is not selected, and keeps its forks from counting. */
+  #selects(step: StepRow, comparison: Comparison): boolean {
+    const { chat, standIns, storedOrigins } = comparison;
+    const copy = standIns?.get(step);
+    if (copy === undefined) return this.#passes(withCost(step, comparison), chat);
+    if (step.origin === undefined) return false;
+    if (!this.#passes(step, chat) && !this.#passes(withCost(copy, comparison), chat)) return false;
+    if (storedOrigins?.has(copy) === true) this.#origins.reserve(step.origin);
+    else this.#origins.addTraced(step.origin);
+    return false;
+  }
+
+  #passes(step: StepRow, chat: Chat): boolean {
+    const { filter } = this.#matcher;
+    return filter.isInPeriod(step) && filter.passesStep(step, chat) && filter.passesUser(step, chat);
+  }
+
+  /** Returns false if the step has been counted in a fork. */
+  #claims(step: StepRow, { chat, storedOrigins, overlapping }: Comparison): boolean {
+    const storedOrigin = storedOrigins?.get(step);
+    if (storedOrigin !== undefined && !this.#origins.addReserved(storedOrigin)) return false;
+    if (step.origin !== undefined && !this.#origins.add(step.origin)) return false;
+    if (overlapping?.has(step) === true) this.#tellOverlap(chat);
+    return true;
+  }
+
+  /** Calls that match nothing on either side may be the same calls. */
+  #tellOverlap({ id }: Chat): void {
+    if (this.#part.options.request.groupBy.includes("step.source")) return;
+    const text = `${quote(id)} is both stored and traced, and steps that do not match may count twice`;
+    const remedy = "group by step.source for the sums of each source, or filter by it";
+    this.#part.reader.gaps.add(
+      `${text}: ${remedy}`,
+      refused("SOURCES_OVERLAP", text, { field: "group_by", remedy }),
+    );
+  }
+
+  #counted(step: StepRow, chat: Chat, entry: Entry): Counted {
+    const { filter, entryMatcher } = this.#matcher;
+    const { pricer } = this.#part.options.counter;
+    return {
+      step,
+      contextId: step.contextId,
+      sequence: step.sequence,
+      timeNs: () => (filter.usesStepTime ? timeNsOf(step) : entryMatcher.timeOf(entry)),
+      valuesOf(field) {
+        if (!isStepField(field)) return fieldValues(entry, field);
+        const value = stepReader(field, pricer)(step, chat);
+        return value === undefined ? [] : [String(value)];
+      },
+    };
+  }
+}
+
+function withCost(step: StepRow, { costed }: Comparison): StepRow {
+  return costed?.get(step) ?? step;
+}
+
+function stepsIn({ steps }: Half, contextId: string): Pick<Half, "steps"> {
+  return { steps: steps.filter((step) => step.contextId === contextId) };
+}

@@ -1,0 +1,265 @@
+/**
+ * Finds the conversations of a count of steps: the rows of the catalog, or else those of the selected contexts. The count is cut only
+ * between rows or contexts.
+ *
+ * @module
+ */
+
+import type { Backlog, CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import type { RowPosition } from "../../record/store/catalog-store.ts";
+import { chatIdOf } from "../../indexes/catalog/relatives.ts";
+import type { ListedRow, Row, RowGap } from "../../readers/rows/row.ts";
+import { compareCodePoints } from "../../core/entry.ts";
+import { reservedPrefix } from "../../core/own-contexts.ts";
+import { isInPart } from "../../indexes/search/selection.ts";
+import { halvesOf, neededRelatives } from "../../readers/rows/chat-pairing.ts";
+import type { StepMatcher } from "../steps/step-matcher.ts";
+import { chatOf, type Half } from "../../readers/rows/step-values.ts";
+import type { ChatObserver } from "./chat-observer.ts";
+import type { CountPart } from "./count-part.ts";
+import { CountedOrigins } from "./counted-origins.ts";
+import { StepAdder } from "./step-adder.ts";
+import type { CountPlace } from "./tokens.ts";
+
+const catalogWaitMs = 5000;
+const pageRows = 1024;
+const datedAheadNotice =
+  "steps that are dated more than an hour after their append may be lacking, since this count could not use the catalog: filter by step.time in place of since to have them";
+
+export class StepCount {
+  readonly #part: CountPart;
+  readonly #matcher: StepMatcher;
+  readonly #from: CountPlace;
+  readonly #origins: CountedOrigins;
+  readonly #adder: StepAdder;
+  readonly #observer: ChatObserver | undefined;
+  /** True if the count uses a field that a half may take from its twin. */
+  readonly #usesUser: boolean;
+  readonly #usesId: boolean;
+  /** Without the catalog, contexts whose last change is earlier are not read. */
+  readonly #changedFromNs: bigint;
+
+  constructor(part: CountPart, matcher: StepMatcher, from: CountPlace) {
+    const { call, slot, request, counter, observer } = part.options;
+    const fields = [...counter.fields, ...request.selection.filters.map(({ field }) => field)];
+    this.#part = part;
+    this.#matcher = matcher;
+    this.#from = from;
+    this.#observer = observer;
+    this.#origins = new CountedOrigins(
+      call.pool.origins,
+      from.originsKey ?? from.unread?.afterHash,
+      slot.reading.hold,
+    );
+    this.#adder = new StepAdder(part, matcher, this.#origins);
+    this.#usesUser = fields.includes("step.user");
+    this.#usesId = fields.includes("step.conversation");
+    this.#changedFromNs = request.selection.contexts.isPrefix ? part.reader.times.fromNs : 0n;
+  }
+
+  /** Returns the place at which it was cut, or undefined at the end. */
+  async run(): Promise<CountPlace | undefined> {
+    const view = await this.#view();
+    if (view?.kind === "backlog") return { ...this.#from, waitToken: view.waitToken };
+    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
+    if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
+    if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
+    if (cut === undefined) return undefined;
+    const key = this.#origins.suspend();
+    return cut.unread === undefined
+      ? { ...cut, originsKey: key }
+      : { ...cut, unread: { ...cut.unread, afterHash: key } };
+  }
+
+  /** A count that has begun to read contexts goes on so. */
+  async #view(): Promise<CatalogView | Backlog | undefined> {
+    const { call, slot, request } = this.#part.options;
+    const { id: prefix, isPrefix } = request.selection.contexts;
+    const { unread, waitToken } = this.#from;
+    if (!isPrefix || prefix.startsWith(reservedPrefix) || unread !== undefined) return undefined;
+    const reading = { ...slot.reading, ledger: call.ledger };
+    return await call.catalog?.view(reading, { prefix, by: "member", waitMs: catalogWaitMs, waitToken });
+  }
+
+  async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
+    const [part, matcher] = [this.#part, this.#matcher];
+    const { slot } = part.options;
+    const query = {
+      ...matcher.filter.narrowing(),
+      ...this.#observer?.narrowing,
+      order: "id",
+      limit: pageRows,
+    } as const;
+    let { afterRow } = this.#from;
+    let after: RowPosition | undefined = afterRow === undefined ? undefined : { id: afterRow, rank: 0n };
+    do {
+      if (slot.mustPause) await slot.pause();
+      const page = await view.rows({ ...query, after });
+      const rows = page.rows.map(({ row }) => row).filter((row) => matcher.filter.hasMemberOf(row));
+      const relatives = await this.#relativesOf(rows, view);
+      for (const row of rows) {
+        if (slot.mustPause) await slot.pause();
+        if (part.isSpent) return { afterRow, waitToken: this.#from.waitToken };
+        part.spend(1);
+        afterRow = row.id;
+        const adding = this.#countRow(row, relatives);
+        if (adding !== undefined) await adding;
+      }
+      after = page.next;
+    } while (after !== undefined);
+    return undefined;
+  }
+
+  async #linesOf(ids: readonly string[], view: CatalogView): Promise<ListedRow[]> {
+    await this.#part.options.slot.reading.pause();
+    return await view.listedRowsOf(ids);
+  }
+
+  /** Returns a promise only if it must wait. */
+  #countRow(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> | undefined {
+    return row.gap === undefined ? this.#addRow(row, relatives) : this.#addWithGap(row, relatives, row.gap);
+  }
+
+  async #addWithGap(row: Row, relatives: ReadonlyMap<string, Row>, gap: RowGap): Promise<void> {
+    const chat = chatOf(row, relatives);
+    // All users of a conversation that is merely too large are known.
+    const isOfOthers =
+      gap.cause === "too-large" &&
+      this.#observer?.narrowing.users?.some((user) => chat.users.includes(user)) === false;
+    if (!isOfOthers && (await this.#mayReachPeriod(row))) this.#matcher.tellGap(row.id, chat, gap);
+    await this.#addRow(row, relatives);
+  }
+
+  #addRow(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> | undefined {
+    if (this.#countsWithTwin(row)) return undefined;
+    if (this.#observer?.beginChat(this.#halvesOf(row, relatives)) === false) return undefined;
+    return hasRelatives(row) ? this.#addChat(row, relatives) : this.#adder.add(row, { chat: row });
+  }
+
+  #halvesOf(row: Row, relatives: ReadonlyMap<string, Row>): [Row, ...Row[]] {
+    if (row.twins.length === 0) return [row];
+    const standIn = this.#standInOf(row);
+    return standIn === undefined ? [row, ...halvesOf(row.twins, relatives)] : [row, standIn];
+  }
+
+  /** Takes a row with a gap. Its known steps tell if the clock of its writer is ahead. */
+  async #mayReachPeriod({ steps, members }: Row): Promise<boolean> {
+    return steps.some((step) => this.#matcher.filter.isInPeriod(step)) || (await this.#hasAny(members));
+  }
+
+  /** The row of a chat's stored half brings the traced ones, so that their steps are decoded and paired once. */
+  #countsWithTwin(half: Half): boolean {
+    const chatId = chatIdOf(half);
+    return chatId !== half.id && isInPart(this.#part.reader.selection.contexts, chatId);
+  }
+
+  async #addChat(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> {
+    const standIn = this.#standInOf(row);
+    if (standIn !== undefined) return await this.#addByStandIn(row, standIn);
+    const comparison = await this.#matcher.compare(row, relatives);
+    await this.#adder.add(row, comparison);
+    for (const twin of halvesOf(row.twins, relatives))
+      if (this.#countsWithTwin(twin) && this.#matcher.filter.hasMemberOf(twin))
+        await this.#adder.add(twin, { ...comparison, chat: chatOf(twin, relatives) });
+  }
+
+  /** Words, or a selection with only a part of the chat, may make a stored step count. */
+  #standInOf({ id, standIn }: Row): Row | undefined {
+    const { filter, needsEntry, entries } = this.#matcher;
+    if (standIn === undefined || needsEntry) return undefined;
+    return isInPart(entries.contexts, id) && filter.hasAllMembersOf(standIn) ? standIn : undefined;
+  }
+
+  async #addByStandIn(stored: Row, standIn: Row): Promise<void> {
+    const halves = new Map<string, Row>().set(stored.id, stored).set(standIn.id, standIn);
+    await this.#adder.add(standIn, { chat: chatOf(standIn, halves) });
+    this.#adder.addReplaced(stored, chatOf(stored, halves));
+  }
+
+  /** Returns the rows that have relatives, and those that they need. */
+  async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
+    const related = rows.filter(
+      (row) =>
+        hasRelatives(row) &&
+        this.#standInOf(row) === undefined &&
+        (row.gap !== undefined || !this.#countsWithTwin(row)),
+    );
+    const found = new Map(related.map((row) => [row.id, row]));
+    const ids = related.flatMap(neededRelatives).filter((id) => !found.has(id));
+    await this.#part.options.slot.reading.pause();
+    if (ids.length > 0) for (const row of await view.rowsOf(ids)) found.set(row.id, row);
+    return found;
+  }
+
+  async #countContexts(): Promise<CountPlace | undefined> {
+    const part = this.#part;
+    const { reader } = part;
+    const { afterRow, unread } = this.#from;
+    let last = unread;
+    if (this.#changedFromNs > 0n && this.#observer === undefined) part.notices.add(datedAheadNotice);
+    for await (const contexts of reader.contexts(unread?.contextId))
+      for (const { contextId, head } of contexts) {
+        if (part.isSpent) return { afterRow, unread: last };
+        part.spend(1);
+        last = { contextId, after: head.latest, through: head.latest };
+        if (this.#observer !== undefined) await this.#observeContext(contextId, this.#observer);
+        else if (head.appendedAtNs >= this.#changedFromNs) await this.#countContext(contextId);
+      }
+    return undefined;
+  }
+
+  /** An observer needs each chat in one piece, so it gets the rows that the catalog would have. */
+  async #observeContext(contextId: string, observer: ChatObserver): Promise<void> {
+    // An earlier part has taken it from the catalog.
+    if (compareCodePoints(contextId, this.#from.afterRow ?? "") <= 0) return;
+    const rows = await this.#matcher.rowsAround(contextId);
+    const row = rows.get(contextId);
+    if (row === undefined) return;
+    await this.#countRow(row, rows);
+    await observer.settle((ids) => Promise.resolve(halvesOf(ids, rows)));
+  }
+
+  /**
+   * A conversation counts whole at its main context, so it is read once although its traces lie far apart. Its members count for
+   * themselves only if the count passes the main context over.
+   */
+  async #countContext(contextId: string): Promise<void> {
+    const matcher = this.#matcher;
+    const countsElsewhere = async (id: string): Promise<boolean> =>
+      id !== contextId && (await this.#hasAny([id]));
+    const owner = await matcher.ownerOf(contextId);
+    if (owner === undefined || (await countsElsewhere(owner))) return;
+    for await (const half of matcher.conversationsIn(contextId)) {
+      if (half.id !== owner && (await countsElsewhere(half.id))) continue;
+      const comparison = this.#mayNeedRelatives(half) ? await matcher.comparisonOf(half) : { chat: half };
+      const { id } = isInPart(this.#part.reader.selection.contexts, comparison.chat.id)
+        ? comparison.chat
+        : half;
+      // An earlier part has taken it from the catalog.
+      if (compareCodePoints(id, this.#from.afterRow ?? "") <= 0) continue;
+      await this.#adder.add(half, comparison, half.id === contextId ? undefined : contextId);
+    }
+  }
+
+  #mayNeedRelatives({ source, users }: Half): boolean {
+    const mayHaveCopies = source === "otel" || this.#part.options.request.selection.contexts.isPrefix;
+    return mayHaveCopies || this.#usesId || (this.#usesUser && users.length === 0);
+  }
+
+  /** Tells if one of the contexts is selected, and has changed late enough to have a selected step. */
+  async #hasAny(contextIds: readonly string[]): Promise<boolean> {
+    const { options, reader } = this.#part;
+    for (const prefix of contextIds) {
+      if (!isInPart(reader.selection.contexts, prefix)) continue;
+      await options.slot.reading.pause();
+      this.#part.spend(1);
+      const [first] = (await options.call.ledger.list({ prefix, startAfter: "", limit: 1 })).contexts;
+      if (first?.contextId === prefix && first.head.appendedAtNs >= this.#changedFromNs) return true;
+    }
+    return false;
+  }
+}
+
+function hasRelatives({ twins, doubtful }: Half): boolean {
+  return twins.length + doubtful.length > 0;
+}

@@ -1,0 +1,128 @@
+/**
+ * Makes one hit of the entries that have the same message of a conversation.
+ *
+ * @module
+ */
+
+import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
+import { telemetryRecordOf } from "../../../readers/formats/otel/telemetry-record.ts";
+import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
+import { readConversation } from "../../../readers/read-conversation.ts";
+import type { Entry } from "../../../core/entry.ts";
+import { limits } from "../../../core/limits.ts";
+import { conversationOf } from "../../../core/span-conversation.ts";
+import { segmentStartOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { type RepeatOptions, Repeats } from "../../../indexes/search/documents/repeats.ts";
+import type { MessageScope } from "../../../indexes/search/documents/shown-messages.ts";
+import { isAboutSteps } from "../../../indexes/search/documents/step-fields.ts";
+import { isInPart, type Selection } from "../../../indexes/search/selection.ts";
+import type { QueryText } from "../../../indexes/search/text/query-text.ts";
+import type { WorkTime } from "../../../indexes/search/work-time.ts";
+import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
+import type { ConversationName } from "./conversation-names.ts";
+import { Originals } from "./originals.ts";
+
+export interface NamedEntry {
+  readonly contextId: string;
+  readonly entry: Entry;
+  readonly name: ConversationName | undefined;
+}
+
+interface Reading {
+  readonly bytesMax: number;
+  /** Undefined if the conversation is larger, or damaged. */
+  readonly originals: Originals | undefined;
+}
+
+const MiB = 2 ** 20;
+/** For its first hit, reading a conversation only finds the better entry. For later ones it prevents repeats. */
+const readBytesMax = { firstHit: MiB / 2, laterHits: 32 * MiB } as const;
+/** Of one conversation while it is read, and of the originals of all. */
+const keptBytesMax = 4 * MiB;
+
+export class HitFolding {
+  readonly #call: ReadingCall;
+  readonly #query: QueryText;
+  readonly #time: WorkTime;
+  readonly #selection: Selection;
+  readonly #repeats: Repeats;
+  /** By the main context of a traced conversation. */
+  readonly #readings = new Map<string, Reading>();
+  readonly #scopesWithHits = new Set<string>();
+  #keptBytes = 0;
+
+  constructor(call: ReadingCall, query: QueryText, time: WorkTime, selection: Selection) {
+    this.#call = boundedCall(call, limits.searchReadBytesMax);
+    this.#query = query;
+    this.#time = time;
+    this.#selection = selection;
+    this.#repeats = new Repeats(query);
+  }
+
+  /** Returns the excerpt of a hit; undefined if the entry repeats earlier hits, or was passed to `postpone`. */
+  async take(named: NamedEntry, postpone: RepeatOptions["postpone"]): Promise<string | undefined> {
+    const { contextId, entry } = named;
+    const originals = (await this.#originalsFor(named, postpone !== undefined))?.of(contextId, entry);
+    const { id, half } = scopeOf(named);
+    // The ids of messages that were shown before their conversation was read were guesses.
+    const scope = { id, half: originals === undefined ? half : `${half}\0read` };
+    const hasStoredHalf = half !== undefined && half !== id && this.#selectsStoredHalf(id);
+    const withoutHistory =
+      postpone === undefined && asksWhenSaid(this.#selection) && telemetryRecordOf(entry) !== undefined;
+    const excerpt = this.#time.count(() =>
+      this.#repeats.take(scope, entry, limits.searchExcerptLengthMax, {
+        postpone,
+        originals,
+        hasStoredHalf,
+        withoutHistory,
+      }),
+    );
+    if (excerpt !== undefined) this.#scopesWithHits.add(scope.id);
+    return excerpt;
+  }
+
+  /** Of two matching steps, the traced one usually counts. */
+  #selectsStoredHalf(id: string): boolean {
+    return !isAboutSteps(this.#selection) && isInPart(this.#selection.contexts, id);
+  }
+
+  /** Plain history folds without a read, and most of it never becomes a hit. */
+  async #originalsFor({ entry, name }: NamedEntry, mayPostpone: boolean): Promise<Originals | undefined> {
+    if (name === undefined || this.#query.words.length === 0 || telemetryRecordOf(entry) === undefined)
+      return undefined;
+    const isHistory = entry.key === "span" && this.#time.count(() => this.#repeats.matchesOnlyHistory(entry));
+    const mayBeSecondHit = !isHistory && this.#scopesWithHits.has(name.id);
+    if (!isHistory || !mayPostpone)
+      await this.#read(name.half, mayBeSecondHit ? readBytesMax.laterHits : readBytesMax.firstHit);
+    return this.#readings.get(name.half)?.originals;
+  }
+
+  async #read(half: string, bytesMax: number): Promise<void> {
+    const earlier = this.#readings.get(half);
+    if (earlier !== undefined && (earlier.originals !== undefined || earlier.bytesMax >= bytesMax)) return;
+    if (this.#keptBytes >= keptBytesMax) return;
+    using port = new LedgerPort(boundedCall(this.#call, bytesMax));
+    const read = readConversation(port.reads(half, { bytes: keptBytesMax }), half, port.options);
+    const conversation = await unlessUnreadable(this.#call, read);
+    const originals =
+      conversation && (await Originals.among(conversation.messages, this.#query, this.#call.pause));
+    this.#keptBytes += originals?.length ?? 0;
+    this.#readings.set(half, { bytesMax, originals });
+  }
+}
+
+/** A filter on steps asks for calls, such as the failed ones. Words in their history then count too. */
+function asksWhenSaid({ timeField, filters }: Selection): boolean {
+  return timeField === "step.time" && !filters.some(({ field }) => field.startsWith("step."));
+}
+
+/** Log records without a trace may share one context, whatever session they name. */
+function scopeOf({ contextId, entry, name }: NamedEntry): MessageScope {
+  const { attributes, resourceAttributes } = telemetryRecordOf(entry) ?? {};
+  const session = segmentStartOf(conversationOf(attributes, resourceAttributes));
+  const isOfContext =
+    session === undefined ||
+    tracePrefixOf(contextId) !== undefined ||
+    session === conversationSegmentOf(contextId);
+  return name !== undefined && isOfContext ? name : { id: `${contextId}\0${session}` };
+}

@@ -1,0 +1,93 @@
+/**
+ * The counts of one sender.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { shortened } from "../../core/json-view.ts";
+import {
+  type Sender,
+  type SenderLack,
+  SenderLackSchema,
+  SenderSchema,
+} from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { PlacedRecord } from "../../readers/formats/otel/trace.ts";
+import type { Lack } from "../../readers/formats/sender-guide.ts";
+import { percentDecoded } from "../../readers/formats/values.ts";
+import type { ListedContext } from "./folder.ts";
+
+const instrumentationsMax = 32;
+
+export class SenderFacts {
+  readonly source: string;
+  readonly prefix: string;
+  /** As a part of a context id. */
+  readonly service: string;
+  lastSeenNs = 0n;
+  #conversations = 0;
+  #others = 0;
+  readonly #instrumentations = new Map<string, { name: string; version: string }>();
+  readonly #lacks = new Map<string, SenderLack>();
+  /** Why its other contexts are no conversations. */
+  readonly #reasons = new Map<string, SenderLack>();
+
+  constructor(source: string, prefix: string, service: string) {
+    this.source = source;
+    this.prefix = prefix;
+    this.service = service;
+  }
+
+  addConversation(main: ListedContext, lacks: readonly Lack[]): void {
+    this.#conversations += 1;
+    this.#see(main.changedNs);
+    for (const lack of lacks) count(this.#lacks, lack, main);
+  }
+
+  addOther(context: ListedContext, reason?: Lack): void {
+    this.#others += 1;
+    this.#see(context.changedNs);
+    if (reason !== undefined) count(this.#reasons, reason, context);
+  }
+
+  addRecords(records: readonly PlacedRecord[]): void {
+    for (const { instrumentation, timeNs } of records) {
+      this.#see(timeNs);
+      const [name, version] = [
+        shortened(instrumentation.name ?? ""),
+        shortened(instrumentation.version ?? ""),
+      ];
+      if (name !== "" && this.#instrumentations.size < instrumentationsMax)
+        this.#instrumentations.set(`${name} ${version}`, { name, version });
+    }
+  }
+
+  message(sampled: boolean): Sender {
+    return create(SenderSchema, {
+      source: this.source,
+      prefix: this.prefix,
+      service: percentDecoded(this.service),
+      instrumentations: [...this.#instrumentations]
+        .sort(([one], [other]) => (one < other ? -1 : 1))
+        .map(([, each]) => each),
+      lastSeenNs: this.lastSeenNs,
+      conversations: this.#conversations,
+      others: this.#others,
+      sampled,
+      // Beside conversations, health checks and bookkeeping are no fault.
+      lacks: [...(this.#conversations > 0 ? this.#lacks : this.#reasons).values()],
+    });
+  }
+
+  #see(timeNs: bigint): void {
+    if (timeNs > this.lastSeenNs) this.lastSeenNs = timeNs;
+  }
+}
+
+function count(counts: Map<string, SenderLack>, lack: Lack, { id, changedNs }: ListedContext): void {
+  const counted = counts.getOrInsertComputed(lack.cause + lack.remedy, () => create(SenderLackSchema, lack));
+  counted.count += 1;
+  if (changedNs < counted.lastSeenNs) return;
+  counted.lastSeenNs = changedNs;
+  counted.example = id;
+}

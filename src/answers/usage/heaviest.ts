@@ -1,0 +1,90 @@
+/**
+ * Rankings in bounded memory.
+ *
+ * @module
+ */
+
+import { firstIndexWhere } from "../../core/bisect.ts";
+
+export interface Weighted {
+  readonly weight: number;
+}
+
+/** The heaviest of the items that it was offered. Of equal ones the earlier comes first. */
+export class Top<Item extends Weighted> {
+  readonly items: Item[] = [];
+  readonly #size: number;
+
+  constructor(size: number) {
+    this.#size = size;
+  }
+
+  offer(item: Item): void {
+    const { items } = this;
+    const { weight } = item;
+    if (items.length === this.#size && weight <= (items.at(-1)?.weight ?? weight)) return;
+    const place = firstIndexWhere(items.length, (at) => (items[at]?.weight ?? weight) < weight);
+    items.splice(place, 0, item);
+    if (items.length > this.#size) items.pop();
+  }
+}
+
+interface Shard<Group> {
+  readonly groups: Map<string, Group>;
+  bytes: number;
+}
+
+const groupBytes = 300;
+/** Each is thinned out by itself, so that this never takes long. */
+const shardCount = 16;
+
+/** Groups by key. When their memory is used up, the lighter half is forgotten, and a key that comes again begins anew. */
+export class HeaviestGroups<Group extends Weighted> {
+  /** An estimate of its memory. */
+  bytes = 0;
+  size = 0;
+  hasForgotten = false;
+  readonly #bytesMax: number;
+  readonly #newGroup: (key: string) => Group;
+  readonly #shards: (Shard<Group> | undefined)[] = [];
+
+  constructor(bytesMax: number, newGroup: (key: string) => Group) {
+    this.#bytesMax = bytesMax;
+    this.#newGroup = newGroup;
+  }
+
+  groupOf(key: string): Group {
+    const shard = (this.#shards[Bun.hash.xxHash32(key) % shardCount] ??= {
+      groups: new Map<string, Group>(),
+      bytes: 0,
+    });
+    const known = shard.groups.get(key);
+    if (known !== undefined) return known;
+    if (shard.bytes > this.#bytesMax / shardCount) this.#forgetLighterHalf(shard);
+    this.#account(shard, key, 1);
+    return shard.groups.getOrInsert(key, this.#newGroup(key));
+  }
+
+  top(size: number): Group[] {
+    const top = new Top<Group>(size);
+    for (const shard of this.#shards) shard?.groups.forEach((group) => top.offer(group));
+    return top.items;
+  }
+
+  #forgetLighterHalf(shard: Shard<Group>): void {
+    const ranked = Array.from(shard.groups, ([key, { weight }]) => ({ key, weight }));
+    ranked.sort((a, b) => b.weight - a.weight);
+    for (const { key } of ranked.slice(ranked.length >> 1)) {
+      shard.groups.delete(key);
+      this.#account(shard, key, -1);
+    }
+    this.hasForgotten = true;
+  }
+
+  #account(shard: Shard<Group>, key: string, change: 1 | -1): void {
+    const bytes = change * (groupBytes + 2 * key.length);
+    shard.bytes += bytes;
+    this.bytes += bytes;
+    this.size += change;
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * The dearest conversations and users.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import { isShared, linesOfUser } from "../list/own-part.ts";
+import { noUser } from "../../readers/message.ts";
+import { excerptsOfUser } from "../../readers/summary.ts";
+import { limits } from "../../core/limits.ts";
+import { type Spender, SpenderSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
+import type { Pricer } from "../../readers/prices/pricer.ts";
+import type { LineReader } from "../scan/chat-observer.ts";
+import { halvesOf } from "../../readers/rows/chat-pairing.ts";
+import type { StepRow } from "../../readers/rows/step-rows.ts";
+import { Consumption } from "./consumption.ts";
+import { HeaviestGroups, Top } from "./heaviest.ts";
+
+/** The part of a chat that lies in the period. */
+export class ChatUsage extends Consumption {
+  readonly id: string;
+  readonly twins: readonly string[];
+  /** Only of a chat of several users: the sum of each, and that of `noUser`. */
+  byUser: Map<string, Consumption> | undefined;
+  /** Undefined until its line has been read. */
+  title: string | undefined;
+  hasFailed = false;
+  /** True if one of its steps shows that something was said or failed. */
+  hasTalk = false;
+  readonly #pricer: Pricer;
+  readonly #firstUser: string | undefined;
+
+  constructor(pricer: Pricer, id: string, twins: readonly string[], firstUser: string | undefined) {
+    super(pricer);
+    this.id = id;
+    this.twins = twins;
+    this.#pricer = pricer;
+    this.#firstUser = firstUser;
+  }
+
+  /** Undefined unless all steps are one user's. */
+  get user(): string | undefined {
+    if (this.byUser === undefined) return this.#firstUser;
+    const [first, second] = this.byUser.keys();
+    return second === undefined && first !== noUser ? first : undefined;
+  }
+
+  override add(step: StepRow): void {
+    super.add(step);
+    if (step.user === undefined) return;
+    this.byUser ??= new Map();
+    this.byUser.getOrInsertComputed(step.user, () => new Consumption(this.#pricer)).add(step);
+  }
+
+  get halfIds(): string[] {
+    return [this.id, ...this.twins];
+  }
+}
+
+class UserUsage extends Consumption {
+  readonly id: string;
+  conversations = 0;
+
+  constructor(pricer: Pricer, id: string) {
+    super(pricer);
+    this.id = id;
+  }
+}
+
+const forgottenNotice =
+  "there are too many users to add up all, so the sums of the dearest may be too low, and one with many cheap conversations may be missing: choose a shorter period, or ask for one user";
+
+export class Spenders {
+  readonly #chats = new Top<ChatUsage>(limits.usageSpendersMax);
+  readonly #users: HeaviestGroups<UserUsage>;
+
+  constructor(pricer: Pricer) {
+    this.#users = new HeaviestGroups(limits.usageUsersBytesMax, (id) => new UserUsage(pricer, id));
+  }
+
+  get bytes(): number {
+    return this.#users.bytes;
+  }
+
+  get notices(): string[] {
+    return this.#users.hasForgotten ? [forgottenNotice] : [];
+  }
+
+  /** A chat that the list of conversations lacks adds only to the sum of its user. */
+  add(chat: ChatUsage, isListed: boolean): void {
+    if (isListed && chat.isKnown) this.#chats.offer(chat);
+    if (chat.byUser === undefined) this.#charge(chat.user, chat, isListed);
+    else for (const [user, own] of chat.byUser) this.#charge(user, own, isListed);
+  }
+
+  #charge(id: string = noUser, consumption: Consumption, isListed: boolean): void {
+    if (id === noUser) return;
+    const user = this.#users.groupOf(id);
+    user.merge(consumption);
+    if (isListed) user.conversations += 1;
+  }
+
+  /** `user` is that of the report, or empty. */
+  async readTitles(linesOf: LineReader, user: string): Promise<void> {
+    const untitled = this.#chats.items.filter(({ title }) => title === undefined);
+    const rows = await linesOf(untitled.flatMap(({ halfIds }) => halfIds));
+    const byId = new Map(rows.map((row) => [row.id, row]));
+    for (const chat of untitled) {
+      const halves = halvesOf(chat.halfIds, byId);
+      const owner = user === "" ? chat.user : user;
+      const excerpts =
+        owner !== undefined && isShared(halves)
+          ? [excerptsOfUser(linesOfUser(halves, owner), owner)]
+          : halves.map(({ line }) => line.summary);
+      const names = [
+        ...excerpts.map(({ title }) => title),
+        ...excerpts.map(({ firstQuestion }) => firstQuestion),
+      ];
+      chat.title = names.find(Boolean) ?? "";
+    }
+  }
+
+  conversations(): Spender[] {
+    return this.#chats.items.map((chat) =>
+      create(SpenderSchema, {
+        id: chat.id,
+        title: chat.title ?? "",
+        user: chat.user ?? "",
+        ...chat.fields(),
+      }),
+    );
+  }
+
+  users(): Spender[] {
+    return this.#users
+      .top(limits.usageSpendersMax)
+      .filter(({ isKnown }) => isKnown)
+      .map((user) =>
+        create(SpenderSchema, { id: user.id, conversations: user.conversations, ...user.fields() }),
+      );
+  }
+}

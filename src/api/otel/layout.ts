@@ -1,0 +1,212 @@
+/**
+ * Which entries a request becomes, and in which contexts. A record alone decides where it goes, so every server agrees.
+ *
+ * @module
+ */
+
+import { createHash } from "node:crypto";
+import { userOf } from "../../readers/formats/otel/span.ts";
+import { quote } from "../../core/errors.ts";
+import { conversationOf, genAiConversationAttribute } from "../../core/span-conversation.ts";
+import { hashMark, segmentStartOf, serviceSegmentOf } from "../../core/trace-contexts.ts";
+import { encodeUtf8 } from "../../core/utf8.ts";
+import { evaluationsIn } from "../../readers/feedback/evaluations.ts";
+import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
+import type { Outcome } from "./outcome.ts";
+import type { Signal } from "./schema.ts";
+
+export interface Item {
+  readonly key: Signal["key"] | "trace";
+  readonly payload: Uint8Array;
+  /** What its idempotency key is made of: ids and times, never contents. Empty for a log record without a time. */
+  readonly stamp: string;
+  /** Missing for a pointer. */
+  readonly place?: Place | undefined;
+  /** By the sender's clock. Missing if the record has no time. */
+  readonly startMs?: number | undefined;
+  /** True for the result of an evaluation that has no trace. */
+  readonly isLoneEvaluation?: boolean;
+}
+
+interface Place {
+  /** The context of the record's service. */
+  readonly service: string;
+  /** The context of the conversation that the record names. */
+  readonly conversation: string | undefined;
+  readonly user: string | undefined;
+  /** The parent of a span, or the span of a log record. */
+  readonly parentId: string | undefined;
+}
+
+/** What goes to one context. */
+export interface Destination {
+  readonly contextId: string;
+  readonly items: readonly Item[];
+  /** Empty unless it is the context of a trace. */
+  readonly traceId: string;
+}
+
+interface Decoded {
+  readonly traceId?: string;
+  readonly spanId?: string;
+  readonly parentSpanId?: string;
+  readonly startTimeUnixNano?: string;
+  readonly endTimeUnixNano?: string;
+  readonly timeUnixNano?: string;
+  readonly observedTimeUnixNano?: string;
+  readonly attributes?: Message;
+}
+
+/** What the records of one scope share. */
+interface Source {
+  readonly service: string;
+  /** Those of the resource. */
+  readonly attributes: Message | undefined;
+  /** The last fields of each payload, and its closing brace. */
+  readonly ending: string;
+}
+
+/** Tells `outcome` of the records that it leaves out. Throws if the entries are too large together. */
+export function* layOut(
+  request: Message,
+  signal: Signal,
+  prefix: string,
+  outcome: Pick<Outcome, "reject">,
+  storedBytesMax: number,
+): Steps<Destination[]> {
+  const destinations = new Map<string, Destination & { readonly items: Item[] }>();
+  let [bytes, told] = [0, 0];
+  for (const [record, source] of recordsOf(request, signal)) {
+    const problem = signal.key === "span" ? problemOf(record) : undefined;
+    if (problem !== undefined) {
+      outcome.reject(1, problem);
+      continue;
+    }
+    const fields = JSON.stringify(record).slice(1, -1);
+    const payload = encodeUtf8(`{${fields}${fields && ","}${source.ending}`);
+    bytes += payload.length;
+    if (bytes > storedBytesMax)
+      throw overSetting(storedBytesMax, "bytes as entries, each of which repeats its resource and scope");
+
+    const service = prefix + source.service;
+    const traceId = validId(record.traceId, 32);
+    const conversation = conversationSegment(record, source, traceId);
+    const own = conversation === undefined ? service : `${service}/${conversation}`;
+    const contextId = traceId === "" ? own : `${prefix}traces/${traceId}`;
+    const destination = destinations.get(contextId) ?? { contextId, traceId, items: [] };
+    destinations.set(contextId, destination);
+    const parentId = signal.key === "span" ? record.parentSpanId : record.spanId;
+    const user = userOf({
+      record: {},
+      attributes: record.attributes ?? {},
+      resourceAttributes: source.attributes ?? {},
+    });
+    // A log record without a trace may name a conversation in which it is not stored.
+    const named =
+      traceId === "" ? segmentOf(conversationOf(record.attributes, source.attributes)) : conversation;
+    const place = { service, conversation: named && `${service}/${named}`, user, parentId };
+    const isLoneEvaluation = traceId === "" && evaluationsIn({ ...record }, false) !== undefined;
+    destination.items.push({
+      key: signal.key,
+      payload,
+      stamp: stampOf(record, signal),
+      place,
+      startMs: startMsOf(record),
+      isLoneEvaluation,
+    });
+
+    if (bytes - told < stepBytes) continue;
+    yield bytes - told;
+    told = bytes;
+  }
+  return [...destinations.values()];
+}
+
+/** Returns the contexts of the services and conversations that took part in a trace. */
+export function listsOf({ traceId, items }: Destination): Set<string> {
+  const lists = new Set<string>();
+  for (const { place } of traceId === "" ? [] : items)
+    if (place !== undefined) lists.add(place.service).add(place.conversation ?? place.service);
+  return lists;
+}
+
+/** Returns the entries that name traces in the contexts of their services and conversations. */
+export function listingsOf(stored: readonly Destination[]): Destination[] {
+  const lists = new Map<string, Item[]>();
+  for (const destination of stored) {
+    const { contextId, traceId } = destination;
+    const payload = encodeUtf8(JSON.stringify({ context: contextId, traceId }));
+    for (const list of listsOf(destination)) {
+      if (!lists.has(list)) lists.set(list, []);
+      lists.get(list)?.push({ key: "trace", payload, stamp: traceId });
+    }
+  }
+  return Array.from(lists, ([contextId, items]) => ({ contextId, items, traceId: "" }));
+}
+
+function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, Source]> {
+  const [resources, scopes, records] = lists;
+  const having = (list: unknown, name: string): Message[] =>
+    ((list ?? []) as Message[]).filter((item) => name in item);
+  for (const ofResource of having(request[resources], scopes)) {
+    const filled = having(ofResource[scopes], records);
+    if (filled.length === 0) continue;
+    const { attributes } = (ofResource["resource"] ?? {}) as Decoded;
+    const service = serviceSegmentOf(segmentOf(attributes?.["service.name"]));
+    const resource = fieldWithSchema(ofResource, "resource");
+    for (const ofScope of filled) {
+      const source = { service, attributes, ending: `${resource},${fieldWithSchema(ofScope, "scope")}}` };
+      for (const record of ofScope[records] as Decoded[]) yield [record, source];
+    }
+  }
+}
+
+/**
+ * A log record without a trace is stored in the context of its conversation, and its retry must reach the same context at servers
+ * of every version. So only `gen_ai.conversation.id` counts for such a record.
+ */
+function conversationSegment(record: Decoded, source: Source, traceId: string): string | undefined {
+  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes));
+  return (
+    segmentOf(record.attributes?.[genAiConversationAttribute]) ??
+    segmentOf(source.attributes?.[genAiConversationAttribute])
+  );
+}
+
+function fieldWithSchema(parent: Message, name: string): string {
+  return `"${name}":${JSON.stringify({ ...(parent[name] as Message | undefined), schemaUrl: parent["schemaUrl"] })}`;
+}
+
+function problemOf({ traceId = "", spanId = "" }: Decoded): string | undefined {
+  const rule = "hexadecimal digits, not all zero";
+  if (validId(traceId, 32) === "") return `traceId ${quote(traceId)} must be 32 ${rule}`;
+  return validId(spanId, 16) === "" ? `spanId ${quote(spanId)} must be 16 ${rule}` : undefined;
+}
+
+function validId(id: string | undefined, digits: number): string {
+  return id?.length === digits && /^(?!0+$)[\da-f]+$/.test(id) ? id : "";
+}
+
+function stampOf(record: Decoded, { key }: Signal): string {
+  const { traceId, spanId, timeUnixNano = "", observedTimeUnixNano = "" } = record;
+  if (key === "span") return `${traceId}-${spanId}`;
+  return timeUnixNano || observedTimeUnixNano
+    ? `${timeUnixNano}-${observedTimeUnixNano}-${validId(spanId, 16)}`
+    : "";
+}
+
+function startMsOf(record: Decoded): number | undefined {
+  const { startTimeUnixNano, endTimeUnixNano, timeUnixNano, observedTimeUnixNano } = record;
+  const ns =
+    Number(startTimeUnixNano) ||
+    Number(endTimeUnixNano) ||
+    Number(timeUnixNano) ||
+    Number(observedTimeUnixNano);
+  // The quotient of a whole millisecond may be rounded to just below it.
+  return ns > 0 ? Math.round(ns / 1e3) / 1e3 : undefined;
+}
+
+export function segmentOf(name: unknown): string | undefined {
+  const start = segmentStartOf(name);
+  return start?.endsWith(hashMark) ? start + createHash("sha256").update(String(name)).digest("hex") : start;
+}

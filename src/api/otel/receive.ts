@@ -1,0 +1,145 @@
+/**
+ * Answers the export requests of OpenTelemetry, and the score calls of Langfuse. Loaded with the first of them.
+ *
+ * @module
+ */
+
+import { onContext } from "../../record/access/scopes.ts";
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { shares } from "../../core/memory-shares.ts";
+import type { Log } from "../../core/log.ts";
+import { refused } from "../../core/reasons.ts";
+import { utf8Length } from "../../core/utf8.ts";
+import { checkContextId } from "../../core/validate.ts";
+import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
+import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
+import { methodWrong } from "../rpc/http/refusals.ts";
+import { metadataHeader, textOf } from "../rpc/http/rest/append.ts";
+import { otlpEncoding, prefixHeader, type Receiver, scorePaths } from "../rpc/http/rest/otlp.ts";
+import { nextTurn } from "../rpc/large/large-message.ts";
+import { free, readBody } from "./body.ts";
+import { type Bounds, boundsOf } from "./bounds.ts";
+import { deliver } from "./delivery.ts";
+import { fromJson } from "./from-json.ts";
+import { fromProtobuf } from "./from-protobuf.ts";
+import { LateRecords } from "./late-records.ts";
+import { type Destination, layOut, listsOf } from "./layout.ts";
+import { LossLog } from "./loss-log.ts";
+import type { Steps } from "./message.ts";
+import { Outcome } from "./outcome.ts";
+import { logs, type Signal, traces } from "./schema.ts";
+
+export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts: LateRecordParts): Receiver {
+  const bounds = boundsOf(requestMib);
+  // Apart from the budget of other requests, so that telemetry cannot crowd them out.
+  const budget = ByteBudget.scaled(
+    Math.floor((bounds.heldBytesMax * shares.otlpPercent) / 100),
+    bounds.heldBytesMax,
+    "OpenTelemetry requests",
+  );
+  const losses = new LossLog(log);
+  const late = new LateRecords(parts);
+  return async (request, path, pass) => {
+    if (path.endsWith("/metrics"))
+      throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
+        remedy:
+          "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
+      });
+    if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
+    using account = budget.of(pass.caller).open();
+    if (scorePaths.includes(path)) {
+      const { answerIngestion, answerScores } = await import("./langfuse-receiver.ts");
+      const answer = path.endsWith("/scores") ? answerScores : answerIngestion;
+      const call = { pass, unguarded: parts, prefix: prefixOf(request), signal: request.signal };
+      return await answer(call, await readBody(request, account, bounds.requestBytesMax));
+    }
+    const signal = path.endsWith("/logs") ? logs : traces;
+    const outcome = new Outcome();
+    try {
+      const destinations = await readDestinations(request, { signal, outcome, account, bounds });
+      for (const destination of destinations)
+        for (const id of [destination.contextId, ...listsOf(destination)])
+          pass.demand(onContext("append", id));
+      await deliver(destinations, { ledger: pass.ledger, late }, outcome, request.signal);
+    } catch (error) {
+      losses.refused(error, performance.now());
+      throw error;
+    }
+    warnOfUnused(request, outcome);
+    return outcome.answer(request, signal);
+  };
+}
+
+interface Reading {
+  readonly signal: Signal;
+  readonly outcome: Outcome;
+  readonly account: ByteAccount;
+  readonly bounds: Bounds;
+}
+
+/** Only the payloads outlive this function, so the body and the decoded message can be collected during the appends. */
+async function readDestinations(request: Request, reading: Reading): Promise<Destination[]> {
+  const { signal, outcome, account, bounds } = reading;
+  const decode = decoderOf(request);
+  const prefix = prefixOf(request);
+  const body = await readBody(request, account, bounds.requestBytesMax);
+  const message = await inTurns(decode(body, signal.request, bounds.storedBytesMax), account);
+  const [resources] = signal.lists;
+  if (!(resources in message) && !isEmptyRequest(body))
+    outcome.reject(0, `nothing was stored, because the request has no ${resources}; check the path`);
+  // The payloads are counted as they are made, in place of their estimate.
+  account.add(-body.length);
+  free(body);
+  return await inTurns(layOut(message, signal, prefix, outcome, bounds.storedBytesMax), account);
+}
+
+/** A refusal would cost the records, so parameters of other routes get a warning. */
+function warnOfUnused({ url, headers }: Request, outcome: Outcome): void {
+  if (/\?./.test(url))
+    outcome.reject(0, `the query of the address is not used; to choose contexts, send ${prefixHeader}`);
+  if (headers.keys().some((name) => name.startsWith(metadataHeader)))
+    outcome.reject(0, "Ledger-Meta headers are not stored here; use attributes of the resource");
+}
+
+/** Unknown fields must be ignored, so a request with nothing else gets a warning, but one that is just empty does not. */
+function isEmptyRequest(body: Uint8Array): boolean {
+  if (body.length > 64) return false;
+  const text = new TextDecoder().decode(body).replaceAll(/\s/g, "");
+  return /^(?:\{(?:"resource\w+":(?:\[\]|null))?\})?$/.test(text);
+}
+
+function decoderOf(request: Request): typeof fromJson {
+  const encoding = otlpEncoding(request);
+  if (encoding !== undefined) return encoding === "json" ? fromJson : fromProtobuf;
+  const type = request.headers.get("content-type") ?? "";
+  throw refused("CONTENT_TYPE_WRONG", `the content-type ${quote(type)} is not one of OTLP`, {
+    field: "content-type",
+    value: type.slice(0, 64),
+    remedy: "send application/x-protobuf or application/json",
+  });
+}
+
+function prefixOf({ headers }: Request): string {
+  const given = textOf(headers.get(prefixHeader) || "otel/");
+  const prefix = given.endsWith("/") ? given : `${given}/`;
+  const [value, limit] = [utf8Length(prefix), limits.otlpPrefixBytesMax];
+  if (value > limit)
+    throw refused("PARAMETER_INVALID", `${prefixHeader} has ${value} bytes, more than ${limit}`, {
+      field: prefixHeader,
+      value,
+      limit,
+      remedy: "choose a shorter prefix",
+    });
+  checkContextId(prefix);
+  return prefix;
+}
+
+async function inTurns<Result>(steps: Steps<Result>, account: ByteAccount): Promise<Result> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+    account.add(step.value);
+    await nextTurn();
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * Idempotency keys. A log record has no id, and a hash of it would let people test guesses of erased contents. So its key is its
+ * times and its place among neighbours with the same times. The ledger compares the contents, and if other records have these
+ * keys, the next variant of the keys is tried. A retry takes the same way and ends at its own entries.
+ *
+ * @module
+ */
+
+import { splitValue } from "../../client/split-value.ts";
+import { limits } from "../../core/limits.ts";
+import { typeName } from "../../core/readable-payload.ts";
+import type { AppendInput } from "../../core/validate.ts";
+import type { Item } from "./layout.ts";
+
+/** Records that are recognised together: one span, or consecutive log records with the same stamp. */
+export interface Run {
+  readonly key: Item["key"];
+  readonly stamp: string;
+  /** How many runs with this stamp come before it. */
+  readonly ordinal: number;
+  readonly payloads: Uint8Array[];
+  bytes: number;
+}
+
+/** Stored keys depend on these two. */
+const runRecordsMax = 500;
+const runBytesMax = 1024 * 1024;
+const metadata = [[typeName, "application/json"]] as const;
+
+export function runsOf(items: readonly Item[]): Run[] {
+  const runs: Run[] = [];
+  const counts = new Map<string, number>();
+  for (const { key, stamp, payload } of items) {
+    const last = runs.at(-1);
+    const continues = key === "log" && last?.stamp === stamp;
+    if (continues && last.payloads.length < runRecordsMax && last.bytes + payload.length <= runBytesMax) {
+      last.payloads.push(payload);
+      last.bytes += payload.length;
+      continue;
+    }
+    const ordinal = counts.get(stamp) ?? 0;
+    counts.set(stamp, ordinal + 1);
+    runs.push({ key, stamp, ordinal, payloads: [payload], bytes: payload.length });
+  }
+  return runs;
+}
+
+/** Groups runs into batches. A record that must be split is alone in its group. */
+export function* batchesOf(runs: readonly Run[]): Generator<Run[]> {
+  const batch: Run[] = [];
+  let [entries, bytes] = [0, 0];
+  for (const run of runs) {
+    entries += run.payloads.length;
+    bytes += run.bytes;
+    if (batch.length > 0 && (entries > limits.batchEntriesMax || bytes > runBytesMax)) {
+      yield batch.splice(0);
+      [entries, bytes] = [run.payloads.length, run.bytes];
+    }
+    batch.push(run);
+  }
+  yield batch;
+}
+
+/** Yields the entries of such a group: as one batch, or as several for a record that is larger than a batch. */
+export async function* entriesOf(runs: readonly Run[], variant: number): AsyncGenerator<AppendInput[]> {
+  const inputs = runs.flatMap((run) =>
+    run.payloads.map((payload, index) => {
+      return {
+        key: run.key,
+        payload,
+        metadata,
+        receivedLamport: 0n,
+        idempotencyKey: keyOf(run, index, variant),
+      };
+    }),
+  );
+  const large = inputs.find(({ payload }) => payload.length > limits.payloadBytesMax);
+  if (large === undefined) return yield inputs;
+  const parts: AppendInput[] = [];
+  for await (const part of splitValue({ ...large, metadata: Object.fromEntries(metadata) })) {
+    const bytes = parts.reduce((sum, { payload }) => sum + payload.length, part.payload.length);
+    if (bytes > limits.batchBytesMax - limits.metadataBytesMax) yield parts.splice(0);
+    parts.push({ ...part, metadata: Object.entries(part.metadata), receivedLamport: 0n, causes: undefined });
+  }
+  yield parts;
+}
+
+/** Where a retry cannot be recognised there is no key: a record twice is better than a record lost. */
+function keyOf({ key, stamp, ordinal, payloads, bytes }: Run, index: number, variant: number): string {
+  if (key !== "log") return stamp;
+  if (stamp === "" || variant >= limits.otlpKeyVariantsMax) return "";
+  const place = bytes > limits.payloadBytesMax ? "split" : `${index}of${payloads.length}`;
+  return `${stamp}-${ordinal}-${place}-${variant}`;
+}

@@ -1,0 +1,115 @@
+import { readable, readableTranscript } from "../../../../client/conversations.ts";
+import { countConversations } from "../../../../answers/count/count-conversations.ts";
+import { listConversations } from "../../../../answers/list.ts";
+import { parseListToken } from "../../../../answers/list/page-token.ts";
+import type { ListRequest } from "../../../../answers/list/question.ts";
+import { streamConversation } from "../../../../answers/scan-reader.ts";
+import { listSenders } from "../../../../answers/senders/list-senders.ts";
+import { limits } from "../../../../core/limits.ts";
+import { encodeUtf8, safeJson } from "../../../../core/utf8.ts";
+import type {
+  ConversationSummary,
+  ReadConversationResponse,
+} from "../../../../gen/converge/ledger/v1/conversations_pb.ts";
+import { streamOf } from "../../large/in-pieces.ts";
+import { listedPrefix } from "../context-pattern.ts";
+import { jsonAnswer, jsonHeaders } from "./answers.ts";
+import { wrongParameter } from "./parameters.ts";
+import type { Asked } from "./routes.ts";
+import { timeOf } from "./selection-parameters.ts";
+
+/** After this time, a list answers with the conversations that it has. */
+const fillMs = 4000;
+
+export async function answerList(asked: Asked): Promise<Response> {
+  const request = await listRequestOf(asked);
+  const conversations: ConversationSummary[] = [];
+  const gaps = new Set<string>();
+  const endMs = performance.now() + fillMs;
+  let { pageToken, limit } = request;
+  do {
+    const page = await listConversations(asked.scanCall(), { ...request, pageToken, limit });
+    conversations.push(...page.conversations);
+    for (const gap of page.gaps) gaps.add(gap);
+    pageToken = page.nextPageToken;
+    limit -= page.conversations.length;
+  } while (pageToken !== "" && limit > 0 && gaps.size < limits.conversationsMax && performance.now() < endMs);
+  const next = new URLSearchParams({ ...Object.fromEntries(asked.query.pairs), after: pageToken });
+  return jsonAnswer({
+    conversations: readable(conversations),
+    gaps: [...gaps],
+    next: pageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
+  });
+}
+
+export async function answerCounts(asked: Asked): Promise<Response> {
+  return jsonAnswer(readable(await countConversations(asked.scanCall(), await listRequestOf(asked))));
+}
+
+async function listRequestOf({ query, ledger }: Asked): Promise<ListRequest> {
+  const [user, pageToken] = [query.text("user"), query.text("after") ?? ""];
+  if (user === "") throw wrongParameter("user", user, "is empty", "give a user's id, or leave it out");
+  if (query.text("during") === "")
+    throw wrongParameter("during", "", "is empty", "give a period such as 7d, or leave it out");
+  parseListToken(pageToken, query.text("sort") ?? "", "after");
+  // 0 would mean no bound.
+  const boundOf = (name: string): bigint => {
+    const ns = timeOf(query, name);
+    return ns === undefined ? 0n : ns < 1n ? 1n : ns;
+  };
+  return {
+    prefix: await listedPrefix(ledger, query.text("prefix") ?? ""),
+    user: user ?? "",
+    source: query.text("source") ?? "",
+    sinceNs: boundOf("since"),
+    untilNs: boundOf("until"),
+    failed: query.text("failed") === "true",
+    during: query.text("during") ?? "",
+    timeZone: query.text("time_zone") ?? "",
+    waiting: query.text("waiting") === "true",
+    sort: query.text("sort") ?? "",
+    agent: query.text("agent") ?? "",
+    tool: query.text("tool") ?? "",
+    model: query.text("model") ?? "",
+    error: query.text("error") ?? "",
+    feedback: query.text("feedback") ?? "",
+    text: query.text("text") ?? "",
+    changedFiles: [query.text("changed_file") ?? []].flat(),
+    prefixes: [],
+    joinTwins: true,
+    byId: query.text("order") === "id",
+    limit: query.number("limit") || limits.conversationsDefault,
+    pageToken,
+  };
+}
+
+export async function answerSenders({ query, ledger, scanCall }: Asked): Promise<Response> {
+  const sinceNs = timeOf(query, "since") ?? 0n;
+  const prefix = await listedPrefix(ledger, query.text("prefix") ?? "");
+  return jsonAnswer(readable(await listSenders(scanCall(), { prefix, sinceNs })));
+}
+
+/** The conversation is read before the answer begins, so a failure has its status. */
+export async function answerTranscript({ request, scanCall, contextId }: Asked): Promise<Response> {
+  const responses = streamConversation(scanCall(), contextId);
+  const { value: first } = await responses.next();
+  const headers = jsonHeaders();
+  if (request.method !== "HEAD" && first !== undefined)
+    return new Response(streamOf(pieces(first, responses)), { headers });
+  await responses.return();
+  return new Response(null, { headers });
+}
+
+async function* pieces(
+  first: ReadConversationResponse,
+  rest: AsyncGenerator<ReadConversationResponse, void>,
+): AsyncGenerator<Uint8Array, void> {
+  try {
+    // The messages are the last field.
+    yield encodeUtf8(safeJson(readableTranscript([first])).slice(0, -"]}".length));
+    for await (const { messages } of rest) yield encodeUtf8(`,${safeJson(readable(messages)).slice(1, -1)}`);
+    yield encodeUtf8("]}\n");
+  } finally {
+    await rest.return();
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * The paths and answers of OpenTelemetry, which are needed before `otel/` is loaded.
+ * [OTLP/HTTP](https://opentelemetry.io/docs/specs/otlp/#otlphttp-response)
+ *
+ * @module
+ */
+
+import { create, toBinary } from "@bufbuild/protobuf";
+import type { Pass } from "../../../../record/access/pass.ts";
+import { LedgerError } from "../../../../core/errors.ts";
+import type { Log } from "../../../../core/log.ts";
+import { withoutControls } from "../../../../core/utf8.ts";
+import type { LateRecordParts } from "../../../../record/erasure/late-record-parts.ts";
+import { StatusSchema } from "../../../../gen/google/rpc/status_pb.ts";
+import { toConnectError } from "../../connect-error.ts";
+import { problem } from "./answers.ts";
+
+/** The SDKs of Langfuse put this before the usual path. */
+export const langfusePath = "/api/public/otel";
+export const otlpPath = new RegExp(`^(?:${langfusePath})?/v1/(?:traces|logs|metrics)$`);
+/** They send scores to one of these, depending on their version. */
+export const scorePaths: readonly string[] = ["/api/public/scores", "/api/public/ingestion"];
+export const prefixHeader = "Ledger-Prefix";
+
+/** Reasons whose usual status would make exporters retry in vain, or drop their data without need. */
+const statuses = new Map([
+  ["BATCH_TOO_LARGE", 413],
+  ["QUOTA_EXCEEDED", 403],
+  ["HISTORY_REPLACED", 503],
+]);
+
+/** Exporters drop their data after any other status. */
+export const retriedStatuses: readonly number[] = [429, 502, 503, 504];
+
+/** Throws what is to be answered with a Status. */
+export type Receiver = (request: Request, path: string, pass: Pass) => Promise<Response>;
+
+/** Both listeners share one receiver, and so its budget of memory. */
+export function lazyReceiver(requestMib: number, log: Pick<Log, "warn">, parts: LateRecordParts): Receiver {
+  let receiver: Receiver | undefined;
+  return async (request, path, pass) => {
+    const { createReceiver } = await import("../../../otel/receive.ts");
+    receiver ??= createReceiver(requestMib, log, parts);
+    return await receiver(request, path, pass);
+  };
+}
+
+export function otlpStatus(error: unknown): number {
+  return statuses.get(error instanceof LedgerError ? error.facts.reason : "") ?? problem(error).status;
+}
+
+export function otlpMessage(error: unknown): string {
+  const lacksScope = error instanceof LedgerError && error.facts.reason === "SCOPE_MISSING";
+  const advice = lacksScope ? `, or name a prefix that it covers in the header ${prefixHeader}` : "";
+  return toConnectError(error).rawMessage + advice;
+}
+
+export function otlpEncoding({ headers }: Request): "json" | "protobuf" | undefined {
+  const type = headers.get("content-type") ?? "";
+  if (/^application\/json\s*(?:;|$)/i.test(type)) return "json";
+  return /^application\/(?:x-)?protobuf\s*(?:;|$)/i.test(type) ? "protobuf" : undefined;
+}
+
+/** Answers in the encoding of the request. */
+export function otlpAnswer(
+  request: Request,
+  json: object,
+  binary: Uint8Array,
+  init?: ResponseInit,
+): Response {
+  const isBinary = otlpEncoding(request) === "protobuf";
+  const response = new Response(isBinary ? binary : withoutControls(JSON.stringify(json)), init);
+  response.headers.set("content-type", isBinary ? "application/x-protobuf" : "application/json");
+  return response;
+}
+
+/** Answers with a google.rpc.Status. */
+export function otlpRefusal(request: Request, error: unknown): Response {
+  const [{ headers }, status] = [problem(error), otlpStatus(error)];
+  if ((status === 429 || status === 503) && !headers.has("retry-after")) headers.set("retry-after", "1");
+  if (status === 405) headers.set("allow", "POST");
+  const told = { code: toConnectError(error).code, message: otlpMessage(error) };
+  return otlpAnswer(request, told, toBinary(StatusSchema, create(StatusSchema, told)), { status, headers });
+}

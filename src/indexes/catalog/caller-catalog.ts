@@ -1,0 +1,203 @@
+/**
+ * Opens the catalog for the questions of one caller.
+ *
+ * @module
+ */
+
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { rethrowForClient } from "../../record/ledger/store-failure.ts";
+import { orAborted } from "../../system/tasks/or-aborted.ts";
+import type { Backlog, CallerCatalog, CatalogView, ViewRequest } from "./catalog-port.ts";
+import type { IdRange } from "../../record/store/catalog-store.ts";
+import type { Snapshot } from "./catalog-writer.ts";
+import type { Catalog } from "./catalog.ts";
+import { CatchUp, type StaleScope } from "./catch-up.ts";
+import { rangesOutside } from "./id-ranges.ts";
+import type { Keys } from "./keys.ts";
+import { labelledInCatalog, labelledInFolders } from "./labelled-contexts.ts";
+import type { Rights } from "./rights.ts";
+import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
+import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
+import { findRows, findStored } from "./stored-rows.ts";
+import { View } from "./view.ts";
+import { countWithoutUser } from "./without-user.ts";
+
+type Wait = Pick<ViewRequest, "waitMs" | "waitToken">;
+
+const relativesWait: Wait = { waitMs: 5000 };
+const erasureWait: Wait = { waitMs: 5000 };
+const marksWait: Wait = { waitMs: 50 };
+
+export class GuardedCatalog implements CallerCatalog {
+  readonly #catalog: Catalog;
+  readonly #rights: Rights;
+
+  constructor(catalog: Catalog, rights: Rights) {
+    this.#catalog = catalog;
+    this.#rights = rights;
+  }
+
+  view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
+    return this.#unlessDamaged(call, this.#view(call, request));
+  }
+
+  relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
+    return this.#unlessDamaged(call, this.#relatives(call, ids));
+  }
+
+  async labelled(call: ReadingCall, labels: readonly string[]): Promise<AsyncIterable<string[]> | undefined> {
+    const snapshot = await this.#catchUp(call, undefined, erasureWait);
+    return snapshot === undefined || "kind" in snapshot ? undefined : this.#labelled(call, snapshot, labels);
+  }
+
+  async *#labelled(
+    call: ReadingCall,
+    snapshot: Snapshot,
+    labels: readonly string[],
+  ): AsyncGenerator<string[], void> {
+    yield* labelledInCatalog(this.#catalog.parts.store, snapshot.keys, this.#rights.rangesIn(""), labels);
+    await this.#viewOf(call, snapshot, undefined).checkBuild();
+    yield* labelledInFolders(call, labels);
+  }
+
+  async countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined> {
+    const { parts } = this.#catalog;
+    const request = { ...erasureWait, prefix, by: "main" } as const;
+    const snapshot = await this.#catchUp(call, scopeOfView(parts, this.#rights, request), request);
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    return await this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined);
+  }
+
+  async #countWithoutUser(
+    call: ReadingCall,
+    snapshot: Snapshot,
+    prefix: string,
+  ): Promise<number | undefined> {
+    if (await this.#splitsConversations(snapshot.keys, prefix)) return undefined;
+    const count = await countWithoutUser(this.#catalog.parts.store, snapshot.keys, this.#rights, prefix);
+    await this.#viewOf(call, snapshot, undefined).checkBuild();
+    return count;
+  }
+
+  async #unlessDamaged<Answer>(call: ReadingCall, answer: Promise<Answer>): Promise<Answer | undefined> {
+    try {
+      return await answer;
+    } catch (error) {
+      call.signal?.throwIfAborted();
+      if (this.#catalog.parts.store.isDamaged === true) return undefined;
+      throw error;
+    }
+  }
+
+  async #view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
+    const rights = this.#rights;
+    const snapshot = await this.#catchUp(call, scopeOfView(this.#catalog.parts, rights, request), request);
+    if (snapshot === undefined || "kind" in snapshot) return snapshot;
+    const { keys } = snapshot;
+    if (await this.#splitsConversations(keys, request.prefix)) return undefined;
+    const isReached =
+      request.by === "member" && (await this.#hasRows(keys.reaching(request.prefix), rights.rangesIn("")));
+    const prefix = isReached ? "" : request.prefix;
+    return this.#viewOf(
+      call,
+      snapshot,
+      prefix === "" && rights.readsAll ? undefined : rights.rangesIn(prefix),
+    );
+  }
+
+  async #relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
+    const { store } = this.#catalog.parts;
+    const snapshot = await this.#catchUp(call, scopeOfRelatives(store, this.#rights, ids), relativesWait);
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const related = (await findRows(store, { ids }).catch(rethrowForClient)).flatMap((row) => {
+      const others = relativeIdsOf(this.#rights.withReadableRelatives(row));
+      return others.length > 0 && this.#rights.mayRead(row.id) ? [row.id, ...others] : [];
+    });
+    return await this.#viewOf(call, snapshot, undefined).listedRowsOf(related);
+  }
+
+  namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
+    return this.#unlessDamaged(call, this.#namesakes(call, id));
+  }
+
+  async #namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
+    const { store } = this.#catalog.parts;
+    const snapshot = await this.#catchUp(call, scopeOfRelatives(store, this.#rights, [id]), relativesWait);
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const filter = { keys: snapshot.keys.names(id), ranges: this.#rights.rangesIn(""), withLines: false };
+    const found = await findStored(store, filter).catch(rethrowForClient);
+    return await this.#viewOf(call, snapshot, undefined).rowsOf(found.map((row) => row.id));
+  }
+
+  async rowsWith(
+    call: ReadingCall,
+    contextIds: readonly string[],
+  ): Promise<Map<string, ListedRow[]> | undefined> {
+    const snapshot = await this.#catchUp(call, undefined, marksWait);
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    return await this.#freshRowsWith(snapshot.keys, [...new Set(contextIds)]).catch(() => undefined);
+  }
+
+  async #freshRowsWith(keys: Keys, ids: readonly string[]): Promise<Map<string, ListedRow[]>> {
+    const { store } = this.#catalog.parts;
+    const rights = this.#rights;
+    const ownMarks = await store.marksOf(ids);
+    const found = await Promise.all([
+      findRows(store, { ids }),
+      findRows(store, { keys: ids.map((id) => keys.context(id)) }),
+    ]);
+    const rows = new Map(found.flat().map((row) => [row.id, row]));
+    const stale = new Set([...ownMarks, ...(await store.marksOf([...rows.keys()]))].map(({ id }) => id));
+    const answers = new Map(ids.filter((id) => !stale.has(id)).map((id): [string, ListedRow[]] => [id, []]));
+    for (const row of rows.values()) {
+      // A part may belong to a conversation that has no row yet.
+      const isWhole = row.kind === "conversation" && row.gap === undefined && !stale.has(row.id);
+      if (isWhole && rights.mayReadWhole(row))
+        for (const member of row.members) answers.get(member)?.push(rights.withReadableRelatives(row));
+      else for (const member of [...row.members, ...row.probed]) answers.delete(member);
+    }
+    return answers;
+  }
+
+  /** A failure leaves the question to the entries. The job meets it too, and reports it. */
+  async #catchUp(
+    { signal }: ReadingCall,
+    scope: StaleScope | undefined,
+    { waitMs, waitToken }: Wait,
+  ): Promise<Snapshot | Backlog | undefined> {
+    const { parts, writer, refresher } = this.#catalog;
+    if (parts.store.isDamaged === true) return undefined;
+    const catchUp = new CatchUp(writer, refresher, waitToken);
+    const late = new AbortController();
+    const cancel = parts.clock.after(waitMs, () => late.abort());
+    const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
+    try {
+      return await orAborted(catchUp.run(scope, ended), ended);
+    } catch {
+      signal?.throwIfAborted();
+      if (!late.signal.aborted) return undefined;
+      return { kind: "backlog", waitToken: catchUp.waitToken, examined: catchUp.examined };
+    } finally {
+      cancel();
+    }
+  }
+
+  /** For a caller who may not read its main context, a member is a conversation of its own, and no row has that reading. */
+  async #splitsConversations(keys: Keys, prefix: string): Promise<boolean> {
+    if (this.#rights.readsAll) return false;
+    const reaching = new Set(this.#rights.partsIn(prefix).flatMap(({ id }) => keys.reaching(id)));
+    return await this.#hasRows([...reaching], rangesOutside(this.#rights.rangesIn("")));
+  }
+
+  async #hasRows(keys: readonly number[], ranges: readonly IdRange[]): Promise<boolean> {
+    const { store } = this.#catalog.parts;
+    return (
+      (await findStored(store, { keys, ranges, withLines: false }, 1).catch(rethrowForClient)).length > 0
+    );
+  }
+
+  #viewOf(call: ReadingCall, snapshot: Snapshot, ranges: readonly IdRange[] | undefined): View {
+    const { parts, writer } = this.#catalog;
+    return new View({ store: parts.store, writer, snapshot, rights: this.#rights, call, ranges });
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * The background job that marks changes and reads stale contexts, so that a question finds few. It gives way to appends, and sleeps
+ * while nothing is stale.
+ *
+ * @module
+ */
+
+import { asError } from "../../core/errors.ts";
+import type { Notices } from "../../core/log.ts";
+import { Pace, type PaceParts } from "../derived/pace.ts";
+import { nodeLogId, StoreError } from "../../record/ledger/store-port.ts";
+import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
+import { delayUnlessAborted } from "../../system/tasks/delay.ts";
+import { orAborted } from "../../system/tasks/or-aborted.ts";
+import type { Catalog } from "./catalog.ts";
+import { allIds } from "./id-ranges.ts";
+import { CatalogProgress } from "./progress.ts";
+import { idleMs, QuietMarks } from "./quiet-marks.ts";
+import { findStored, marksIn } from "./stored-rows.ts";
+
+export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
+  /** As `LedgerApi.onChange`. */
+  readonly onChange: (listener: (contextId?: string) => void) => () => void;
+  /** True if contexts may change without `onChange`. */
+  readonly hasOthers: boolean;
+  /** False while another server on the same database does the work. */
+  readonly isOnDuty: () => boolean;
+  /** Returns the number of entries in the commit order, whose growth is the load. */
+  readonly entries: () => Promise<number>;
+  readonly notices: Notices;
+}
+
+/** `more`: the next step is due. `waiting`: marks are left, but none is due. */
+type StepOutcome = "more" | "waiting" | "idle";
+
+const noticeName = "catalog-updates";
+const pollMs = 10_000;
+/** The rest between two passes over the marks while the ledger is busy. */
+const passEveryMs = 5000;
+const contextsPerStep = { usual: 64, underFullLoad: 8 } as const;
+/** The job rests to measure the load after this time, if so many entries have arrived. */
+const probeAfter = { ms: 2000, entries: 64 } as const;
+/** Small pages might never reach the end of a long or growing backlog. */
+const smallPagesMax = 64;
+const usualEntryBytes = 2048;
+const retriedGapsMax = 1000;
+const backoff = { firstMs: 1000, maxMs: 60_000 };
+
+export class CatalogJob {
+  readonly progress: CatalogProgress;
+  readonly #catalog: Catalog;
+  readonly #parts: CatalogJobParts;
+  readonly #pace: Pace;
+  readonly #quiet: QuietMarks;
+  #pass: AsyncGenerator<void, void> | undefined;
+  #passEndedMs = -Infinity;
+  #followedMs = -Infinity;
+  /** The pages since all changes were last marked. */
+  #pagesInRow = 0;
+  #probed = { atMs: -Infinity, entries: 0 };
+  #hasRetriedGaps = false;
+  /** The contexts of the step at which a pass has first failed. */
+  #failedIds: readonly string[] = [];
+  #news = Promise.withResolvers<void>();
+  #hasNews = false;
+  #isIdle = false;
+
+  constructor(catalog: Catalog, parts: CatalogJobParts) {
+    const { clock } = catalog.parts;
+    this.#catalog = catalog;
+    this.#parts = parts;
+    this.#pace = new Pace({ ...parts, clock, entryBytes: usualEntryBytes });
+    this.#quiet = new QuietMarks(clock);
+    this.progress = new CatalogProgress(catalog);
+  }
+
+  start(): BackgroundJob {
+    const { notices, onChange } = this.#parts;
+    const unsubscribe = onChange((contextId) => contextId !== nodeLogId && this.#wake());
+    const detail = (error: unknown): string =>
+      `the catalog is not updated, so questions about conversations are slow: ${asError(error).message}`;
+    this.#pass = undefined;
+    this.#isIdle = false;
+    const job = startJob({
+      clock: this.#catalog.parts.clock,
+      firstDelayMs: idleMs,
+      run: (signal) => orAborted(this.#run(signal), signal),
+      retry: { backoff, notice: { notices, name: noticeName, afterFailures: 3, detail } },
+    });
+    return {
+      crashed: job.crashed,
+      stop() {
+        unsubscribe();
+        return job.stop();
+      },
+    };
+  }
+
+  /** Works until no mark is due, so that a failure at the end of each pass counts as one after another. */
+  async #run(signal: AbortSignal): Promise<number> {
+    const { clock } = this.#catalog.parts;
+    if (this.#isIdle) {
+      await this.#sleep(signal);
+      this.#isIdle = false;
+      return idleMs;
+    }
+    while (!signal.aborted) {
+      await this.#measureLoad(signal);
+      if (signal.aborted) break;
+      if (this.#pace.restMs > 0) {
+        await delayUnlessAborted(clock, Math.min(idleMs, this.#pace.restMs), signal);
+        continue;
+      }
+      const beganMs = clock.monotonicMs();
+      const outcome = await this.#step(signal);
+      await this.progress.note(outcome === "more");
+      this.#pace.worked(beganMs, 0, 0);
+      this.#isIdle = outcome === "idle";
+      if (outcome !== "more") break;
+      await clock.yield();
+    }
+    return this.#isIdle ? 0 : idleMs;
+  }
+
+  /** The job's own work slows appends, so a full load looks light unless it is measured during a rest. */
+  async #measureLoad(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#catalog.parts;
+    let entries = await this.#parts.entries();
+    const isDue =
+      clock.monotonicMs() - this.#probed.atMs >= probeAfter.ms &&
+      Math.abs(entries - this.#probed.entries) >= probeAfter.entries;
+    if (isDue) {
+      await delayUnlessAborted(clock, this.#pace.restartMeasurement(entries), signal);
+      if (signal.aborted) return;
+      entries = await this.#parts.entries();
+      this.#probed = { atMs: clock.monotonicMs(), entries };
+    }
+    this.#pace.observe(entries);
+  }
+
+  async #step(signal: AbortSignal): Promise<StepOutcome> {
+    const { clock, store } = this.#catalog.parts;
+    if (this.#pass === undefined || clock.monotonicMs() - this.#followedMs >= idleMs) {
+      const outcome = await this.#follow();
+      if (outcome !== undefined) return outcome;
+    }
+    if (this.#quiet.isLedgerIdle || clock.monotonicMs() - this.#passEndedMs >= passEveryMs)
+      this.#pass ??= this.#passOverMarks(signal);
+    if ((await this.#pass?.next())?.done === false) return "more";
+    return (await store.marks(allIds, 1)).length > 0 ? "waiting" : "idle";
+  }
+
+  /** Returns undefined once all changes are marked. */
+  async #follow(): Promise<StepOutcome | undefined> {
+    const { writer, parts } = this.#catalog;
+    this.#hasNews = false;
+    this.#news = Promise.withResolvers();
+    const size = this.#pagesInRow < smallPagesMax ? "small" : "large";
+    const followed = this.#parts.isOnDuty() ? await writer.follow(size) : undefined;
+    if (followed === undefined) return "idle";
+    this.#pagesInRow = followed.behind > 0 ? this.#pagesInRow + 1 : 0;
+    if (followed.behind > 0) return "more";
+    if (!this.#hasRetriedGaps) await this.#retryGaps(followed.keys.undecided);
+    this.#quiet.observe(followed);
+    this.#followedMs = parts.clock.monotonicMs();
+    return undefined;
+  }
+
+  /** This server may have more memory than the one that has left a gap. */
+  async #retryGaps(key: number): Promise<void> {
+    const { writer, parts } = this.#catalog;
+    const rows = await findStored(parts.store, { keys: [key], withLines: false }, retriedGapsMax);
+    if (rows.length > 0) await writer.markStale(rows.map(({ id }) => id));
+    this.#hasRetriedGaps = true;
+  }
+
+  /** Yields after each step. A context that cannot be read fails the pass only at its end. */
+  async *#passOverMarks(signal: AbortSignal): AsyncGenerator<void, void> {
+    const { parts, refresher } = this.#catalog;
+    const onRead = (id: string, tookMs: number): void => this.#quiet.wasRead(id, tookMs);
+    const failures: unknown[] = [];
+    try {
+      for await (const marks of marksIn(parts.store, [allIds])) {
+        const due = marks.filter((mark) => this.#quiet.isDue(mark)).map(({ id }) => id);
+        do {
+          const ids = due.splice(0, contextsPerStep[this.#pace.isFull ? "underFullLoad" : "usual"]);
+          await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {
+            if (failures.length === 0) this.#failedIds = ids;
+            if (error instanceof StoreError) throw error;
+            failures[0] ??= error;
+          });
+          if (ids.length > 0 && failures.length === 0) await this.#clearNoticeIfRecovered();
+          yield;
+        } while (due.length > 0);
+      }
+      if (failures.length > 0) throw failures[0];
+    } finally {
+      this.#pass = undefined;
+      this.#passEndedMs = failures.length > 0 ? -Infinity : parts.clock.monotonicMs();
+    }
+  }
+
+  /** The end of a run clears the notice too, but a run may last as long as a build. */
+  async #clearNoticeIfRecovered(): Promise<void> {
+    const { store } = this.#catalog.parts;
+    if (this.#failedIds.length > 0 && (await store.marksOf(this.#failedIds)).length > 0) return;
+    this.#failedIds = [];
+    this.#parts.notices.clear(noticeName);
+  }
+
+  #wake(): void {
+    if (this.#hasNews) return;
+    this.#hasNews = true;
+    this.#news.resolve();
+  }
+
+  async #sleep(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#catalog.parts;
+    const cancel = this.#parts.hasOthers ? clock.after(pollMs, this.#news.resolve) : undefined;
+    await orAborted(this.#news.promise, signal).finally(cancel);
+  }
+}

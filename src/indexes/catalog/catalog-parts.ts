@@ -1,0 +1,46 @@
+import type { Log } from "../../core/log.ts";
+import type { Clock, Random } from "../../core/ports.ts";
+import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
+import type { CatalogStore } from "../../record/store/catalog-store.ts";
+
+export interface FeedPage {
+  /** A read that begins now sees their changes. */
+  readonly contextIds: readonly string[];
+  /** The `after` of the next page. It stays the same while nothing changes. */
+  readonly position: string;
+  /** About the number of entries after `position`. 0 means that no change which was acknowledged before the call is left. */
+  readonly behind: number;
+  /** Set on a last page that may lack changes, as when nodes are down. Its contexts are marked, but no row may answer. */
+  readonly failure?: Error | undefined;
+}
+
+/** Appends to a file wait while the marks of a page are written, so small pages disturb them less. A feed may ignore the size. */
+export type PageSize = "small" | "large";
+
+/** The contexts that have changed. The empty position is before the first entry. */
+export interface CatalogFeed {
+  /** Returns undefined if the position is not of this history, as after a restore. */
+  page(after: string, size?: PageSize): Promise<FeedPage | undefined>;
+  /** Like `page`, for a position that the catalog has passed. It waits for no other node, and returns undefined if it would have to. */
+  replay(after: string): Promise<FeedPage | undefined>;
+  /** Estimates the entries after a position, without reading changes. */
+  behind(position: string): Promise<number>;
+}
+
+export interface CatalogParts {
+  readonly store: CatalogStore;
+  readonly feed: CatalogFeed;
+  /** With the rights of the server. */
+  readonly ledger: Pick<LedgerApi, "get" | "list">;
+  /** True while the catalog must be neither read nor written, although its store is usable. */
+  readonly isPaused?: () => boolean;
+  /** As `Store.wipe`. */
+  readonly wipe?: () => Promise<void>;
+  /** The operator changes it to have the catalog built again. */
+  readonly generation: number;
+  /** The contexts that are read side by side: more than one if a read waits for a database or another node. */
+  readonly lanes: number;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+}

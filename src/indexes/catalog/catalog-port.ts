@@ -1,0 +1,94 @@
+/**
+ * The catalog as one caller may use it. Methods reject with LedgerError.
+ *
+ * @module
+ */
+
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import type { RowGroup, RowPosition, RowQuery, TallyQuery } from "../../record/store/catalog-store.ts";
+import type { ListedRow, Row } from "../../readers/rows/row.ts";
+
+export interface ViewRequest {
+  readonly prefix: string;
+  /** `main`: the conversations whose ids have the prefix, with their twins. `member`: those of which any context has it. */
+  readonly by: "main" | "member";
+  /** The longest wait for stale rows. */
+  readonly waitMs: number;
+  /** Of the `Backlog` that the same question got before. Changes that came after its first call are not waited for. */
+  readonly waitToken?: string | undefined;
+}
+
+/** Stale rows are left. The work that was done is stored, so the question gets further when it is asked again. */
+export interface Backlog {
+  readonly kind: "backlog";
+  /** Lower-case letters and digits. */
+  readonly waitToken: string;
+  /** The contexts that were read during the wait. */
+  readonly examined: number;
+}
+
+/**
+ * Narrows the rows by the values of the whole chat, with its twins and the members that the caller may not read. Other rows may
+ * come too, such as those with gaps: the caller tests each.
+ */
+export interface ViewQuery extends Pick<
+  RowQuery,
+  "flags" | "updatedSinceNs" | "during" | "order" | "after" | "limit"
+> {
+  /** Any of them. */
+  readonly users?: readonly string[] | undefined;
+  /** Any of these ids, or last parts of ids. Ignored with `users`. */
+  readonly conversations?: readonly string[] | undefined;
+}
+
+export interface ViewPage<Found> {
+  readonly rows: readonly { readonly row: Found; readonly rank: bigint }[];
+  /** As in `RowPage`. */
+  readonly next: RowPosition | undefined;
+}
+
+/**
+ * Has every append and erasure that was acknowledged before it was asked for. A row has only what the caller may read, and names
+ * only relatives whose main context the caller may read.
+ */
+export interface CatalogView {
+  readonly kind: "view";
+  /** True if the caller may read all contexts. Otherwise a rank may come from contexts that the row lacks. */
+  readonly readsAll: boolean;
+  rows(query: ViewQuery): Promise<ViewPage<Row>>;
+  listedRows(query: ViewQuery): Promise<ViewPage<ListedRow>>;
+  /** For relatives, which may lie outside the prefix. */
+  rowsOf(ids: readonly string[]): Promise<Row[]>;
+  listedRowsOf(ids: readonly string[]): Promise<ListedRow[]>;
+  /** Returns the rows that have one of the contexts as a member, whatever the prefix is. */
+  listedRowsWith(contextIds: readonly string[]): Promise<ListedRow[]>;
+  /** Finds nothing unless the view has all rows of the ledger. */
+  tally(query: TallyQuery): Promise<RowGroup[]>;
+}
+
+/** Undefined means that the call must read the conversations itself, as on a full disk or beside a server of 0.4.0. */
+export interface CallerCatalog {
+  view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined>;
+  /**
+   * Returns the rows of those of the main contexts that have relatives, and the rows of these. It reads no conversation of another
+   * name, and none whose name is its own alone.
+   */
+  relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined>;
+  /** Returns the rows that may have the name of `id`. If the name is its own alone, its row may be stale or lacking. */
+  namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined>;
+  /**
+   * Returns the rows that have each context as a member, without reading entries. A context is left out unless the answer for it is
+   * fresh and whole.
+   */
+  rowsWith(call: ReadingCall, contextIds: readonly string[]): Promise<Map<string, ListedRow[]> | undefined>;
+  /**
+   * Returns pages of ids: all conversations whose name is one of the encoded labels, all stores that have one in a label, and others.
+   * They may repeat, or be erased.
+   */
+  labelled(
+    call: ReadingCall,
+    labels: readonly string[],
+  ): Promise<AsyncIterable<readonly string[]> | undefined>;
+  /** Counts the chats of the list with this prefix that name no user. */
+  countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined>;
+}

@@ -1,0 +1,156 @@
+/**
+ * All writes to the catalog. Within a server they run one after the other, and between servers the version decides.
+ *
+ * @module
+ */
+
+import { isOwnContext } from "../../core/own-contexts.ts";
+import { randomId } from "../derived/manifest.ts";
+import { SerialQueue, singleFlight } from "../../system/tasks/serial.ts";
+import type { CatalogParts, FeedPage, PageSize } from "./catalog-parts.ts";
+import type { CatalogState, CatalogWrite } from "../../record/store/catalog-store.ts";
+import { Keys, withFeedbackOwners } from "./keys.ts";
+import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
+
+/** One version of a catalog that this server can read and write. */
+export interface Snapshot {
+  readonly version: number;
+  readonly manifest: CatalogManifest;
+  readonly keys: Keys;
+}
+
+export interface Followed extends Snapshot {
+  /** As in `FeedPage`. */
+  readonly behind: number;
+}
+
+export interface Edit extends Omit<CatalogWrite, "version" | "manifest"> {
+  readonly manifest?: CatalogManifest;
+}
+
+/** Methods reject with StoreError or LedgerError, and resolve with undefined if there is no catalog that this server can use. */
+export class CatalogWriter {
+  readonly #parts: CatalogParts;
+  readonly #queue = new SerialQueue();
+  readonly #sharedFollow = singleFlight(() => this.#follow());
+  /** The largest size that a caller of the next page has asked for. */
+  #nextPageSize: PageSize = "small";
+  /** The seed of the first catalog that this server saw. A later one comes from a server with newer settings. */
+  #foundSeed: number | undefined;
+
+  constructor(parts: CatalogParts) {
+    this.#parts = parts;
+  }
+
+  /** Marks the next page of changes. It begins a new catalog if the stored one is missing or outdated. */
+  follow(size: PageSize = "large"): Promise<Followed | undefined> {
+    if (size === "large") this.#nextPageSize = size;
+    return this.#sharedFollow();
+  }
+
+  /** A paused catalog is not usable. */
+  async state(): Promise<CatalogState> {
+    const { store, isPaused } = this.#parts;
+    const state = await store.state();
+    return isPaused?.() === true ? { ...state, isUsable: false } : state;
+  }
+
+  async snapshot(): Promise<Snapshot | undefined> {
+    const { version, manifest: bytes, isUsable } = await this.state();
+    const manifest = decodeManifest(bytes);
+    if (!isUsable || manifest?.revision !== catalogRevision || this.#isOutdated(manifest)) return undefined;
+    return { version, manifest, keys: new Keys(manifest.seed) };
+  }
+
+  /** Writes what `plan` returns, if anything. Calls it again after each conflict with another server. */
+  edit(plan: (snapshot: Snapshot) => Promise<Edit | undefined>): Promise<Snapshot | undefined> {
+    return this.#queue.run(async () => {
+      for (;;) {
+        const snapshot = await this.snapshot();
+        const edit = snapshot && (await plan(snapshot));
+        if (snapshot === undefined || edit === undefined) return snapshot;
+        const { version, keys } = snapshot;
+        const { manifest = snapshot.manifest } = edit;
+        if (await this.#parts.store.write({ ...edit, version, manifest: encodeManifest(manifest) }))
+          return { version: version + 1, manifest, keys };
+      }
+    });
+  }
+
+  async markStale(ids: readonly string[]): Promise<void> {
+    await this.edit(async ({ version, keys }) => ({
+      marks: ids.map((id) => keys.mark(id, version + 1, version + 1)),
+    }));
+  }
+
+  /** Deletes the catalog, whichever server has written it. */
+  clear(): Promise<void> {
+    const { store } = this.#parts;
+    return this.#queue.run(async () => {
+      for (;;) {
+        const { version, manifest, isUsable } = await store.state();
+        const isEmpty = manifest.length === 0 && (version === 0 || !isUsable);
+        if (isEmpty || (await store.clear(version))) return;
+      }
+    });
+  }
+
+  /** The feed is read outside the queue, so that an erasure waits for no other node. */
+  async #follow(): Promise<Followed | undefined> {
+    const { feed, wipe, log } = this.#parts;
+    const size = this.#nextPageSize;
+    this.#nextPageSize = "small";
+    for (;;) {
+      const base = (await this.snapshot()) ?? (await this.#queue.run(() => this.#begin()));
+      if (base === undefined) return undefined;
+      const page = await feed.page(base.manifest.position, size);
+      if (page === undefined) {
+        log.info("the catalog is built again", {
+          reason: "the ledger was restored, or has lost commits or nodes",
+        });
+        await this.clear();
+        // No erasure reaches the text of entries that the ledger no longer has.
+        await wipe?.();
+        continue;
+      }
+      const { position } = page;
+      if (position === base.manifest.position && page.contextIds.length === 0) return followedTo(page, base);
+      const ids = page.contextIds.filter((id) => !isOwnContext(id));
+      const marked = await this.edit(async ({ version, manifest, keys }) => {
+        if (manifest.seed !== base.manifest.seed || manifest.position !== base.manifest.position)
+          return undefined;
+        const marks = withFeedbackOwners(ids).map((id) => keys.mark(id, version + 1, version + 1));
+        return { manifest: { ...manifest, position }, marks, staleKeys: keys.dependents(ids) };
+      });
+      if (marked?.manifest.position === position) return followedTo(page, marked);
+    }
+  }
+
+  async #begin(): Promise<Snapshot | undefined> {
+    const { store, feed, generation, random, log } = this.#parts;
+    const { version, manifest: bytes, isUsable } = await this.state();
+    if (!isUsable || (version === 0 && (await feed.behind("")) === 0)) return undefined;
+    const stored = decodeManifest(bytes);
+    if ((stored === undefined || this.#isOutdated(stored)) && (await store.clear(version))) {
+      const reason =
+        stored === undefined ? "its manifest is damaged" : "its settings or version have changed";
+      if (bytes.length > 0) log.info("the catalog is built again", { reason });
+      const start = { seed: randomId(random), position: "", erased: [], erasedAfter: 0 };
+      const manifest = encodeManifest({ revision: catalogRevision, generation, ...start });
+      await store.write({ version: version + 1, manifest });
+    }
+    return await this.snapshot();
+  }
+
+  /** Servers that differ must not rebuild in turns. */
+  #isOutdated({ seed, revision, generation }: CatalogManifest): boolean {
+    this.#foundSeed ??= seed;
+    const differs = revision !== catalogRevision || generation !== this.#parts.generation;
+    return revision < catalogRevision || (differs && seed === this.#foundSeed);
+  }
+}
+
+function followedTo({ behind, failure }: FeedPage, snapshot: Snapshot): Followed {
+  if (failure !== undefined) throw failure;
+  return { ...snapshot, behind };
+}

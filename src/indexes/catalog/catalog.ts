@@ -1,0 +1,48 @@
+/**
+ * The catalog: the reader's result for each conversation, stored. A row has a key for each context that its reading has looked at,
+ * so a change of any of them marks it stale. `catalog-job.ts` reads stale rows again, and so does each question first.
+ *
+ * @module
+ */
+
+import type { DerivedData, SequenceRange } from "../../record/erasure/derived-data.ts";
+import { singleFlight } from "../../system/tasks/serial.ts";
+import { GuardedCatalog } from "./caller-catalog.ts";
+import type { CatalogParts } from "./catalog-parts.ts";
+import type { CallerCatalog } from "./catalog-port.ts";
+import { CatalogWriter } from "./catalog-writer.ts";
+import { forgetContexts } from "./forget.ts";
+import { Refresher } from "./refresher.ts";
+import { type CatalogPass, Rights } from "./rights.ts";
+
+export class Catalog implements DerivedData {
+  readonly parts: CatalogParts;
+  readonly writer: CatalogWriter;
+  readonly refresher: Refresher;
+  readonly #erased: (readonly SequenceRange[])[] = [];
+  readonly #forgetSoon = singleFlight(() => this.#forgetWaiting());
+
+  /** `stopped` fires when the server stops. */
+  constructor(parts: CatalogParts, stopped: AbortSignal) {
+    this.parts = parts;
+    this.writer = new CatalogWriter(parts);
+    this.refresher = new Refresher(parts, this.writer, stopped);
+  }
+
+  of(pass: CatalogPass): CallerCatalog {
+    return new GuardedCatalog(this, new Rights(pass));
+  }
+
+  /** Calls that wait share their writes. */
+  forget(erased: () => readonly SequenceRange[]): Promise<void> {
+    this.#erased.push(erased());
+    return this.#forgetSoon();
+  }
+
+  async #forgetWaiting(): Promise<void> {
+    const ranges = this.#erased.splice(0).flat();
+    const contextIds = [...new Set(ranges.map(({ contextId }) => contextId))];
+    this.refresher.readers.forget(contextIds);
+    await forgetContexts(this.parts, this.writer, contextIds);
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * The manifest of the catalog. It is stored as JSON, and servers of other versions read it too.
+ *
+ * @module
+ */
+
+import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
+import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
+
+/** Raise it when the stored form or the reading of any conversation changes. The catalog is then built again. */
+export const catalogRevision: number = 6;
+
+export interface CatalogManifest {
+  readonly revision: number;
+  readonly generation: number;
+  /** Random for each build. */
+  readonly seed: number;
+  /** Each change up to this position of the feed is in a row, or has a mark. */
+  readonly position: string;
+  /** The keys of the contexts that were erased last, with the version of the catalog that has forgotten them. */
+  readonly erased: readonly (readonly [key: number, version: number])[];
+  /** `erased` has all erasures after this version. */
+  readonly erasedAfter: number;
+}
+
+const erasedMax = 64;
+
+export function encodeManifest(manifest: CatalogManifest): Uint8Array {
+  return withChecksum("", encodeUtf8(JSON.stringify(manifest)));
+}
+
+/** Returns undefined for an empty or damaged manifest. */
+export function decodeManifest(bytes: Uint8Array): CatalogManifest | undefined {
+  return isIntact("", bytes)
+    ? (JSON.parse(decodeUtf8(withoutChecksum(bytes))) as CatalogManifest)
+    : undefined;
+}
+
+export function withErasures(
+  manifest: CatalogManifest,
+  keys: readonly number[],
+  version: number,
+): CatalogManifest {
+  const all = [...manifest.erased, ...keys.map((key) => [key, version] as const)];
+  const erasedAfter = all.at(-erasedMax - 1)?.[1] ?? manifest.erasedAfter;
+  return { ...manifest, erased: all.slice(-erasedMax), erasedAfter };
+}
+
+export function mayBeErasedSince(
+  manifest: CatalogManifest,
+  keys: readonly number[],
+  version: number,
+): boolean {
+  return (
+    version < manifest.erasedAfter || manifest.erased.some(([key, at]) => at > version && keys.includes(key))
+  );
+}

@@ -1,0 +1,209 @@
+/**
+ * Reads the row of a context from its entries.
+ *
+ * @module
+ */
+
+import { tracedAgentsOf } from "../../readers/agents.ts";
+import { outlineOf } from "../../readers/conversation-users.ts";
+import type { Conversation } from "../../readers/conversation.ts";
+import { copyOfData } from "../../readers/formats/otel/plain-data.ts";
+import { type LeanReading, readLean } from "../../readers/lean-reading.ts";
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import {
+  conversationIdOf,
+  identify,
+  membersOfKnown,
+  ownsMembers,
+  sampleOf,
+  unlessDenied,
+} from "../../readers/members.ts";
+import { noUser } from "../../readers/message.ts";
+import type { ContextReads } from "../../readers/read-context.ts";
+import { stepsOf } from "../../readers/steps.ts";
+import { LedgerError } from "../../core/errors.ts";
+import { withFeedback } from "../../readers/feedback/read.ts";
+import { conversationSteps } from "../../readers/rows/step-rows.ts";
+import { userValueOf } from "../../readers/rows/step-values.ts";
+import type { KeptReaders } from "./kept-readers.ts";
+import { isStoreContext } from "./labels.ts";
+import { emptyLine, lineOf } from "./line.ts";
+import { RowPort } from "./row-port.ts";
+import { type ListedRow, noRelatives, type Row, type RowGap } from "../../readers/rows/row.ts";
+
+export interface RowReading {
+  /** Of the kind `part` unless the context is the main one of a conversation. It has no relatives yet. */
+  readonly row: ListedRow;
+  /** True if no other member can be a conversation of its own. */
+  readonly ownsMembers: boolean;
+  /** True for a store with entries. It keeps a row, by whose keys an erasure finds it. */
+  readonly isStore?: boolean;
+}
+
+/** Less is read again quickly. The traces of a long chat are large too, but few of them grow. */
+const keptFromBytes = { conversation: 2 ** 20, part: 8 * 2 ** 20 };
+/** So many intact entries without a message show that a damaged context is no conversation. */
+const convincingEntries = 8;
+
+const undecodable: RowGap = { cause: "undecodable", text: "its entries cannot be decoded" };
+
+/**
+ * A fault of the conversation becomes the row's gap, and the row has all that can still be read. Rejects with any other failure,
+ * such as that of the store. `keptReaders` is only for calls that may read all contexts.
+ */
+export async function readRow(call: ReadingCall, id: string, keptReaders?: KeptReaders): Promise<RowReading> {
+  using port = new RowPort(call);
+  try {
+    const read = await unlessUndecodable(readEntries(port, id, keptReaders));
+    const reading = read ?? alone(withGap(emptyRow("conversation", id), undecodable));
+    const row = await completed(port, reading.row);
+    const isStore = isStoreContext(id) && (await sampleOf(port, id)).length > 0;
+    call.signal?.throwIfAborted();
+    const probed = [...port.probed.difference(new Set(row.members))];
+    // A text may be a slice that keeps its whole payload in memory.
+    const texts = copyOfData({ users: row.users, members: row.members, probed, listed: [...port.listed] });
+    return { row: { ...row, ...texts }, ownsMembers: reading.ownsMembers && row.gap === undefined, isStore };
+  } catch (error) {
+    call.signal?.throwIfAborted();
+    throw error;
+  }
+}
+
+export function emptyRow(kind: Row["kind"], id: string): ListedRow {
+  const line = emptyLine(id);
+  const lists = { users: [], members: [id], probed: [], listed: [], steps: [], notices: [] };
+  return { kind, id, source: undefined, ...lists, ...noRelatives, line };
+}
+
+async function readEntries(port: RowPort, id: string, keptReaders?: KeptReaders): Promise<RowReading> {
+  const loan = keptReaders?.borrow(id);
+  const lean = await readLean(port, id, { from: loan?.readers, cutsAtLimit: true });
+  const { conversation, reads, detail, progress } = lean;
+  if (reads.excess !== undefined) {
+    const text = `${reads.excess}, and only its beginning was read`;
+    return alone(withGap(await beginningOf(port, id, lean), { cause: "too-large", text }));
+  }
+  const reading =
+    conversation === undefined
+      ? alone(emptyRow("part", id))
+      : {
+          row: await rowOf(port, conversation, reads),
+          ownsMembers: await ownsMembers(port.outlines(reads), conversation),
+        };
+  const isLarge = progress.readBytes >= keptFromBytes[conversation === undefined ? "part" : "conversation"];
+  if (isLarge && port.damage.size === 0 && !progress.hasErasedContents)
+    loan?.keep({ detail, progress }, port.probed);
+  return reading;
+}
+
+async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextReads): Promise<ListedRow> {
+  const { id, source, users, members } = conversation;
+  const owners = new Map<string, Promise<string | undefined>>();
+  const ownerOf = (contextId: string): Promise<string | undefined> =>
+    owners.getOrInsertComputed(contextId, () => conversationIdOf(port.outlines(reads), contextId));
+  const steps = stepsOf(conversation);
+  const { rows, notices } = await conversationSteps(conversation, { ownerOf }, port.options.pause, steps);
+  return {
+    ...emptyRow("conversation", id),
+    source,
+    users,
+    members: members.map(({ contextId }) => contextId),
+    steps: rows,
+    agents: tracedAgentsOf(conversation),
+    notices,
+    line: copyOfData(
+      lineOf(await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps }), steps),
+    ),
+  };
+}
+
+/** The result of a tool call may come after the cut. */
+async function beginningOf(port: RowPort, id: string, { conversation }: LeanReading): Promise<ListedRow> {
+  if (conversation === undefined) return emptyRow("conversation", id);
+  const row = await rowOf(port, conversation);
+  return { ...row, steps: row.steps.filter(({ status }) => status !== "pending") };
+}
+
+/** Gives a row with a gap what its reading has missed, and notes damage. */
+async function completed(port: RowPort, read: ListedRow): Promise<ListedRow> {
+  const row = read.gap === undefined ? read : await withOutline(port, read);
+  const [damage] = port.damage.values();
+  if (damage === undefined || (row.kind === "part" && !(await mayBeConversation(port, row.id)))) return row;
+  const damaged = withGap({ ...row, kind: "conversation" }, { cause: "damaged", text: damage.message });
+  return await withLastChange(port, damaged);
+}
+
+/** The conversation of a damaged member has the gap. */
+async function mayBeConversation(port: RowPort, id: string): Promise<boolean> {
+  if (!port.damage.has(id) || (await sampleOf(port, id)).length >= convincingEntries) return false;
+  return (await unlessUndecodable(identify(port.outlines(), id))) === undefined;
+}
+
+/** Finds the source, the members and the users without keeping any messages. */
+async function withOutline(port: RowPort, row: ListedRow): Promise<ListedRow> {
+  const { id } = row;
+  port.release();
+  const identity = await unlessUndecodable(identify(port.outlines(), id));
+  if (identity === undefined) return await withLastChange(port, row);
+  if (identity.id !== id) return emptyRow("part", id);
+  const { source } = identity;
+  const outline = await unlessUndecodable(outlineOf(port.outlines(), identity, port.options));
+  const members =
+    outline?.members ?? (await unlessUndecodable(membersOfKnown(port.outlines(), identity, port.options)));
+  const users = outline?.users ?? row.users;
+  const { steps, line } = users.length > Math.max(1, row.users.length) ? withStepUsers(row) : row;
+  return await withLastChange(port, {
+    ...row,
+    source,
+    users,
+    members: members?.map(({ contextId }) => contextId) ?? row.members,
+    steps,
+    line: { ...line, summary: { ...line.summary, source, user: copyOfData(users[0] ?? "") } },
+  });
+}
+
+/** Takes the beginning of a conversation whose rest has further users. Its steps and words are not theirs. */
+function withStepUsers(row: ListedRow): ListedRow {
+  const {
+    steps,
+    line,
+    users: [first = noUser],
+  } = row;
+  if (line.byUser !== undefined) return row;
+  const user = copyOfData(first);
+  const { firstQuestion, lastAnswer, lastError, waitsFor } = line.summary;
+  const isOneUsers = steps[0]?.user === undefined;
+  return {
+    ...row,
+    steps: steps.map((step) => ({ ...step, user: step.user ?? userValueOf(user) })),
+    line: { ...line, byUser: isOneUsers ? [{ user, firstQuestion, lastAnswer, lastError, waitsFor }] : [] },
+  };
+}
+
+async function withLastChange(port: RowPort, row: ListedRow): Promise<ListedRow> {
+  let { updatedAtNs } = row.line.summary;
+  for (const contextId of row.members) {
+    const timeNs = (await unlessDenied(port.updatedAtNs(contextId))) ?? 0n;
+    if (timeNs > updatedAtNs) updatedAtNs = timeNs;
+  }
+  return { ...row, line: { ...row.line, summary: { ...row.line.summary, updatedAtNs } } };
+}
+
+function withGap(row: ListedRow, gap: RowGap): ListedRow {
+  const { summary } = row.line;
+  const problem = [gap.text, summary.problem].filter(Boolean).join("; ");
+  return { ...row, gap, line: { ...row.line, summary: { ...summary, problem } } };
+}
+
+function alone(row: ListedRow): RowReading {
+  return { row, ownsMembers: false };
+}
+
+async function unlessUndecodable<Result>(read: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof LedgerError) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Reads stale contexts, and stores their rows. The job and all questions share each reading, and it outlasts a question that stops
+ * waiting.
+ *
+ * @module
+ */
+
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { gauge } from "../../core/memory-gauge.ts";
+import { timeSlices } from "../derived/time-slices.ts";
+import { inLanes } from "../../system/in-lanes.ts";
+import { singleFlight } from "../../system/tasks/serial.ts";
+import type { CatalogParts } from "./catalog-parts.ts";
+import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
+import { KeptReaders } from "./kept-readers.ts";
+import { readRow } from "./read-row.ts";
+import { planReadings, type Reading } from "./store-readings.ts";
+
+export interface RefreshOptions {
+  /** Ends the call before its next context. */
+  readonly signal: AbortSignal;
+  readonly onRead?: (id: string, tookMs: number) => void;
+}
+
+/** A transaction is written once it has so many rows, or so many steps. */
+const batchRows = 64;
+const batchSteps = 4096;
+
+export class Refresher {
+  readonly readers: KeptReaders;
+  readonly #parts: CatalogParts;
+  readonly #writer: CatalogWriter;
+  readonly #call: ReadingCall;
+  /** The contexts that are being read, or whose reading is not stored yet. */
+  readonly #begun = new Map<string, Promise<void>>();
+  readonly #unstored: Reading[] = [];
+  readonly #store = singleFlight(() => this.#storeAll());
+
+  /** `stopped` ends all readings. */
+  constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
+    this.#parts = parts;
+    this.#writer = writer;
+    const readers = new KeptReaders(parts.clock);
+    this.readers = readers;
+    stopped.addEventListener("abort", () => readers.clear());
+    gauge.whenShort(() => readers.clear());
+    this.#call = {
+      ledger: parts.ledger,
+      signal: stopped,
+      pause: timeSlices(parts.clock),
+      // The lanes bound the small reads, and large ones take turns.
+      hold: () => stopped.throwIfAborted(),
+    };
+  }
+
+  /**
+   * Reads those of the contexts that are marked. Some may still be marked afterwards. Returns false if the catalog cannot be used any more. A context
+   * that cannot be read holds up no other: the call rejects with its failure at the end.
+   */
+  async refresh(ids: readonly string[], { signal, onRead }: RefreshOptions): Promise<boolean> {
+    const { lanes, clock, store } = this.#parts;
+    if (ids.length === 0) return true;
+    const begun = await this.#writer.snapshot();
+    if (begun === undefined) return false;
+    const failures: unknown[] = [];
+    await inLanes(await store.marksOf(ids), lanes, async ({ id }) => {
+      if (signal.aborted || this.#isOwned(id)) return;
+      const beganMs = clock.monotonicMs();
+      await this.#readOnce(id, begun).catch((error: unknown) => failures.push(error));
+      onRead?.(id, clock.monotonicMs() - beganMs);
+      if (this.#isBatchFull) await this.#store();
+    });
+    await this.#store();
+    if (failures.length > 0) throw failures[0];
+    return true;
+  }
+
+  get #isBatchFull(): boolean {
+    const steps = this.#unstored.reduce((sum, { row }) => sum + row.steps.length, 0);
+    return this.#unstored.length >= batchRows || steps >= batchSteps;
+  }
+
+  #isOwned(id: string): boolean {
+    return this.#unstored.some(({ row, ownsMembers }) => ownsMembers && row.members.includes(id));
+  }
+
+  #readOnce(id: string, begun: Snapshot): Promise<void> {
+    return this.#begun.getOrInsertComputed(id, async () => {
+      try {
+        const reading = await readRow(this.#call, id, this.readers);
+        this.#unstored.push({ ...reading, begun });
+      } catch (error) {
+        this.#begun.delete(id);
+        throw error;
+      }
+    });
+  }
+
+  async #storeAll(): Promise<void> {
+    const readings = this.#unstored.splice(0);
+    try {
+      if (readings.length > 0) await this.#writer.edit((now) => planReadings(this.#parts, now, readings));
+    } finally {
+      for (const { row } of readings) this.#begun.delete(row.id);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The other halves of chats, for one call: from the catalog, or else from the entries that the caller may read.
+ *
+ * @module
+ */
+
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import type { CallerCatalog } from "./catalog-port.ts";
+import { NameIndex } from "./name-index.ts";
+import { readRow } from "./read-row.ts";
+import { chatNameOf, relativesAmong } from "./relatives.ts";
+import {
+  type ListedRow,
+  noRelatives,
+  relativeIdsOf,
+  type Relatives,
+  type Row,
+} from "../../readers/rows/row.ts";
+
+/** The relatives of a name with so many conversations are kept, or each of them would read all others. */
+const commonNameRowsMin = 5;
+const keptRelativesMax = 20_000;
+
+export class RelatedRows {
+  readonly #call: ReadingCall;
+  readonly #catalog: CallerCatalog | undefined;
+  readonly #kept = new Map<string, Relatives>();
+  #names: Promise<NameIndex> | undefined;
+
+  constructor(call: ReadingCall, catalog: CallerCatalog | undefined) {
+    this.#call = call;
+    this.#catalog = catalog;
+  }
+
+  /**
+   * Returns by id the rows of those of the main contexts that have relatives, and the rows of these. It may read conversations, so
+   * the call must not hold the turn of a large read. Rejects with LedgerError.
+   */
+  async of(ids: readonly string[]): Promise<Map<string, ListedRow>> {
+    if (ids.length === 0) return new Map();
+    const rows = (await this.#catalog?.relatives(this.#call, ids)) ?? (await this.#readLive(ids));
+    return new Map(rows.map((row) => [row.id, row]));
+  }
+
+  /** Returns the conversations that have the name of `id`, which may be erased. Its own row may be lacking unless there are others. */
+  async namesakesOf(id: string): Promise<Row[]> {
+    const name = chatNameOf(id);
+    const stored = await this.#catalog?.namesakes(this.#call, id);
+    if (stored !== undefined) return stored.filter((row) => chatNameOf(row.id) === name);
+    const rows = [...(await this.#rowsNamed(name, 1)).values()];
+    const relatives = relativesAmong(rows);
+    return rows.map((row) => ({ ...row, ...relatives.get(row.id) }));
+  }
+
+  async #readLive(ids: readonly string[]): Promise<ListedRow[]> {
+    const rows: ListedRow[] = [];
+    for (const [name, asked] of Map.groupBy(ids, chatNameOf)) {
+      const isKept = asked.every((id) => this.#kept.has(id));
+      const read = isKept ? new Map<string, ListedRow>() : await this.#rowsNamed(name);
+      const relatives = isKept ? this.#kept : relativesAmong([...read.values()]);
+      if (read.size >= commonNameRowsMin) this.#keep(relatives);
+      for (const id of new Set(asked.flatMap((each) => withRelatives(each, relatives.get(each))))) {
+        const row = read.get(id) ?? (await readRow(this.#call, id)).row;
+        rows.push({ ...row, ...relatives.get(id) });
+      }
+    }
+    return rows;
+  }
+
+  async #rowsNamed(name: string, countMin = 2): Promise<Map<string, ListedRow>> {
+    const names = await (this.#names ??= NameIndex.of(this.#call));
+    const rows = new Map<string, ListedRow>();
+    for (const id of await names.sharing(name, countMin)) {
+      const { row } = await readRow(this.#call, id);
+      if (row.kind === "conversation") rows.set(id, row);
+    }
+    return rows;
+  }
+
+  #keep(relatives: ReadonlyMap<string, Relatives>): void {
+    if (this.#kept.size + relatives.size > keptRelativesMax) this.#kept.clear();
+    for (const [id, each] of relatives) this.#kept.set(id, each);
+  }
+}
+
+/** Returns none for a conversation without relatives. */
+function withRelatives(id: string, relatives: Relatives | undefined): string[] {
+  const others = relativeIdsOf(relatives ?? noRelatives);
+  return others.length === 0 ? [] : [id, ...others];
+}

@@ -1,0 +1,116 @@
+/**
+ * The stale rows that an answer depends on. A question waits for no conversation of another tenant, and for few outside its prefix.
+ *
+ * @module
+ */
+
+import type { CatalogParts } from "./catalog-parts.ts";
+import type { ViewRequest } from "./catalog-port.ts";
+import {
+  type CatalogStore,
+  type IdRange,
+  rowFlags,
+  type RowPosition,
+  type StaleMark,
+} from "../../record/store/catalog-store.ts";
+import type { StaleScope } from "./catch-up.ts";
+import { allIds } from "./id-ranges.ts";
+import type { Keys } from "./keys.ts";
+import { chatNameOf } from "./relatives.ts";
+import type { Rights } from "./rights.ts";
+import { findStored, marksIn, pageRows, rowOf } from "./stored-rows.ts";
+
+/** The marks and the rows of one name that a look-up of relatives considers. */
+const namesakesMax = 2048;
+const tracesFolder = /(?:^|\/)traces\/$/;
+
+export function scopeOfView(
+  { store, clock }: CatalogParts,
+  rights: Rights,
+  request: ViewRequest,
+): StaleScope {
+  const { prefix, by } = request;
+  const selected = rights.rangesIn(prefix);
+  return async function* (keys) {
+    if ((await store.marks(allIds, 1)).length === 0) return;
+    for await (const marks of marksIn(store, selected)) {
+      yield marks;
+      await clock.yield();
+    }
+    // A trace becomes a conversation of its own once the pointers of its owner are gone.
+    if (!rights.readsAll || (by === "member" && prefix !== "") || tracesFolder.test(prefix)) {
+      const parts = rights.partsIn(prefix);
+      yield* marksOfOwners(
+        store,
+        parts.flatMap(({ id }) => keys.leaving(id)),
+        selected,
+      );
+      const reaching = parts.flatMap(({ id }) => keys.reaching(id));
+      if ((await store.usedKeys(reaching)).length > 0) yield* marksWithKeys({ store, clock }, reaching);
+    }
+    if (prefix === "") return;
+    for await (const marks of marksIn(store, rights.rangesIn(""))) {
+      const outside = marks.filter(({ id }) => !id.startsWith(prefix));
+      yield await withNamesakeIn(store, keys, selected, outside);
+      await clock.yield();
+    }
+  };
+}
+
+/** A conversation without a namesake has no relatives, so it is not read. */
+export function scopeOfRelatives(store: CatalogStore, rights: Rights, ids: readonly string[]): StaleScope {
+  return async function* (keys) {
+    if ((await store.marks(allIds, 1)).length === 0) return;
+    for (const id of ids) {
+      const filter = { keys: keys.names(id), ranges: rights.rangesIn(""), withLines: false };
+      const found = await Promise.all([
+        store.marksWith(keys.markName(id), namesakesMax),
+        findStored(store, filter, namesakesMax),
+      ]);
+      const namesakes = new Set([id, ...found.flat().map((each) => each.id)]);
+      const readable = [...namesakes].filter((each) => rights.mayRead(each));
+      if (readable.length > 1) yield await store.marksOf(readable);
+    }
+  };
+}
+
+/** Yields the marks of the contexts that parts have looked at: their conversations are among them. */
+async function* marksOfOwners(
+  store: CatalogStore,
+  keys: readonly number[],
+  ranges: readonly IdRange[],
+): AsyncGenerator<StaleMark[], void> {
+  if (keys.length === 0) return;
+  let after: RowPosition | undefined;
+  do {
+    const page = await store.rows({ keys, ranges, order: "id", after, limit: pageRows, withLines: false });
+    yield await store.marksOf([...new Set(page.rows.flatMap((stored) => rowOf(stored).probed))]);
+    after = page.next;
+  } while (after !== undefined);
+}
+
+/** Yields the marks of the rows that have one of the keys. */
+async function* marksWithKeys(
+  { store, clock }: Pick<CatalogParts, "store" | "clock">,
+  keys: readonly number[],
+): AsyncGenerator<StaleMark[], void> {
+  for await (const marks of marksIn(store, [allIds])) {
+    const rows = await findStored(store, { ids: marks.map(({ id }) => id), keys, withLines: false });
+    const ids = new Set(rows.map(({ id }) => id));
+    yield marks.filter(({ id }) => ids.has(id));
+    await clock.yield();
+  }
+}
+
+async function withNamesakeIn(
+  store: CatalogStore,
+  keys: Keys,
+  ranges: readonly IdRange[],
+  marks: readonly StaleMark[],
+): Promise<StaleMark[]> {
+  const wanted = [...new Set(marks.flatMap(({ id }) => keys.names(id)))];
+  const filter = { keys: wanted, ranges, flags: rowFlags.conversation, withLines: false };
+  const rows = await findStored(store, filter, namesakesMax);
+  const names = new Set(rows.map(({ id }) => chatNameOf(id)));
+  return marks.filter(({ id }) => rows.length === namesakesMax || names.has(chatNameOf(id)));
+}

@@ -1,0 +1,103 @@
+/**
+ * The changed contexts of one store, from its commit order.
+ *
+ * @module
+ */
+
+import { hex } from "../../core/hex.ts";
+import { refused } from "../../core/reasons.ts";
+import type { IndexSource } from "../derived/index-parts.ts";
+import { fitsOrder, followsOrder, markAt, type OrderPlace } from "../derived/position-mark.ts";
+import type { CommitOrder, OrderedChange } from "../../record/ledger/store-port.ts";
+import { delay } from "../../system/tasks/delay.ts";
+import type { CatalogFeed, FeedPage, PageSize } from "./catalog-parts.ts";
+
+export interface StoreFeedParts extends IndexSource {
+  /** As `Ledger.readableSizeOf`. */
+  readonly readableSizeOf: (contextId: string) => number | undefined;
+}
+
+export interface StoredChanges extends Pick<FeedPage, "position" | "behind"> {
+  readonly changes: readonly OrderedChange[];
+}
+
+const pageChanges: Readonly<Record<PageSize, number>> = { small: 32, large: 512 };
+/** A page goes on over changes of the same few contexts. */
+const readsPerPageMax = 16;
+const commitEndMsMax = 1000;
+
+export class StoreFeed implements CatalogFeed {
+  readonly #parts: StoreFeedParts;
+
+  constructor(parts: StoreFeedParts) {
+    this.#parts = parts;
+  }
+
+  async page(after: string, size?: PageSize): Promise<FeedPage | undefined> {
+    const page = await changesAfter(this.#parts, after, this.#parts.others === undefined ? size : "large");
+    if (page === undefined) return undefined;
+    const latest = new Map(page.changes.map((change) => [change.contextId, change]));
+    await this.#untilVisible([...latest.values()]);
+    return { contextIds: [...latest.keys()], position: page.position, behind: page.behind };
+  }
+
+  replay(after: string): Promise<FeedPage | undefined> {
+    return this.page(after);
+  }
+
+  async behind(after: string): Promise<number> {
+    const order = await this.#parts.store.order();
+    const place = placeOf(after, order);
+    return order.end - (fitsOrder(place, order) ? place.position : 0);
+  }
+
+  /** A file is ahead of the ledger while a commit ends. On a shared database each read asks for the head. */
+  async #untilVisible(changes: readonly OrderedChange[]): Promise<void> {
+    const { others, readableSizeOf, clock } = this.#parts;
+    if (others !== undefined) return;
+    const isHidden = ({ contextId, through }: OrderedChange): boolean =>
+      (readableSizeOf(contextId) ?? through) < through;
+    for (let waitedMs = 0; changes.some(isHidden); waitedMs += 1) {
+      if (waitedMs === commitEndMsMax) throw refused("STORAGE_RESTARTING", "a commit has not ended");
+      await (waitedMs === 0 ? clock.yield() : delay(clock, 1));
+    }
+  }
+}
+
+/** Returns the changes of one page, whether reads see them or not; undefined if the position is not of this history. */
+export async function changesAfter(
+  source: IndexSource,
+  after: string,
+  size: PageSize = "large",
+): Promise<StoredChanges | undefined> {
+  const { store, clock } = source;
+  const order = await store.order();
+  const from = placeOf(after, order);
+  if (!(await followsOrder(source, from, order))) return undefined;
+  if (from.position === order.end) return { changes: [], position: after, behind: 0 };
+  const changes: OrderedChange[] = [];
+  const contextIds = new Set<string>();
+  let { position } = from;
+  for (let reads = 0; position < order.end && reads < readsPerPageMax; reads += 1) {
+    const page = await store.changes({ after: position, prefix: "", limit: pageChanges[size] });
+    if (page.end < order.end) return undefined;
+    for (const change of page.changes) {
+      changes.push(partAfter(position, change));
+      contextIds.add(change.contextId);
+    }
+    position = page.searched;
+    if (contextIds.size >= pageChanges[size] / 2) break;
+    await clock.yield();
+  }
+  const place: OrderPlace = { ...from, position, mark: await markAt(source, position) };
+  return { changes, position: JSON.stringify(place), behind: Math.max(0, order.end - position) };
+}
+
+/** The first change of a page may begin before it. */
+function partAfter(position: number, change: OrderedChange): OrderedChange {
+  return { ...change, after: Math.max(change.after, change.through - (change.position - position)) };
+}
+
+function placeOf(position: string, order: CommitOrder): OrderPlace {
+  return position === "" ? { orderId: hex(order.id), position: 0 } : (JSON.parse(position) as OrderPlace);
+}

@@ -1,0 +1,176 @@
+/**
+ * The stored rows as one caller sees them. A row that cannot answer for its conversation is replaced by a reading with the caller's
+ * rights.
+ *
+ * @module
+ */
+
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { refused } from "../../core/reasons.ts";
+import { isBadPage } from "../../record/ledger/store-port.ts";
+import { rethrowForClient } from "../../record/ledger/store-failure.ts";
+import type { CatalogView, ViewPage, ViewQuery } from "./catalog-port.ts";
+import {
+  type CatalogStore,
+  type IdRange,
+  rowFlags,
+  type RowGroup,
+  type StoredRow,
+  type TallyQuery,
+} from "../../record/store/catalog-store.ts";
+import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
+import { readRow } from "./read-row.ts";
+import type { Rights } from "./rights.ts";
+import type { ListedRow, Row } from "../../readers/rows/row.ts";
+import { findStored, listedRowOf, rowOf } from "./stored-rows.ts";
+
+export interface ViewParts {
+  readonly store: CatalogStore;
+  readonly writer: CatalogWriter;
+  readonly snapshot: Snapshot;
+  readonly rights: Rights;
+  readonly call: ReadingCall;
+  /** The ids of the selected rows; undefined for all. */
+  readonly ranges: readonly IdRange[] | undefined;
+}
+
+interface Decoding<Found extends Row> {
+  readonly withLines: boolean;
+  readonly decode: (stored: StoredRow) => Found;
+}
+
+const bodies: Decoding<Row> = { withLines: false, decode: rowOf };
+const lines: Decoding<ListedRow> = { withLines: true, decode: listedRowOf };
+const contextsPerLookUp = 64;
+const askAgain = { remedy: "ask again", retryAfterMs: 100 };
+
+export class View implements CatalogView {
+  readonly kind = "view";
+  readonly readsAll: boolean;
+  readonly #parts: ViewParts;
+
+  constructor(parts: ViewParts) {
+    this.#parts = parts;
+    this.readsAll = parts.rights.readsAll;
+  }
+
+  rows(query: ViewQuery): Promise<ViewPage<Row>> {
+    return this.#page(query, bodies);
+  }
+
+  listedRows(query: ViewQuery): Promise<ViewPage<ListedRow>> {
+    return this.#page(query, lines);
+  }
+
+  rowsOf(ids: readonly string[]): Promise<Row[]> {
+    return this.#rowsOf(ids, bodies);
+  }
+
+  listedRowsOf(ids: readonly string[]): Promise<ListedRow[]> {
+    return this.#rowsOf(ids, lines);
+  }
+
+  async listedRowsWith(contextIds: readonly string[]): Promise<ListedRow[]> {
+    const { store, snapshot, call } = this.#parts;
+    const wanted = new Set(contextIds);
+    const found = new Map<string, ListedRow>();
+    for (let at = 0; at < contextIds.length; at += contextsPerLookUp) {
+      await call.pause();
+      const some = contextIds.slice(at, at + contextsPerLookUp);
+      const keys = some.map((id) => snapshot.keys.context(id));
+      const owners = await findStored(store, { keys, withLines: false }).catch(rethrowFailedRead);
+      const ids = [...some, ...owners.map(({ id }) => id)].filter((id) => !found.has(id));
+      for (const row of await this.listedRowsOf(ids))
+        if (row.members.some((member) => wanted.has(member))) found.set(row.id, row);
+    }
+    return [...found.values()];
+  }
+
+  async tally(query: TallyQuery): Promise<RowGroup[]> {
+    const { store, rights, ranges } = this.#parts;
+    if (!rights.readsAll || ranges !== undefined) return [];
+    const groups = await store.tally(query).catch(rethrowFailedRead);
+    await this.checkBuild();
+    rights.check();
+    return groups;
+  }
+
+  async #page<Found extends Row>(
+    { users, conversations, flags = 0, ...query }: ViewQuery,
+    { withLines, decode }: Decoding<Found>,
+  ): Promise<ViewPage<Found | ListedRow>> {
+    const { store, snapshot, ranges } = this.#parts;
+    if (ranges?.length === 0) return { rows: [], next: undefined };
+    const { keys } = snapshot;
+    const wanted =
+      users === undefined
+        ? conversations?.flatMap((id) => keys.names(id))
+        : [keys.undecided, ...users.map((user) => keys.user(user))];
+    const filter = { ranges, keys: wanted, flags: flags | rowFlags.conversation };
+    const { rows, next } = await store.rows({ ...query, ...filter, withLines }).catch(rethrowFailedRead);
+    return { rows: await this.#visible(rows, decode), next };
+  }
+
+  async #rowsOf<Found extends Row>(
+    ids: readonly string[],
+    { withLines, decode }: Decoding<Found>,
+  ): Promise<(Found | ListedRow)[]> {
+    const { store, rights } = this.#parts;
+    const readable = [...new Set(ids)].filter((id) => rights.mayRead(id));
+    if (readable.length === 0) return [];
+    const filter = { ids: readable, flags: rowFlags.conversation, withLines };
+    const stored = await findStored(store, filter).catch(rethrowFailedRead);
+    return (await this.#visible(stored, decode)).map(({ row }) => row);
+  }
+
+  async #visible<Found extends Row>(
+    page: readonly StoredRow[],
+    decode: Decoding<Found>["decode"],
+  ): Promise<ViewPage<Found | ListedRow>["rows"]> {
+    const { rights } = this.#parts;
+    await this.checkBuild();
+    const rows: { readonly row: Found | ListedRow; readonly rank: bigint }[] = [];
+    for (const stored of page) {
+      const found = decode(stored);
+      // A repair of a damaged entry is no change in the feed.
+      const answers =
+        found.kind === "conversation" && found.gap?.cause !== "damaged" && rights.mayReadWhole(found);
+      const row = answers ? found : await this.#readInstead(found);
+      if (row.kind === "conversation")
+        rows.push({ row: rights.withReadableRelatives(row), rank: stored.rank });
+    }
+    rights.check();
+    return rows;
+  }
+
+  async #readInstead({ id, kind, gap, twins, doubtful }: Row): Promise<ListedRow> {
+    const { call, writer } = this.#parts;
+    const { row } = await readRow(call, id);
+    const isOutdated = kind === "emptied" || (gap?.cause === "damaged" && row.gap === undefined);
+    // Without the mark, the next question reads the conversation too.
+    if (isOutdated) await writer.markStale([id]).catch(() => {});
+    return { ...row, twins: kind === "emptied" ? await this.#twinsWithStandIn(id) : twins, doubtful };
+  }
+
+  /** A damaged row has lost the id of its twin, and would count both as itself and as the stand-in. */
+  async #twinsWithStandIn(id: string): Promise<string[]> {
+    const { store, snapshot } = this.#parts;
+    const filter = { keys: [snapshot.keys.standIn(id)], withLines: false };
+    return (await findStored(store, filter).catch(rethrowFailedRead)).map((twin) => twin.id);
+  }
+
+  /** The rows of a catalog that was emptied meanwhile would give a part of the answer as the whole. */
+  async checkBuild(): Promise<void> {
+    const { writer, snapshot } = this.#parts;
+    const now = await writer.snapshot().catch(rethrowFailedRead);
+    if (now?.manifest.seed === snapshot.manifest.seed) return;
+    throw refused("SCAN_INCOMPLETE", "the catalog of conversations was emptied while it was read", askAgain);
+  }
+}
+
+/** A damaged catalog gives no further view, so the repeated question reads the entries. */
+function rethrowFailedRead(cause: unknown): never {
+  if (!isBadPage(cause)) rethrowForClient(cause);
+  const text = "the catalog of conversations has a damaged page, so the entries are read from now on";
+  throw refused("SCAN_INCOMPLETE", text, askAgain, { cause });
+}

@@ -1,0 +1,147 @@
+/**
+ * The questions that an index answers: that of one store, or those of all nodes of a cluster together. An index names
+ * candidates. The searcher reads each from the ledger and checks it, so a collision of hashes or a stale segment adds no hit.
+ *
+ * @module
+ */
+
+import { compareCodePoints } from "../../core/entry.ts";
+import type { Holder } from "../../core/shared-pool.ts";
+import type { SequenceRange } from "../derived/segments.ts";
+import type { ContextPart } from "./selection.ts";
+import type { Vector } from "../../core/vector.ts";
+
+/** The contexts for which one node of a cluster answers. */
+export interface ContextShare {
+  /** Results of `select` may be kept for as long as this text stays the same. */
+  readonly version: string;
+  select(contextIds: readonly string[]): Promise<readonly boolean[]>;
+}
+
+/** The entries that statistics are counted over. */
+export interface IndexScope {
+  /** In the order of their ids, without overlaps, and cut down to the caller's rights. */
+  readonly contexts: readonly ContextPart[];
+  readonly share?: ContextShare | undefined;
+  /** The caller. Callers whose searches wait take turns. */
+  readonly holder?: Holder | undefined;
+}
+
+/** Inputs of BM25. Those of several nodes add up. */
+export interface WordStatistics {
+  readonly entries: number;
+  /** The sum of `DocumentTerms.length`. */
+  readonly length: number;
+  /** For each word of the query, the entries that have it. */
+  readonly frequencies: readonly number[];
+}
+
+/** A place in the order by time, then context id, then sequence. */
+export interface EntryPlace {
+  /** `appended_at_ns`, rounded down to milliseconds. */
+  readonly timeMs: number;
+  readonly contextId: string;
+  readonly sequence: number;
+}
+
+export interface Candidate extends EntryPlace {
+  /** 0 in the order `newest`. */
+  readonly score: number;
+  /** After a fusion: true if only the ranking by meaning has the entry, which then needs no word of the query. */
+  readonly isByMeaning?: boolean;
+  readonly isPostponed?: boolean;
+}
+
+/** Equal scores are ordered by place, the newest first. */
+export type Ranking =
+  | {
+      readonly kind: "words";
+      /** Distinct terms. A candidate has at least one. */
+      readonly words: readonly string[];
+      /** True if words of an entry's neighbours add to its score, whether those pass the filters or not. */
+      readonly near: boolean;
+      /** Undefined for the statistics of this index alone. */
+      readonly statistics?: WordStatistics | undefined;
+    }
+  /** Candidates have a vector of the same model and length. The score is the cosine similarity, from -1 to 1. */
+  | { readonly kind: "vector"; readonly vector: Vector }
+  | { readonly kind: "newest"; /** Exclusive. */ readonly before: EntryPlace | undefined };
+
+export interface IndexConditions {
+  /** A candidate has a word or field term of each group. */
+  readonly required: readonly (readonly string[])[];
+  /** Both inclusive. */
+  readonly fromMs: number | undefined;
+  readonly throughMs: number | undefined;
+}
+
+export interface FilterQuery extends IndexScope, IndexConditions {}
+
+/** The entries that may pass a filter. None that was acknowledged before the call is missing. */
+export interface Located {
+  /** In any order. They may overlap, and name entries that do not exist. */
+  readonly ranges: readonly SequenceRange[];
+  /** The contexts that `ranges` is about, as by `normalPatterns`. In all others, any entry may pass. */
+  readonly patterns: readonly string[];
+}
+
+export interface IndexQuery extends FilterQuery {
+  readonly ranking: Ranking;
+  /** True to ask the index of the operator's embeddings, which has field terms but no words. */
+  readonly inEmbeddings?: boolean | undefined;
+  readonly limit: number;
+}
+
+export interface IndexAnswer {
+  /** The best first. */
+  readonly candidates: readonly Candidate[];
+  /** Sentences that say why entries of the scope were not searched. They tell nothing of contexts outside the scope. */
+  readonly gaps: readonly string[];
+}
+
+/** Adjacent periods of equal length. */
+export interface Periods {
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly steps: number;
+}
+
+export interface HistogramQuery extends IndexScope, Periods {}
+
+/** Counts come from the index alone: unlike candidates, they are not checked against the ledger. */
+export interface Histogram {
+  /** The entries of each period. */
+  readonly counts: readonly number[];
+  readonly gaps: readonly string[];
+}
+
+/** Answers cover every entry that was acknowledged before the call, or name a gap. Methods reject with LedgerError. */
+export interface EntryIndex {
+  statistics(scope: IndexScope, words: readonly string[], signal: AbortSignal): Promise<WordStatistics>;
+  find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer>;
+  histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram>;
+  /** Returns undefined if too many entries pass, or if the index might miss one. */
+  locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined>;
+}
+
+/** The index as the scans of one caller use it. */
+export interface CallerIndex {
+  /** A call takes about as long as reading this many entries. */
+  readonly costEntries: number;
+  /** As in `EntryIndex`, for those of the contexts that the caller may read. */
+  locate(
+    contexts: ContextPart,
+    conditions: IndexConditions,
+    signal: AbortSignal,
+  ): Promise<Located | undefined>;
+}
+
+/** Puts the best first, and of equal ones the newest. */
+export function compareCandidates(a: Candidate, b: Candidate): number {
+  return (
+    b.score - a.score ||
+    b.timeMs - a.timeMs ||
+    compareCodePoints(b.contextId, a.contextId) ||
+    b.sequence - a.sequence
+  );
+}

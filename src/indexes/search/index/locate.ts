@@ -1,0 +1,80 @@
+/**
+ * Tells a scan which entries of one store it must read: the matches of the stored segments, and all entries that came after those.
+ * A search may name a gap, but a count must miss nothing. So this gives no answer wherever the index is in doubt.
+ *
+ * @module
+ */
+
+import { coversContext, overlapsPrefix } from "../../../core/index-patterns.ts";
+import { limits } from "../../../core/limits.ts";
+import { isRemoval } from "../../derived/change-ranges.ts";
+import type { IndexSnapshot } from "../../derived/derived-index.ts";
+import type { IndexParts, IndexSource } from "../../derived/index-parts.ts";
+import type { Manifest } from "../../derived/manifest.ts";
+import type { SequenceRange } from "../../derived/segments.ts";
+import { timeSlices } from "../../derived/time-slices.ts";
+import type { FilterQuery, Located } from "../index-port.ts";
+import { type ContextPart, isInPart } from "../selection.ts";
+import { wordsRevision } from "../text/words.ts";
+import { commonPrefix, type FreshParts } from "./fresh-plan.ts";
+
+/** With more entries behind, reading the commit order may take longer than the scan. */
+const lagMax = 100_000;
+const pageChanges = 512;
+
+/** Rejects with StoreError, with the errors of the engine, or with the reason of `signal`. */
+export async function locateInStore(
+  parts: FreshParts & Pick<IndexParts, "name" | "definition">,
+  { usable: manifest, order }: IndexSnapshot,
+  query: FilterQuery,
+  signal: AbortSignal,
+): Promise<Located | undefined> {
+  // A node without entries has no manifest.
+  if (order.end === 0) return { ranges: [], patterns: parts.definition.patterns };
+  if (manifest === undefined || order.end - manifest.position > lagMax) return undefined;
+  const { seed, segments, position, definition } = manifest;
+  const { patterns } = definition;
+  const isCovered = ({ id, isPrefix }: ContextPart): boolean =>
+    isPrefix ? overlapsPrefix(patterns, id) : coversContext(patterns, id);
+  if (!query.contexts.some(isCovered) || !hasAllTerms(manifest)) return undefined;
+  // A scan reports a damaged entry, whether it would match or not.
+  if ((await parts.store.damaged(1)).length > 0) return undefined;
+  const set = { index: parts.name, seed, segments };
+  const indexed = await parts.engine.ranges(set, { ...query, holder: undefined });
+  if (indexed === undefined) return undefined;
+  const appended = await appendedBetween(parts, query.contexts, position, order.end, signal);
+  return appended && { ranges: [...indexed, ...appended], patterns };
+}
+
+/** An earlier revision may have read other words or fields from the same entry. */
+function hasAllTerms({ segments, lacksDamaged = false }: Manifest): boolean {
+  return !lacksDamaged && segments.every(({ revision }) => revision === wordsRevision);
+}
+
+/** Returns a range for each context with entries between two positions of the commit order; undefined for too many. */
+async function appendedBetween(
+  { store, clock }: IndexSource,
+  scope: readonly ContextPart[],
+  position: number,
+  end: number,
+  signal: AbortSignal,
+): Promise<SequenceRange[] | undefined> {
+  const prefix = commonPrefix(scope);
+  const pause = timeSlices(clock);
+  const ranges = new Map<string, SequenceRange>();
+  for (let after = position; after < end; await pause()) {
+    signal.throwIfAborted();
+    const page = await store.changes({ after, prefix, limit: pageChanges });
+    for (const change of page.changes) {
+      const { contextId } = change;
+      if (isRemoval(change) || !scope.some((part) => isInPart(part, contextId))) continue;
+      const known = ranges.get(contextId);
+      const from = Math.min(known?.from ?? Infinity, change.after + 1);
+      ranges.set(contextId, { contextId, from, through: Math.max(known?.through ?? 0, change.through) });
+    }
+    // The order ends early only if a database has lost commits.
+    if (ranges.size > limits.scanCandidatesMax || page.searched <= after) return undefined;
+    after = page.searched;
+  }
+  return [...ranges.values()];
+}

@@ -1,0 +1,27 @@
+import { limits } from "../../core/limits.ts";
+
+/** The processor time of this thread, which does not grow while the machine is busy with others. Outside Linux, elapsed time. */
+export const threadTime = {
+  nowMs(): number {
+    if (process.platform !== "linux") return performance.now();
+    const { user, system } = process.threadCpuUsage();
+    return (user + system) / 1000;
+  },
+};
+
+/** The time that one search has spent on the text and fields of entries. Some text takes a hundred times as long as other. */
+export class WorkTime {
+  #spentMs = 0;
+
+  get isSpent(): boolean {
+    return this.#spentMs >= limits.searchWorkMsMax;
+  }
+
+  /** Returns the result of synchronous work, and counts its time. */
+  count<Result>(work: () => Result): Result {
+    const startMs = threadTime.nowMs();
+    const result = work();
+    this.#spentMs += threadTime.nowMs() - startMs;
+    return result;
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * The values of the filter `agent`: the application that has sent a conversation, and the named agents in it.
+ *
+ * @module
+ */
+
+import type { Row } from "./rows/row.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { keptText } from "./rows/step-rows.ts";
+import type { Conversation } from "./conversation.ts";
+import { frameworkFormatOf } from "./formats/formats.ts";
+import { conversationSegmentOf } from "./formats/otel/pointers.ts";
+import { percentDecoded } from "./formats/values.ts";
+
+export type AgentHalf = Pick<Row, "id" | "source" | "steps" | "agents">;
+
+const tracedAgentsMax = 8;
+
+/** Takes all halves of a chat. */
+export function hasAgent(halves: readonly AgentHalf[], agent: string): boolean {
+  return halves.some(
+    (half) =>
+      applicationOf(half) === agent ||
+      half.agents?.includes(agent) === true ||
+      half.steps.some((step) => step.agent === agent),
+  );
+}
+
+/** Returns the values that are worth offering. Side calls have names too, but use no tools. */
+export function offeredAgentsOf(half: AgentHalf): Set<string> {
+  const names = new Set([applicationOf(half), ...(half.agents ?? [])]);
+  for (const { kind, agent } of half.steps) if (kind === "tool" && agent !== undefined) names.add(agent);
+  names.delete("");
+  return names;
+}
+
+/** Returns the value of `Row.agents`. */
+export function tracedAgentsOf({ id, source, spans = [] }: Conversation): string[] | undefined {
+  const segment = conversationSegmentOf(id);
+  const own = spans.filter(({ contextId, conversation }) => contextId === id || conversation === segment);
+  const names = new Set([
+    ...own.flatMap(({ contextId, service }) => (contextId === id ? percentDecoded(service) : [])),
+    ...own.flatMap(({ project }) => (project === undefined || project === "default" ? [] : project)),
+    ...own.flatMap(({ agentName }) => agentName || []),
+  ]);
+  names.delete(applicationOf({ id, source }));
+  return names.size === 0 ? undefined : [...names].slice(0, tracedAgentsMax).map(keptText);
+}
+
+/** Returns the service of a traced conversation, or the adapter's prefix of a stored one. Empty if the id has neither. */
+function applicationOf({ id, source }: Pick<Row, "id" | "source">): string {
+  if (tracePrefixOf(id) !== undefined) return "";
+  if (source === "otel") return percentDecoded(id.split("/").at(-2) ?? "");
+  const ownPart = frameworkFormatOf(source ?? "")?.senderGuide.ownPart;
+  const path = ownPart === undefined ? id : id.replace(ownPart, "");
+  return path.slice(0, Math.max(0, path.lastIndexOf("/")));
+}

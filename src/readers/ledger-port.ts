@@ -1,0 +1,189 @@
+/**
+ * The entries that a call of a server reads for one conversation at a time, and the memory for that until `release`.
+ *
+ * @module
+ */
+
+import { create } from "@bufbuild/protobuf";
+import type { Entry as LedgerEntry } from "../core/entry.ts";
+import { entryOf } from "../core/erasure.ts";
+import { limits } from "../core/limits.ts";
+import { shares } from "../core/memory-shares.ts";
+import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
+import { decodeStored } from "../record/ledger/data-loss.ts";
+import { getDefaults, type GetRequest, type LedgerApi } from "../record/ledger/ledger-api.ts";
+import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
+import { readLimits } from "./formats/conversation-reader.ts";
+import { type ContextReadOptions, ContextReads } from "./read-context.ts";
+import { type HoldingCall, ReadMemory } from "./read-memory.ts";
+
+export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswered"> {
+  /** Restricted to the rights of the caller. */
+  readonly ledger: Pick<LedgerApi, "get" | "list">;
+  /** Awaited before the work on each entry. */
+  readonly pause: () => Promise<void> | undefined;
+  /** Is told the size of each entry. */
+  readonly onRead?: (bytes: number) => void;
+  /** Is told how much of each entry the readers keep. */
+  readonly onKept?: (bytes: number) => void;
+}
+
+export interface Page {
+  readonly entries: readonly Entry[];
+  readonly bytes: number;
+  /** The start of the next page; undefined on the last. */
+  readonly next: Partial<Pick<GetRequest, "resumeToken" | "afterSequence">> | undefined;
+}
+
+export type PageRange = Pick<GetRequest, "contextId" | "limit"> & Partial<GetRequest>;
+
+const pageBytes = 256 * 1024;
+
+export class LedgerPort implements ConversationPort, Disposable {
+  /** For `readConversation`. A server with little memory takes less than `readLimits`. */
+  readonly options = {
+    entries: readLimits.entries,
+    bytes: Math.min(readLimits.bytes, shares.conversationBytes),
+    wholeBytes: shares.wholeValuesBytes,
+    marksWithheld: true,
+    pause: () => this.#call.pause(),
+    hold: (bytes: number) => this.#hold(bytes),
+  };
+  readonly splitSamples = new Map<string, Entry[]>();
+  readonly #call: ReadingCall;
+  readonly #memory: ReadMemory;
+  /** The beginning of a context tells its format and its owner, and is then read again. */
+  readonly #firstPages = new Map<string, Page>();
+  #firstPagesBytes = 0;
+
+  constructor(call: ReadingCall) {
+    this.#call = call;
+    this.#memory = new ReadMemory(call);
+  }
+
+  /** True if other large reads wait until `release`. */
+  get hasTurn(): boolean {
+    return this.#memory.hasTurn;
+  }
+
+  /** Begins the reads for a conversation, within the limits of the server. */
+  reads(id: string, options: ContextReadOptions = {}): ContextReads {
+    return new ContextReads(this, id, { ...this.options, ...options });
+  }
+
+  /** Begins the reads for members and users, which no size refuses. They take the traces that `known` has read. */
+  outlines(known?: ContextReads): ContextReads {
+    const outlineBytes = this.options.bytes / 2;
+    return this.reads("", { isOutline: true, outlineBytes, known, entries: Infinity, bytes: Infinity });
+  }
+
+  async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
+    await this.#call.pause();
+    let page =
+      after === 0n
+        ? await this.#firstPage(contextId)
+        : await this.page({ contextId, afterSequence: after, limit: 1 });
+    for (;;) {
+      try {
+        this.#memory.add(page.bytes);
+        for (const entry of page.entries) {
+          yield entry;
+          const paused = this.#call.pause();
+          if (paused !== undefined) await paused;
+        }
+      } finally {
+        this.#memory.add(-page.bytes);
+      }
+      if (page.next === undefined) return;
+      page = await this.page({ contextId, ...page.next, limit: limits.readPageEntries });
+    }
+  }
+
+  /** Yields none that is erased. */
+  async *entriesWithKey(contextId: string, key: string): AsyncGenerator<Entry, void> {
+    for (let next: Page["next"] = {}; next !== undefined;) {
+      await this.#call.pause();
+      const page: Page = await this.page({ contextId, key, limit: limits.readPageEntries, ...next });
+      yield* page.entries.filter((entry) => entry.key === key);
+      next = page.next;
+    }
+  }
+
+  async *contexts(prefix: string): AsyncGenerator<string, void> {
+    for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
+      await this.#call.pause();
+      const page = await this.#call.ledger.list({ prefix, startAfter, limit: limits.listContextsMax });
+      if (page.unanswered?.length) this.#call.onUnanswered?.(page.unanswered);
+      for (const { contextId } of page.contexts) yield contextId;
+      startAfter = page.more ? page.contexts.at(-1)?.contextId : undefined;
+    }
+  }
+
+  release(): void {
+    this.splitSamples.clear();
+    this.#dropFirstPages();
+    this.#memory.release();
+  }
+
+  [Symbol.dispose](): void {
+    this.release();
+  }
+
+  #hold(bytes: number): Promise<void> | undefined {
+    if (bytes > 0) this.#call.onKept?.(bytes);
+    if (this.#memory.needsTurn(bytes)) return this.#memory.takeTurn();
+    this.#memory.add(bytes);
+    return undefined;
+  }
+
+  async #firstPage(contextId: string): Promise<Page> {
+    const known = this.#firstPages.get(contextId);
+    if (known !== undefined) return known;
+    const page = await this.page({ contextId, limit: sampleEntries });
+    if (this.#firstPagesBytes + page.bytes > shares.smallReadBytes / 4) this.#dropFirstPages();
+    this.#firstPages.set(contextId, page);
+    this.#firstPagesBytes += page.bytes;
+    this.#memory.add(page.bytes);
+    return page;
+  }
+
+  #dropFirstPages(): void {
+    this.#firstPages.clear();
+    this.#memory.add(-this.#firstPagesBytes);
+    this.#firstPagesBytes = 0;
+  }
+
+  /** A large page is not held while the read waits for its turn. */
+  protected async page(range: PageRange): Promise<Page> {
+    for (;;) {
+      const page = await this.#pageIfRoom(range);
+      if (page !== undefined) return page;
+      this.#dropFirstPages();
+      await this.#memory.takeTurn();
+    }
+  }
+
+  async #pageIfRoom(range: PageRange): Promise<Page | undefined> {
+    const { ledger, holder, signal, onRead } = this.#call;
+    const page = await ledger.get({ ...getDefaults, ...range, maxBytes: pageBytes, holder }, signal);
+    const bytes = page.entries.reduce((sum, { wire }) => sum + wire.length, 0);
+    if (this.#memory.needsTurn(bytes)) return undefined;
+    const entries: Entry[] = [];
+    for (const stored of page.entries) {
+      onRead?.(stored.wire.length);
+      // A page ends before a damaged entry, and the next one fails.
+      const entry = entries.length === 0 ? decodeStored(stored) : entryOf(stored);
+      if (entry === undefined)
+        return { entries, bytes, next: { afterSequence: BigInt(stored.sequence - 1) } };
+      entries.push(entryMessageOf(entry, stored.contentHash));
+    }
+    const isLast =
+      page.entries.at(-1)?.sequence === page.latestSequence || (!page.more && entries.length < range.limit);
+    return { entries, bytes, next: isLast ? undefined : { resumeToken: page.resumeToken } };
+  }
+}
+
+export function entryMessageOf(entry: LedgerEntry, contentHash: Uint8Array = new Uint8Array(0)): Entry {
+  const [sequence, metadata] = [BigInt(entry.sequence), Object.fromEntries(entry.metadata)];
+  return create(EntrySchema, { ...entry, sequence, metadata, contentHash });
+}

@@ -1,0 +1,107 @@
+/**
+ * A price that the operator has set, and the calls that it applies to.
+ *
+ * @module
+ */
+
+import { type LedgerError, quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { refused } from "../../core/reasons.ts";
+import { ratesOf, type Tariff } from "./tariff.ts";
+
+/** As the message `Price`. */
+export interface OwnPrice {
+  readonly model: string;
+  readonly from: string;
+  readonly input: number;
+  readonly output: number;
+  readonly cached?: number | undefined;
+  readonly cacheWrite?: number | undefined;
+}
+
+export type UncheckedPrice = Readonly<Partial<Record<keyof OwnPrice, unknown>>>;
+
+/** By model. The latest `from` comes first. */
+export type OwnPrices = ReadonlyMap<string, readonly OwnPrice[]>;
+
+const rateMax = 1_000_000;
+const snapshotDate = /[-@]20\d\d-?\d\d-?\d\d$/;
+const providerPrefix = /^[\w.-]+[:/]/;
+
+/** Throws INVALID_ARGUMENT, like the next two. */
+export function checkedPrice({
+  model,
+  from = "",
+  input,
+  output,
+  cached,
+  cacheWrite,
+}: UncheckedPrice): OwnPrice {
+  return {
+    model: checkedModel(model),
+    from: checkedDay(from),
+    input: checkedRate("input", input),
+    output: checkedRate("output", output),
+    ...(cached !== undefined && { cached: checkedRate("cached", cached) }),
+    ...(cacheWrite !== undefined && { cacheWrite: checkedRate("cache_write", cacheWrite) }),
+  };
+}
+
+/** Returns the name in lower case. */
+export function checkedModel(model: unknown): string {
+  const name = typeof model === "string" ? model.trim().toLowerCase() : "";
+  const limit = limits.pricedModelLengthMax;
+  if (name !== "" && name.length <= limit && !/[\p{Cc}\p{Cs}*]/u.test(name)) return name;
+  const remedy = `give one model's name as usage shows it: up to ${limit} characters, without *`;
+  throw invalid("model", model, { limit, remedy });
+}
+
+export function checkedDay(day: unknown): string {
+  if (typeof day === "string" && (day === "" || isDay(day))) return day;
+  throw invalid("from", day, { remedy: "give a day such as 2026-03-01, or leave it out" });
+}
+
+/** Returns the prices of a call's model, the most specific name first. Takes a name in lower case. */
+export function ownPricesOf(prices: OwnPrices, model: string, provider: string | undefined): OwnPrice[] {
+  const bare = model.replace(providerPrefix, "");
+  const lastOfPath = model.slice(model.lastIndexOf("/") + 1);
+  const atProvider = provider === undefined ? [] : [`${provider}/${model}`, `${provider}:${model}`];
+  const respelled = ["/", ":"].map((separator) => model.replace(/[:/]/, separator));
+  const names = [...atProvider, model, ...respelled, bare, lastOfPath].flatMap((name) => [
+    name,
+    name.replace(snapshotDate, ""),
+  ]);
+  return [...new Set(names)].flatMap((name) => prices.get(name) ?? []);
+}
+
+export function ownTariffOf({ from, input, output, cached, cacheWrite }: OwnPrice): Tariff {
+  const rates: Record<string, number | undefined> = {
+    input_mtok: input,
+    output_mtok: output,
+    cache_read_mtok: cached,
+    cache_write_mtok: cacheWrite,
+  };
+  return {
+    isOwn: true,
+    fromMs: from === "" ? -Infinity : Date.parse(from),
+    hours: undefined,
+    tiers: [ratesOf(-1, (key) => rates[key])],
+  };
+}
+
+function isDay(text: string): boolean {
+  const timeMs = /^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : NaN;
+  return !Number.isNaN(timeMs) && new Date(timeMs).toISOString().startsWith(text);
+}
+
+function checkedRate(field: string, rate: unknown): number {
+  if (typeof rate === "number" && rate >= 0 && rate <= rateMax) return rate;
+  const remedy = `give US dollars for a million tokens, from 0 to ${rateMax}, such as 2.5`;
+  throw invalid(field, rate, { limit: rateMax, remedy });
+}
+
+function invalid(field: string, given: unknown, facts: { limit?: number; remedy: string }): LedgerError {
+  const value = typeof given === "string" || typeof given === "number" ? String(given).slice(0, 64) : "";
+  const text = value === "" ? `${field} is missing` : `${field} cannot be ${quote(value)}`;
+  return refused("PARAMETER_INVALID", text, { field, value, ...facts });
+}

@@ -1,0 +1,108 @@
+/**
+ * Keeps the operator's prices in `converge-ledger/prices`, one entry for each change. All servers of a ledger read that context.
+ *
+ * @module
+ */
+
+import type { Entry } from "../../core/entry.ts";
+import { asObject } from "../../core/json-values.ts";
+import { pricesContextId } from "../../core/own-contexts.ts";
+import type { Clock } from "../../core/ports.ts";
+import { refused } from "../../core/reasons.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
+import { decodeUtf8 } from "../../core/utf8.ts";
+import type { GetRequest, LedgerApi } from "../../record/ledger/ledger-api.ts";
+import type { GetResult } from "../../record/ledger/reader.ts";
+import { appendOwnRecord, OwnContextReader, type PagesSince } from "../../record/own-contexts/own-context.ts";
+import { singleFlight } from "../../system/tasks/serial.ts";
+import { within } from "../../system/tasks/within.ts";
+import { checkedDay, checkedModel, checkedPrice, type OwnPrice, type OwnPrices } from "./own-price.ts";
+
+export interface RecordedPrices {
+  /** The sequence of the last change. */
+  readonly version: number;
+  readonly byModel: OwnPrices;
+}
+
+/** An empty `from` means all prices of the model. */
+export type Removal = Pick<OwnPrice, "model" | "from">;
+
+const setKey = "price:set";
+const removedKey = "price:removed";
+const noRecords: RecordedPrices = { version: 0, byModel: new Map() };
+const leaderWaitMs = 1000;
+const copyWaitMs = 4000;
+
+/** Methods reject with LedgerError. */
+export class PriceRecords {
+  /** Returns the same object while nothing changes. A replica answers if the context's leader does not. */
+  readonly read = singleFlight(() => this.#read(false).catch(() => this.#read(true)));
+  readonly #ledger: Pick<LedgerApi, "append" | "get">;
+  readonly #clock: Pick<Clock, "after">;
+  readonly #reader = new OwnContextReader({ get: (request) => this.#getInTime(request) }, pricesContextId);
+  #known = noRecords;
+
+  constructor(ledger: Pick<LedgerApi, "append" | "get">, clock: Pick<Clock, "after">) {
+    this.#ledger = ledger;
+    this.#clock = clock;
+  }
+
+  async set(price: OwnPrice, author: string): Promise<void> {
+    await appendOwnRecord(this.#ledger, pricesContextId, { key: setKey, value: price, author });
+  }
+
+  async remove(removal: Removal, author: string): Promise<void> {
+    await appendOwnRecord(this.#ledger, pricesContextId, { key: removedKey, value: removal, author });
+  }
+
+  async #read(anyCopy: boolean): Promise<RecordedPrices> {
+    this.#known = await this.#reader.readNew(
+      (since, isRestart) => withChanges(isRestart ? noRecords : this.#known, since),
+      { anyCopy },
+    );
+    return this.#known;
+  }
+
+  #getInTime(request: GetRequest): Promise<GetResult> {
+    const late = new AbortController();
+    const waitMs = request.anyCopy ? copyWaitMs : leaderWaitMs;
+    return within(this.#clock, waitMs, this.#ledger.get(request, late.signal), () => {
+      const error = refused("SCAN_INCOMPLETE", `${pricesContextId} was not read in time`, {
+        remedy: "ask again",
+      });
+      late.abort(error);
+      return Promise.reject(error);
+    });
+  }
+}
+
+export function isRemovedBy({ from }: Removal, price: OwnPrice): boolean {
+  return from === "" || from === price.from;
+}
+
+async function withChanges(before: RecordedPrices, since: PagesSince): Promise<RecordedPrices> {
+  let prices = before;
+  for await (const { entries } of since("")) {
+    const last = entries.at(-1);
+    if (last === undefined) continue;
+    const byModel = new Map(prices.byModel);
+    for (const entry of entries) unlessThrown(() => apply(entry, byModel));
+    prices = { version: last.sequence, byModel };
+  }
+  return prices;
+}
+
+/** Throws for an entry that is no record. */
+function apply({ key, payload }: Entry, byModel: Map<string, readonly OwnPrice[]>): void {
+  const record = asObject(JSON.parse(decodeUtf8(payload)));
+  const [model, from] = [checkedModel(record["model"]), checkedDay(record["from"])];
+  let prices = byModel.get(model) ?? [];
+  if (key === removedKey) prices = prices.filter((price) => !isRemovedBy({ model, from }, price));
+  else if (key === setKey) prices = [...prices.filter((price) => price.from !== from), checkedPrice(record)];
+  if (prices.length === 0) byModel.delete(model);
+  else byModel.set(model, prices.toSorted(latestFirst));
+}
+
+function latestFirst(one: OwnPrice, other: OwnPrice): number {
+  return one.from < other.from ? 1 : -1;
+}

@@ -1,0 +1,91 @@
+/**
+ * The cost of a step: the reported one, else an estimate from its tokens. Estimates are made for each question, and never stored.
+ *
+ * @module
+ */
+
+import { limits } from "../../core/limits.ts";
+import type { StepRow } from "../rows/step-rows.ts";
+import { appliesAt, costAt, type Tariff } from "./tariff.ts";
+
+/** The day on which the pinned version of `@pydantic/genai-prices` was published. */
+export const listDate = "2026-10-15";
+
+export type PricedStep = Pick<StepRow, "kind" | "model" | "tokens" | "cost" | "isCostInTotal" | "timeMs">;
+
+/** Takes a model's name in lower case. The first tariff that applies at a time is the one in force. */
+export type TariffFinder = (model: string, provider: string | undefined) => readonly Tariff[];
+
+export interface PriceSource {
+  /** Returns the same object while the prices stay the same. */
+  load(): Promise<Pricer>;
+}
+
+const keptModelsMax = 4096;
+
+export class Pricer {
+  /** Changes with each change of an own price, and is equal on all servers of a ledger. */
+  readonly version: number;
+  readonly #find: TariffFinder;
+  /** By provider, then by model. */
+  readonly #kept = new Map<string | undefined, Map<string, readonly Tariff[]>>();
+  #keptCount = 0;
+
+  constructor(find: TariffFinder, version = 0) {
+    this.version = version;
+    this.#find = find;
+  }
+
+  /** Returns US dollars; undefined if the step has no price. */
+  costOf(step: PricedStep): number | undefined {
+    const reported = reportedCostOf(step);
+    if (reported !== undefined || step.tokens === undefined) return reported;
+    const tariff = this.tariffOf(step);
+    return tariff && costAt(tariff, step.tokens);
+  }
+
+  tariffOf({ model, tokens, timeMs }: Pick<PricedStep, "model" | "tokens" | "timeMs">): Tariff | undefined {
+    if (model === undefined || model.length > limits.pricedModelLengthMax) return undefined;
+    const provider = tokens?.provider;
+    const tariffs = this.#kept.get(provider)?.get(model) ?? this.#lookUp(model, provider);
+    for (const tariff of tariffs) if (appliesAt(tariff, timeMs)) return tariff;
+    return undefined;
+  }
+
+  #lookUp(model: string, provider: string | undefined): readonly Tariff[] {
+    if (this.#keptCount === keptModelsMax) {
+      this.#kept.clear();
+      this.#keptCount = 0;
+    }
+    // A name may be a slice that keeps its whole payload in memory.
+    const copy = JSON.parse(JSON.stringify({ model, provider })) as { model: string; provider?: string };
+    const tariffs = this.#find(copy.model.trim().toLowerCase(), copy.provider);
+    this.#kept.getOrInsert(copy.provider, new Map()).set(copy.model, tariffs);
+    this.#keptCount += 1;
+    return tariffs;
+  }
+}
+
+/** A call whose cost is a part of another step's adds nothing to it. */
+export function reportedCostOf({ cost, isCostInTotal }: PricedStep): number | undefined {
+  return cost ?? (isCostInTotal === true ? 0 : undefined);
+}
+
+/** Tells if a step is expected to have a price. */
+export function isCall({ kind, tokens, cost }: PricedStep): boolean {
+  return kind === "model" || tokens !== undefined || cost !== undefined;
+}
+
+/** Removes the noise of binary fractions. */
+export function roundedCost(dollars: number): number {
+  return Math.round(dollars * 1e12) / 1e12;
+}
+
+/** Knows only reported costs. */
+export const withoutEstimates = new Pricer(() => []);
+
+/** Takes the place of the operator's prices while they cannot be read. It knows only reported costs. */
+export const unreadPrices = new Pricer(() => []);
+
+/** For readers that show no costs. */
+export const noPrices: PriceSource = { load: () => Promise.resolve(withoutEstimates) };

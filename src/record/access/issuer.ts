@@ -1,0 +1,228 @@
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { refused } from "../../core/reasons.ts";
+import { utf8Length } from "../../core/utf8.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { sha256Hex } from "../../system/sha256.ts";
+import { anonymous, type Caller } from "./caller.ts";
+import { type LimitFields, limitFields } from "./makers.ts";
+import type { Pass } from "./pass.ts";
+import { jsonBytes, type RecordCharges } from "./record-charges.ts";
+import { appendRecord, revokedRecord, serverAuthor } from "./records.ts";
+import type { Register } from "./register.ts";
+import type { RevocationKeeper } from "./revocation-keeper.ts";
+import { allScopes, covers, parseScopes, type Scopes, scopeText } from "./scopes.ts";
+import { ticketKey } from "./ticket-text.ts";
+import { newToken, tokenIdPattern, type TokenText } from "./token-text.ts";
+import type { Token } from "./token.ts";
+import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
+import type { OtherWriters } from "../ledger/store-port.ts";
+
+export interface IssuerParts {
+  /** Unguarded. */
+  readonly ledger: Pick<LedgerApi, "append">;
+  readonly register: Register;
+  readonly charges: RecordCharges;
+  /** Resolves with the servers of the ledger that run a version without tokens. */
+  readonly olderServers: () => Promise<readonly string[]>;
+  /** Both are set if the store is a database that several servers share. */
+  readonly keeper?: RevocationKeeper | undefined;
+  readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
+}
+
+interface Grant extends LimitFields {
+  readonly name: string;
+  readonly scopes: Scopes;
+  readonly family?: string | undefined;
+  readonly expiresAtMs: number | undefined;
+}
+
+/** Issues, lists and revokes tokens for callers who have `grant`. Every failure is a LedgerError. */
+export class Issuer {
+  readonly #parts: IssuerParts;
+  /** The families of the tokens that are being recorded, by id. */
+  readonly #underWay = new Map<string, string | undefined>();
+
+  constructor(parts: IssuerParts) {
+    this.#parts = parts;
+  }
+
+  /** `seconds` 0 means as long as the caller is valid. */
+  async issue(
+    pass: Pass,
+    name: string,
+    texts: readonly string[],
+    seconds: number,
+    quota = "",
+  ): Promise<{ text: string; token: Token }> {
+    const { register } = this.#parts;
+    checkName(name);
+    const scopes = parseScopes(texts);
+    if (scopes.length === 0) throw refused("SCOPE_INVALID", "a token needs a scope", { field: "scopes" });
+    // A caller who was revoked a moment ago at another node must not leave a token behind.
+    await register.refresh();
+    for (const scope of scopes) pass.demand(scope);
+    const expiresAtMs = expiryWithin(seconds, pass.caller.expiresAtMs);
+    const { caller } = pass;
+    const family = allScopes.every((scope) => covers(caller.scopes, scope))
+      ? undefined
+      : (register.tokens.get(caller.id)?.issued.family ?? caller.id);
+    if (family !== undefined) this.#checkRoom(family);
+    const grant = { name, scopes, expiresAtMs, family, ...limitFields(quota, caller) };
+    const made = newToken();
+    this.#underWay.set(made.id, family);
+    try {
+      return { text: made.text, token: await this.#record(made, grant, authorOf(pass), caller) };
+    } finally {
+      this.#underWay.delete(made.id);
+    }
+  }
+
+  #checkRoom(family: string): void {
+    const { tokens } = this.#parts.register;
+    const { descendantsMax, tokensMax } = limits;
+    let count = 0;
+    for (const token of tokens.values())
+      if (token.issued.family === family && token.state === "valid") count += 1;
+    for (const [id, each] of this.#underWay) if (each === family && !tokens.has(id)) count += 1;
+    if (count >= descendantsMax)
+      throw refused("TOKENS_TOO_MANY", `${count} valid tokens descend from ${quote(family)} already`, {
+        limit: descendantsMax,
+      });
+    if (
+      tokens.size >= tokensMax &&
+      [...tokens.values()].filter(({ state }) => state === "valid").length >= tokensMax
+    )
+      throw refused("TOKENS_TOO_MANY", `${tokensMax} tokens are valid already`, { limit: tokensMax });
+  }
+
+  /**
+   * Makes `made` the first token, with all scopes, unless the ledger has had one; tells if it is. Of servers that try at once the
+   * earliest entry counts. After a failure call it again with the same token.
+   */
+  async issueFirst(made: TokenText): Promise<boolean> {
+    const { register, ledger } = this.#parts;
+    await register.refresh();
+    if (register.firstId === undefined) await this.issueAdmin(made);
+    if (register.firstId === made.id) return true;
+    if (register.tokens.has(made.id))
+      await appendRecord(ledger, "revoked", { id: made.id, at: undefined }, serverAuthor);
+    return false;
+  }
+
+  /** Issues a token with all scopes in the name of the server. */
+  async issueAdmin(made: TokenText): Promise<void> {
+    await this.#record(
+      made,
+      { name: "admin", scopes: allScopes, expiresAtMs: undefined },
+      serverAuthor,
+      anonymous,
+    );
+  }
+
+  /** Returns the tokens after an id that are no wider than the caller: the scopes of others name their contexts. */
+  async list({ caller }: Pass, startAfter: string): Promise<Token[]> {
+    const { register } = this.#parts;
+    await register.refresh();
+    return [...register.tokens.values()]
+      .filter(({ id, scopes }) => id > startAfter && scopes.every((scope) => covers(caller.scopes, scope)))
+      .sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  async revoke(pass: Pass, id: string, seconds: number, descendants: boolean): Promise<Token> {
+    const { register, ledger, charges, keeper, others } = this.#parts;
+    const confirm = others?.beginReading();
+    await register.refresh();
+    const token = register.tokens.get(id);
+    // What is no id may be a secret.
+    if (token === undefined) {
+      const text = tokenIdPattern.test(id)
+        ? `no token has the id ${id}`
+        : "the id of a token is the 10 characters after cvl_";
+      throw refused("TOKEN_NOT_FOUND", text, { field: "id" });
+    }
+    pass.demand("caller");
+    if (!token.scopes.every((scope) => pass.may(scope)))
+      throw refused("GRANT_EXCEEDED", `the token ${id} has scopes that ${quote(pass.caller.name)} lacks`, {
+        field: "id",
+        remedy: "revoke it with a token that has them all",
+      });
+    const atMs = Date.now() + seconds * 1000;
+    const revoked = { id, atMs, isAtOnce: seconds === 0, descendants };
+    if (!token.isChangedBy(revoked)) {
+      // The earlier revocation may be lost, or on no standby yet.
+      await keeper?.restore();
+      await confirm?.().catch(rethrowForClient);
+      return token;
+    }
+    const record = revokedRecord(revoked);
+    const append = (): Promise<void> => appendRecord(ledger, "revoked", record, authorOf(pass));
+    // No limit may keep a token alive. A token has at most two such revocations, and any number with a time.
+    if (revoked.isAtOnce) await append().then(() => charges.addRecord(pass.caller, jsonBytes(record)));
+    else await charges.spendOnRecord(pass.caller, jsonBytes(record), append);
+    token.revoke(revoked);
+    keeper?.watch(token);
+    if (descendants) await register.refresh();
+    return token;
+  }
+
+  async #record(
+    { id, secret }: TokenText,
+    { name, scopes, expiresAtMs, ...limited }: Grant,
+    author: string,
+    payer: Caller,
+  ): Promise<Token> {
+    const { register, ledger, charges, olderServers } = this.#parts;
+    const value = (
+      await olderServers().catch((error: unknown) => Promise.reject(fromStoreError(error)))
+    ).join(", ");
+    // Its clients can write the access context, so its upgrade voids what is in there.
+    if (value !== "")
+      throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
+    const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs), ...limited };
+    const issued = { ...record, sha256: sha256Hex(secret), ticketKey: ticketKey(secret) };
+    await charges.spendOnRecord(payer, jsonBytes(issued), () =>
+      appendRecord(ledger, "issued", issued, author),
+    );
+    await register.refresh();
+    const token = register.tokens.get(id);
+    if (token === undefined) throw refused("ACCESS_UNKNOWN", "the new token cannot be read back");
+    return token;
+  }
+}
+
+function authorOf({ caller }: Pass): string {
+  return caller.author || caller.name;
+}
+
+function timeText(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : new Date(ms).toISOString();
+}
+
+function checkName(name: string): void {
+  const limit = limits.tokenNameBytesMax;
+  if (name.trim() !== "" && utf8Length(name) <= limit && !/[\p{Cc}\p{Cs}\p{Bidi_Control}]/u.test(name))
+    return;
+  throw refused("TOKEN_NAME_INVALID", `name is not 1 to ${limit} bytes of text without control characters`, {
+    field: "name",
+    value: utf8Length(name),
+    limit,
+  });
+}
+
+function expiryWithin(seconds: number, ownEndMs: number | undefined): number | undefined {
+  if (seconds === 0) return ownEndMs;
+  const nowMs = Date.now();
+  const limit = Math.floor(((ownEndMs ?? Infinity) - nowMs) / 1000);
+  if (seconds <= limit) return nowMs + seconds * 1000;
+  throw refused(
+    "GRANT_EXCEEDED",
+    `the token would outlast that of the caller, which ends at ${timeText(ownEndMs)}`,
+    {
+      field: "expires_in_seconds",
+      value: seconds,
+      limit,
+      remedy: "ask for less time, or for no expiry to end with the caller",
+    },
+  );
+}

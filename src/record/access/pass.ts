@@ -1,0 +1,76 @@
+import type { LedgerError } from "../../core/errors.ts";
+import type { LedgerApi } from "../ledger/ledger-api.ts";
+import { anonymous, type Caller } from "./caller.ts";
+import { decide, type Need } from "./decide.ts";
+import { GuardedLedger, type Writes } from "./guarded-ledger.ts";
+import type { ReservedContexts } from "./reserved-contexts.ts";
+import { onAll } from "./scopes.ts";
+
+export interface PassParts {
+  /** Unguarded. */
+  readonly ledger: LedgerApi;
+  readonly reserved: ReservedContexts;
+  /** Returns what every allowed append and load of a caller goes through, also of one without a token. */
+  readonly writesOf?: ((caller: Caller, ledger: LedgerApi) => Writes) | undefined;
+  readonly onRefusal?: (caller: Caller, refusal: LedgerError) => void;
+}
+
+/** How often the caller of open streams is checked again. */
+const recheckMs = 250;
+
+/** What the protocols hold of a caller: its decisions, and the ledger as far as it may use it. */
+export class Pass {
+  readonly caller: Caller;
+  readonly ledger: LedgerApi;
+  readonly #parts: PassParts;
+  readonly #streams = new Set<(refusal: LedgerError) => void>();
+  #timer: ReturnType<typeof setInterval> | undefined;
+
+  constructor(caller: Caller, parts: PassParts) {
+    const { ledger, reserved } = parts;
+    this.caller = caller;
+    this.#parts = parts;
+    this.ledger = new GuardedLedger(this, ledger, parts.writesOf?.(caller, ledger) ?? ledger, reserved);
+  }
+
+  may(need: Need): boolean {
+    return this.#decide(need) === undefined;
+  }
+
+  /** Throws UNAUTHENTICATED, PERMISSION_DENIED or UNAVAILABLE unless the caller may. */
+  demand(need: Need): void {
+    const refusal = this.#decide(need);
+    if (refusal === undefined) return;
+    this.#parts.onRefusal?.(this.caller, refusal);
+    throw refusal;
+  }
+
+  /** Returns a pass of the same caller that may read everything, and do nothing else. For checks whose answers disclose no content. */
+  readingAll(): Pass {
+    return new Pass({ ...this.caller, scopes: [onAll("read")] }, this.#parts);
+  }
+
+  /** Calls `end` once when the caller is revoked or expires, unless the returned function is called before. */
+  whileValid(end: (refusal: LedgerError) => void): () => void {
+    if (this.caller === anonymous) return () => {};
+    this.#streams.add(end);
+    this.#timer ??= setInterval(() => this.#recheck(), recheckMs).unref();
+    return () => this.#streams.delete(end);
+  }
+
+  #decide(need: Need): LedgerError | undefined {
+    return decide(this.caller, need, Date.now());
+  }
+
+  #recheck(): void {
+    const refusal = this.#decide("caller");
+    if (refusal !== undefined)
+      for (const end of this.#streams) {
+        this.#streams.delete(end);
+        end(refusal);
+      }
+    if (this.#streams.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Scopes: what a caller may do, and to which contexts.
+ *
+ * @module
+ */
+
+import { quote } from "../../core/errors.ts";
+import { limits } from "../../core/limits.ts";
+import { refused } from "../../core/reasons.ts";
+import { utf8Length } from "../../core/utf8.ts";
+
+const contextVerbs = ["read", "append", "load", "erase"] as const;
+const serverVerbs = ["operate", "grant"] as const;
+export type ContextVerb = (typeof contextVerbs)[number];
+export type Verb = ContextVerb | (typeof serverVerbs)[number];
+
+export interface Scope {
+  readonly verb: Verb;
+  /** A context id, or what ids begin with. `operate` and `grant` have the empty prefix. */
+  readonly id: string;
+  readonly isPrefix: boolean;
+}
+
+export type Scopes = readonly Scope[];
+
+export function onContext(verb: ContextVerb, id: string): Scope {
+  return { verb, id, isPrefix: false };
+}
+
+export function onAll(verb: Verb): Scope {
+  return { verb, id: "", isPrefix: true };
+}
+
+export const allScopes: Scopes = [...contextVerbs, ...serverVerbs].map(onAll);
+
+/** Reads scopes such as `read:team/*`, each once. Throws INVALID_ARGUMENT. */
+export function parseScopes(texts: readonly string[]): Scopes {
+  if (texts.length > limits.scopesMax)
+    throw refused("SCOPE_INVALID", `there are ${texts.length} scopes, more than ${limits.scopesMax}`, {
+      field: "scopes",
+      value: texts.length,
+      limit: limits.scopesMax,
+      remedy: "cover several contexts with a prefix, such as read:team/*",
+    });
+  return [...new Set(texts)].map(parseScope);
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function parseScope(text: string): Scope {
+  const invalid = (why: string): Error =>
+    refused("SCOPE_INVALID", `the scope ${quote(text)} ${why}`, {
+      field: "scopes",
+      value: text.slice(0, 64),
+    });
+  const [word = ""] = text.split(":", 1);
+  const serverVerb = serverVerbs.find((verb) => verb === word);
+  if (serverVerb === text) return onAll(serverVerb);
+  if (serverVerb !== undefined) throw invalid(`names contexts, and ${serverVerb} takes none`);
+  const verb = contextVerbs.find((known) => known === word);
+  if (verb === undefined) throw invalid("begins with an unknown operation");
+  const pattern = text.slice(word.length + 1);
+  if (pattern === "") throw invalid("names no context");
+  const isPrefix = pattern.endsWith("*");
+  const id = isPrefix ? pattern.slice(0, -1) : pattern;
+  if (id.includes("*")) throw invalid("has a * before its end");
+  if (/[\p{Cc}\p{Cs}]/u.test(id)) throw invalid("has a character that no context id has");
+  if (utf8Length(id) > limits.contextIdBytesMax)
+    throw invalid(`names an id of more than ${limits.contextIdBytesMax} bytes`);
+  return { verb, id, isPrefix };
+}
+
+export function scopeText({ verb, id, isPrefix }: Scope): string {
+  return verb === "operate" || verb === "grant" ? verb : `${verb}:${id}${isPrefix ? "*" : ""}`;
+}
+
+/** Tells if one of `scopes` allows all that `wanted` does. */
+export function covers(scopes: Scopes, wanted: Scope): boolean {
+  for (const { verb, id, isPrefix } of scopes) {
+    if (verb !== wanted.verb) continue;
+    if (isPrefix ? wanted.id.startsWith(id) : !wanted.isPrefix && wanted.id === id) return true;
+  }
+  return false;
+}

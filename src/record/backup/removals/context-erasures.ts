@@ -1,0 +1,106 @@
+/**
+ * Finds the entries of one restored context that a source has erased. An entry counts only if it has the hash that the source names, so
+ * another entry at the same sequence stays.
+ *
+ * @module
+ */
+
+import { entryOf, type Erasure, erasureIn, erasureRecord, isTombstone } from "../../../core/erasure.ts";
+import { hex } from "../../../core/hex.ts";
+import { limits } from "../../../core/limits.ts";
+import { pagesOf } from "../../damage/stored-rows.ts";
+import type { Head, Store, StoredEntry } from "../../ledger/store-port.ts";
+import type { RecordAppender, RecordContents } from "./record-appender.ts";
+import { type ErasedEntries, factsOf, isSameErasure, type UnlistedContext } from "./removal.ts";
+
+export class ContextErasures {
+  readonly #store: Store;
+  readonly #head: Head;
+  readonly #ranges: Erasure[] = [];
+  #unlisted: UnlistedContext | undefined;
+
+  constructor(store: Store, head: Head) {
+    this.#store = store;
+    this.#head = head;
+  }
+
+  async add(removal: ErasedEntries | UnlistedContext): Promise<void> {
+    if (removal.kind === "unlisted") {
+      if (removal.through > (this.#unlisted?.through ?? 0)) this.#unlisted = removal;
+      return;
+    }
+    const { from, hashes } = removal;
+    const { log, latest } = this.#head;
+    const range = { log, after: from - 1, through: Math.min(latest, from - 1 + hashes.length) };
+    for await (const rows of pagesOf(this.#store, range))
+      for (const row of rows)
+        if (hex(row.contentHash) === hashes[row.sequence - from] && hasContents(row))
+          this.#match(row, removal);
+  }
+
+  /** Appends the erasure records, and returns how many entries they erase. */
+  async record(contextId: string, appender: RecordAppender): Promise<number> {
+    const ranges = withoutOverlaps(this.#ranges);
+    const whole = await this.#wholeErasure(ranges);
+    let head = this.#head;
+    for (const range of ranges)
+      if (whole === undefined || !isSameErasure(range, whole))
+        head = await appender.append(contextId, head, contentsOf(range));
+    if (whole !== undefined) {
+      const all = { from: 1, to: head.latest, lastAtNs: head.appendedAtNs, isWhole: true };
+      await appender.append(contextId, head, contentsOf({ ...factsOf(whole), ...all }));
+    }
+    return ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0);
+  }
+
+  #match(row: StoredEntry, removal: ErasedEntries): void {
+    const last = this.#ranges.at(-1);
+    const continues = last?.to === row.sequence - 1 && isSameErasure(last, removal);
+    if (continues) this.#ranges.pop();
+    this.#ranges.push({
+      ...factsOf(removal),
+      from: continues ? last.from : row.sequence,
+      to: row.sequence,
+      lastAtNs: entryOf(row)?.appendedAtNs ?? 0n,
+      isWhole: false,
+    });
+  }
+
+  /** Returns the erasure that has taken the context off lists, if it is still listed here and `ranges` leave no contents. */
+  async #wholeErasure(ranges: readonly Erasure[]): Promise<UnlistedContext | undefined> {
+    const { log, latest } = this.#head;
+    const unlisted = this.#unlisted;
+    if (unlisted === undefined || (await this.#store.erased([log])).get(log)?.hiddenAt === latest)
+      return undefined;
+    let after = 0;
+    for (const { from, to } of [...ranges, { from: latest + 1, to: 0 }]) {
+      for await (const rows of pagesOf(this.#store, { log, after, through: from - 1 }))
+        if (rows.some(hasContents)) return undefined;
+      // The context was used again after that erasure.
+      if (to > unlisted.through) return undefined;
+      after = to;
+    }
+    return ranges.length > 0 || unlisted.through >= latest ? unlisted : undefined;
+  }
+}
+
+function hasContents(row: StoredEntry): boolean {
+  return !isTombstone(row) && erasureIn(row) === undefined;
+}
+
+/** Returns the ranges in order. A source may name an entry twice. */
+function withoutOverlaps(ranges: readonly Erasure[]): Erasure[] {
+  const apart: Erasure[] = [];
+  for (const range of ranges.toSorted((a, b) => a.from - b.from)) {
+    const from = Math.max(range.from, (apart.at(-1)?.to ?? 0) + 1);
+    if (from <= range.to) apart.push({ ...range, from });
+  }
+  return apart;
+}
+
+/** A record that is too long would erase nothing. */
+function contentsOf(erasure: Erasure): RecordContents {
+  const contents = erasureRecord(erasure);
+  if (contents.payload.length <= limits.erasureRecordBytesMax) return contents;
+  return erasureRecord({ ...erasure, by: "restore", reason: "" });
+}

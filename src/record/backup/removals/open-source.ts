@@ -1,0 +1,55 @@
+import { createReadStream, existsSync, statSync } from "node:fs";
+import { type Access, openSource } from "../../copy/places.ts";
+import { systemErrorText } from "../../../core/errors.ts";
+import type { Hasher } from "../../../core/hasher.ts";
+import { isPostgresUrl, withoutPassword } from "../../../core/postgres-url.ts";
+import { dataPaths } from "../../store/data-directory.ts";
+import { openOfflineStore } from "../../store/offline-store.ts";
+import { openPlace } from "../places/open-place.ts";
+import type { Waiting } from "../places/place.ts";
+import { backupSource } from "./backup-source.ts";
+import { parseList } from "./removal-list.ts";
+import type { RemovalSource } from "./removal.ts";
+import { storeSource } from "./store-source.ts";
+
+export interface SourceParts {
+  readonly access: Access;
+  /** Verifier keys, one of which must have signed a backup. */
+  readonly trusted: readonly string[];
+  readonly waiting: Waiting | undefined;
+  readonly hasher: Hasher;
+}
+
+/** Opens a data directory or a database without servers, a backup, or a file with a list. Rejects with an Error for people. */
+export async function openRemovalSource(address: string, parts: SourceParts): Promise<RemovalSource> {
+  const { access, trusted, waiting, hasher } = parts;
+  if (isPostgresUrl(address) || existsSync(dataPaths(address).ledger)) return await openStore(address, parts);
+  if (address.startsWith("s3://") || (existsSync(address) && statSync(address).isDirectory()))
+    return await backupSource(openPlace(address, access.env, waiting), trusted, hasher);
+  return await parseList(address, bytesOf(address));
+}
+
+async function openStore(address: string, { access, hasher }: SourceParts): Promise<RemovalSource> {
+  await using opened = new AsyncDisposableStack();
+  const directory = isPostgresUrl(address) ? undefined : opened.use(openOfflineStore(address));
+  const source = await storeSource(directory ?? opened.use(await openSource(address, access)).store, hasher);
+  const memberIds = directory?.isOfCluster() === true ? [] : source.memberIds;
+  const kept = opened.move();
+  return {
+    ...source,
+    name: withoutPassword(address),
+    memberIds,
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+}
+
+async function* bytesOf(path: string): AsyncGenerator<Uint8Array, void> {
+  try {
+    yield* createReadStream(path) as AsyncIterable<Uint8Array>;
+  } catch (cause) {
+    throw new Error(
+      `cannot read ${path}: ${systemErrorText(cause)}; name a data directory, a backup, or a list of \`converge-ledger removals\``,
+      { cause },
+    );
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Finds the removals in the rows of a ledger.
+ *
+ * @module
+ */
+
+import { readRevoked, serverAuthor } from "../../access/records.ts";
+import { logText } from "../../copy/log-copier.ts";
+import { authorMetadataName, type Entry } from "../../../core/entry.ts";
+import {
+  entryOf,
+  erasureIn,
+  isTombstone,
+  type RecordedErasure,
+  recordedErasure,
+} from "../../../core/erasure.ts";
+import type { Hasher } from "../../../core/hasher.ts";
+import { hex } from "../../../core/hex.ts";
+import { accessContextId } from "../../../core/own-contexts.ts";
+import { judgeRows } from "../../damage/verification-rows.ts";
+import type { StoredEntry } from "../../ledger/store-port.ts";
+import {
+  type ErasedEntries,
+  type ErasureFacts,
+  factsOf,
+  hashesPerRemoval,
+  isSameErasure,
+  type Removal,
+  type RevokedToken,
+} from "./removal.ts";
+
+/** Yields pages of the rows of one context: `after` is exclusive, `through` inclusive. */
+export type ReadRows = (after: number, through: number) => AsyncIterable<readonly StoredEntry[]>;
+
+export const revokedKey = "revoked";
+
+/** Yields the removals that these rows show, without the entries of erasures that are still pending. */
+export function* removalsInRows(
+  contextId: string,
+  rows: readonly StoredEntry[],
+  hasher: Hasher,
+): Generator<Removal, void> {
+  const erased: [StoredEntry, ErasureFacts][] = [];
+  for (const row of rows) {
+    const entry = entryOf(row);
+    const record = entry && recordedErasure(entry);
+    const revoked = entry && contextId === accessContextId ? revocationIn(entry) : undefined;
+    if (entry !== undefined && (entry.erased ?? record ?? revoked) === undefined) continue;
+    const problem = judgeRows(contextId, [row], hasher)[0]?.problem;
+    if (problem !== undefined)
+      yield { kind: "unreadable", problem: `entry ${row.sequence} of ${logText(contextId)}: ${problem}` };
+    else if (entry?.erased !== undefined) erased.push([row, entry.erased]);
+    else if (revoked !== undefined) yield revoked;
+    else if (record?.isWhole === true)
+      yield { kind: "unlisted", contextId, through: record.to, ...factsOf(record) };
+  }
+  yield* erasedEntries(contextId, erased);
+}
+
+export function revocationIn(entry: Entry): RevokedToken | undefined {
+  const revoked = entry.key === revokedKey ? readRevoked(entry) : undefined;
+  if (revoked === undefined) return undefined;
+  const { id, atMs, isAtOnce, descendants = false } = revoked;
+  const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1] ?? serverAuthor;
+  return { kind: "revoked", id, atMs: isAtOnce ? undefined : atMs, descendants, by };
+}
+
+/** The removals of one context of a store or a server, where an erasure may be recorded and not yet carried out. */
+export class RemovalFinder {
+  readonly #contextId: string;
+  readonly #size: number;
+  readonly #read: ReadRows;
+  readonly #hasher: Hasher;
+  /** By sequence: 1 for the entries that were yielded, and for records. Most contexts never need it. */
+  #isDone: Uint8Array | undefined;
+
+  constructor(contextId: string, size: number, read: ReadRows, hasher: Hasher) {
+    this.#contextId = contextId;
+    this.#size = size;
+    this.#read = read;
+    this.#hasher = hasher;
+  }
+
+  /** Call it with tombstones before their records. */
+  async *find(rows: readonly StoredEntry[]): AsyncGenerator<Removal, void> {
+    yield* removalsInRows(this.#contextId, rows, this.#hasher);
+    for (const row of rows) {
+      const record = erasureIn(row);
+      if (row.sequence > this.#size || (record === undefined && !isTombstone(row))) continue;
+      this.#isDone ??= new Uint8Array(this.#size + 1);
+      this.#isDone[row.sequence] = 1;
+      // A damaged record may name other entries than it did.
+      if (record !== undefined && judgeRows(this.#contextId, [row], this.#hasher)[0]?.problem === undefined)
+        yield* this.#pending(record, this.#isDone);
+    }
+  }
+
+  async *#pending(record: RecordedErasure, isDone: Uint8Array): AsyncGenerator<Removal, void> {
+    const first = isDone.subarray(0, record.to + 1).indexOf(0, record.from);
+    if (first === -1 || !(await this.#applies(record))) return;
+    for await (const rows of this.#read(first - 1, record.to)) {
+      const left = rows.filter(({ sequence }) => sequence <= record.to && isDone[sequence] === 0);
+      yield* erasedEntries(
+        this.#contextId,
+        left.map((row) => [row, record]),
+      );
+    }
+    isDone.fill(1, first, record.to + 1);
+  }
+
+  /** A loaded record may be meant for another history. */
+  async #applies({ to, lastAtNs }: RecordedErasure): Promise<boolean> {
+    const [last] = (await Array.fromAsync(this.#read(to - 1, to))).flat();
+    const atNs = (last && entryOf(last)?.appendedAtNs) ?? 0n;
+    return lastAtNs === 0n || atNs === 0n || atNs === lastAtNs;
+  }
+}
+
+function erasedEntries(
+  contextId: string,
+  erased: readonly (readonly [StoredEntry, ErasureFacts])[],
+): ErasedEntries[] {
+  const removals: (ErasedEntries & { hashes: string[] })[] = [];
+  for (const [{ sequence, contentHash }, facts] of erased) {
+    const last = removals.at(-1);
+    const continues =
+      last !== undefined &&
+      last.from + last.hashes.length === sequence &&
+      last.hashes.length < hashesPerRemoval &&
+      isSameErasure(last, facts);
+    if (continues) last.hashes.push(hex(contentHash));
+    else
+      removals.push({
+        kind: "erased",
+        contextId,
+        from: sequence,
+        ...factsOf(facts),
+        hashes: [hex(contentHash)],
+      });
+  }
+  return removals;
+}

@@ -1,0 +1,72 @@
+/**
+ * What erasure does in the background: it carries out pending records, and erases by age.
+ *
+ * @module
+ */
+
+import type { Log, Notices } from "../../core/log.ts";
+import type { Clock } from "../../core/ports.ts";
+import { type RetentionRule, roundMs } from "../../core/retention.ts";
+import { allJobs, type BackgroundJob, type JobSpec, startJob } from "../../system/tasks/background-job.ts";
+import { reportingDelays } from "./delayed-contexts.ts";
+import { causeOf } from "./erasures.ts";
+import { relistingMs } from "./hidden-contexts.ts";
+import type { LocalErasures } from "./local-erasures.ts";
+import type { RetentionPeers } from "./retention.ts";
+
+export interface UpkeepParts {
+  readonly local: LocalErasures;
+  readonly peers: RetentionPeers;
+  readonly rules: readonly RetentionRule[];
+  readonly clock: Clock;
+  readonly notices: Notices;
+  readonly log: Log;
+}
+
+export const restMsMin = 1000;
+const backoff = { firstMs: restMsMin, maxMs: 60_000 };
+/** Fewer failures in a row come from a restart of the storage or a change of leaders, and need no attention. */
+const failuresBeforeNotice = 3;
+
+/** Starts a job whose lasting failure becomes the notice `name`, which begins with `problem`. */
+export function startUpkeepJob(
+  { clock, notices }: Pick<UpkeepParts, "clock" | "notices">,
+  name: string,
+  problem: string,
+  run: JobSpec["run"],
+): BackgroundJob {
+  const detail = (error: unknown): string => `${problem}: ${causeOf(error)}`;
+  const notice = { notices, name, afterFailures: failuresBeforeNotice, detail };
+  return startJob({ clock, firstDelayMs: restMsMin, run, retry: { backoff, notice } });
+}
+
+/** A stop interrupts the work between two steps; the next start continues it. */
+export function startUpkeep(parts: UpkeepParts): BackgroundJob {
+  const { local, peers, rules, clock, notices, log } = parts;
+  const erasing = startUpkeepJob(parts, "erasing", "an erasure is not finished", async (signal) => {
+    await local.finishPending(signal);
+    return restMsMin;
+  });
+  const expiring = rules.flatMap((rule, index) => {
+    if (rule.ageMs === Infinity) return [];
+    const runRound = reportingDelays(`retention-${index + 1}-delayed`, notices, log);
+    return startUpkeepJob(parts, `retention-${index + 1}`, "old entries are not erased", async (signal) => {
+      if (!(await local.leads())) return restMsMin;
+      const beganMs = clock.monotonicMs();
+      await runRound((onDelayed) => local.expire(rule, rules, peers, signal, onDelayed));
+      return Math.max(restMsMin, roundMs(rule) - (clock.monotonicMs() - beganMs));
+    });
+  });
+  return allJobs([erasing, ...expiring]);
+}
+
+/** Checks the hidden contexts once, and every hour those that have changed, because an older server on the same database may hide more. */
+export function startRelisting({
+  local,
+  peers,
+  clock,
+}: Pick<UpkeepParts, "local" | "peers" | "clock">): BackgroundJob {
+  const run = (signal: AbortSignal): Promise<number> =>
+    local.relistHidden(signal, peers.saved).then(() => relistingMs);
+  return startJob({ clock, firstDelayMs: 0, run, retry: { backoff } });
+}

@@ -1,0 +1,49 @@
+import { limits } from "../../core/limits.ts";
+import type { ContextInfo } from "./ledger-api.ts";
+import type { LedgerInside } from "./ledger.ts";
+import { checkListRange } from "./request-checks.ts";
+import { fromStoreError, rethrowForClient } from "./store-failure.ts";
+import type { ListRange, Store, StoredContext } from "./store-port.ts";
+
+type Listed = StoredContext & Pick<ContextInfo, "hiddenAt">;
+
+/** Lists contexts in the byte order of their ids, each as far as its entries may be seen. Rejects with LedgerError. */
+export async function listContexts(
+  { store, clock, contexts: table }: Pick<LedgerInside, "store" | "clock" | "contexts">,
+  range: ListRange,
+): Promise<{ readonly contexts: readonly Listed[]; readonly more: boolean }> {
+  const limit = checkListRange(range);
+  const contexts: Listed[] = [];
+  try {
+    for (let { startAfter } = range, size = limit + 1; ; size = limits.listContextsMax) {
+      const stored = await store.list({ prefix: range.prefix, startAfter, limit: size });
+      const visible = await table.visible(stored);
+      contexts.push(...(await afterErasures(store, visible, range.withErased === true)));
+      const more = contexts.length > limit;
+      if (more || stored.length < size) return { contexts: contexts.slice(0, limit), more };
+      startAfter = stored.at(-1)?.contextId ?? startAfter;
+      await clock.yield();
+    }
+  } catch (error) {
+    throw fromStoreError(error);
+  }
+}
+
+/** Returns contexts with the bytes that they still have; those that were erased as a whole only if `withErased`. Rejects with LedgerError. */
+export async function afterErasures(
+  store: Store,
+  contexts: readonly StoredContext[],
+  withErased: boolean,
+): Promise<readonly Listed[]> {
+  const erased = await store.erased(contexts.map(({ head }) => head.log)).catch(rethrowForClient);
+  if (erased.size === 0) return contexts;
+  return contexts.flatMap(({ contextId, head }) => {
+    const { bytes = 0, hiddenAt = 0 } = erased.get(head.log) ?? {};
+    if (hiddenAt >= head.latest && !withErased) return [];
+    return {
+      contextId,
+      head: { ...head, bytes: Math.max(0, head.bytes - bytes) },
+      ...(hiddenAt > 0 && { hiddenAt }),
+    };
+  });
+}

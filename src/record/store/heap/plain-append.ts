@@ -1,0 +1,23 @@
+import { hashBytes } from "../../../core/hasher.ts";
+import { type Block, FrameCursor, lastOf } from "../entries/frame.ts";
+import type { PackedHeadChange } from "../packed-commit.ts";
+
+const tombstoneKey = new Uint8Array(0);
+
+/** Tells if a head moves over exactly these blocks of its log, and none of their entries is a tombstone. */
+export function isPlainAppend({ from, to }: PackedHeadChange, run: readonly Block[]): boolean {
+  if (from !== undefined && from.log !== to.log) return false;
+  let latest = from?.latest ?? 0;
+  for (const block of run) {
+    if (block.sequence !== latest + 1 || block.hashes.length !== hashBytes * block.count) return false;
+    if (hasTombstone(block)) return false;
+    latest = lastOf(block);
+  }
+  return latest === to.latest;
+}
+
+function hasTombstone(block: Block): boolean {
+  if (block.key !== null) return block.key.length === 0;
+  for (const cursor = new FrameCursor(block); cursor.next();) if (cursor.hasKey(tombstoneKey)) return true;
+  return false;
+}

@@ -1,0 +1,60 @@
+/**
+ * The IndexStore in PostgreSQL; its SQL is in `migrations/0009-indexes.sql`.
+ *
+ * @module
+ */
+
+import { randomUUID } from "node:crypto";
+import type { IndexStore } from "../index-store.ts";
+import { restMs, rowBatches } from "../indexes/row-batches.ts";
+import { array, type Parameter, type Query } from "./connection.ts";
+import { theRow } from "./presence.ts";
+
+/** Reads of entries share the connections, and the next commit flushes what a statement has written. */
+const perStatement = { stagedBytes: 256 * 1024, droppedRows: 64, readRows: 128 };
+
+const stageSql = "SELECT ledger.stage_index_rows($1, $2, $3, $4, $5, $6)";
+const publishSql = "SELECT ledger.publish_index($1, $2, $3, $4)";
+const dropSql = "SELECT ledger.drop_index_rows($1, $2, $3)";
+const stateSql = "SELECT version, manifest FROM ledger.index_state WHERE name = $1";
+const olderServerSql =
+  "SELECT EXISTS (SELECT FROM ledger.server WHERE description::json -> 'readsPatches' IS NULL)";
+const rowsSql = "SELECT * FROM ledger.index_rows($1, $2, $3)";
+
+/** Its statements wait for no disk and no standby. */
+export function postgresIndexes(query: Query): IndexStore {
+  const ask = async (sql: string, ...values: Parameter[]): Promise<boolean> =>
+    theRow(await query<[boolean]>(sql, ...values))[0];
+  return {
+    async state(index) {
+      const [version = 0n, manifest = []] = (await query<[bigint, Buffer]>(stateSql, index))[0] ?? [];
+      return { version: Number(version), manifest: new Uint8Array(manifest) };
+    },
+    async stage(index, version, segment, rows, purpose) {
+      const bytesMax = purpose === "patched" ? Infinity : perStatement.stagedBytes;
+      for await (const { numbers, ends, bytes } of rowBatches(rows, bytesMax)) {
+        if (!(await ask(stageSql, index, version, BigInt(segment), array(numbers), array(ends), bytes)))
+          return false;
+      }
+      return true;
+    },
+    needsWholeSegments: () => ask(olderServerSql),
+    publish: (index, version, manifest) => ask(publishSql, index, version, manifest, randomUUID()),
+    segments: async (index) =>
+      (await query<[bigint]>("SELECT ledger.index_segments($1)", index)).map(([segment]) => Number(segment)),
+    async drop(index, segment) {
+      while (await ask(dropSql, index, BigInt(segment), perStatement.droppedRows)) await Bun.sleep(restMs);
+    },
+    async read(index, rows) {
+      const found = rows.map((): Uint8Array | undefined => undefined);
+      for (let first = 0; first < rows.length; first += perStatement.readRows) {
+        const asked = rows.slice(first, first + perStatement.readRows);
+        const segments = array(asked.map(({ segment }) => segment));
+        const numbers = array(asked.map(({ number }) => number));
+        for (const [place, bytes] of await query<[number, Buffer]>(rowsSql, index, segments, numbers))
+          found[first + place - 1] = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+      }
+      return found;
+    },
+  };
+}
