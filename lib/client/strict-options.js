@@ -1,3 +1,4 @@
+import { likelyOption } from "./likely-option.js";
 export function requireApplications(method, options) {
     if ((options?.prefix !== undefined) === (options?.allApplications === true))
         throw new TypeError(`${method} needs either the application's { prefix }, or { allApplications: true }`);
@@ -15,8 +16,13 @@ export function checkTypes(options, types) {
     for (const [name, value] of Object.entries(options)) {
         const allowed = types[name];
         if (allowed === undefined)
-            throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
+            throw unknownOption(name, Object.keys(types));
         if (!allowed.includes(typeof value))
             throw new TypeError(`${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`);
     }
+}
+function unknownOption(name, known) {
+    const likely = likelyOption(name, known);
+    const guess = likely === undefined ? "" : `; did you mean ${likely}?`;
+    return new TypeError(`there is no option ${name}: use ${known.join(", ")}${guess}`);
 }

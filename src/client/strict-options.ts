@@ -4,6 +4,8 @@
  * @module
  */
 
+import { likelyOption } from "./likely-option.ts";
+
 /** In another application, the same id may stand for another person. */
 export type Applications =
   | { readonly prefix: string; readonly allApplications?: false }
@@ -29,11 +31,16 @@ export function checkTypes(options: unknown, types: OptionTypes): void {
     throw new TypeError("the options of an erasure must be an object, such as { dryRun: true }");
   for (const [name, value] of Object.entries(options)) {
     const allowed = types[name];
-    if (allowed === undefined)
-      throw new TypeError(`there is no option ${name}: use ${Object.keys(types).join(", ")}`);
+    if (allowed === undefined) throw unknownOption(name, Object.keys(types));
     if (!allowed.includes(typeof value))
       throw new TypeError(
         `${name} must be of type ${allowed[0]}, not ${value === null ? "null" : typeof value}`,
       );
   }
+}
+
+function unknownOption(name: string, known: readonly string[]): TypeError {
+  const likely = likelyOption(name, known);
+  const guess = likely === undefined ? "" : `; did you mean ${likely}?`;
+  return new TypeError(`there is no option ${name}: use ${known.join(", ")}${guess}`);
 }

@@ -7,6 +7,7 @@
 
 import { refused } from "../../../core/reasons.ts";
 import type { Log } from "../../../core/log.ts";
+import { isMisspelling } from "../../../core/spelling.ts";
 import { throttle } from "../../../core/throttle.ts";
 
 /** A parameter that a route reads. */
@@ -79,28 +80,12 @@ function namesOf({ name, aliases = [] }: Parameter): string[] {
 
 function isSlipOf(plain: string, parameter: Parameter): boolean {
   if ((parameter.guesses ?? []).some((guess) => plainName(guess) === plain)) return true;
-  return namesOf(parameter).some(
-    (name) => plain.length > 2 && distance(plain, name) <= (name.length > 4 ? 2 : 1),
-  );
+  return namesOf(parameter).some((name) => isMisspelling(plain, name));
 }
 
 function slip(given: string, { name, advice = `did you mean ${name}?` }: Parameter): Slip {
   const shown = given.replace(/[^\w.%-]/g, "").slice(0, 32);
   return { meant: name, text: `the parameter ${shown} is not known here and was ignored; ${advice}` };
-}
-
-/** Returns how many letters must be added, left out or changed to make one word of the other. */
-function distance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i += 1) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j += 1) {
-      const changed = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(changed, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
 }
 
 /** Decodes strictly: URLSearchParams would put U+FFFD in place of what is not UTF-8. */
