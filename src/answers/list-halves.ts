@@ -11,7 +11,8 @@ import {
   type ListHalvesResponse,
   ListHalvesResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
+import type { ConversationCall } from "./conversation-call.ts";
+import { ScanReader, unansweredGaps } from "./scan-reader.ts";
 import { weightOf } from "../readers/twins/likeness.ts";
 import { tracedCopies } from "../readers/twins/step-pairs.ts";
 

@@ -19,7 +19,8 @@ import { type ListRequest, needsRows, type Question, questionOf } from "./list/q
 import { KeptRankings, Ranking } from "./list/ranking.ts";
 import { type ChatSource, type ListCall, listCallOf } from "./list/source.ts";
 import { TextFilter } from "./list/text-filter.ts";
-import { type ConversationCall, ScanReader, unansweredGaps } from "./scan-reader.ts";
+import type { ConversationCall } from "./conversation-call.ts";
+import { ScanReader, unansweredGaps } from "./scan-reader.ts";
 
 interface Answer extends Pick<ListConversationsResponse, "conversations" | "examined"> {
   /** Undefined for the last page. */

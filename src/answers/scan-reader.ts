@@ -10,21 +10,15 @@ import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { checkContextId } from "../core/validate.ts";
 import { withFeedback } from "../readers/feedback/read.ts";
 import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import type { LedgerApi } from "../record/ledger/ledger-api.ts";
 import type { Pricer } from "../readers/prices/pricer.ts";
 import type { ScanSlot } from "./scan/scan-pool.ts";
-import type { ScanCall } from "./scan/scan.ts";
+import type { ConversationCall } from "./conversation-call.ts";
 import type { Conversation } from "../readers/conversation.ts";
 import { LedgerPort, type ReadingCall } from "../readers/ledger-port.ts";
 import { conversationIdOf, noConversation } from "../readers/members.ts";
 import { responsesOf } from "../readers/transcript.ts";
 import { readHalves } from "../readers/twins/chat.ts";
 import { orderedHalves } from "../readers/twins/step-pairs.ts";
-
-export interface ConversationCall extends ScanCall {
-  /** Restricted to the rights of the caller. */
-  readonly ledger: LedgerApi;
-}
 
 export class ScanReader extends LedgerPort {
   readonly slot: ScanSlot;

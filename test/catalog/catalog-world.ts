@@ -13,7 +13,7 @@ import type { CallerCatalog } from "../../src/indexes/catalog/catalog-port.ts";
 import { Catalog } from "../../src/indexes/catalog/catalog.ts";
 import { StoreFeed } from "../../src/indexes/catalog/store-feed.ts";
 import type { ReadingCall } from "../../src/readers/ledger-port.ts";
-import type { ConversationCall } from "../../src/answers/scan-reader.ts";
+import type { ConversationCall } from "../../src/answers/conversation-call.ts";
 import { isFeedbackContext } from "../../src/readers/feedback/contexts.ts";
 import { Prices } from "../../src/readers/prices/prices.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";

@@ -8,7 +8,7 @@ import { readRow } from "../../src/indexes/catalog/read-row.ts";
 import { countConversations } from "../../src/answers/count/count-conversations.ts";
 import { listConversations } from "../../src/answers/list.ts";
 import type { ListRequest } from "../../src/answers/list/question.ts";
-import type { ConversationCall } from "../../src/answers/scan-reader.ts";
+import type { ConversationCall } from "../../src/answers/conversation-call.ts";
 import { limits } from "../../src/core/limits.ts";
 import { formatPageToken } from "../../src/core/recent-position.ts";
 import {

@@ -8,7 +8,8 @@ import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { readLean } from "../../readers/lean-reading.ts";
-import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import type { ConversationCall } from "../conversation-call.ts";
+import { ScanReader } from "../scan-reader.ts";
 import type { Question } from "./port.ts";
 
 const nearNs = 5n * 60_000_000_000n;

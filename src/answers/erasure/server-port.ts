@@ -27,7 +27,8 @@ import type { EntrySelection } from "../../readers/formats/format.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
 import { listConversations } from "../list.ts";
 import { outlinePort } from "../../readers/read-context.ts";
-import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import { type ConversationCall, conversationCall } from "../conversation-call.ts";
+import { ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../list-halves.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
 import { ServerHalfLinks } from "./halves/server-links.ts";
@@ -75,9 +76,9 @@ export class ServerErasurePort implements ErasurePort {
   readonly gaps = new Set<string>();
   readonly links: ServerHalfLinks;
   readonly unconfirmed: ServerUnconfirmedErasures;
+  protected readonly call: ConversationCall;
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
-  readonly #call: ConversationCall;
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
@@ -85,15 +86,7 @@ export class ServerErasurePort implements ErasurePort {
     this.unconfirmed = new ServerUnconfirmedErasures(parts.notes, pass, signal, this.gaps);
     this.#parts = parts;
     this.#pass = pass;
-    this.#call = {
-      pool: parts.scans,
-      ledger: pass.ledger,
-      index: parts.searcher.indexOf(pass),
-      catalog: parts.catalog?.of(pass),
-      prices: noPrices,
-      holder: pass.caller,
-      signal,
-    };
+    this.call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
   }
 
   may(scope: Scope): boolean {
@@ -108,7 +101,7 @@ export class ServerErasurePort implements ErasurePort {
     work: (outlines: ConversationPort) => Promise<Result>,
     options: ReadOptions = {},
   ): Promise<Result> {
-    using reader = new ScanReader(this.#call);
+    using reader = new ScanReader(this.call);
     const result = await work(outlinePort(announcing(reader, options), options.apart, reader.options));
     this.#addGaps(Array.from(reader.unanswered, unansweredGap));
     return result;
@@ -130,11 +123,11 @@ export class ServerErasurePort implements ErasurePort {
 
   recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
     const index = indexOfUserRecords(this.#parts.searcher.indexOf(this.#pass), user);
-    return this.#scan({ ...this.#call, index }, { ...allRecords, prefix });
+    return this.#scan({ ...this.call, index }, { ...allRecords, prefix });
   }
 
   async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {
-    using reader = new ScanReader(this.#call);
+    using reader = new ScanReader(this.call);
     const hasAnswered = yield* this.#labelledInCatalog(reader, labels);
     if (!hasAnswered) yield* reader.contexts("");
     this.#addGaps(Array.from(reader.unanswered, unansweredGap));
@@ -146,7 +139,7 @@ export class ServerErasurePort implements ErasurePort {
     labels: readonly string[],
   ): AsyncGenerator<string, boolean> {
     try {
-      const pages = await this.#call.catalog?.labelled(reading, labels);
+      const pages = await this.call.catalog?.labelled(reading, labels);
       for await (const contextIds of pages ?? []) {
         yield* contextIds;
         await reading.pause();
@@ -159,14 +152,14 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async countWithoutUser(prefix: string): Promise<number | undefined> {
-    using reader = new ScanReader(this.#call);
-    return await this.#call.catalog?.countWithoutUser(reader.reading, prefix);
+    using reader = new ScanReader(this.call);
+    return await this.call.catalog?.countWithoutUser(reader.reading, prefix);
   }
 
   /** Few entries below a prefix are one person's, so the index is asked before any is read. */
   #callFor({ context }: EntrySelection): ConversationCall {
-    if (context !== undefined) return this.#call;
-    return { ...this.#call, index: { ...this.#parts.searcher.indexOf(this.#pass), costEntries: 0 } };
+    if (context !== undefined) return this.call;
+    return { ...this.call, index: { ...this.#parts.searcher.indexOf(this.#pass), costEntries: 0 } };
   }
 
   async *#scan(call: ConversationCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
@@ -197,7 +190,7 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async sequencesOf(contextId: string, key: string, before: bigint): Promise<bigint[]> {
-    const { ledger, holder, signal } = this.#call;
+    const { ledger, holder, signal } = this.call;
     const request = { ...getDefaults, contextId, key, maxBytes: pageBytes, holder };
     const sequences: bigint[] = [];
     for (;;) {
@@ -209,7 +202,7 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {
-    const { pool, holder, signal } = this.#call;
+    const { pool, holder, signal } = this.call;
     using slot = pool.open(holder, signal);
     const selection = {
       ...selectionOf(scope ?? {}),
@@ -230,7 +223,7 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   questionsOf(id: string): Promise<Question[]> {
-    return questionsOf(this.#call, id);
+    return questionsOf(this.call, id);
   }
 
   async hasFeedback(contextId: string): Promise<boolean> {
@@ -251,14 +244,14 @@ export class ServerErasurePort implements ErasurePort {
 
   async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {
     const request = { ...query, byId: true, joinTwins: true, limit: limits.conversationsMax };
-    const page = await listConversations(this.#call, create(ListConversationsRequestSchema, request));
+    const page = await listConversations(this.call, create(ListConversationsRequestSchema, request));
     this.#addGaps(page.gaps);
     return { chats: page.conversations, examined: page.examined, nextPageToken: page.nextPageToken };
   }
 
   async halvesOf(id: string): Promise<readonly Half[]> {
     try {
-      const { halves, gaps } = await listHalves(this.#call, id);
+      const { halves, gaps } = await listHalves(this.call, id);
       this.#addGaps(gaps);
       return halves;
     } catch (error) {

@@ -7,18 +7,16 @@
 import type { Pass } from "../../record/access/pass.ts";
 import type { Scope } from "../../record/access/scopes.ts";
 import type { Row } from "../../readers/rows/row.ts";
-import { noPrices } from "../../readers/prices/pricer.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import { ServerHalfLinks } from "../erasure/halves/server-links.ts";
 import type { FoundEntry, Half, ListedPage, PhraseHits, ReadOptions, SearchScope } from "../erasure/port.ts";
 import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
-import { type ConversationCall, ScanReader } from "../scan-reader.ts";
+import { ScanReader } from "../scan-reader.ts";
 import { patiently, patientScan } from "./patience.ts";
 
 export class ExportPort extends ServerErasurePort {
   override readonly links: ServerHalfLinks;
-  readonly #call: ConversationCall;
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     super(
@@ -35,15 +33,6 @@ export class ExportPort extends ServerErasurePort {
         return patiently(signal, () => super.tracedAloneOf(user));
       }
     })(parts.notes, pass, signal, this.gaps);
-    this.#call = {
-      pool: parts.scans,
-      ledger: pass.ledger,
-      index: parts.searcher.indexOf(pass),
-      catalog: parts.catalog?.of(pass),
-      prices: noPrices,
-      holder: pass.caller,
-      signal,
-    };
   }
 
   /** The plan leaves out what the caller may not erase. A copy needs only that the caller may read it. */
@@ -52,7 +41,7 @@ export class ExportPort extends ServerErasurePort {
   }
 
   openReader(): ScanReader {
-    return new ScanReader(this.#call);
+    return new ScanReader(this.call);
   }
 
   override read<Result>(

@@ -12,7 +12,8 @@ import type { Pricer } from "../../readers/prices/pricer.ts";
 import type { CallerIndex } from "../../indexes/search/index-port.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
-import type { ConversationCall, ScanReader } from "../scan-reader.ts";
+import type { ConversationCall } from "../conversation-call.ts";
+import type { ScanReader } from "../scan-reader.ts";
 import { orderedHalves } from "../../readers/twins/step-pairs.ts";
 import type { Question } from "./question.ts";
 

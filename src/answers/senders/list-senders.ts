@@ -11,7 +11,8 @@ import {
   type ListSendersResponse,
   ListSendersResponseSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { type ConversationCall, ScanReader, unansweredGaps } from "../scan-reader.ts";
+import type { ConversationCall } from "../conversation-call.ts";
+import { ScanReader, unansweredGaps } from "../scan-reader.ts";
 import { type Survey, takeCensus } from "./census.ts";
 import { Folder, type ListedContext } from "./folder.ts";
 import { type Reads, Sampler } from "./sampler.ts";

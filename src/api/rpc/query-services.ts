@@ -9,7 +9,7 @@ import type { HandlerContext, ServiceImpl } from "@connectrpc/connect";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
 import type { LinkState } from "../../answers/causes/walk-port.ts";
 import type { Walker } from "../../answers/causes/walker.ts";
-import type { ConversationCall } from "../../answers/scan-reader.ts";
+import { type ConversationCall, conversationCall } from "../../answers/conversation-call.ts";
 import { decimalText } from "../../core/decimal.ts";
 import { isAddedUpByServer, type Totals } from "../../core/tally.ts";
 import { vectorFromBytes } from "../../core/vector.ts";
@@ -224,21 +224,8 @@ export function createFeedbackService(parts: QueryParts): ServiceImpl<typeof Fee
   };
 }
 
-function callOf(
-  { scans, searcher, catalog, prices }: QueryParts,
-  context: HandlerContext,
-  signal = context.signal,
-): ConversationCall {
-  const pass = passOf(context);
-  return {
-    pool: scans,
-    ledger: pass.ledger,
-    index: searcher.indexOf(pass),
-    catalog: catalog?.of(pass),
-    prices,
-    holder: pass.caller,
-    signal,
-  };
+function callOf(parts: QueryParts, context: HandlerContext, signal = context.signal): ConversationCall {
+  return conversationCall(parts, passOf(context), signal);
 }
 
 function scannedMessage({ contextId, entry, contentHash, steps = [] }: ScannedEntry): ScannedEntryMessage {

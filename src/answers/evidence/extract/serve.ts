@@ -15,7 +15,8 @@ import {
   SealExtractResponseSchema,
 } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
 import { noConversation } from "../../../readers/members.ts";
-import { type ConversationCall, ScanReader } from "../../scan-reader.ts";
+import type { ConversationCall } from "../../conversation-call.ts";
+import { ScanReader } from "../../scan-reader.ts";
 import { citedReading } from "../cite.ts";
 import { checkFileLimit } from "../file.ts";
 import { pageVersion } from "../page.ts";

@@ -38,7 +38,11 @@ export interface DirectCall {
 }
 
 /** Takes over a call, or returns false and has done nothing. */
-export type DirectMethod = (message: Uint8Array, call: DirectCall) => boolean;
+export interface DirectMethod {
+  (message: Uint8Array, call: DirectCall): boolean;
+  /** Lifts the idle timeout of the HTTP connection, as the general path does for every method. */
+  readonly runsLong?: true;
+}
 
 const contextService = "/converge.context.v1.ContextService/";
 const ledgerService = "/converge.ledger.v1.LedgerService/";
@@ -53,7 +57,8 @@ export function directMethods(parts: {
   const { metrics, protocol } = parts;
   return new Map<string, DirectMethod>([
     [`${contextService}Append`, append],
-    [`${contextService}Get`, get],
+    // It may wait for an entry, and its answer may be long.
+    [`${contextService}Get`, Object.assign(get, { runsLong: true } as const)],
     [watchPath, watch],
     [`${ledgerService}AppendBatch`, appendBatch],
   ]);

@@ -60,6 +60,7 @@ const streamHeaders = { "content-type": streamType, "x-accel-buffering": "no" };
 /** Returns a function that answers a request by its path if it can, and undefined otherwise. */
 export function createFastFetch(
   parts: FastFetchParts,
+  keepOpen: (request: Request) => void,
 ): (request: Request, path: string, pass: Pass, general: General) => Promise<Response> | undefined {
   const bodies = new BodyReader(parts.budget);
   const methods = directMethods({ ...parts, protocol: "connect" });
@@ -71,6 +72,7 @@ export function createFastFetch(
     if (terms === undefined) return undefined;
     if (path === appendStreamPath)
       return Promise.resolve(appendStreamOverConnect(parts, pass, request, terms.timeoutMs));
+    if (method?.runsLong === true) keepOpen(request);
     const { length, timeoutMs } = terms;
     const take = (bytes: Uint8Array): Promise<Response> | undefined => {
       const message = path === watchPath || path === appendManyPath ? onlyMessage(bytes) : bytes;

@@ -57,10 +57,10 @@ const refusedStreamMs = 1000;
 export function startHttpListener(options: HttpListenerOptions): Listener {
   const { log, bound } = options;
   const keepOpen = (request: Request): void => servers.first.timeout(request, 0);
-  const rest = createRest(options);
+  const rest = createRest(options, keepOpen);
   const app = createHttpApp({ ...options, keepOpen, rest });
   const refusing = createRefusingApp(options.corsOrigins);
-  const takeFast = createFastFetch(options);
+  const takeFast = createFastFetch(options, keepOpen);
   const general: General = (request, pass, body) => {
     const handler = options.handlers.get(rawPath(request.url));
     assert(handler !== undefined, "the fast paths are a part of the general one");
@@ -119,14 +119,6 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
   const serve = (request: Request, path: string, pass: Pass): Response | Promise<Response> => {
     if (options.handlers.get(path)?.isStream === true || watchPath.test(path))
       return answerStream(request, path, pass);
-    // It may wait for an entry, and its answer may be long.
-    if (path.endsWith("/Get") || path.endsWith("/entries") || path === "/v1/count") keepOpen(request);
-    else if (path === "/v1/latest" || path.endsWith("/GetLatest")) keepOpen(request);
-    else if (path.startsWith("/v1/conversation") || /\/(?:List|Count)Conversations$/.test(path))
-      keepOpen(request);
-    else if (path === "/v1/export" || path.endsWith("/ListHalves")) keepOpen(request);
-    else if (path === "/v1/usage" || path.endsWith("/GetUsageReport")) keepOpen(request);
-    else if (path === "/v1/senders" || path.endsWith("/ListSenders")) keepOpen(request);
     return answer(request, path, pass);
   };
 

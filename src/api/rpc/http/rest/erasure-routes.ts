@@ -37,6 +37,7 @@ const commonParameters: readonly QueryParameter[] = [
 const common = {
   method: "DELETE",
   operation: "EraseConversations",
+  runsLong: true,
   description:
     "All scopes are checked first. An incomplete erasure is answered with 503, and its problem has the report. The request may be repeated.",
   answers: answersJson("ErasureReport", "The erasure is complete, or it was a dry run."),

@@ -17,6 +17,7 @@ export const exportRoutes: readonly Route[] = [
     method: "GET",
     template: "/v1/export",
     operation: "ExportUser",
+    runsLong: true,
     name: "exportUser",
     summary: "Download a person's conversations, feedback and items as a zip file",
     description:

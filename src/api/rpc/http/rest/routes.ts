@@ -7,7 +7,7 @@
 
 import type { Consumers } from "../../../../record/consumers/consumers.ts";
 import type { ConversationErasures } from "../../../../answers/erasure/conversation-erasures.ts";
-import type { ConversationCall } from "../../../../answers/scan-reader.ts";
+import { type ConversationCall, conversationCall } from "../../../../answers/conversation-call.ts";
 import { refused } from "../../../../core/reasons.ts";
 import { quote } from "../../../../core/errors.ts";
 import { checkContextId } from "../../../../core/validate.ts";
@@ -123,6 +123,8 @@ export interface Route {
   >;
   /** As metrics count it. */
   readonly operation: Operation;
+  /** Set if the call may be silent for minutes: the idle timeout of its connection is lifted. */
+  readonly runsLong?: true;
   readonly answer: (asked: Asked) => Promise<Response>;
 }
 
@@ -141,6 +143,7 @@ export const routes: readonly Route[] = [
     method: "GET",
     template: "/v1/contexts/{context}/entries",
     operation: "Get",
+    runsLong: true,
     name: "readEntries",
     summary: "Read entries, oldest first unless asked otherwise",
     parameters: entriesParameters,
@@ -154,6 +157,7 @@ export const routes: readonly Route[] = [
     method: "POST",
     template: "/v1/contexts/{context}/entries",
     operation: "Append",
+    runsLong: true,
     name: "append",
     summary: "Append the body as one entry, or an entry for each of its lines",
     description: `The body may have any type but multipart. Metadata is given as headers Ledger-Meta-NAME, or as ${metadataPrefix}NAME= in the query.`,
@@ -227,7 +231,7 @@ export function refusePacked({ headers }: Request, remedy?: string): void {
 /** Answers a request by its path; returns undefined if no route has it. Never rejects. */
 export type Rest = (request: Request, path: string, pass: Pass) => Promise<Response> | undefined;
 
-export function createRest(parts: RestParts): Rest {
+export function createRest(parts: RestParts, keepOpen: (request: Request) => void): Rest {
   const { budget, answers, corsOrigins, consumers, conversationErasures, shutdown, searcher, walker, scans } =
     parts;
   const bodies = new BodyReader(budget);
@@ -258,6 +262,7 @@ export function createRest(parts: RestParts): Rest {
     const found = known.find(({ route }) => route.method === method);
     if (known.length === 0) return path.startsWith("/v1/") ? refusePath(path) : undefined;
     if (found === undefined) return refuseMethod(method, path, known);
+    if (found.route.runsLong) keepOpen(request);
     return measured(parts.metrics, found.route.operation, () =>
       answer(found.route, found.pattern.exec(path) ?? []),
     );
@@ -287,15 +292,7 @@ export function createRest(parts: RestParts): Rest {
         consumerName: isOfConsumer ? unescaped("name", id) : "",
         query,
         ownCommand: parts.ownCommand,
-        scanCall: (signal = request.signal) => ({
-          pool: scans,
-          ledger,
-          index: parts.searcher.indexOf(pass),
-          catalog: parts.catalog?.of(pass),
-          prices: parts.prices,
-          holder,
-          signal,
-        }),
+        scanCall: (signal = request.signal) => conversationCall(parts, pass, signal),
       });
     }
   }

@@ -99,6 +99,7 @@ export const scanRoutes: readonly Route[] = [
     method: "GET",
     template: "/v1/entries",
     operation: "ScanEntries",
+    runsLong: true,
     name: "scanEntries",
     summary: "Read all selected entries of many contexts, oldest first",
     description:
@@ -116,6 +117,7 @@ export const scanRoutes: readonly Route[] = [
     method: "GET",
     template: "/v1/latest",
     operation: "GetLatest",
+    runsLong: true,
     name: "getLatest",
     summary: "Read the newest entry of each key, if it is selected",
     parameters: latestParameters,
@@ -126,6 +128,7 @@ export const scanRoutes: readonly Route[] = [
     method: "GET",
     template: "/v1/count",
     operation: "CountEntries",
+    runsLong: true,
     name: "countEntries",
     summary: "Count the selected entries and add up their fields, in groups",
     parameters: countParameters,

@@ -13,6 +13,7 @@ export const usageRoutes: readonly Route[] = [
     method: "GET",
     template: "/v1/usage",
     operation: "GetUsageReport",
+    runsLong: true,
     name: "getUsageReport",
     summary: "Report the failures, cost and durations of conversations",
     description: "Unknown figures are left out. A cost is the reported one, else an estimate.",
