@@ -6,6 +6,7 @@
 
 import { create } from "@bufbuild/protobuf";
 import type { Backlog } from "../indexes/catalog/catalog-port.ts";
+import { openRows, type RowSource } from "../indexes/catalog/row-source.ts";
 import type { RowPosition } from "../record/store/catalog-store.ts";
 import {
   type ListConversationsResponse,
@@ -17,7 +18,7 @@ import { checkPrices, formatListToken, type ListToken } from "./list/page-token.
 import { Page } from "./list/page.ts";
 import { type ListRequest, needsRows, type Question, questionOf } from "./list/question.ts";
 import { KeptRankings, Ranking } from "./list/ranking.ts";
-import { type ChatSource, type ListCall, listCallOf } from "./list/source.ts";
+import { type ListCall, listCallOf } from "./list/source.ts";
 import { TextFilter } from "./list/text-filter.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import { ScanReader, unansweredGaps } from "./scan-reader.ts";
@@ -43,15 +44,15 @@ export async function listConversations(
   const question = questionOf(request);
   using reader = new ScanReader(call);
   const listCall = listCallOf(call, reader, await call.prices.load());
-  const source = await sourceOf(listCall, question);
+  const rows = await rowsFor(listCall, question);
   const { conversations, examined, next }: Answer =
-    "waitToken" in source
+    rows.kind === "backlog"
       ? {
           conversations: [],
-          examined: source.examined,
-          next: { ...question.token, waitToken: source.waitToken },
+          examined: rows.examined,
+          next: { ...question.token, waitToken: rows.waitToken },
         }
-      : await readPage(listCall, question, source);
+      : await readPage(listCall, question, rows);
   return create(ListConversationsResponseSchema, {
     conversations,
     examined,
@@ -61,16 +62,18 @@ export async function listConversations(
   });
 }
 
-async function sourceOf(call: ListCall, question: Question): Promise<ChatSource | Backlog> {
+function rowsFor(call: ListCall, question: Question): Promise<RowSource | Backlog> {
   const { prefix, token } = question;
-  const request = { prefix, by: "main", waitMs: shortWaitMs, waitToken: token.waitToken } as const;
-  let view = await call.catalog?.view(call, request);
-  if (view?.kind === "backlog" && !asksForFirstFew(question) && !(await isSmallPrefix(call, prefix))) {
-    const { waitToken, examined } = view;
-    view = await call.catalog?.view(call, { ...request, waitMs: longWaitMs, waitToken });
-    if (view?.kind === "backlog") return { ...view, examined: examined + view.examined };
-  }
-  return view?.kind === "view" ? catalogSource(call, view, question) : await liveSource(call, question);
+  const areEntriesQuick = async (): Promise<boolean> =>
+    asksForFirstFew(question) || (await isSmallPrefix(call, prefix));
+  return openRows(call, call.catalog, {
+    prefix,
+    by: "main",
+    waitMs: longWaitMs,
+    waitToken: token.waitToken,
+    onBacklog: "ask-again",
+    shortcut: { waitMs: shortWaitMs, areEntriesQuick },
+  });
 }
 
 function asksForFirstFew(question: Question): boolean {
@@ -79,7 +82,8 @@ function asksForFirstFew(question: Question): boolean {
   return !isFiltered && limit <= quickLimitMax && (order === "updatedAtNs" || order === "id");
 }
 
-async function readPage(call: ListCall, question: Question, chats: ChatSource): Promise<Answer> {
+async function readPage(call: ListCall, question: Question, { view }: RowSource): Promise<Answer> {
+  const chats = view === undefined ? await liveSource(call, question) : catalogSource(call, view, question);
   const prices = question.order === "cost" ? call.pricer.version : undefined;
   checkPrices(question.token, prices);
   const text = question.words && (await TextFilter.open(call, question.words));

@@ -10,6 +10,7 @@ import {
   CountConversationsResponseSchema,
   ListConversationsRequestSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { openRows } from "../../indexes/catalog/row-source.ts";
 import { withoutEstimates } from "../../readers/prices/pricer.ts";
 import { type ListRequest, questionOf } from "../list/question.ts";
 import { listCallOf } from "../list/source.ts";
@@ -41,12 +42,12 @@ export async function countConversations(
   const question = questionOf({ ...list, ...ignored });
   using reader = new ScanReader(call);
   const listCall = listCallOf(call, reader, withoutEstimates);
-  const opened = await call.catalog?.view(listCall, {
+  const { view } = await openRows(listCall, call.catalog, {
     prefix: list.prefix,
     by: "main",
     waitMs: catalogWaitMs,
+    onBacklog: "read-entries",
   });
-  const view = opened?.kind === "view" ? opened : undefined;
   const text = question.words && (await TextFilter.open(listCall, question.words));
   const counter = new ChatCounter(listCall, view, text, isQuick);
   const byColumns = view !== undefined && needsOnlyColumns(view, question);

@@ -4,14 +4,13 @@
  * @module
  */
 
-import type { CallerCatalog, CatalogView, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
-import { readRow } from "../../indexes/catalog/read-row.ts";
+import type { CallerCatalog, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
+import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import type { ListedRow } from "../../readers/rows/row.ts";
-import { isOwnContext } from "../../core/own-contexts.ts";
 import type { Clock } from "../../core/ports.ts";
 import { toleranceNs } from "../../record/erasure/future-times.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
-import { LedgerPort, type ReadingCall } from "../../readers/ledger-port.ts";
+import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { contextActivity } from "./activity.ts";
 
 interface RowSearch {
@@ -35,21 +34,22 @@ const catalogWaitMs = 500;
 
 /** Throws LedgerError. */
 export async function* candidates(search: CandidateSearch): AsyncGenerator<ListedRow, void> {
-  const view = await currentView(search);
-  if (view === undefined) return yield* candidatesInEntries(search);
+  const source = await open(search);
   const sinceMs = BigInt(search.idleSinceMs);
   const sinceNs = sinceMs * 1_000_000n;
-  yield* rowsOf(search, view, { order: "updatedAtNs", after: { rank: sinceNs, id: "" } });
+  const unchanged = { order: "updatedAtNs", after: { rank: sinceNs, id: "" } } as const;
+  yield* rowsOf(search, source, unchanged, (id) => mayBeIdle(search, id));
+  if (source.view === undefined) return;
   // The last change of a row may be an erasure record: that of a neighbour in a trace, or of an interrupted round.
   const changedLater = {
     order: "lastMs",
     after: { rank: sinceMs, id: "" },
     updatedSinceNs: sinceNs,
   } as const;
-  for await (const row of rowsOf(search, view, changedLater))
+  for await (const row of rowsOf(search, source, changedLater))
     if (row.line.summary.erasedEntries > 0 || row.line.summary.updatedAtNs < sinceNs) yield row;
   const updatedSinceNs = search.clock.nowNs() + toleranceNs;
-  for await (const { id } of rowsOf(search, view, { order: "updatedAtNs", updatedSinceNs }))
+  for await (const { id } of rowsOf(search, source, { order: "updatedAtNs", updatedSinceNs }))
     search.onFuture(id);
 }
 
@@ -58,44 +58,31 @@ export async function* changedRows(
   search: RowSearch,
   updatedSinceNs: bigint,
 ): AsyncGenerator<ListedRow, boolean> {
-  const view = await currentView(search);
-  if (view !== undefined) yield* rowsOf(search, view, { order: "updatedAtNs", updatedSinceNs });
-  return view !== undefined;
+  const source = await open(search);
+  if (source.view === undefined) return false;
+  yield* rowsOf(search, source, { order: "updatedAtNs", updatedSinceNs });
+  return true;
 }
 
-async function currentView({ call, catalog, prefix, giveWay }: RowSearch): Promise<CatalogView | undefined> {
-  for (let waitToken: string | undefined; ; await giveWay()) {
-    const view = await catalog?.view(call, { prefix, by: "main", waitMs: catalogWaitMs, waitToken });
-    if (view?.kind !== "backlog") return view;
-    waitToken = view.waitToken;
-  }
+function open({ call, catalog, prefix, giveWay }: RowSearch): Promise<RowSource> {
+  return openRows(call, catalog, { prefix, by: "main", waitMs: catalogWaitMs, onBacklog: "wait", giveWay });
 }
 
 async function* rowsOf(
-  { isWanted, giveWay }: RowSearch,
-  view: CatalogView,
+  { isWanted }: RowSearch,
+  source: RowSource,
   query: Omit<ViewQuery, "limit">,
+  isWorthReading?: (id: string) => Promise<boolean>,
 ): AsyncGenerator<ListedRow, void> {
-  let { after } = query;
-  do {
-    const page = await view.listedRows({ ...query, after, limit: pageRows });
-    for (const { row } of page.rows) if (isWanted(row.id)) yield row;
-    after = page.next;
-    await giveWay();
-  } while (after !== undefined);
+  for await (const page of source.listedPages({ ...query, limit: pageRows }, isWorthReading))
+    for (const row of page) if (isWanted(row.id)) yield row;
 }
 
-async function* candidatesInEntries(search: CandidateSearch): AsyncGenerator<ListedRow, void> {
-  const { call, prefix, isWanted, idleSinceMs, giveWay } = search;
-  using port = new LedgerPort(call);
-  for await (const id of port.contexts(prefix)) {
-    if (isOwnContext(id) || !isWanted(id)) continue;
-    await giveWay();
-    // The row of a damaged context has a gap.
-    const activity = await contextActivity(call.ledger, id).catch(() => undefined);
-    if (activity !== undefined && (activity.isErased || activity.lastAtNs / 1_000_000n > idleSinceMs))
-      continue;
-    const { row } = await readRow(call, id);
-    if (row.kind === "conversation") yield row;
-  }
+async function mayBeIdle(search: CandidateSearch, id: string): Promise<boolean> {
+  const { call, isWanted, idleSinceMs, giveWay } = search;
+  if (!isWanted(id)) return false;
+  await giveWay();
+  // The row of a damaged context has a gap.
+  const activity = await contextActivity(call.ledger, id).catch(() => undefined);
+  return activity === undefined || (!activity.isErased && activity.lastAtNs / 1_000_000n <= idleSinceMs);
 }

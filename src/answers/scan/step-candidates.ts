@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { CallerCatalog, CatalogView } from "../../indexes/catalog/catalog-port.ts";
-import type { RowPosition } from "../../record/store/catalog-store.ts";
+import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
+import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { limits } from "../../core/limits.ts";
@@ -38,11 +38,13 @@ export function stepLookUp(
     // A few conversations take longer to read than thousands of rows.
     costEntries: 0,
     async locate() {
-      const view = await catalog?.view(
-        { ...slot.reading, ledger },
-        { prefix, by: "member", waitMs: catalogWaitMs },
-      );
-      const located = view?.kind === "view" ? await stepCandidates(view, filter, prefix, slot) : undefined;
+      const source = await openRows({ ...slot.reading, ledger }, catalog, {
+        prefix,
+        by: "member",
+        waitMs: catalogWaitMs,
+        onBacklog: "read-entries",
+      });
+      const located = source.view && (await stepCandidates(source, filter, prefix, slot));
       // A step's words may be in another entry: that of its call, or of its twin.
       return located ?? (index && (await indexCandidates(index, { ...entries, text: "" }, slot.signal)));
     },
@@ -51,18 +53,15 @@ export function stepLookUp(
 
 /** Returns one range for each context; undefined if they are too many, or take too long to find. */
 async function stepCandidates(
-  view: CatalogView,
+  source: RowSource,
   filter: StepFilter,
   prefix: string,
   slot: ScanSlot,
 ): Promise<Located | undefined> {
   const query = { ...filter.narrowing(), order: "id", limit: pageRows } as const;
   const ranges = new Map<string, SequenceRange>();
-  let after: RowPosition | undefined;
-  do {
-    if (slot.mustPause) await slot.pause();
-    const page = await view.rows({ ...query, after });
-    for (const { row } of page.rows) {
+  for await (const page of source.pages(query)) {
+    for (const row of page) {
       if (slot.mustPause) await slot.pause();
       for (const range of rangesOf(row, filter))
         if (range.contextId.startsWith(prefix))
@@ -70,8 +69,7 @@ async function stepCandidates(
       if (ranges.size > limits.scanCandidatesMax) return undefined;
     }
     if (slot.ageMs > lookUpMsMax) return undefined;
-    after = page.next;
-  } while (after !== undefined);
+  }
   return { ranges: [...ranges.values()], patterns: ["*"] };
 }
 

@@ -6,8 +6,8 @@
  */
 
 import type { Backlog, CatalogView } from "../../indexes/catalog/catalog-port.ts";
-import type { RowPosition } from "../../record/store/catalog-store.ts";
 import { chatIdOf } from "../../indexes/catalog/relatives.ts";
+import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import type { ListedRow, Row, RowGap } from "../../readers/rows/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
@@ -59,9 +59,10 @@ export class StepCount {
 
   /** Returns the place at which it was cut, or undefined at the end. */
   async run(): Promise<CountPlace | undefined> {
-    const view = await this.#view();
-    if (view?.kind === "backlog") return { ...this.#from, waitToken: view.waitToken };
-    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
+    const source = await this.#open();
+    if (source.kind === "backlog") return { ...this.#from, waitToken: source.waitToken };
+    const { view } = source;
+    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(source, view));
     if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
     if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
     if (cut === undefined) return undefined;
@@ -72,30 +73,33 @@ export class StepCount {
   }
 
   /** A count that has begun to read contexts goes on so. */
-  async #view(): Promise<CatalogView | Backlog | undefined> {
+  #open(): Promise<RowSource | Backlog> {
     const { call, slot, request } = this.#part.options;
     const { id: prefix, isPrefix } = request.selection.contexts;
     const { unread, waitToken } = this.#from;
-    if (!isPrefix || prefix.startsWith(reservedPrefix) || unread !== undefined) return undefined;
-    const reading = { ...slot.reading, ledger: call.ledger };
-    return await call.catalog?.view(reading, { prefix, by: "member", waitMs: catalogWaitMs, waitToken });
+    const usesCatalog = isPrefix && !prefix.startsWith(reservedPrefix) && unread === undefined;
+    return openRows({ ...slot.reading, ledger: call.ledger }, usesCatalog ? call.catalog : undefined, {
+      prefix,
+      by: "member",
+      waitMs: catalogWaitMs,
+      waitToken,
+      onBacklog: "ask-again",
+    });
   }
 
-  async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
+  async #countRows(source: RowSource, view: CatalogView): Promise<CountPlace | undefined> {
     const [part, matcher] = [this.#part, this.#matcher];
     const { slot } = part.options;
+    let { afterRow } = this.#from;
     const query = {
       ...matcher.filter.narrowing(),
       ...this.#observer?.narrowing,
       order: "id",
+      after: afterRow === undefined ? undefined : { id: afterRow, rank: 0n },
       limit: pageRows,
     } as const;
-    let { afterRow } = this.#from;
-    let after: RowPosition | undefined = afterRow === undefined ? undefined : { id: afterRow, rank: 0n };
-    do {
-      if (slot.mustPause) await slot.pause();
-      const page = await view.rows({ ...query, after });
-      const rows = page.rows.map(({ row }) => row).filter((row) => matcher.filter.hasMemberOf(row));
+    for await (const page of source.pages(query)) {
+      const rows = page.filter((row) => matcher.filter.hasMemberOf(row));
       const relatives = await this.#relativesOf(rows, view);
       for (const row of rows) {
         if (slot.mustPause) await slot.pause();
@@ -105,8 +109,7 @@ export class StepCount {
         const adding = this.#countRow(row, relatives);
         if (adding !== undefined) await adding;
       }
-      after = page.next;
-    } while (after !== undefined);
+    }
     return undefined;
   }
 

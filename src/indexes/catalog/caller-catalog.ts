@@ -46,8 +46,8 @@ export class GuardedCatalog implements CallerCatalog {
   }
 
   async labelled(call: ReadingCall, labels: readonly string[]): Promise<AsyncIterable<string[]> | undefined> {
-    const snapshot = await this.#catchUp(call, undefined, erasureWait);
-    return snapshot === undefined || "kind" in snapshot ? undefined : this.#labelled(call, snapshot, labels);
+    const snapshot = await this.#freshSnapshot(call, undefined, erasureWait);
+    return snapshot === undefined ? undefined : this.#labelled(call, snapshot, labels);
   }
 
   async *#labelled(
@@ -63,8 +63,8 @@ export class GuardedCatalog implements CallerCatalog {
   async countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined> {
     const { parts } = this.#catalog;
     const request = { ...erasureWait, prefix, by: "main" } as const;
-    const snapshot = await this.#catchUp(call, scopeOfView(parts, this.#rights, request), request);
-    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const snapshot = await this.#freshSnapshot(call, scopeOfView(parts, this.#rights, request), request);
+    if (snapshot === undefined) return undefined;
     return await this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined);
   }
 
@@ -107,8 +107,12 @@ export class GuardedCatalog implements CallerCatalog {
 
   async #relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#catchUp(call, scopeOfRelatives(store, this.#rights, ids), relativesWait);
-    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const snapshot = await this.#freshSnapshot(
+      call,
+      scopeOfRelatives(store, this.#rights, ids),
+      relativesWait,
+    );
+    if (snapshot === undefined) return undefined;
     const related = (await findRows(store, { ids }).catch(rethrowForClient)).flatMap((row) => {
       const others = relativeIdsOf(this.#rights.withReadableRelatives(row));
       return others.length > 0 && this.#rights.mayRead(row.id) ? [row.id, ...others] : [];
@@ -122,8 +126,12 @@ export class GuardedCatalog implements CallerCatalog {
 
   async #namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#catchUp(call, scopeOfRelatives(store, this.#rights, [id]), relativesWait);
-    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const snapshot = await this.#freshSnapshot(
+      call,
+      scopeOfRelatives(store, this.#rights, [id]),
+      relativesWait,
+    );
+    if (snapshot === undefined) return undefined;
     const filter = { keys: snapshot.keys.names(id), ranges: this.#rights.rangesIn(""), withLines: false };
     const found = await findStored(store, filter).catch(rethrowForClient);
     return await this.#viewOf(call, snapshot, undefined).rowsOf(found.map((row) => row.id));
@@ -133,8 +141,8 @@ export class GuardedCatalog implements CallerCatalog {
     call: ReadingCall,
     contextIds: readonly string[],
   ): Promise<Map<string, ListedRow[]> | undefined> {
-    const snapshot = await this.#catchUp(call, undefined, marksWait);
-    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const snapshot = await this.#freshSnapshot(call, undefined, marksWait);
+    if (snapshot === undefined) return undefined;
     return await this.#freshRowsWith(snapshot.keys, [...new Set(contextIds)]).catch(() => undefined);
   }
 
@@ -157,6 +165,16 @@ export class GuardedCatalog implements CallerCatalog {
       else for (const member of [...row.members, ...row.probed]) answers.delete(member);
     }
     return answers;
+  }
+
+  /** For a look-up that the entries answer if stale rows are left. */
+  async #freshSnapshot(
+    call: ReadingCall,
+    scope: StaleScope | undefined,
+    wait: Wait,
+  ): Promise<Snapshot | undefined> {
+    const snapshot = await this.#catchUp(call, scope, wait);
+    return snapshot === undefined || "kind" in snapshot ? undefined : snapshot;
   }
 
   /** A failure leaves the question to the entries. The job meets it too, and reports it. */

@@ -68,6 +68,7 @@ export interface CatalogView {
 
 /** Undefined means that the call must read the conversations itself, as on a full disk or beside a server of 0.4.0. */
 export interface CallerCatalog {
+  /** Questions use `openRows`, which decides what follows a backlog. */
   view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined>;
   /**
    * Returns the rows of those of the main contexts that have relatives, and the rows of these. It reads no conversation of another

@@ -8,9 +8,10 @@
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
-import type { CatalogStore, IdRange, RowPosition } from "../../record/store/catalog-store.ts";
+import type { CatalogStore, IdRange } from "../../record/store/catalog-store.ts";
 import { foldersOf, type Keys } from "./keys.ts";
 import { decodedLabel } from "./labels.ts";
+import { pagesOf } from "./pages.ts";
 import { markPages, pageRows } from "./stored-rows.ts";
 
 const walkedPagesMax = 32;
@@ -31,12 +32,8 @@ export async function* labelledInCatalog(
   const query = { keys: wanted, ranges, order: "id", limit: pageRows, withLines: false } as const;
   try {
     for await (const marks of markPages(store, ranges)) yield marks.map(({ id }) => id);
-    let after: RowPosition | undefined;
-    do {
-      const page = await store.rows({ ...query, after });
-      yield page.rows.map(({ id }) => id);
-      after = page.next;
-    } while (after !== undefined);
+    for await (const { rows } of pagesOf((after) => store.rows({ ...query, after })))
+      yield rows.map(({ id }) => id);
   } catch (error) {
     rethrowForClient(error);
   }

@@ -4,7 +4,8 @@
  * @module
  */
 
-import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { LedgerPort, type ReadingCall } from "../../readers/ledger-port.ts";
+import { conversationIdOf } from "../../readers/members.ts";
 import type { CallerCatalog } from "./catalog-port.ts";
 import { NameIndex } from "./name-index.ts";
 import { readRow } from "./read-row.ts";
@@ -50,6 +51,41 @@ export class RelatedRows {
     const rows = [...(await this.#rowsNamed(name, 1)).values()];
     const relatives = relativesAmong(rows);
     return rows.map((row) => ({ ...row, ...relatives.get(row.id) }));
+  }
+
+  /** Returns the halves of the chat that a context belongs to; none if there is no such chat. */
+  async halvesOf(contextId: string): Promise<ListedRow[]> {
+    return (await this.#storedHalves(contextId)) ?? (await this.#readHalves(contextId));
+  }
+
+  async #storedHalves(contextId: string): Promise<ListedRow[] | undefined> {
+    const rows = (await this.#catalog?.rowsWith(this.#call, [contextId]))?.get(contextId);
+    const [row, ...sharers] = rows ?? [];
+    if (row === undefined) return rows && [];
+    if (sharers.length > 0) return undefined;
+    return (await this.#withTwins(row.id)) ?? [row];
+  }
+
+  async #readHalves(contextId: string): Promise<ListedRow[]> {
+    const id = await this.#ownerOf(contextId);
+    if (id === undefined) return [];
+    const rows = (await this.#withTwins(id)) ?? [(await readRow(this.#call, id)).row];
+    return rows.filter(({ kind }) => kind === "conversation");
+  }
+
+  /** A context that cannot be read stands for itself: its row then tells the gap. */
+  async #ownerOf(contextId: string): Promise<string | undefined> {
+    using port = new LedgerPort(this.#call);
+    return await conversationIdOf(port.reads(contextId, { isOutline: true }), contextId).catch(
+      () => contextId,
+    );
+  }
+
+  /** Returns undefined for a conversation without relatives. */
+  async #withTwins(id: string): Promise<ListedRow[] | undefined> {
+    const rows = await this.of([id]);
+    const row = rows.get(id);
+    return row && [row, ...row.twins.flatMap((twin) => rows.get(twin) ?? [])];
   }
 
   async #readLive(ids: readonly string[]): Promise<ListedRow[]> {

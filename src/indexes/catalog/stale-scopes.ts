@@ -10,13 +10,13 @@ import {
   type CatalogStore,
   type IdRange,
   rowFlags,
-  type RowPosition,
   type StaleMark,
 } from "../../record/store/catalog-store.ts";
 import type { StaleScope } from "./catch-up.ts";
 import { allIds } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
 import { chatNameOf } from "./relatives.ts";
+import { pagesOf } from "./pages.ts";
 import type { Rights } from "./rights.ts";
 import { findStored, marksIn, pageRows, rowOf } from "./stored-rows.ts";
 
@@ -81,12 +81,9 @@ async function* marksOfOwners(
   ranges: readonly IdRange[],
 ): AsyncGenerator<StaleMark[], void> {
   if (keys.length === 0) return;
-  let after: RowPosition | undefined;
-  do {
-    const page = await store.rows({ keys, ranges, order: "id", after, limit: pageRows, withLines: false });
-    yield await store.marksOf([...new Set(page.rows.flatMap((stored) => rowOf(stored).probed))]);
-    after = page.next;
-  } while (after !== undefined);
+  const query = { keys, ranges, order: "id", limit: pageRows, withLines: false } as const;
+  for await (const { rows } of pagesOf((after) => store.rows({ ...query, after })))
+    yield await store.marksOf([...new Set(rows.flatMap((stored) => rowOf(stored).probed))]);
 }
 
 /** Yields the marks of the rows that have one of the keys. */

@@ -8,7 +8,6 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import {
   type CatalogStore,
   type IdRange,
-  type RowPosition,
   type RowQuery,
   type StaleMark,
   type StoredRow,
@@ -18,6 +17,7 @@ import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
 import { successorOf } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
 import { columnsOf, decodeLine, encodeLine } from "./line.ts";
+import { pagesOf } from "./pages.ts";
 import { emptyRow } from "./read-row.ts";
 import { decodeBody, encodeBody } from "./row-body.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
@@ -60,17 +60,13 @@ export async function findStored(
 ): Promise<StoredRow[]> {
   const found: StoredRow[] = [];
   if ([filter.ids, filter.keys, filter.ranges].some((list) => list?.length === 0)) return found;
-  let after: RowPosition | undefined;
-  do {
-    const page = await store.rows({
-      ...filter,
-      order: "id",
-      after,
-      limit: Math.min(pageRows, limit - found.length),
-    });
-    found.push(...page.rows);
-    after = page.next;
-  } while (after !== undefined && found.length < limit);
+  const pages = pagesOf((after) =>
+    store.rows({ ...filter, order: "id", after, limit: Math.min(pageRows, limit - found.length) }),
+  );
+  for await (const { rows } of pages) {
+    found.push(...rows);
+    if (found.length >= limit) break;
+  }
   return found;
 }
 

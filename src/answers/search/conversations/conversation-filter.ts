@@ -6,12 +6,13 @@
 
 import type { CatalogView } from "../../../indexes/catalog/catalog-port.ts";
 import { chatNameOf } from "../../../indexes/catalog/relatives.ts";
+import type { RowSource } from "../../../indexes/catalog/row-source.ts";
 import type { Row } from "../../../readers/rows/row.ts";
 import { noConversation, unlessDenied } from "../../../readers/members.ts";
 import { quote } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
 import type { SearchRequest } from "../search-port.ts";
-import type { ChatRows } from "./chat-rows.ts";
+import { type ChatRows, searchPaging } from "./chat-rows.ts";
 import type { ConversationName, ConversationNames } from "./conversation-names.ts";
 
 export interface FilterParts {
@@ -50,9 +51,10 @@ export class ConversationFilter {
     const { conversation, user = "" } = this.#wanted;
     if (conversation !== undefined) await this.#findConversation(conversation);
     else {
-      const view = await this.#parts.rows.view();
-      if (view !== undefined && usedUp === 0) await this.#findUser(view, user);
-      if (view === undefined && usedUp >= checkedCandidatesMax) await this.#readAll();
+      const source = await this.#parts.rows.source();
+      const { view } = source;
+      if (view !== undefined && usedUp === 0) await this.#findUser(source, view, user);
+      if (view === undefined && usedUp >= checkedCandidatesMax) await this.#readAll(source);
     }
     return this.#hasAll ? this.#members : undefined;
   }
@@ -84,19 +86,13 @@ export class ConversationFilter {
   }
 
   async *#namesakesOf(name: string): AsyncGenerator<string, void> {
-    const { rows } = this.#parts;
-    const isNamed = (id: string): boolean => chatNameOf(id) === chatNameOf(name);
-    const view = await rows.view();
-    if (view === undefined) {
-      for await (const id of rows.contextIds()) if (isNamed(id)) yield id;
-      return;
-    }
-    for await (const page of rows.pages(view, { conversations: [name] }))
-      yield* page.map(({ id }) => id).filter(isNamed);
+    const source = await this.#parts.rows.source();
+    for await (const id of source.ids({ conversations: [name], ...searchPaging }))
+      if (chatNameOf(id) === chatNameOf(name)) yield id;
   }
 
-  async #findUser(view: CatalogView, user: string): Promise<void> {
-    for await (const page of this.#parts.rows.pages(view, { users: [user] })) {
+  async #findUser(source: RowSource, view: CatalogView, user: string): Promise<void> {
+    for await (const page of source.pages({ users: [user], ...searchPaging })) {
       const twins = await view.rowsOf([...new Set(page.flatMap((row) => row.twins))]);
       const byId = new Map(twins.map((row) => [row.id, row]));
       for (const row of page) this.#check([row, ...row.twins.flatMap((id) => byId.get(id) ?? [])]);
@@ -106,10 +102,10 @@ export class ConversationFilter {
   }
 
   /** It gives up if that takes too long. */
-  async #readAll(): Promise<void> {
+  async #readAll(source: RowSource): Promise<void> {
     const { rows } = this.#parts;
     const passed = new Set<string>();
-    for await (const id of rows.contextIds()) {
+    for await (const id of source.ids(searchPaging)) {
       if (rows.isSpent) return;
       if (passed.has(id) || this.#verdicts.has(id)) continue;
       const halves = await rows.halvesOf(id);

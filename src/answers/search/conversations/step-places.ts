@@ -8,7 +8,7 @@ import type { Row } from "../../../readers/rows/row.ts";
 import { limits } from "../../../core/limits.ts";
 import type { EntryPlace } from "../../../indexes/search/index-port.ts";
 import type { StepFilter } from "../../steps/step-filter.ts";
-import type { ChatRows } from "./chat-rows.ts";
+import { type ChatRows, searchPaging } from "./chat-rows.ts";
 
 const rareAfterCandidates = 256;
 const stepsMax = 200_000;
@@ -46,11 +46,11 @@ export class StepPlaces {
   /** Returns undefined without the catalog, or if the steps are too common to narrow a search. */
   async #find(): Promise<Map<string, number[]> | undefined> {
     const filter = this.#filter;
-    const view = await this.#rows.view();
-    if (view === undefined) return undefined;
+    const source = await this.#rows.source();
+    if (source.view === undefined) return undefined;
     const sequences = new Map<string, number[]>();
     let steps = 0;
-    for await (const page of this.#rows.pages(view, filter.narrowing())) {
+    for await (const page of source.pages({ ...filter.narrowing(), ...searchPaging })) {
       for (const row of page.filter((each) => this.#mayBeSelected(each))) {
         if (row.gap !== undefined)
           for (const member of row.members) {
