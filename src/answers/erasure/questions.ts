@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { readLean } from "../../readers/lean-reading.ts";
@@ -23,17 +23,16 @@ export async function questionsOf(call: ConversationCall, id: string): Promise<Q
   using reader = new ScanReader(call);
   const prefix = id.replace(/[^/]+\/[^/]+$/, "traces/");
   const reading = { ...reader.slot.reading, ledger: call.ledger };
-  const view = await call.catalog?.view(reading, { prefix, by: "main", waitMs: catalogWaitMs });
-  if (view?.kind === "view" && !(await hasRows(view))) return [];
+  const request = { prefix, by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
+  const source = await openRows(reading, call.catalog, request);
+  if (source.view !== undefined && !(await hasRows(source))) return [];
   const { conversation } = await readLean(reader, id, { cutsAtLimit: true });
   return conversation === undefined ? [] : questionsIn(conversation);
 }
 
-async function hasRows(view: CatalogView): Promise<boolean> {
-  let page = await view.rows({ order: "id", after: undefined, limit: 1 });
-  while (page.rows.length === 0 && page.next !== undefined)
-    page = await view.rows({ order: "id", after: page.next, limit: 1 });
-  return page.rows.length > 0;
+async function hasRows(source: RowSource): Promise<boolean> {
+  for await (const page of source.pages({ order: "id", limit: 1 })) if (page.length > 0) return true;
+  return false;
 }
 
 function questionsIn({ messages, members }: Conversation): Question[] {

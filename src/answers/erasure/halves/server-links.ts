@@ -6,12 +6,11 @@
 
 import type { Pass } from "../../../record/access/pass.ts";
 import { onContext } from "../../../record/access/scopes.ts";
-import type { RowPosition } from "../../../record/store/catalog-store.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
+import { openRows, type RowSource } from "../../../indexes/catalog/row-source.ts";
 import type { Row } from "../../../readers/rows/row.ts";
 import { readFailure } from "../../../client/failure.ts";
 import { MarkTaker } from "../late/take-marks.ts";
-import type { ReadingCall } from "../../../readers/ledger-port.ts";
 import { type NoteParts, NoteTaker } from "./note-taker.ts";
 import {
   type HalfLinks,
@@ -68,16 +67,15 @@ export class ServerHalfLinks implements HalfLinks {
     const pass = this.#pass;
     const mayRead = (id: string): boolean => pass.may(onContext("read", id));
     using slot = this.#parts.scans.open(pass.caller, this.#signal);
-    const callOf = ({ ledger }: Pass): ReadingCall => ({ ...slot.reading, ledger });
-    const request = { prefix: "", by: "main", waitMs: catalogWaitMs } as const;
-    const viewOf = (reader: Pass) => this.#parts.catalog?.of(reader).view(callOf(reader), request);
-    const view = (await viewOf(pass)) ?? (await viewOf(pass.readingAll()));
-    if (view?.kind !== "view") return undefined;
+    const request = { prefix: "", by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
+    const openAs = (reader: Pass): Promise<RowSource> =>
+      openRows({ ...slot.reading, ledger: reader.ledger }, this.#parts.catalog?.of(reader), request);
+    let source = await openAs(pass);
+    if (source.view === undefined && !source.isBehind) source = await openAs(pass.readingAll());
+    if (source.view === undefined) return undefined;
     const ids: string[] = [];
-    let after: RowPosition | undefined;
-    do {
-      const page = await view.rows({ users: [user], order: "id", after, limit: pageRows });
-      for (const { row } of page.rows)
+    for await (const page of source.pages({ users: [user], order: "id", limit: pageRows }))
+      for (const row of page)
         if (
           isTraced(row) &&
           row.users.includes(user) &&
@@ -85,9 +83,6 @@ export class ServerHalfLinks implements HalfLinks {
           !row.twins.some(mayRead)
         )
           ids.push(row.id);
-      after = page.next;
-      await slot.reading.pause();
-    } while (after !== undefined);
     return ids;
   }
 
