@@ -17,9 +17,10 @@ import { isSmallPrefix, liveSource } from "./list/live-source.ts";
 import { checkPrices, formatListToken, type ListToken } from "./list/page-token.ts";
 import { Page } from "./list/page.ts";
 import { type ListRequest, needsRows, type Question, questionOf } from "./list/question.ts";
-import { KeptRankings, Ranking } from "./list/ranking.ts";
+import { Ranking } from "./list/ranking.ts";
 import { type ListCall, listCallOf } from "./list/source.ts";
 import { TextFilter } from "./list/text-filter.ts";
+import { PageStates } from "./page-states.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import { ScanReader, unansweredGaps } from "./scan-reader.ts";
 
@@ -33,8 +34,11 @@ const shortWaitMs = 200;
 const longWaitMs = 5000;
 const quickLimitMax = 100;
 
-/** One for the process, like its limit of memory. */
-const keptRankings = new KeptRankings();
+/**
+ * One for the process, like its limit of memory. They have no text, so an erasure need not know of them. The loss of one costs only
+ * time: the next page begins a new one.
+ */
+const keptRankings = new PageStates<Ranking>({ bytesMax: 8 * 2 ** 20 });
 
 /** Rejects with LedgerError. */
 export async function listConversations(
@@ -99,7 +103,10 @@ async function readPage(call: ListCall, question: Question, { view }: RowSource)
   const page = new Page(call, question, source, text);
   await page.fill(ranking);
   const isKept = source.cursors !== "exact" && ranking.state === "open";
-  if (isKept) keptRankings.keep(keyAt(page.after), ranking);
+  if (isKept) {
+    ranking.dropSummaries();
+    keptRankings.keep(keyAt(page.after), ranking);
+  }
   const next = { after: page.after, nowMs, prices, rankingKey: isKept ? rankingKey : undefined };
   return {
     conversations: page.conversations,

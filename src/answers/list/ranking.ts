@@ -85,32 +85,3 @@ export class Ranking {
     );
   }
 }
-
-const keptBytesMax = 8 * 2 ** 20;
-
-/**
- * The rankings of lists between two pages. They have no text, so an erasure need not know of them. The loss of one costs only time:
- * the next page begins a new one.
- */
-export class KeptRankings {
-  readonly #kept = new Map<string, Ranking>();
-  #bytes = 0;
-
-  take(key: string): Ranking | undefined {
-    const ranking = this.#kept.get(key);
-    this.#kept.delete(key);
-    this.#bytes -= ranking?.bytes ?? 0;
-    return ranking;
-  }
-
-  keep(key: string, ranking: Ranking): void {
-    this.take(key);
-    this.#bytes += ranking.bytes;
-    for (const oldest of this.#kept.keys()) {
-      if (this.#bytes <= keptBytesMax) break;
-      this.take(oldest);
-    }
-    ranking.dropSummaries();
-    this.#kept.set(key, ranking);
-  }
-}

@@ -6,15 +6,15 @@
 
 import { hex } from "../../core/hex.ts";
 import { refused } from "../../core/reasons.ts";
-import type { KeptCount } from "./kept-counts.ts";
+import type { PageState } from "../page-states.ts";
 import type { ScanCall } from "./scan.ts";
 import { type CountPeriod, formatWholeToken, type WholeToken } from "./tokens.ts";
 
 export interface ContinuedCount {
   /** Undefined if the count must begin, or begin again. */
-  readonly kept: KeptCount | undefined;
+  readonly kept: PageState | undefined;
   /** Keeps an unfinished count, and returns the token for the next call. */
-  readonly suspend: (count: KeptCount, period: CountPeriod) => string;
+  readonly suspend: (count: PageState, period: CountPeriod) => string;
 }
 
 /** Behind a load balancer, each server begins once. */

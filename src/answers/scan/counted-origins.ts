@@ -7,6 +7,7 @@
 
 import { hex } from "../../core/hex.ts";
 import { shares } from "../../core/memory-shares.ts";
+import { type PageState, PageStates } from "../page-states.ts";
 import { originBytes, OriginSet } from "./origin-set.ts";
 
 /** The pool is told of the memory for so many at once. */
@@ -21,36 +22,23 @@ const fullNotice =
 const tracedNotice =
   "calls of a forked or copied conversation may count twice, since its original is also traced: filter by step.source";
 
-interface Kept {
+interface Kept extends PageState {
   readonly origins: OriginSet;
   /** The key of the part before, which stays for a client that asks for this part again. */
   readonly previous: string | undefined;
 }
 
-/** The origins of the latest counts of one server, by a random key. The oldest give way. */
-export class KeptOrigins {
-  readonly bytesMax: number;
-  readonly #kept = new Map<string | undefined, Kept>();
-
+/** The origins of the latest counts of one server, by a random key. */
+export class KeptOrigins extends PageStates<Kept> {
   constructor(bytesMax: number = shares.countOriginsBytes) {
-    this.bytesMax = bytesMax;
+    super({ bytesMax, statesMax: keptCountsMax });
   }
 
   /** Drops the part before, whose answer the client has shown by its key. */
   resume(key: string): OriginSet | undefined {
-    const kept = this.#kept.get(key);
-    this.#kept.delete(kept?.previous);
+    const kept = this.get(key);
+    if (kept?.previous !== undefined) this.drop(kept.previous);
     return kept?.origins;
-  }
-
-  keep(key: string, kept: Kept): void {
-    this.#kept.set(key, kept);
-    let bytes = this.#kept.values().reduce((sum, { origins }) => sum + origins.size * originBytes, 0);
-    for (const [oldest, { origins }] of this.#kept) {
-      if (bytes <= this.bytesMax && this.#kept.size <= keptCountsMax) return;
-      this.#kept.delete(oldest);
-      bytes -= origins.size * originBytes;
-    }
   }
 }
 
@@ -110,7 +98,8 @@ export class CountedOrigins {
   suspend(): Uint8Array | undefined {
     if (this.#added === 0) return this.#key;
     const key = crypto.getRandomValues(new Uint8Array(keyBytes));
-    this.#store.keep(hex(key), { origins: this.#origins, previous: this.#key && hex(this.#key) });
+    const [origins, previous] = [this.#origins, this.#key && hex(this.#key)];
+    this.#store.keep(hex(key), { origins, previous, bytes: origins.size * originBytes });
     return key;
   }
 }

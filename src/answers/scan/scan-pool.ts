@@ -14,8 +14,8 @@ import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { threadTime } from "../../indexes/search/work-time.ts";
+import { PageStates } from "../page-states.ts";
 import { KeptOrigins } from "./counted-origins.ts";
-import { KeptCounts } from "./kept-counts.ts";
 
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
@@ -50,9 +50,14 @@ export interface ScanSlot extends Disposable {
 export const sliceMs = 1;
 export const silenceMs = 1000;
 
+const keptCountsMax = 100;
+/** Its groups may name what has been erased since. */
+const keptCountMsMax = 60_000;
+
 export class ScanPool {
   readonly origins = new KeptOrigins();
-  readonly counts: KeptCounts;
+  /** The unfinished counts that the server adds up itself. Their `bytesMax` also bounds each of them. */
+  readonly counts: PageStates;
   readonly #clock: ScanClock;
   readonly #turns: Turns;
   readonly #places: SharedPool;
@@ -61,7 +66,11 @@ export class ScanPool {
   readonly #waiting = new Map<(reason: unknown) => void, number>();
 
   constructor(clock: ScanClock, scansMax: number = limits.scansMax, bytesMax: number = shares.scansBytes) {
-    this.counts = new KeptCounts(clock, 0.75 * bytesMax);
+    this.counts = new PageStates({
+      bytesMax: 0.75 * bytesMax,
+      statesMax: keptCountsMax,
+      expiry: { clock, afterMs: keptCountMsMax },
+    });
     this.#clock = clock;
     this.#turns = new Turns(clock);
     this.#places = new SharedPool(scansMax);
@@ -71,7 +80,7 @@ export class ScanPool {
   /** Returns a slot that ends with `signal`. Throws UNAVAILABLE if the caller has no room. */
   open(holder: Holder | undefined, signal: AbortSignal): ScanSlot {
     signal.throwIfAborted();
-    this.counts.dropIdle();
+    this.counts.dropExpired();
     const [clock, turns, waiting, bytes] = [this.#clock, this.#turns, this.#waiting, this.#memory];
     const place = this.#places.open(holder);
     const memory = this.#memory.open(holder);
