@@ -1,5 +1,7 @@
 import { AddressRotation, readAddresses } from "../client/addresses.js";
 import { clientWithRotation } from "../client/ledger-client.js";
+import { clientNames } from "../client/option-names.js";
+export const adapterNames = { ...clientNames, client: true, prefix: true };
 const rotations = new Map();
 const rotationsMax = 32;
 export function connect(options) {

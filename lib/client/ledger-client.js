@@ -37,6 +37,7 @@ import { latest } from "./latest.js";
 import { listRecent } from "./list-recent.js";
 import { membershipCalls } from "./membership-calls.js";
 import { entryMessage } from "./new-entry.js";
+import { appendNames, clientNames, clientOptionTable, entryNames, searchNames } from "./option-names.js";
 import { priceCalls } from "./price-calls.js";
 import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
@@ -45,6 +46,7 @@ import { search } from "./search.js";
 import { scan } from "./scan.js";
 import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
+import { warnOfUnknownOptions, withOptionWarnings } from "./unknown-options.js";
 import { usageCalls } from "./usage.js";
 import { valueCalls } from "./value-calls.js";
 import { watchAll } from "./watch-all.js";
@@ -53,6 +55,7 @@ import { why } from "./why.js";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.js";
 import { accessCalls } from "./access-calls.js";
 export function createLedgerClient(options) {
+    warnOfUnknownOptions("createLedgerClient", options, clientNames);
     return clientWithRotation(options, new AddressRotation(readAddresses(options.url)));
 }
 export function clientWithRotation(options, rotation) {
@@ -145,6 +148,7 @@ export function clientWithRotation(options, rotation) {
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
         search: (first, second) => {
             const asked = typeof first === "string" ? { ...second, text: first } : (first ?? {});
+            warnOfUnknownOptions("search", asked, searchNames);
             return search(asked, (request) => call(asked.signal, (how) => ledger.search(request, how)));
         },
         scan: (selected = {}) => scan(ledger, selected, policy),
@@ -180,7 +184,7 @@ export function clientWithRotation(options, rotation) {
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
     };
-    return { ...calls, ...valueCalls(calls) };
+    return withOptionWarnings({ ...calls, ...valueCalls(calls) }, clientOptionTable);
 }
 async function* entriesOf(items) {
     for await (const item of items)
@@ -189,8 +193,11 @@ async function* entriesOf(items) {
     throw new Error("a watch does not end by itself");
 }
 function readAppend(given) {
-    if (typeof given[0] !== "string")
+    if (typeof given[0] !== "string") {
+        warnOfUnknownOptions("append(context, entry)", given[1], appendNames);
         return [given[0], given[1] ?? {}];
+    }
+    warnOfUnknownOptions("append", given[2], entryNames);
     const [key, value, { metadata = {}, idempotencyKey = "", ...options } = {}] = given;
     const { payload, metadata: type } = payloadOf(value);
     return [{ key, payload, metadata: { ...type, ...metadata }, idempotencyKey }, options];

@@ -1,6 +1,7 @@
 import { CheckpointFollower, memoryCheckpoints } from "./checkpoint-follower.js";
 import { entryMessage } from "./new-entry.js";
 import { ProvenErasures } from "./proven-erasures.js";
+import { warnOfUnknownOptions, withOptionWarnings, } from "./unknown-options.js";
 import { VerificationError } from "./verification-error.js";
 import { provenTree, receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
 import { causesText, parseCauses } from "../core/causes.js";
@@ -10,7 +11,20 @@ import { hashBytes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { emptyFrontier } from "../core/merkle/frontier.js";
 const checkpointEveryDefault = 1000;
+const verifiedNames = {
+    keys: true,
+    hasher: true,
+    checkpoints: true,
+    checkpointEvery: true,
+};
+const optionTable = {
+    append: [null, null, { signal: true, causes: true }],
+    read: [null, { signal: true, after: true }],
+    // It passes its options on to the client's watch.
+    watch: "checks itself",
+};
 export function createVerifiedClient(client, options) {
+    warnOfUnknownOptions("createVerifiedClient", options, verifiedNames);
     const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
     const store = options.checkpoints ?? memoryCheckpoints();
     const checksOf = (contextId, after, signal) => {
@@ -20,7 +34,7 @@ export function createVerifiedClient(client, options) {
         const confirm = () => follower.confirm({ size: history.frontier.size, root: history.root }, signal);
         return { history, erasures, confirm };
     };
-    return {
+    const calls = {
         async append(contextId, entry, { signal, causes } = {}) {
             const how = { proof: true, salt: true, ...defined({ signal }) };
             const sent = entryMessage(entry, causes);
@@ -60,6 +74,7 @@ export function createVerifiedClient(client, options) {
             return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
         },
     };
+    return withOptionWarnings(calls, optionTable, "the verified client's ");
 }
 function watchVerifier({ history, erasures, confirm }, checkpointEvery) {
     let hasFrontier = false;

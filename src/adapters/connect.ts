@@ -1,11 +1,15 @@
 import { AddressRotation, readAddresses } from "../client/addresses.ts";
 import { clientWithRotation, type LedgerClient, type LedgerClientOptions } from "../client/ledger-client.ts";
+import { clientNames } from "../client/option-names.ts";
+import type { OptionNames } from "../client/unknown-options.ts";
 
 /** Where an adapter stores: the options of a client, or a client that the program has already. */
 export type AdapterOptions = (LedgerClientOptions | { readonly client: LedgerClient }) & {
   /** What the ids of the adapter's contexts begin with. */
   readonly prefix?: string;
 };
+
+export const adapterNames: OptionNames<AdapterOptions> = { ...clientNames, client: true, prefix: true };
 
 /** By list of addresses. A service makes an adapter for each request, and a new one must not go back to a node that was left. */
 const rotations = new Map<string, AddressRotation>();

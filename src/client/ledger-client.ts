@@ -65,6 +65,7 @@ import { latest, type LatestOptions, type LatestPage } from "./latest.ts";
 import { listRecent, type ListRecentOptions, type RecentContexts } from "./list-recent.ts";
 import { membershipCalls, type MembershipCalls } from "./membership-calls.ts";
 import { entryMessage, type NewEntry } from "./new-entry.ts";
+import { appendNames, clientNames, clientOptionTable, entryNames, searchNames } from "./option-names.ts";
 import { priceCalls, type PriceCalls } from "./price-calls.ts";
 import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
@@ -74,6 +75,7 @@ import { scan, type ScannedEntry, type ScanOptions } from "./scan.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
+import { warnOfUnknownOptions, withOptionWarnings } from "./unknown-options.ts";
 import { usageCalls, type UsageCalls } from "./usage.ts";
 import { type Receipt, valueCalls, type ValueCalls } from "./value-calls.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
@@ -246,6 +248,7 @@ export interface LedgerClient
 
 /** Returns a client; connections are made as needed, there is nothing to close. */
 export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
+  warnOfUnknownOptions("createLedgerClient", options, clientNames);
   return clientWithRotation(options, new AddressRotation(readAddresses(options.url)));
 }
 
@@ -358,6 +361,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
     search: (first?: string | SearchOptions, second?: SearchOptions) => {
       const asked = typeof first === "string" ? { ...second, text: first } : (first ?? {});
+      warnOfUnknownOptions("search", asked, searchNames);
       return search(asked, (request) => call(asked.signal, (how) => ledger.search(request, how)));
     },
     scan: (selected = {}) => scan(ledger, selected, policy),
@@ -399,7 +403,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
   };
-  return { ...calls, ...valueCalls(calls) };
+  return withOptionWarnings<LedgerClient>({ ...calls, ...valueCalls(calls) }, clientOptionTable);
 }
 
 async function* entriesOf(items: AsyncIterable<WatchItem>): AsyncGenerator<LedgerEntry, never> {
@@ -413,7 +417,11 @@ type AppendArguments =
 
 /** Returns the entry of either form of append, and how to append it. */
 function readAppend(given: AppendArguments): [NewEntry, AppendOptions] {
-  if (typeof given[0] !== "string") return [given[0], (given[1] as AppendOptions | undefined) ?? {}];
+  if (typeof given[0] !== "string") {
+    warnOfUnknownOptions("append(context, entry)", given[1], appendNames);
+    return [given[0], (given[1] as AppendOptions | undefined) ?? {}];
+  }
+  warnOfUnknownOptions("append", given[2], entryNames);
   const [key, value, { metadata = {}, idempotencyKey = "", ...options } = {}] = given as Extract<
     AppendArguments,
     readonly [string, ...unknown[]]

@@ -14,6 +14,7 @@ import type { LedgerClient } from "./ledger-client.ts";
 import * as makeChain from "./make-chain.ts";
 import type { MadeEvidence } from "./make-evidence.ts";
 import * as single from "./prove-entry.ts";
+import { type OptionNames, warnOfUnknownOptions } from "./unknown-options.ts";
 import type { ProveOptions } from "./when-cosigned.ts";
 
 type WithOptionalHasher<Options> = Omit<Options, "hasher"> & { readonly hasher?: Hasher | undefined };
@@ -22,6 +23,24 @@ type WithAnyPayload<Options> = Omit<Options, "payload"> & {
   /** The claimed payload of the entry. A JSON value is compared as `append` writes it. */
   readonly payload?: Payload | undefined;
 };
+
+const proveNames: OptionNames<ProveOptions> = {
+  hasher: true,
+  unwitnessed: true,
+  cosignContext: true,
+  onWait: true,
+  signal: true,
+};
+const proveChainNames: OptionNames<makeChain.ProveChainOptions> = { ...proveNames, depth: true, limit: true };
+const verifyNames: OptionNames<evidence.VerifyEvidenceOptions> = {
+  keys: true,
+  policy: true,
+  acceptGeneration: true,
+  requireCosignedContext: true,
+  payload: true,
+  hasher: true,
+};
+const verifyChainNames: OptionNames<chain.VerifyChainOptions> = { ...verifyNames, acceptIncomplete: true };
 
 let sharedHasher: Promise<Hasher> | undefined;
 
@@ -34,6 +53,7 @@ export async function proveEntry(
   entry: EntryReference,
   options: WithOptionalHasher<ProveOptions> = {},
 ): Promise<MadeEvidence> {
+  warnOfUnknownOptions("proveEntry", options, proveNames);
   return await single.proveEntry(client, entry, { ...options, hasher: await hasherOf(options) });
 }
 
@@ -43,6 +63,7 @@ export async function proveChain(
   entry: EntryReference,
   options: WithOptionalHasher<makeChain.ProveChainOptions> = {},
 ): Promise<makeChain.MadeChain> {
+  warnOfUnknownOptions("proveChain", options, proveChainNames);
   return await makeChain.proveChain(client, entry, { ...options, hasher: await hasherOf(options) });
 }
 
@@ -51,6 +72,7 @@ export async function verifyEvidence(
   text: string,
   { payload, ...options }: WithAnyPayload<WithOptionalHasher<evidence.VerifyEvidenceOptions>> = {},
 ): Promise<evidence.ProvenEvidence> {
+  warnOfUnknownOptions("verifyEvidence", options, verifyNames);
   return await evidence.verifyEvidence(text, {
     ...options,
     ...inBytes(payload),
@@ -63,6 +85,7 @@ export async function verifyChain(
   text: string,
   { payload, ...options }: WithAnyPayload<WithOptionalHasher<chain.VerifyChainOptions>> = {},
 ): Promise<chain.ProvenChain> {
+  warnOfUnknownOptions("verifyChain", options, verifyChainNames);
   return await chain.verifyChain(text, { ...options, ...inBytes(payload), hasher: await hasherOf(options) });
 }
 

@@ -12,25 +12,60 @@ type NameOf<Options> = Options extends unknown ? keyof Options : never;
 /** Every name of `Options`. The compiler refuses a literal that lacks one, or has another. */
 export type OptionNames<Options> = { readonly [Name in NameOf<Options>]: true };
 
+/** False marks a name that the call refuses with an error of its own. */
+type Names = Readonly<Record<string, boolean>>;
+
+/** Null for an argument that is no options object. One that takes a `signal` is. */
+type ArgumentNames<Arguments> = {
+  readonly [At in keyof Arguments]-?:
+    | OptionNames<NonNullable<Arguments[At]>>
+    | ("signal" extends NameOf<NonNullable<Arguments[At]>> ? never : null);
+};
+
+/** The names for each argument of each method. The compiler refuses a table that lacks a method. */
+export type OptionTable<Calls> = {
+  readonly [Name in keyof Calls]: Calls[Name] extends (...given: infer Arguments) => unknown
+    ? ArgumentNames<Arguments> | "checks itself"
+    : OptionTable<Calls[Name]>;
+};
+
 /** Names can come from data, such as the query of a request. */
-const warningsMax = 100;
+const warningsMax = 200;
 const warned = new Set<string>();
 
 /** Warns once for each call and name. It reads no value, and accepts anything as `options`. */
-export function warnOfUnknownOptions(
-  call: string,
-  options: unknown,
-  names: Readonly<Record<string, true>>,
-): void {
+export function warnOfUnknownOptions(call: string, options: unknown, names: Names): void {
   if (typeof options !== "object" || options === null || Symbol.iterator in options) return;
-  for (const name of Object.keys(options)) if (names[name] !== true) warnOnce(call, name, names);
+  for (const name of Object.keys(options)) if (typeof names[name] !== "boolean") warnOnce(call, name, names);
 }
 
-function warnOnce(call: string, name: string, names: object): void {
+/** Returns methods that warn, and then call those of `calls`. What `calls` pass to each other is not checked again. */
+export function withOptionWarnings<Calls extends object>(
+  calls: Calls,
+  table: NoInfer<OptionTable<Calls>>,
+  path = "",
+): Calls {
+  const members = Object.entries(calls).map(([name, member]: [string, unknown]) => {
+    const row: unknown = table[name as keyof Calls];
+    if (typeof member !== "function")
+      return [name, withOptionWarnings(member as object, row as object, `${path}${name}.`)];
+    if (!Array.isArray(row)) return [name, member];
+    const call = path + name;
+    const checked = (...given: unknown[]): unknown => {
+      for (const [at, names] of (row as (Names | null)[]).entries())
+        if (names !== null) warnOfUnknownOptions(call, given[at], names);
+      return (member as (...given: unknown[]) => unknown)(...given);
+    };
+    return [name, checked];
+  });
+  return Object.fromEntries(members) as Calls;
+}
+
+function warnOnce(call: string, name: string, names: Names): void {
   const problem = `${call} has no option ${quote(name)}, so it is ignored`;
   if (warned.size === warningsMax || warned.has(problem)) return;
   warned.add(problem);
-  const known = Object.keys(names);
+  const known = Object.keys(names).filter((other) => names[other]);
   const likely = likelyOption(name, known);
   const advice = likely === undefined ? `it takes ${known.join(", ")}` : `did you mean ${likely}?`;
   const last = warned.size === warningsMax ? " (further unknown options are not reported)" : "";

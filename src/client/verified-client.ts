@@ -14,6 +14,12 @@ import type { LedgerEntry } from "./entry.ts";
 import type { AppendOptions, CallOptions, LedgerClient } from "./ledger-client.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { ProvenErasures } from "./proven-erasures.ts";
+import {
+  type OptionNames,
+  type OptionTable,
+  warnOfUnknownOptions,
+  withOptionWarnings,
+} from "./unknown-options.ts";
 import { VerificationError } from "./verification-error.ts";
 import { provenTree, receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
 import type { WatchItem, WatchOptions, WatchVerifier } from "./watch.ts";
@@ -77,8 +83,23 @@ interface Checks {
 
 const checkpointEveryDefault = 1000;
 
+const verifiedNames: OptionNames<VerifiedClientOptions> = {
+  keys: true,
+  hasher: true,
+  checkpoints: true,
+  checkpointEvery: true,
+};
+
+const optionTable: OptionTable<VerifiedClient> = {
+  append: [null, null, { signal: true, causes: true }],
+  read: [null, { signal: true, after: true }],
+  // It passes its options on to the client's watch.
+  watch: "checks itself",
+};
+
 /** Returns a client that verifies what `client` brings. */
 export function createVerifiedClient(client: LedgerClient, options: VerifiedClientOptions): VerifiedClient {
+  warnOfUnknownOptions("createVerifiedClient", options, verifiedNames);
   const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
   const store = options.checkpoints ?? memoryCheckpoints();
   const checksOf = (contextId: string, after: Frontier, signal: AbortSignal | undefined): Checks => {
@@ -89,7 +110,7 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
     return { history, erasures, confirm };
   };
 
-  return {
+  const calls: VerifiedClient = {
     async append(contextId, entry, { signal, causes } = {}) {
       const how = { proof: true, salt: true, ...defined({ signal }) };
       const sent = entryMessage(entry, causes);
@@ -127,6 +148,7 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
       return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
     },
   };
+  return withOptionWarnings(calls, optionTable, "the verified client's ");
 }
 
 /** Verifies the events of one watch over all of its connections. */

@@ -65,7 +65,7 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   adapters: [
     "core/{errors,hex,json-scan,limits,same-bytes,unless-thrown,utf8}.ts",
     "system/tasks/serial.ts",
-    "client/{addresses,entry,index,ledger-client,pause}.ts",
+    "client/{addresses,entry,index,ledger-client,option-names,pause,unknown-options}.ts",
   ],
   // The engines know the ports that they implement, and none of their callers.
   "record/store": [

@@ -1,4 +1,5 @@
-import { connect } from "../connect.js";
+import { warnOfUnknownOptions } from "../../client/unknown-options.js";
+import { adapterNames, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { requiredNameOf } from "../names.js";
@@ -9,6 +10,15 @@ import { produce } from "./produce.js";
 import { replay } from "./replay.js";
 import { chunksKey, StreamLog } from "./stream-log.js";
 import { followMessage, readAll, startEventOf } from "./whole-message.js";
+const contextNames = {
+    ...adapterNames,
+    waitUntil: true,
+    silenceMs: true,
+    onError: true,
+    userId: true,
+};
+const recordNames = { messages: true, userId: true };
+const resumeNames = { lastMessageId: true, lastPartCount: true };
 const headers = {
     "content-type": "text/event-stream",
     "cache-control": "no-cache",
@@ -22,6 +32,7 @@ export function createResumableStreamContext(options) {
     checkWhole("silenceMs", silenceMs, 100, 3_600_000);
     if ("keyPrefix" in options)
         throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
+    warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
     const userOf = userResolver(options.userId);
     const contextOf = async (id) => prefix + (await requiredNameOf("id", id));
     const open = async (id, skipCharacters = 0) => {
@@ -59,7 +70,9 @@ export function createResumableStreamContext(options) {
     };
     return {
         contextOf,
-        record(id, generation, { messages, userId } = {}) {
+        record(id, generation, given = {}) {
+            warnOfUnknownOptions("record", given, recordNames);
+            const { messages, userId } = given;
             const user = givenUser(userId) ?? userOf(id);
             const request = messages === undefined ? undefined : requestOf(messages);
             return ({ stream }) => {
@@ -68,7 +81,10 @@ export function createResumableStreamContext(options) {
                 return stored;
             };
         },
-        resumeResponse: async (id, page = {}) => await respond(await openSettled(id), page),
+        async resumeResponse(id, page = {}) {
+            warnOfUnknownOptions("resumeResponse", page, resumeNames);
+            return await respond(await openSettled(id), page);
+        },
         stopStream: (id) => inOrder(id, stop),
         continueStream: (id, makeRest) => inOrder(id, async (log) => {
             const stream = await log.current();

@@ -1,11 +1,18 @@
+import { warnOfUnknownOptions } from "../../client/unknown-options.js";
 import { concurrently } from "../concurrently.js";
-import { connect } from "../connect.js";
+import { adapterNames, connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { userMetadata, userResolver } from "../user.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";
 import { appendLines, isLine, readLine } from "./transcript.js";
+const optionNames = {
+    ...adapterNames,
+    foldSessionSummary: true,
+    onErased: true,
+    userId: true,
+};
 export class LedgerSessionStore {
     listSessionSummaries;
     #ledger;
@@ -15,6 +22,7 @@ export class LedgerSessionStore {
     #userOf;
     #writes = new KeyedSerialQueue();
     constructor(options) {
+        warnOfUnknownOptions("LedgerSessionStore", options, optionNames);
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";
         this.#userOf = userResolver(options.userId);

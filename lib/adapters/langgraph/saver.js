@@ -1,5 +1,6 @@
 import { BaseCheckpointSaver, getCheckpointId, maxChannelVersion, TASKS, } from "@langchain/langgraph-checkpoint";
-import { connect } from "../connect.js";
+import { warnOfUnknownOptions } from "../../client/unknown-options.js";
+import { adapterNames, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredNameOf } from "../names.js";
 import { userResolver } from "../user.js";
@@ -19,6 +20,13 @@ import { userOfCheckpoint } from "./user.js";
 import { nextVersion } from "./versions.js";
 import { CheckpointWriter, readStored } from "./writer.js";
 import { readWrites, serializeWrites } from "./writes.js";
+const optionNames = {
+    ...adapterNames,
+    serde: true,
+    shareLists: true,
+    userId: true,
+};
+const pruneNames = { strategy: true };
 export class LedgerSaver extends BaseCheckpointSaver {
     #ledger;
     #prefix;
@@ -31,6 +39,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     #writer;
     #userOf;
     constructor(options) {
+        warnOfUnknownOptions("LedgerSaver", options, optionNames);
         const ledger = connect(options);
         super(options.serde);
         this.#ledger = ledger;
@@ -127,6 +136,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     async prune(threadIds, options = {}) {
         if (typeof options !== "object")
             throw new TypeError(`options is of type ${typeof options}: give an object such as { strategy: "delete" }`);
+        warnOfUnknownOptions("LedgerSaver.prune", options, pruneNames);
         const { strategy = "keep_latest" } = options;
         if (!Array.isArray(threadIds))
             throw new TypeError(`threadIds is of type ${typeof threadIds}: give an array of thread ids`);

@@ -1,5 +1,6 @@
+import { warnOfUnknownOptions } from "../../client/unknown-options.js";
 import { SerialQueue } from "../../system/tasks/serial.js";
-import { connect } from "../connect.js";
+import { adapterNames, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredId } from "../names.js";
 import { givenUser, userOfRunContext } from "../user.js";
@@ -7,6 +8,7 @@ import { History } from "./history.js";
 import { encodeItems } from "./layout.js";
 import { planMutations, planTransaction } from "./rewrites.js";
 import { addItems, changeAtEnd, changeHistory } from "./writer.js";
+const optionNames = { ...adapterNames, sessionId: true, userId: true };
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
 export class LedgerSession {
     acceptsRunContext = true;
@@ -16,6 +18,7 @@ export class LedgerSession {
     #user;
     #calls = new SerialQueue();
     constructor(options) {
+        warnOfUnknownOptions("LedgerSession", options, optionNames);
         this.#ledger = connect(options);
         const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
         this.#prefix = prefix;

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { type AdapterOptions, connect } from "../connect.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
+import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { requiredNameOf } from "../names.ts";
@@ -76,6 +77,16 @@ export interface ResumableStreamContext {
   hasExistingStream(id: string): Promise<true | "DONE" | null>;
 }
 
+const contextNames: OptionNames<ResumableStreamOptions> = {
+  ...adapterNames,
+  waitUntil: true,
+  silenceMs: true,
+  onError: true,
+  userId: true,
+};
+const recordNames: OptionNames<RecordOptions> = { messages: true, userId: true };
+const resumeNames: OptionNames<ResumeOptions> = { lastMessageId: true, lastPartCount: true };
+
 const headers = {
   "content-type": "text/event-stream",
   "cache-control": "no-cache",
@@ -90,6 +101,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   checkWhole("silenceMs", silenceMs, 100, 3_600_000);
   if ("keyPrefix" in options)
     throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
+  warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
   const userOf = userResolver(options.userId);
   const contextOf = async (id: string): Promise<string> => prefix + (await requiredNameOf("id", id));
   const open = async (id: string, skipCharacters = 0): Promise<StreamLog> => {
@@ -136,7 +148,9 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   };
   return {
     contextOf,
-    record(id, generation, { messages, userId } = {}) {
+    record(id, generation, given = {}) {
+      warnOfUnknownOptions("record", given, recordNames);
+      const { messages, userId } = given;
       const user = givenUser(userId) ?? userOf(id);
       const request = messages === undefined ? undefined : requestOf(messages);
       return ({ stream }) => {
@@ -145,7 +159,10 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
         return stored;
       };
     },
-    resumeResponse: async (id, page = {}) => await respond(await openSettled(id), page),
+    async resumeResponse(id, page = {}) {
+      warnOfUnknownOptions("resumeResponse", page, resumeNames);
+      return await respond(await openSettled(id), page);
+    },
     stopStream: (id) => inOrder(id, stop),
     continueStream: (id, makeRest) =>
       inOrder(id, async (log) => {

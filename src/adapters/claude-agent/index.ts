@@ -5,8 +5,9 @@
  */
 
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
 import { concurrently } from "../concurrently.ts";
-import { type AdapterOptions, connect } from "../connect.ts";
+import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
@@ -24,6 +25,13 @@ export type LedgerSessionStoreOptions = AdapterOptions & {
   readonly userId?: UserOption<SessionKey>;
 };
 
+const optionNames: OptionNames<LedgerSessionStoreOptions> = {
+  ...adapterNames,
+  foldSessionSummary: true,
+  onErased: true,
+  userId: true,
+};
+
 export class LedgerSessionStore {
   /** Defined if the options have `foldSessionSummary`. */
   readonly listSessionSummaries?: (projectKey: string) => Promise<SessionSummary[]>;
@@ -35,6 +43,7 @@ export class LedgerSessionStore {
   readonly #writes = new KeyedSerialQueue();
 
   constructor(options: LedgerSessionStoreOptions) {
+    warnOfUnknownOptions("LedgerSessionStore", options, optionNames);
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "claude/";
     this.#userOf = userResolver(options.userId);

@@ -21,7 +21,8 @@ import {
   TASKS,
 } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
-import { type AdapterOptions, connect } from "../connect.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
+import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredNameOf } from "../names.ts";
 import { type UserOption, userResolver } from "../user.ts";
@@ -61,6 +62,14 @@ export interface PruneOptions {
   readonly strategy?: "keep_latest" | "delete";
 }
 
+const optionNames: OptionNames<LedgerSaverOptions> = {
+  ...adapterNames,
+  serde: true,
+  shareLists: true,
+  userId: true,
+};
+const pruneNames: OptionNames<PruneOptions> = { strategy: true };
+
 export class LedgerSaver extends BaseCheckpointSaver {
   readonly #ledger: LedgerClient;
   readonly #prefix: string;
@@ -75,6 +84,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
   readonly #userOf: (config: RunConfig) => string | undefined;
 
   constructor(options: LedgerSaverOptions) {
+    warnOfUnknownOptions("LedgerSaver", options, optionNames);
     const ledger = connect(options);
     super(options.serde);
     this.#ledger = ledger;
@@ -195,6 +205,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
       throw new TypeError(
         `options is of type ${typeof options}: give an object such as { strategy: "delete" }`,
       );
+    warnOfUnknownOptions("LedgerSaver.prune", options, pruneNames);
     const { strategy = "keep_latest" } = options;
     if (!Array.isArray(threadIds))
       throw new TypeError(`threadIds is of type ${typeof threadIds}: give an array of thread ids`);

@@ -1,6 +1,7 @@
 import type { LedgerClient } from "../../client/index.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
-import { type AdapterOptions, connect } from "../connect.ts";
+import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredId } from "../names.ts";
 import { givenUser, type UserId, userOfRunContext } from "../user.ts";
@@ -17,6 +18,8 @@ export type LedgerSessionOptions = AdapterOptions & {
   readonly userId?: UserId;
 };
 
+const optionNames: OptionNames<LedgerSessionOptions> = { ...adapterNames, sessionId: true, userId: true };
+
 /** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
 export class LedgerSession<Item = any> {
@@ -29,6 +32,7 @@ export class LedgerSession<Item = any> {
   readonly #calls = new SerialQueue();
 
   constructor(options: LedgerSessionOptions) {
+    warnOfUnknownOptions("LedgerSession", options, optionNames);
     this.#ledger = connect(options);
     const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
     this.#prefix = prefix;

@@ -1,7 +1,8 @@
 import { BaseStore, validateNamespace, } from "@langchain/langgraph-checkpoint";
 import { readFailure } from "../../../client/index.js";
+import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
 import { quote } from "../../../core/errors.js";
-import { connect } from "../../connect.js";
+import { adapterNames, connect } from "../../connect.js";
 import { requireConfirmed } from "../../erase.js";
 import { checkCount, checkMinutes, checkOperation, checkPaths } from "./check-operation.js";
 import { concurrently } from "../../concurrently.js";
@@ -13,6 +14,21 @@ import { listNamespaces } from "./namespaces.js";
 import { rankingByWords, searchItems } from "./search.js";
 import { sweep } from "./sweep.js";
 import { hasDirection, Version } from "./version.js";
+const optionNames = {
+    ...adapterNames,
+    index: true,
+    vectorModel: true,
+    erase: true,
+    indexWaitMs: true,
+    ttl: true,
+    filterRules: true,
+};
+const ttlNames = {
+    defaultTtl: true,
+    refreshOnRead: true,
+    sweepIntervalMinutes: true,
+};
+const putNames = { ttl: true };
 const delayMsMax = 2 ** 31 - 1;
 export class LedgerStore extends BaseStore {
     #ledger;
@@ -28,6 +44,7 @@ export class LedgerStore extends BaseStore {
     #runningSweep;
     constructor(options) {
         super();
+        warnOfUnknownOptions("LedgerStore", options, optionNames);
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "langgraph-store/";
         if (!this.#prefix.endsWith("/"))
@@ -35,6 +52,7 @@ export class LedgerStore extends BaseStore {
         this.#ttl = options.ttl ?? {};
         if (typeof this.#ttl !== "object")
             throw new TypeError(`ttl is of type ${typeof this.#ttl}: give an object, such as { defaultTtl: 60 }`);
+        warnOfUnknownOptions("the ttl of LedgerStore", this.#ttl, ttlNames);
         checkMinutes("ttl.defaultTtl", this.#ttl.defaultTtl);
         checkMinutes("ttl.sweepIntervalMinutes", this.#ttl.sweepIntervalMinutes, 0);
         this.#filterRules = options.filterRules ?? "postgres";
@@ -72,6 +90,7 @@ export class LedgerStore extends BaseStore {
         return this.#erases ? await sweep(this.#ledger, this.#prefix) : 0;
     }
     async put(namespace, key, value, index, options) {
+        warnOfUnknownOptions("LedgerStore.put", options, putNames);
         validateNamespace(namespace);
         const put = {
             namespace,

@@ -14,8 +14,9 @@ import {
   validateNamespace,
 } from "@langchain/langgraph-checkpoint";
 import { type LedgerClient, readFailure } from "../../../client/index.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
 import { quote } from "../../../core/errors.ts";
-import { type AdapterOptions, connect } from "../../connect.ts";
+import { adapterNames, type AdapterOptions, connect } from "../../connect.ts";
 import { requireConfirmed } from "../../erase.ts";
 import { checkCount, checkMinutes, checkOperation, checkPaths } from "./check-operation.ts";
 import { concurrently } from "../../concurrently.ts";
@@ -56,6 +57,22 @@ interface TtlOptions {
 /** `ttl` is in minutes. */
 type Put = PutOperation & { readonly options?: { readonly ttl?: number } };
 
+const optionNames: OptionNames<LedgerStoreOptions> = {
+  ...adapterNames,
+  index: true,
+  vectorModel: true,
+  erase: true,
+  indexWaitMs: true,
+  ttl: true,
+  filterRules: true,
+};
+const ttlNames: OptionNames<TtlOptions> = {
+  defaultTtl: true,
+  refreshOnRead: true,
+  sweepIntervalMinutes: true,
+};
+const putNames: OptionNames<Put["options"]> = { ttl: true };
+
 /** Timers fire at once for a longer delay. */
 const delayMsMax = 2 ** 31 - 1;
 
@@ -81,6 +98,7 @@ export class LedgerStore extends BaseStore {
 
   constructor(options: LedgerStoreOptions) {
     super();
+    warnOfUnknownOptions("LedgerStore", options, optionNames);
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "langgraph-store/";
     if (!this.#prefix.endsWith("/"))
@@ -90,6 +108,7 @@ export class LedgerStore extends BaseStore {
     this.#ttl = options.ttl ?? {};
     if (typeof this.#ttl !== "object")
       throw new TypeError(`ttl is of type ${typeof this.#ttl}: give an object, such as { defaultTtl: 60 }`);
+    warnOfUnknownOptions("the ttl of LedgerStore", this.#ttl, ttlNames);
     checkMinutes("ttl.defaultTtl", this.#ttl.defaultTtl);
     checkMinutes("ttl.sweepIntervalMinutes", this.#ttl.sweepIntervalMinutes, 0);
     this.#filterRules = options.filterRules ?? "postgres";
@@ -142,6 +161,7 @@ export class LedgerStore extends BaseStore {
     index?: Put["index"],
     options?: Put["options"],
   ): Promise<void> {
+    warnOfUnknownOptions("LedgerStore.put", options, putNames);
     validateNamespace(namespace);
     const put: Put = {
       namespace,

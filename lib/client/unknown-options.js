@@ -1,0 +1,41 @@
+import { quote } from "../core/errors.js";
+import { likelyOption } from "./likely-option.js";
+const warningsMax = 200;
+const warned = new Set();
+export function warnOfUnknownOptions(call, options, names) {
+    if (typeof options !== "object" || options === null || Symbol.iterator in options)
+        return;
+    for (const name of Object.keys(options))
+        if (typeof names[name] !== "boolean")
+            warnOnce(call, name, names);
+}
+export function withOptionWarnings(calls, table, path = "") {
+    const members = Object.entries(calls).map(([name, member]) => {
+        const row = table[name];
+        if (typeof member !== "function")
+            return [name, withOptionWarnings(member, row, `${path}${name}.`)];
+        if (!Array.isArray(row))
+            return [name, member];
+        const call = path + name;
+        const checked = (...given) => {
+            for (const [at, names] of row.entries())
+                if (names !== null)
+                    warnOfUnknownOptions(call, given[at], names);
+            return member(...given);
+        };
+        return [name, checked];
+    });
+    return Object.fromEntries(members);
+}
+function warnOnce(call, name, names) {
+    const problem = `${call} has no option ${quote(name)}, so it is ignored`;
+    if (warned.size === warningsMax || warned.has(problem))
+        return;
+    warned.add(problem);
+    const known = Object.keys(names).filter((other) => names[other]);
+    const likely = likelyOption(name, known);
+    const advice = likely === undefined ? `it takes ${known.join(", ")}` : `did you mean ${likely}?`;
+    const last = warned.size === warningsMax ? " (further unknown options are not reported)" : "";
+    // oxlint-disable-next-line no-console -- released programs pass such options, and must not begin to throw
+    console.warn(`converge-ledger: ${problem}; ${advice}${last}`);
+}

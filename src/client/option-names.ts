@@ -1,0 +1,233 @@
+/**
+ * The options of every call of the client, for the warning of unknown ones. The compiler compares them with the types.
+ *
+ * @module
+ */
+
+import type {
+  AppendOptions,
+  CallOptions,
+  EntryOptions,
+  GetOptions,
+  LedgerClient,
+  LedgerClientOptions,
+} from "./ledger-client.ts";
+import type { ConsumeOptions } from "./consume.ts";
+import type { SearchOptions } from "./search.ts";
+import type { SelectionOptions } from "./selection.ts";
+import type { OptionNames, OptionTable } from "./unknown-options.ts";
+import type { WatchOptions } from "./watch.ts";
+
+export const clientNames: OptionNames<LedgerClientOptions> = {
+  url: true,
+  token: true,
+  fetch: true,
+  interceptors: true,
+  retryMs: true,
+  attemptsMax: true,
+  waitForRateLimits: true,
+  backoff: true,
+  timeoutMs: true,
+  readYourWrites: true,
+  onRetry: true,
+};
+
+const call: OptionNames<CallOptions> = { signal: true };
+
+export const appendNames: OptionNames<AppendOptions> & { readonly cause: false } = {
+  ...call,
+  causes: true,
+  proof: true,
+  salt: true,
+  minCopies: true,
+  cause: false,
+};
+
+export const entryNames: OptionNames<EntryOptions> = { ...appendNames, metadata: true, idempotencyKey: true };
+
+const get: OptionNames<GetOptions> = {
+  ...call,
+  after: true,
+  before: true,
+  newestFirst: true,
+  limit: true,
+  key: true,
+  read: true,
+  minSequence: true,
+  onReset: true,
+};
+
+const watch: OptionNames<WatchOptions> = {
+  ...call,
+  key: true,
+  after: true,
+  resumeToken: true,
+  heartbeatMs: true,
+  verifier: true,
+};
+
+const consume: OptionNames<ConsumeOptions> & { readonly after: false } = {
+  ...call,
+  prefix: true,
+  key: true,
+  untilCaughtUp: true,
+  saveAfterMs: true,
+  saveAfterEntries: true,
+  onNotice: true,
+  onErased: true,
+  after: false,
+};
+
+const selection: OptionNames<SelectionOptions & CallOptions> = {
+  ...call,
+  context: true,
+  prefix: true,
+  text: true,
+  key: true,
+  by: true,
+  where: true,
+  since: true,
+  until: true,
+  during: true,
+  timeZone: true,
+  timeField: true,
+};
+
+export const searchNames: OptionNames<SearchOptions> = {
+  ...selection,
+  conversation: true,
+  user: true,
+  prefixes: true,
+  groupBy: true,
+  limit: true,
+  around: true,
+  newest: true,
+  current: true,
+  near: true,
+  vector: true,
+  vectorModel: true,
+  meaning: true,
+  pageToken: true,
+};
+
+export const clientOptionTable: OptionTable<LedgerClient> = {
+  // These have two forms.
+  append: "checks itself",
+  search: "checks itself",
+  // These take their names from the table of filters.
+  conversations: "checks itself",
+  countConversations: "checks itself",
+  usage: "checks itself",
+  // These refuse unknown options.
+  eraseConversation: "checks itself",
+  eraseUser: "checks itself",
+  erasureEvents: "checks itself",
+  exportUser: "checks itself",
+
+  appendBatch: [null, null, appendNames],
+  put: [null, null, null, entryNames],
+  putBatch: [null, null, appendNames],
+  get: [null, get],
+  last: [null, get],
+  read: [null, null, call],
+  watch: [null, watch],
+  entries: [null, watch],
+  watchAll: [
+    { ...call, prefix: true, key: true, after: true, heartbeatMs: true, onErased: true, onProgress: true },
+  ],
+  consume: [null, consume, null],
+  list: [{ ...call, prefix: true, startAfter: true, limit: true, withErased: true, onUnanswered: true }],
+  listRecent: [{ ...call, prefix: true, limit: true, pageToken: true }],
+  scan: [{ ...selection, keepParts: true, onGap: true }],
+  count: [
+    { ...selection, groupBy: true, sum: true, median: true, p95: true, top: true, sort: true, onGap: true },
+  ],
+  latest: [
+    {
+      ...selection,
+      among: true,
+      newestFirst: true,
+      payloads: true,
+      limit: true,
+      offset: true,
+      pageToken: true,
+      onGap: true,
+    },
+  ],
+  why: [null, { ...call, effects: true, inferred: true, depth: true, limit: true }],
+  describe: [null, call],
+  snapshot: [null, call],
+  snapshotStream: [null, call],
+  load: [null, null, { ...call, failIfExists: true, expectedRoot: true, allowUnverified: true }],
+  conversation: [null, call],
+  halves: [null, call],
+  senders: [{ ...call, prefix: true, since: true }],
+  sealExtract: [null, call],
+  addFeedback: [
+    null,
+    {
+      ...call,
+      message: true,
+      responseId: true,
+      thumb: true,
+      name: true,
+      score: true,
+      label: true,
+      note: true,
+      idempotencyKey: true,
+    },
+  ],
+  feedback: [null, call],
+  erase: [null, null, { ...call, reason: true, attachmentsOf: true }],
+  eraseValue: [null, null, { ...call, reason: true }],
+  compact: [call],
+  integrity: {
+    checkpoint: [null, call],
+    treeHead: [null, { treeSize: true, profile: true }, call],
+    proveInclusion: [null, { sequence: true, treeSize: true, profile: true, checkpoint: true }, call],
+    proveConsistency: [null, { firstSize: true, secondSize: true, knownCheckpoint: true }, call],
+    proveContext: [null, call],
+    proveCosigned: [null, { sequence: true, unwitnessed: true, cosignContext: true }, call],
+    verifyContext: [null, call],
+    verifierKeys: [null, call],
+  },
+  membership: {
+    members: [call],
+    watch: [{ ...call, heartbeatMs: true }],
+    join: [null, call],
+    leave: [call],
+    forget: [null, call],
+    listGossipKeys: [call],
+    addGossipKey: [null, call],
+    useGossipKey: [null, call],
+    removeGossipKey: [null, call],
+  },
+  cluster: {
+    status: [null, call],
+    contexts: [{ ...call, prefix: true }],
+    forks: [{ ...call, contextId: true, hashes: true }],
+  },
+  consumers: {
+    list: [call],
+    get: [null, call],
+    save: [null, { prefix: true, key: true, cursor: true }, call],
+    delete: [null, call],
+  },
+  prices: {
+    list: [{ ...call, model: true }],
+    set: [null, { input: true, output: true, cached: true, cacheWrite: true, from: true }, call],
+    remove: [null, { ...call, from: true }],
+  },
+  access: {
+    issue: [null, null, { ...call, expiresInSeconds: true, limits: true }],
+    tokens: [call],
+    revoke: [null, { ...call, inSeconds: true, descendants: true }],
+    whoAmI: [call],
+    ticket: [null, call],
+  },
+  groups: {
+    members: [null, call],
+    join: [null, { ...call, memberId: true, name: true, metadata: true, heartbeatMs: true }],
+    broadcast: [null, null, { ...call, fromMemberId: true }],
+  },
+};
