@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
+import { isOverlapGap } from "../../src/core/parsed-sentences.ts";
 import { Chart } from "../chart/chart.tsx";
 import { periodName, timeUnits } from "../chart/periods.ts";
 import { count } from "../shell/format.ts";
@@ -83,7 +84,7 @@ function Count({ question }: { readonly question: Question }): JSX.Element {
   parameters.set("allow_gaps", "true");
   const counting = useCounting(`/v1/count?${parameters.toString()}`);
   const { overlaps = [], gaps = [] } = Object.groupBy(counting.gaps, (gap) =>
-    gap.includes("group by step.source") ? "overlaps" : "gaps",
+    isOverlapGap(gap) ? "overlaps" : "gaps",
   );
   const view = { question, counting, name: sum === "" ? countedName(question) : fieldLabel(sum) };
   return (

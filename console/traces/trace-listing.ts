@@ -7,6 +7,7 @@
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { SearchHit, SearchOptions } from "../../src/client/search.ts";
 import { scalarText } from "../../src/core/json-values.ts";
+import { silentNodesGap } from "../../src/core/parsed-sentences.ts";
 import { segmentOf, tracePrefixOf } from "./links.ts";
 import { recordOf } from "./records.ts";
 import { summaryOf, type TraceSummary } from "./trace-summary.ts";
@@ -118,9 +119,7 @@ async function find(
     return {
       contextIds: page.contexts.map(({ contextId }) => contextId),
       nextPageToken: page.nextPageToken,
-      gaps: page.unanswered.map(
-        (node) => `node ${node} did not answer, so traces stored only there are missing`,
-      ),
+      gaps: page.unanswered.map((node) => silentNodesGap([node], "traces stored only there are missing")),
     };
   }
   const times = { since: filter.since || undefined, until: filter.until || undefined };

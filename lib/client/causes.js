@@ -5,6 +5,7 @@ import { causesMetadataName } from "../core/entry.js";
 import { quote } from "../core/errors.js";
 import { hashBytes } from "../core/hasher.js";
 import { unhex } from "../core/hex.js";
+import { refusesName } from "../core/parsed-sentences.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { readFailure } from "./failure.js";
 export function readReference(reference, name) {
@@ -70,7 +71,7 @@ export function checkedAppendOptions(options) {
 }
 export function explainedAppend(error) {
     const { reason, message } = readFailure(error);
-    return reason === "METADATA_NAME_RESERVED" && message.includes(`"${causesMetadataName}"`)
+    return reason === "METADATA_NAME_RESERVED" && refusesName(message, causesMetadataName)
         ? withoutCauses()
         : error;
 }

@@ -3,6 +3,7 @@ import { referenceText } from "../core/causes.js";
 import { LedgerError, quote } from "../core/errors.js";
 import { isOperator, operators } from "../core/filter-text.js";
 import { limits } from "../core/limits.js";
+import { refusesComparisons, refusesStepFields } from "../core/parsed-sentences.js";
 import { periodForms, periodOfSelection } from "../core/period.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
 import { readReference } from "./causes.js";
@@ -88,8 +89,8 @@ export function stepsMember(steps) {
     return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
 }
 const newerFeatures = [
-    [/(?:no field|grouped by) "step\..*span\.NAME/s, "the fields step.NAME"],
-    [/^the filter on .*" has no value(?! to match)/s, "filters with !=, < or >"],
+    [refusesStepFields, "the fields step.NAME"],
+    [refusesComparisons, "filters with !=, < or >"],
 ];
 export function explainedCall(error, action) {
     if (!(error instanceof ConnectError))
@@ -97,7 +98,7 @@ export function explainedCall(error, action) {
     const advice = "it is of an older version, or no ledger; update it, or check the address";
     if (error.code === Code.Unimplemented)
         return new ConnectError(`the server cannot ${action}: ${advice}`, error.code);
-    const [, feature] = newerFeatures.find(([refusal]) => refusal.test(error.rawMessage)) ?? [];
+    const [, feature] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
     if (feature === undefined)
         return error;
     return new ConnectError(`${feature} need a server newer than 0.3.0; update it`, Code.Unimplemented);

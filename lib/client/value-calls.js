@@ -4,6 +4,7 @@ import { defined } from "../core/defined.js";
 import { entryBytes } from "../core/entry.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
+import { brokenValueTexts } from "../core/parsed-sentences.js";
 import { typeName } from "../core/readable-payload.js";
 import { refused } from "../core/reasons.js";
 import { decodeUtf8 } from "../core/utf8.js";
@@ -84,9 +85,9 @@ function bytesOf({ key, payload, metadata, causes }) {
 }
 async function* piecesOf(ledger, contextId, given, options) {
     const entry = await entryOf(ledger, contextId, given, options);
-    const name = `entry ${entry.sequence} of ${quote(contextId)}`;
+    const name = `${entry.sequence} of ${quote(contextId)}`;
     if (entry.erased !== undefined)
-        throw new Error(`${name} was erased`);
+        throw new Error(`entry ${name} was erased`);
     const list = partListOf(entry);
     if (list === undefined)
         return yield entry.payload;
@@ -99,9 +100,9 @@ async function* piecesOf(ledger, contextId, given, options) {
         yield part.payload;
     }
     if (parts < list.parts)
-        throw new Error(`part ${parts + 1} of ${list.parts} of ${name} is erased or missing`);
+        throw new Error(brokenValueTexts.missingPart(name, parts + 1, list.parts));
     if (bytes !== list.bytes)
-        throw new Error(`the parts of ${name} have ${bytes} bytes, not ${list.bytes}`);
+        throw new Error(brokenValueTexts.wrongSize(name, bytes, list.bytes));
 }
 async function eraseValue(ledger, contextId, given, options) {
     const how = defined({ signal: options.signal });
@@ -159,7 +160,7 @@ export function partListOf(entry) {
     // With any other key, `eraseValue` would erase entries that are no parts.
     const namesParts = typeof partsKey === "string" && partsKey.startsWith(partsKeyPrefix);
     if (!namesParts || typeof bytes !== "number" || typeof parts !== "number")
-        throw new TypeError(`entry ${entry.sequence} has the type ${partListType}, but names no parts`);
+        throw new TypeError(brokenValueTexts.noParts(entry.sequence, partListType));
     return { bytes, parts, partsKey, type };
 }
 function storedValue(open) {

@@ -33,8 +33,6 @@ export interface Counts extends CountTotals {
 }
 export type CountNames = Readonly<Record<"groupBy" | "sums" | "medians" | "p95s", readonly string[]>>;
 export declare function countsOf(tally: Tallied, names: CountNames, notices: readonly string[]): Counts;
-/** Returns the beginning of the notice that a sum of steps lacks some values. */
-export declare function partialSumNotice(field: string): string;
 /** Returns the fields whose sum of 0 means unknown: the totals have no value of them, and some calls lack one. */
 export declare function unknownSums({ summed }: CountTotals, { notices }: Counts): string[];
 /** Returns counts as plain HTTP and the command line give them. Sums have all their digits, which `JSON.stringify` would round. */

@@ -1,4 +1,5 @@
 import { decimalText } from "./decimal.js";
+import { isPartialSumNotice } from "./parsed-sentences.js";
 export function countsOf(tally, names, notices) {
     const groups = tally.groups().map(({ values, totals }) => ({
         group: byName(names.groupBy, values),
@@ -25,11 +26,8 @@ function named(totals, names) {
 function byName(names, values) {
     return Object.fromEntries(names.map((name, index) => [name, values[index] ?? null]));
 }
-export function partialSumNotice(field) {
-    return `the sum of ${field} leaves out the calls that `;
-}
 export function unknownSums({ summed }, { notices = [] }) {
-    return Object.keys(summed).filter((field) => summed[field] === 0 && notices.some((notice) => notice.startsWith(partialSumNotice(field))));
+    return Object.keys(summed).filter((field) => summed[field] === 0 && notices.some((notice) => isPartialSumNotice(notice, field)));
 }
 export function countsJson(counts, gaps, next) {
     const totalsText = (totals) => {

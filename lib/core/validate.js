@@ -7,6 +7,7 @@ import { authorMetadataName, causesMetadataName, saltMetadataName, sortMetadata 
 import { LedgerError, quote } from "./errors.js";
 import { lastResult } from "./last-result.js";
 import { limits } from "./limits.js";
+import { reservedNameRefusal } from "./parsed-sentences.js";
 import { utf8Length } from "./utf8.js";
 const noneChecked = { metadata: [], bytes: 0 };
 export function checkContextId(id) {
@@ -152,7 +153,10 @@ function checkMetadata(pairs) {
     let bytes = 0;
     for (const [name, value] of byName) {
         if (name.startsWith("converge-ledger/")) {
-            throw refused("METADATA_NAME_RESERVED", `metadata name ${quote(name)} begins with "converge-ledger/", which is reserved`, { field: "metadata", value: name.slice(0, 128) });
+            throw refused("METADATA_NAME_RESERVED", reservedNameRefusal(name), {
+                field: "metadata",
+                value: name.slice(0, 128),
+            });
         }
         bytes += checkText("metadata", name) + checkText("metadata", value);
     }

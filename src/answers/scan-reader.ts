@@ -6,6 +6,7 @@
 
 import { RelatedRows } from "../indexes/catalog/related-rows.ts";
 import type { Row } from "../readers/rows/row.ts";
+import { silentNodesGap } from "../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { checkContextId } from "../core/validate.ts";
 import { withFeedback } from "../readers/feedback/read.ts";
@@ -102,7 +103,5 @@ async function responsesFrom(
 }
 
 export function unansweredGaps({ unanswered }: ScanReader): string[] {
-  return [...unanswered].map(
-    (node) => `node ${node} did not answer, so contexts stored only there are lacking`,
-  );
+  return [...unanswered].map((node) => silentNodesGap([node], "contexts stored only there are lacking"));
 }

@@ -11,6 +11,7 @@ import { causesMetadataName } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
 import { hashBytes } from "../core/hasher.ts";
 import { unhex } from "../core/hex.ts";
+import { refusesName } from "../core/parsed-sentences.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { readFailure } from "./failure.ts";
 
@@ -99,7 +100,7 @@ export function checkedAppendOptions<Options extends object>(options: Options): 
 /** Explains how a server without causes refuses the metadata that is sent beside them. Returns any other error as it is. */
 export function explainedAppend(error: unknown): unknown {
   const { reason, message } = readFailure(error);
-  return reason === "METADATA_NAME_RESERVED" && message.includes(`"${causesMetadataName}"`)
+  return reason === "METADATA_NAME_RESERVED" && refusesName(message, causesMetadataName)
     ? withoutCauses()
     : error;
 }

@@ -10,6 +10,7 @@ import { referenceText } from "../core/causes.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { isOperator, type Operator, operators } from "../core/filter-text.ts";
 import { limits } from "../core/limits.ts";
+import { refusesComparisons, refusesStepFields } from "../core/parsed-sentences.ts";
 import { periodForms, periodOfSelection } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import type { FieldFilterSchema, SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.ts";
@@ -146,10 +147,9 @@ export function stepsMember(steps: readonly StepFields[]): { steps?: StepFields[
   return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
 }
 
-/** Version 0.3.0 refuses a field of steps as unknown, and a comparison as a filter without a value. */
 const newerFeatures = [
-  [/(?:no field|grouped by) "step\..*span\.NAME/s, "the fields step.NAME"],
-  [/^the filter on .*" has no value(?! to match)/s, "filters with !=, < or >"],
+  [refusesStepFields, "the fields step.NAME"],
+  [refusesComparisons, "filters with !=, < or >"],
 ] as const;
 
 /** Returns the error of a call with a selection, in plain words if the server is too old for it. */
@@ -158,7 +158,7 @@ export function explainedCall(error: unknown, action: string): unknown {
   const advice = "it is of an older version, or no ledger; update it, or check the address";
   if (error.code === Code.Unimplemented)
     return new ConnectError(`the server cannot ${action}: ${advice}`, error.code);
-  const [, feature] = newerFeatures.find(([refusal]) => refusal.test(error.rawMessage)) ?? [];
+  const [, feature] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
   if (feature === undefined) return error;
   return new ConnectError(`${feature} need a server newer than 0.3.0; update it`, Code.Unimplemented);
 }

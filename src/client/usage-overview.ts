@@ -4,7 +4,8 @@
  * @module
  */
 
-import { priceRemedy, providerNoticeStart, shortModelName } from "../core/price-hints.ts";
+import { isUnpricedProviderNotice } from "../core/parsed-sentences.ts";
+import { priceRemedy, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { UsageOptions, UsageReport } from "./usage.ts";
 
@@ -55,7 +56,7 @@ export function priceHints({ models, notices }: UsageReport): string[] {
   // A failed call has no tokens, whatever the price of its model.
   const lacking = models
     .filter(({ spend, failures }) => spend !== undefined && spend.unpricedCalls > failures)
-    .filter(({ name }) => !notices.some((notice) => notice.startsWith(providerNoticeStart(name))))
+    .filter(({ name }) => !notices.some((notice) => isUnpricedProviderNotice(notice, name)))
     .toSorted((a, b) => (b.tokens ?? 0) - (a.tokens ?? 0));
   const unpriced = lacking.filter(
     ({ name, tokens = 0, spend }) => name !== "" && tokens > 0 && spend?.estimatedCalls === 0,

@@ -10,6 +10,7 @@ import { defined } from "../core/defined.ts";
 import { entryBytes } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
+import { brokenValueTexts } from "../core/parsed-sentences.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { refused } from "../core/reasons.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
@@ -161,8 +162,8 @@ async function* piecesOf(
   options: CallOptions,
 ): AsyncGenerator<Uint8Array, void> {
   const entry = await entryOf(ledger, contextId, given, options);
-  const name = `entry ${entry.sequence} of ${quote(contextId)}`;
-  if (entry.erased !== undefined) throw new Error(`${name} was erased`);
+  const name = `${entry.sequence} of ${quote(contextId)}`;
+  if (entry.erased !== undefined) throw new Error(`entry ${name} was erased`);
   const list = partListOf(entry);
   if (list === undefined) return yield entry.payload;
   let [parts, bytes] = [0, 0];
@@ -172,9 +173,8 @@ async function* piecesOf(
     bytes += part.payload.length;
     yield part.payload;
   }
-  if (parts < list.parts)
-    throw new Error(`part ${parts + 1} of ${list.parts} of ${name} is erased or missing`);
-  if (bytes !== list.bytes) throw new Error(`the parts of ${name} have ${bytes} bytes, not ${list.bytes}`);
+  if (parts < list.parts) throw new Error(brokenValueTexts.missingPart(name, parts + 1, list.parts));
+  if (bytes !== list.bytes) throw new Error(brokenValueTexts.wrongSize(name, bytes, list.bytes));
 }
 
 /** The attachments go first, and then the parts: after a failure the entry still leads to those that are left. */
@@ -249,7 +249,7 @@ export function partListOf(entry: LedgerEntry): PartList | undefined {
   // With any other key, `eraseValue` would erase entries that are no parts.
   const namesParts = typeof partsKey === "string" && partsKey.startsWith(partsKeyPrefix);
   if (!namesParts || typeof bytes !== "number" || typeof parts !== "number")
-    throw new TypeError(`entry ${entry.sequence} has the type ${partListType}, but names no parts`);
+    throw new TypeError(brokenValueTexts.noParts(entry.sequence, partListType));
   return { bytes, parts, partsKey, type };
 }
 

@@ -5,6 +5,7 @@
  */
 
 import { decimalText } from "./decimal.ts";
+import { isPartialSumNotice } from "./parsed-sentences.ts";
 import type { Tallied, Totals } from "./tally.ts";
 
 /** The records are by field. */
@@ -69,15 +70,10 @@ function byName<Value>(names: readonly string[], values: readonly Value[]): Reco
   return Object.fromEntries(names.map((name, index) => [name, values[index] ?? null]));
 }
 
-/** Returns the beginning of the notice that a sum of steps lacks some values. */
-export function partialSumNotice(field: string): string {
-  return `the sum of ${field} leaves out the calls that `;
-}
-
 /** Returns the fields whose sum of 0 means unknown: the totals have no value of them, and some calls lack one. */
 export function unknownSums({ summed }: CountTotals, { notices = [] }: Counts): string[] {
   return Object.keys(summed).filter(
-    (field) => summed[field] === 0 && notices.some((notice) => notice.startsWith(partialSumNotice(field))),
+    (field) => summed[field] === 0 && notices.some((notice) => isPartialSumNotice(notice, field)),
   );
 }
 

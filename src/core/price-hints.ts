@@ -11,11 +11,6 @@ export function shortModelName(model: string): string {
   return model.slice(0, 200).toWellFormed();
 }
 
-/** Returns the beginning of the notice that a model has a price, but not at the provider that has run it. */
-export function providerNoticeStart(model: string): string {
-  return `${shortModelName(model)} has no price at the provider `;
-}
-
 export function priceRemedy(model: string): string {
   const command = `converge-ledger prices set ${plainWord.test(model) ? model : "MODEL"} --input N --output N`;
   return `set one, in dollars per million tokens: ${command}`;

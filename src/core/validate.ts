@@ -14,6 +14,7 @@ import { authorMetadataName, causesMetadataName, saltMetadataName, sortMetadata 
 import { LedgerError, quote } from "./errors.ts";
 import { lastResult } from "./last-result.ts";
 import { limits } from "./limits.ts";
+import { reservedNameRefusal } from "./parsed-sentences.ts";
 import { utf8Length } from "./utf8.ts";
 
 /** What a client asks to append. */
@@ -199,11 +200,10 @@ function checkMetadata(pairs: Iterable<readonly [string, string]>): { metadata: 
   let bytes = 0;
   for (const [name, value] of byName) {
     if (name.startsWith("converge-ledger/")) {
-      throw refused(
-        "METADATA_NAME_RESERVED",
-        `metadata name ${quote(name)} begins with "converge-ledger/", which is reserved`,
-        { field: "metadata", value: name.slice(0, 128) },
-      );
+      throw refused("METADATA_NAME_RESERVED", reservedNameRefusal(name), {
+        field: "metadata",
+        value: name.slice(0, 128),
+      });
     }
     bytes += checkText("metadata", name) + checkText("metadata", value);
   }

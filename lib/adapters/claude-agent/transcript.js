@@ -1,9 +1,9 @@
+import { isBrokenValueText } from "../../core/parsed-sentences.js";
 import { readFailure, } from "../../client/index.js";
 import { parseObject } from "../json.js";
 import { nameOf } from "../names.js";
 const lineKeyPrefix = "line:";
 const uuidLengthMax = 96;
-const brokenParts = /^part \d+ of \d+ of entry |^the parts of entry |, but names no parts$/;
 const retriedIds = new WeakMap();
 export function isLine({ key }) {
     return key.startsWith(lineKeyPrefix);
@@ -13,7 +13,7 @@ export async function readObject(ledger, contextId, entry) {
         return parseObject(await ledger.read(contextId, entry).bytes());
     }
     catch (error) {
-        if (error instanceof SyntaxError || brokenParts.test(readFailure(error).message))
+        if (error instanceof SyntaxError || isBrokenValueText(readFailure(error).message))
             return undefined;
         throw error;
     }

@@ -1,4 +1,5 @@
 import re
+from collections.abc import Callable
 from datetime import datetime, timezone
 from typing import Any
 from unittest.mock import AsyncMock
@@ -12,6 +13,7 @@ from converge_ledger._client.period import parse_period
 from converge_ledger._client.reads import resume_token
 from converge_ledger._client.split_value import entries_of_value
 from converge_ledger._client.time_text import parse_time
+from converge_ledger._parsed_sentences import is_silent_nodes_gap, refuses_comparisons
 from vectors.files import read_vectors
 
 Case = dict[str, Any]
@@ -103,3 +105,11 @@ def test_quantized_vector(case: Case) -> None:
             vector_metadata(case["embedding"], "m")
     else:
         assert vector_metadata(case["embedding"], "m") == {"vector": case["vector"], "vector-model": "m"}
+
+
+@pytest.mark.parametrize(
+    ("name", "recognises"), [("silent_nodes", is_silent_nodes_gap), ("comparisons_refused", refuses_comparisons)]
+)
+def test_parsed_sentence(name: str, recognises: Callable[[str], bool]) -> None:
+    texts = read_vectors("parsed-sentences")[name]
+    assert [text for text in texts["yes"] + texts["no"] if recognises(text)] == texts["yes"]

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isBrokenValueText } from "../../core/parsed-sentences.ts";
 import {
   type LedgerClient,
   type LedgerEntry,
@@ -19,9 +20,6 @@ import type { SessionEntry } from "./contract.ts";
 const lineKeyPrefix = "line:";
 /** Leaves room in an idempotency key for the generation and the number of a part. */
 const uuidLengthMax = 96;
-
-/** The client's errors for a split value that cannot be joined. They have no reason of their own. */
-const brokenParts = /^part \d+ of \d+ of entry |^the parts of entry |, but names no parts$/;
 
 /** The ids of lines without a uuid whose append has failed. The SDK retries with the same objects. */
 const retriedIds = new WeakMap<SessionEntry, string>();
@@ -39,7 +37,7 @@ export async function readObject(
   try {
     return parseObject(await ledger.read(contextId, entry).bytes());
   } catch (error) {
-    if (error instanceof SyntaxError || brokenParts.test(readFailure(error).message)) return undefined;
+    if (error instanceof SyntaxError || isBrokenValueText(readFailure(error).message)) return undefined;
     throw error;
   }
 }

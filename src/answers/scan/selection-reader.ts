@@ -8,6 +8,7 @@ import { encodeResumeToken } from "../../core/cursor.ts";
 import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { isOwnContext, reservedPrefix } from "../../core/own-contexts.ts";
+import { silentNodesGap } from "../../core/parsed-sentences.ts";
 import { refused } from "../../core/reasons.ts";
 import { checkKeyFilter } from "../../core/validate.ts";
 import { decodeStored } from "../../record/ledger/data-loss.ts";
@@ -145,7 +146,7 @@ export class SelectionReader {
       if (this.slot.mustPause) await this.slot.pause();
       const page = await this.#ledger.list({ prefix: id, startAfter: last, limit: listedContexts });
       for (const node of page.unanswered ?? []) {
-        const text = `node ${node} did not answer, so contexts stored only there are missing`;
+        const text = silentNodesGap([node], "contexts stored only there are missing");
         this.gaps.add(text, refused("SCAN_INCOMPLETE", text, { remedy: `retry later, or ${gapsRemedy}` }));
       }
       const known = await this.#narrowing?.before(0);

@@ -8,6 +8,7 @@ import { PackedCursor } from "../../indexes/catalog/packed-steps.ts";
 import { stepCursorOf } from "../../indexes/catalog/row-body.ts";
 import type { Entry } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
+import { overlapRemedy } from "../../core/parsed-sentences.ts";
 import { refused } from "../../core/reasons.ts";
 import { fieldValues } from "../../indexes/search/documents/fields.ts";
 import { isStepField } from "../../indexes/search/documents/step-fields.ts";
@@ -116,10 +117,9 @@ export class StepAdder {
   #tellOverlap({ id }: Chat): void {
     if (this.#part.options.request.groupBy.includes("step.source")) return;
     const text = `${quote(id)} is both stored and traced, and steps that do not match may count twice`;
-    const remedy = "group by step.source for the sums of each source, or filter by it";
     this.#part.reader.gaps.add(
-      `${text}: ${remedy}`,
-      refused("SOURCES_OVERLAP", text, { field: "group_by", remedy }),
+      `${text}: ${overlapRemedy}`,
+      refused("SOURCES_OVERLAP", text, { field: "group_by", remedy: overlapRemedy }),
     );
   }
 

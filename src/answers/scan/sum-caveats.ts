@@ -4,7 +4,7 @@
  * @module
  */
 
-import { partialSumNotice } from "../../core/counts.ts";
+import { partialSumNotice } from "../../core/parsed-sentences.ts";
 import { isCall, listDate, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 
@@ -38,7 +38,7 @@ export class SumCaveats {
 
 function lackOf(field: string, pricer: Pricer): Caveat | Caveat[] {
   const caveat = (cause: string, appliesTo: Caveat["appliesTo"]): Caveat => ({
-    text: `${partialSumNotice(field)}${cause}`,
+    text: partialSumNotice(field, cause),
     appliesTo,
   });
   if (field === "step.cost")

@@ -14,6 +14,7 @@ import { completedSteps } from "../../readers/twins/copied-users.ts";
 import type { Entry } from "../../core/entry.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
+import { missingPartsGap } from "../../core/parsed-sentences.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { readEntry } from "../../record/ledger/read-entry.ts";
@@ -98,7 +99,7 @@ export class StepMatcher {
     this.#call = {
       ...call,
       onUnanswered(nodes) {
-        const text = `node ${nodes.join(", ")} did not answer, so parts of conversations may be missing`;
+        const text = missingPartsGap(nodes);
         call.onGap(text, refused("SCAN_INCOMPLETE", text));
       },
     };

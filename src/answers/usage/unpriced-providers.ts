@@ -1,4 +1,4 @@
-import { priceRemedy, providerNoticeStart } from "../../core/price-hints.ts";
+import { unpricedProviderNotice } from "../../core/parsed-sentences.ts";
 import { type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 
@@ -25,6 +25,6 @@ export class UnpricedProviders {
     const name = `${tokens.provider}/${model}`;
     if (this.#notices.has(name) || this.#pricer.tariffOf({ model, tokens: undefined, timeMs }) === undefined)
       return;
-    this.#notices.set(name, `${providerNoticeStart(model)}${tokens.provider}; ${priceRemedy(name)}`);
+    this.#notices.set(name, unpricedProviderNotice(model, tokens.provider));
   }
 }

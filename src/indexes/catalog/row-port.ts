@@ -10,6 +10,7 @@ import { LedgerPort, type Page, type PageRange, type ReadingCall } from "../../r
 import { erasureKey, type RecordedErasure, recordedErasure } from "../../core/erasure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import { missingPartsGap } from "../../core/parsed-sentences.ts";
 import { asLedgerError, refused } from "../../core/reasons.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
@@ -105,10 +106,7 @@ function rethrowAsLedgerError(error: unknown): never {
 }
 
 function refuseUnanswered(nodes: readonly string[]): never {
-  throw refused(
-    "SCAN_INCOMPLETE",
-    `node ${nodes.join(", ")} did not answer, so parts of conversations may be missing`,
-  );
+  throw refused("SCAN_INCOMPLETE", missingPartsGap(nodes));
 }
 
 function erasureIn({ key, payload, metadata, sequence }: Entry): RecordedErasure | undefined {

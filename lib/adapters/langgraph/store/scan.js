@@ -1,3 +1,4 @@
+import { isSilentNodesGap } from "../../../core/parsed-sentences.js";
 import { readFailure } from "../../../client/index.js";
 import { firstDefined } from "../../concurrently.js";
 import { erasureKey } from "../../erase.js";
@@ -76,7 +77,7 @@ function distinctItems(items) {
     return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(newestFirst);
 }
 function onGap(gap) {
-    if (!/^node .* did not answer/.test(gap))
+    if (!isSilentNodesGap(gap))
         throw new Error(`the search would miss items (${gap}): tell the operator`);
     // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
     console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);

@@ -10,6 +10,7 @@ import time
 from binascii import a2b_base64
 
 from .._errors import LedgerError, client_error
+from .._parsed_sentences import refuses_comparisons
 from .addresses import Address
 from .connection import ProxyUnreachableError, TunnelRefusedError
 from .protobuf import Message
@@ -49,8 +50,7 @@ def status_error(status: Message) -> LedgerError:
     facts = info.get("metadata", {})
     if info["reason"] == "METADATA_NAME_RESERVED" and facts.get("value") == CAUSES_NAME:
         return client_error("UNIMPLEMENTED", "this server is of a version without causes", "update it")
-    if facts.get("field") == "filters" and '" has no value' in message and "has no value to match" not in message:
-        # Version 0.3.0 ignores a comparison, and refuses the rest of the filter.
+    if facts.get("field") == "filters" and refuses_comparisons(message):
         return client_error("UNIMPLEMENTED", "filters with !=, < or > need a server newer than 0.3.0", "update it")
     if code == "UNIMPLEMENTED" and info["reason"] == "PATH_UNKNOWN":
         # The server's own remedy is for a misspelled path.

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { isSilentNodesGap } from "../../../core/parsed-sentences.ts";
 import { type LatestOptions, type LedgerClient, readFailure } from "../../../client/index.ts";
 import { firstDefined } from "../../concurrently.ts";
 import { erasureKey } from "../../erase.ts";
@@ -118,8 +119,7 @@ function distinctItems(items: readonly Located[]): Located[] {
 
 /** Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion. */
 function onGap(gap: string): void {
-  if (!/^node .* did not answer/.test(gap))
-    throw new Error(`the search would miss items (${gap}): tell the operator`);
+  if (!isSilentNodesGap(gap)) throw new Error(`the search would miss items (${gap}): tell the operator`);
   // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
   console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);
 }

@@ -8,6 +8,7 @@ import { summaryOfRows } from "../../../indexes/catalog/line.ts";
 import { defined } from "../../../core/defined.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { quote } from "../../../core/errors.ts";
+import { missingPartsGap } from "../../../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { EntryPlace } from "../../../indexes/search/index-port.ts";
 import type { Hit, SearchRequest } from "../search-port.ts";
@@ -41,8 +42,7 @@ export class SearchConversations {
     const { contexts } = request.selection;
     const isLimited = (request.conversation ?? request.user) !== undefined;
     this.names = new ConversationNames(call, catalog, isLimited);
-    const onUnanswered = (nodes: readonly string[]): void =>
-      onGap(`node ${nodes.join(", ")} did not answer, so parts of conversations may be missing`);
+    const onUnanswered = (nodes: readonly string[]): void => onGap(missingPartsGap(nodes));
     this.#rows = new ChatRows({ ...parts, call: { ...call, onUnanswered }, prefix: contexts.id });
     this.#onGap = onGap;
     if (isLimited)

@@ -8,6 +8,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { describeAnswer } from "../../../client/foreign-answer.ts";
 import { pause } from "../../../client/pause.ts";
 import { asObject, firstText, isJsonObject } from "../../../core/json-values.ts";
+import { withPrefixFlag } from "../../../core/parsed-sentences.ts";
 import { jsonIfValid } from "../../../core/unless-thrown.ts";
 import { countHeaders } from "../../../api/otel/count-headers.ts";
 import type { Signal } from "../../../api/otel/schema.ts";
@@ -43,7 +44,7 @@ export async function sendRequest(sending: Sending, signal: Signal, body: Uint8A
     if (status === 401) throw new ConnectError(message, Code.Unauthenticated);
     if (status === 429) await sending.onRateLimit(message);
     else if (!unavailableStatuses.includes(status) || (failures += 1) === attemptsMax)
-      throw new Error(message.replace("in the header Ledger-Prefix", "with --prefix"));
+      throw new Error(withPrefixFlag(message));
     await pause((Number(headers.get("retry-after")) || 1) * 1000, session.signal);
   }
 }

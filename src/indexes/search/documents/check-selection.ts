@@ -6,6 +6,7 @@ import type { Selection } from "../selection.ts";
 import { stepFieldNames } from "../../../readers/rows/step-field-names.ts";
 import { parseQueryText } from "../text/query-text.ts";
 import { documentLimits } from "../../../core/document-limits.ts";
+import { emptyFilterRefusal } from "../../../core/parsed-sentences.ts";
 import { canonicalNumber } from "./numbers.ts";
 import { spanFieldNames } from "../../../readers/formats/otel/span-fields.ts";
 import { isStepField, stepValues } from "./step-fields.ts";
@@ -27,7 +28,7 @@ export function checkSelection({ text, filters, timeField }: Selection): void {
     checkFieldName(field, "filters");
     const subject = `the filter on ${quote(field)}`;
     if (values.length === 0)
-      throw wrongFilter(`${subject} has no value to match`, "give a value, or leave the filter out");
+      throw wrongFilter(emptyFilterRefusal(field), "give a value, or leave the filter out");
     const countMax = /[<>]/.test(operator) ? 1 : valuesMax;
     if (values.length > countMax) throw tooMany("filters", subject, values.length, countMax, "values");
     for (const { length } of values)

@@ -4,7 +4,6 @@ The server finds them. For version 0.3.0, which cannot, all versions are read.
 """
 
 import logging
-import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -14,6 +13,7 @@ from converge_ledger import AsyncLedger, Entry, LedgerError
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.erase import ERASURE_KEY
 from converge_ledger._errors import client_error
+from converge_ledger._parsed_sentences import is_silent_nodes_gap
 
 from ._expiry import past_deadline
 from ._items import current_item
@@ -128,6 +128,6 @@ async def _first(
 
 def _on_gap(gap: str) -> None:
     """Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion."""
-    if not re.match("node .* did not answer", gap):
+    if not is_silent_nodes_gap(gap):
         raise client_error("DATA_LOSS", f"the search would miss items ({gap})", "tell the operator")
     _logger.warning("a search of the store may have missed items: %s", gap)

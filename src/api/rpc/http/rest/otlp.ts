@@ -9,6 +9,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import type { Pass } from "../../../../record/access/pass.ts";
 import { LedgerError } from "../../../../core/errors.ts";
 import type { Log } from "../../../../core/log.ts";
+import { prefixAdvice } from "../../../../core/parsed-sentences.ts";
 import { withoutControls } from "../../../../core/utf8.ts";
 import type { LateRecordParts } from "../../../../record/erasure/late-record-parts.ts";
 import { StatusSchema } from "../../../../gen/google/rpc/status_pb.ts";
@@ -51,7 +52,7 @@ export function otlpStatus(error: unknown): number {
 
 export function otlpMessage(error: unknown): string {
   const lacksScope = error instanceof LedgerError && error.facts.reason === "SCOPE_MISSING";
-  const advice = lacksScope ? `, or name a prefix that it covers in the header ${prefixHeader}` : "";
+  const advice = lacksScope ? `, or ${prefixAdvice}` : "";
   return toConnectError(error).rawMessage + advice;
 }
 
