@@ -12,7 +12,7 @@ import {
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { withOnlyTraces } from "./only-traces.ts";
-import type { Part } from "./parts.ts";
+import { type Part, wholeContextsOf } from "./parts.ts";
 import { type Plan, planOf, usersIn } from "./plan.ts";
 import type { Range } from "./port.ts";
 import type { Erasure } from "./request.ts";
@@ -113,9 +113,7 @@ export async function* carryOutParts(
       yield erased;
     }
     if (isForced || left.size === 0) return;
-    const whole = new Set(
-      parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId),
-    );
+    const whole = wholeContextsOf(parts);
     const isSharedNow = ({ contextId, ranges }: Part): boolean =>
       ranges !== undefined && whole.has(contextId);
     const next = await planAgain();

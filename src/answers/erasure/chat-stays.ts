@@ -8,7 +8,7 @@ import type { Row } from "../../readers/rows/row.ts";
 import type { Chat } from "./chats.ts";
 import { doubtfulOf } from "./halves/namesakes.ts";
 import { isTraced, type Note } from "./halves/note.ts";
-import type { Stay } from "./parts.ts";
+import { type Stay, wholeContextsOf } from "./parts.ts";
 import type { Plan } from "./plan.ts";
 import type { Erasure } from "./request.ts";
 
@@ -54,7 +54,7 @@ export function staysOfDoubt(
 /** Names each context once, and none that another of the chats erases whole. */
 export function withoutErasedStays(chats: readonly Chat[]): Chat[] {
   const parts = chats.flatMap(({ plans }) => plans.flatMap((plan) => plan.parts));
-  const taken = new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
+  const taken = wholeContextsOf(parts);
   return chats.map((chat) => {
     const stays = chat.stays.filter(({ contextId }) => !taken.has(contextId));
     for (const { contextId } of stays) taken.add(contextId);

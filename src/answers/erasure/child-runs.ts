@@ -10,7 +10,7 @@ import { asObject, firstText } from "../../core/json-values.ts";
 import { outlineOf, usersOf } from "../../readers/conversation-users.ts";
 import { parseJson } from "../../readers/formats/values.ts";
 import { sampleOf, unlessDenied } from "../../readers/members.ts";
-import type { Part, Stay } from "./parts.ts";
+import { type Part, type Stay, wholeContextsOf } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import type { ErasurePort } from "./port.ts";
 
@@ -49,7 +49,7 @@ class ChildRuns {
     this.#port = port;
     this.#store = store;
     this.#id = id;
-    this.#own = new Set(known.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
+    this.#own = wholeContextsOf(known);
   }
 
   async find(): Promise<Delegates> {

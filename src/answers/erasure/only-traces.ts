@@ -12,7 +12,7 @@ import type { ConversationPort } from "../../readers/conversation.ts";
 import { pointedTrace } from "../../readers/formats/otel/pointers.ts";
 import { recordIn } from "../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../readers/formats/values.ts";
-import type { Part, Stay } from "./parts.ts";
+import { type Part, type Stay, wholeContextsOf } from "./parts.ts";
 import { layoutsOf, type Plan } from "./plan.ts";
 import type { ErasurePort } from "./port.ts";
 import { rangesOf } from "./ranges.ts";
@@ -28,7 +28,7 @@ export async function withOnlyTraces(port: ErasurePort, plan: Plan): Promise<Pla
     if (isTracing(part) || part.role === "feedback" || part.isWithheld === true) parts.push(part);
     else if (["main", "service", "subagent"].includes(part.role))
       parts.push(...(await port.read((outlines) => tracingEntriesOf(outlines, part))));
-  const whole = new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
+  const whole = wholeContextsOf(parts);
   const isOnTraces = ({ contextId }: Part): boolean => {
     const ownerId = isSessionFeedbackContext(contextId) ? plan.id : (feedbackOwnerOf(contextId) ?? "");
     return tracePrefixOf(ownerId) !== undefined || whole.has(ownerId) || plan.keepsTraces === true;

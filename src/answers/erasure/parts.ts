@@ -76,3 +76,8 @@ export function ownRecords({ spans, logs }: Trace, segment: string): Pick<Part, 
 export function hasEntry({ ranges }: Part, sequence: bigint): boolean {
   return ranges?.some(({ from, to }) => from <= sequence && sequence <= to) ?? true;
 }
+
+/** Returns the contexts that the parts erase whole, in their order. */
+export function wholeContextsOf(parts: readonly Part[]): Set<string> {
+  return new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
+}

@@ -11,7 +11,7 @@ import type { Chat } from "./chats.ts";
 import { feedbackPartsOf } from "./feedback-parts.ts";
 import { findForks, sharesMessages } from "./forks.ts";
 import { planOutsideEvaluations } from "./outside-evaluations.ts";
-import type { Part, Stay } from "./parts.ts";
+import { type Part, type Stay, wholeContextsOf } from "./parts.ts";
 import type { Plan } from "./plan.ts";
 import type { ErasurePort } from "./port.ts";
 import { contextsQuoting } from "./quotes.ts";
@@ -118,8 +118,4 @@ async function partsOfUser(
       ? { ...part, entries: (await erasure.port.stateOf(part.contextId))?.size }
       : part,
   );
-}
-
-function wholeContextsOf(parts: readonly Part[]): Set<string> {
-  return new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
 }

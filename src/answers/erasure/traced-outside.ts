@@ -12,7 +12,7 @@ import { areApart, prefixWordsOf } from "../../readers/twins/prefixes.ts";
 import type { Chat } from "./chats.ts";
 import { haveOneTenant } from "./halves/namesakes.ts";
 import { isTraced } from "./halves/note.ts";
-import type { Part } from "./parts.ts";
+import { type Part, wholeContextsOf } from "./parts.ts";
 import type { Erasure } from "./request.ts";
 import type { Stays } from "./stays.ts";
 import { conversationsOfUser } from "./traces-without-pointers.ts";
@@ -57,10 +57,7 @@ export async function noteTracedOutside(
   const plans = chats.flatMap((chat) => chat.plans);
   const parts = [...plans.flatMap((plan) => plan.parts), ...otherParts];
   const touched = new Set(parts.map(({ contextId }) => contextId));
-  const taken = new Set([
-    ...plans.map(({ id }) => id),
-    ...parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId),
-  ]);
+  const taken = new Set([...plans.map(({ id }) => id), ...wholeContextsOf(parts)]);
   for (const id of tracedOutside.difference(taken)) {
     const trace =
       tracePrefixOf(id) === undefined ? undefined : await port.read((outlines) => readTrace(outlines, id));

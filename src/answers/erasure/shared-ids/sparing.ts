@@ -8,7 +8,7 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { feedbackOnTurns } from "../feedback-parts.ts";
-import type { Part, Stay } from "../parts.ts";
+import { type Part, type Stay, wholeContextsOf } from "../parts.ts";
 import type { Plan } from "../plan.ts";
 import { rangesOf } from "../ranges.ts";
 import type { Erasure } from "../request.ts";
@@ -92,7 +92,7 @@ async function judgeParts(
 
 /** The log records of a context that is planned whole are also planned as copies. */
 function partsWithRecords({ parts }: Plan): Part[] {
-  const whole = new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
+  const whole = wholeContextsOf(parts);
   return parts.filter(
     ({ contextId, role, ranges, isErased }) =>
       role !== "feedback" && isErased !== true && (ranges === undefined || !whole.has(contextId)),
