@@ -17,7 +17,7 @@ import { readTrace } from "../../readers/read-context.ts";
 import type { Chat } from "./chats.ts";
 import { layoutsOf, type Plan, tracesNaming } from "./plan.ts";
 import type { ErasurePort, UnrestrictedReads } from "./port.ts";
-import type { Erasure } from "./request.ts";
+import { type Erasure, reportDeniedHalf } from "./request.ts";
 import { conversationsOfUser } from "./traces-without-pointers.ts";
 import { listedIds } from "./user-search.ts";
 
@@ -26,15 +26,17 @@ const uncheckedText =
 
 /** Adds a gap for the traces of the chats, and of the request's user, that the caller may not read. */
 export async function reportHiddenTraces(erasure: Erasure, chats: readonly Chat[]): Promise<void> {
-  const { port, request, notices } = erasure;
+  const { port, request } = erasure;
   const reads = port.may(onAll("read")) ? undefined : port.unrestricted?.();
   if (reads === undefined) return;
   try {
     for (const chat of chats)
       for (const plan of chat.plans) {
         const traceId = await hiddenTraceOf(port, reads, plan);
-        const texts = request.keepDeniedHalves === true && plan.id !== chat.id ? notices : port.gaps;
-        if (traceId !== undefined) texts.add(hiddenText(plan.id, neededScopes(port, plan.id, traceId)));
+        if (traceId === undefined) continue;
+        const text = hiddenText(plan.id, neededScopes(port, plan.id, traceId));
+        if (plan.id === chat.id) port.gaps.add(text);
+        else reportDeniedHalf(erasure, text);
       }
     if (request.user !== undefined) await reportTracesOfUser(erasure, reads, request.user);
     if (reads.port.gaps.size > 0) port.gaps.add(uncheckedText);

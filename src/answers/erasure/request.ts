@@ -113,3 +113,8 @@ function wrongSubject(field: string, value: string | undefined, fault: string, r
 function invalid(field: string, value: string | undefined, text: string, remedy: string): LedgerError {
   return refused("ERASURE_SUBJECT_INVALID", text, { field, value: value?.slice(0, 64) ?? "", remedy });
 }
+
+/** A half that the token may not read makes an erasure incomplete, unless the request lets such halves stay. */
+export function reportDeniedHalf({ port, request, notices }: Erasure, text: string): void {
+  (request.keepDeniedHalves === true ? notices : port.gaps).add(text);
+}

@@ -6,7 +6,7 @@
 
 import { readFailure } from "../../../client/failure.ts";
 import type { Chat } from "../chats.ts";
-import type { Erasure } from "../request.ts";
+import { type Erasure, reportDeniedHalf } from "../request.ts";
 import { hasHalf, isStored, type Note, type StoredNote } from "./note.ts";
 
 /** Returns the added notes. A note that fails, as on a full disk, does not stop the erasure. */
@@ -46,16 +46,16 @@ function notesOnKeptTraces({ plans, otherNotes }: Chat): Note[] {
   return otherNotes.filter((note) => keeping.some(({ id }) => hasHalf(note, id)));
 }
 
-/** Tells, without an id, if a chat has a half that the caller may not read: as a gap, or with `keepDeniedHalves` as a notice. */
+/** Tells, without an id, if a chat has a half that the caller may not read. */
 export async function reportHiddenHalves(
-  { port, request, notices }: Erasure,
+  erasure: Erasure,
   chats: readonly Chat[],
   added: readonly StoredNote[],
 ): Promise<void> {
-  const texts = request.keepDeniedHalves === true ? notices : port.gaps;
   for (const note of [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added])
-    if (await port.links?.hasHiddenHalf(note))
-      texts.add(
+    if (await erasure.port.links?.hasHiddenHalf(note))
+      reportDeniedHalf(
+        erasure,
         "a chat is both stored and traced, and the half that this token may not read stays; repeat the erasure with the scopes for both",
       );
 }
