@@ -46,13 +46,17 @@ function notesOnKeptTraces({ plans, otherNotes }: Chat): Note[] {
   return otherNotes.filter((note) => keeping.some(({ id }) => hasHalf(note, id)));
 }
 
+function storedNotesOf(chats: readonly Chat[], added: readonly StoredNote[]): StoredNote[] {
+  return [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added];
+}
+
 /** Tells, without an id, if a chat has a half that the caller may not read. */
 export async function reportHiddenHalves(
   erasure: Erasure,
   chats: readonly Chat[],
   added: readonly StoredNote[],
 ): Promise<void> {
-  for (const note of [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added])
+  for (const note of storedNotesOf(chats, added))
     if (await erasure.port.links?.hasHiddenHalf(note))
       reportDeniedHalf(
         erasure,
@@ -74,12 +78,11 @@ export async function releaseNotes(
 ): Promise<void> {
   const { port } = erasure;
   await unlessMarkFails(erasure, port.links?.marks.end());
-  const notes = [...chats.flatMap((chat) => chat.notes.filter(isStored)), ...added];
   const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
   const shared = chats.flatMap(({ plans }) => plans).filter(({ sparedTurns }) => sparedTurns !== undefined);
   try {
     await port.links?.release(
-      notes,
+      storedNotesOf(chats, added),
       new Set(settled),
       shared.map(({ id }) => id),
     );
