@@ -9,17 +9,14 @@ import { onAll, onContext } from "../../record/access/scopes.ts";
 import { foldersOf } from "../../indexes/catalog/keys.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import { userOf } from "../../readers/formats/otel/span.ts";
-import { recordIn } from "../../readers/formats/otel/telemetry-record.ts";
 import type { Trace } from "../../readers/formats/otel/trace.ts";
-import { parseJson } from "../../readers/formats/values.ts";
 import { readTrace } from "../../readers/read-context.ts";
 import type { Chat } from "./chats.ts";
 import { layoutsOf, type Plan, tracesNaming } from "./plan.ts";
 import type { ErasurePort, UnrestrictedReads } from "./port.ts";
 import { type Erasure, reportDeniedHalf } from "./request.ts";
 import { conversationsOfUser } from "./traces-without-pointers.ts";
-import { listedIds } from "./user-search.ts";
+import { listedIds, recordNaming } from "./user-search.ts";
 
 const uncheckedText =
   "traces that this token may not read could not all be checked; repeat the erasure, or use a token that may read them";
@@ -86,10 +83,8 @@ async function reportTracesOfUser(erasure: Erasure, reads: UnrestrictedReads, us
 async function tracesOfUser(erasure: Erasure, user: string, root: string): Promise<string[]> {
   const prefix = `${root}traces/`;
   const ids = new Set(await Array.fromAsync(listedIds(erasure, user, prefix)));
-  for await (const { contextId, entry } of erasure.port.recordsOf(user, prefix)) {
-    const record = ids.has(contextId) ? undefined : recordIn(parseJson(entry.payload));
-    if (record !== undefined && userOf(record) === user) ids.add(contextId);
-  }
+  for await (const { contextId, entry } of erasure.port.recordsOf(user, prefix))
+    if (!ids.has(contextId) && recordNaming(user, entry.payload) !== undefined) ids.add(contextId);
   return [...ids].filter((id) => tracePrefixOf(id) === root);
 }
 

@@ -6,11 +6,8 @@
 
 import { conversationOf } from "../../core/span-conversation.ts";
 import { segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../../core/trace-contexts.ts";
-import { userOf } from "../../readers/formats/otel/span.ts";
-import { recordIn } from "../../readers/formats/otel/telemetry-record.ts";
 import { sequencesOf } from "../../readers/formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../../readers/formats/otel/trace.ts";
-import { parseJson } from "../../readers/formats/values.ts";
 import { unlessDenied } from "../../readers/members.ts";
 import { readTrace } from "../../readers/read-context.ts";
 import { DoubtfulRecords } from "./doubtful-records.ts";
@@ -19,7 +16,7 @@ import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
 import { leavesUsersWords } from "./shared-ids/leftovers.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "./traces-without-pointers.ts";
-import { hasRoom, listedIds, type UserSearch } from "./user-search.ts";
+import { hasRoom, listedIds, recordNaming, type UserSearch } from "./user-search.ts";
 
 const outerSpanText =
   "a span that names the user above a conversation in a shared trace stays, because that conversation is not erased";
@@ -48,8 +45,8 @@ async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
   const doubtful = new DoubtfulRecords(search);
   for await (const { contextId, entry } of port.recordsOf(user)) {
     if (isPlanned(search, contextId, entry.sequence)) continue;
-    const record = recordIn(parseJson(entry.payload));
-    if (record === undefined || userOf(record) !== user) continue;
+    const record = recordNaming(user, entry.payload);
+    if (record === undefined) continue;
     const service = serviceSegmentOf(segmentStartOf(record.resourceAttributes["service.name"]));
     const folder = folderOf(contextId, service);
     const belonging = contextId.startsWith(search.request.prefix ?? "")

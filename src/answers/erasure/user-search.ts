@@ -1,3 +1,6 @@
+import { userOf } from "../../readers/formats/otel/span.ts";
+import { recordIn, type TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import type { Application } from "./application.ts";
 import type { ChatUsers } from "./chat-users.ts";
 import type { Part } from "./parts.ts";
@@ -38,4 +41,10 @@ export async function* listedIds(
     yield* page.chats.map(({ id }) => id);
     pageToken = page.nextPageToken;
   } while (pageToken !== "");
+}
+
+/** Returns the span or log record in a payload, if it names the user. */
+export function recordNaming(user: string, payload: Uint8Array): TelemetryRecord | undefined {
+  const record = recordIn(parseJson(payload));
+  return record !== undefined && userOf(record) === user ? record : undefined;
 }
