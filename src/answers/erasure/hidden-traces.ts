@@ -16,7 +16,7 @@ import { layoutsOf, type Plan, tracesNaming } from "./plan.ts";
 import type { ErasurePort, UnrestrictedReads } from "./port.ts";
 import { type Erasure, reportDeniedHalf } from "./request.ts";
 import { conversationsOfUser } from "./traces-without-pointers.ts";
-import { listedIds, recordNaming } from "./user-search.ts";
+import { listedTraces, recordNaming } from "./user-search.ts";
 
 const uncheckedText =
   "traces that this token may not read could not all be checked; repeat the erasure, or use a token that may read them";
@@ -81,9 +81,8 @@ async function reportTracesOfUser(erasure: Erasure, reads: UnrestrictedReads, us
 
 /** The list lacks a trace whose first conversation has its pointer, and the scan may lack very large spans. */
 async function tracesOfUser(erasure: Erasure, user: string, root: string): Promise<string[]> {
-  const prefix = `${root}traces/`;
-  const ids = new Set(await Array.fromAsync(listedIds(erasure, user, prefix)));
-  for await (const { contextId, entry } of erasure.port.recordsOf(user, prefix))
+  const ids = new Set(await Array.fromAsync(listedTraces(erasure, user, root)));
+  for await (const { contextId, entry } of erasure.port.recordsOf(user, `${root}traces/`))
     if (!ids.has(contextId) && recordNaming(user, entry.payload) !== undefined) ids.add(contextId);
   return [...ids].filter((id) => tracePrefixOf(id) === root);
 }

@@ -6,14 +6,13 @@
  */
 
 import { foldersOf } from "../../indexes/catalog/keys.ts";
-import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { type Span, type Trace, usersOfSpans } from "../../readers/formats/otel/trace.ts";
 import { unlessDenied } from "../../readers/members.ts";
 import { readTrace } from "../../readers/read-context.ts";
 import type { ListedChat } from "./port.ts";
 import type { Erasure, ErasureRequest } from "./request.ts";
-import { listedIds, type UserSearch } from "./user-search.ts";
+import { listedTraces, type UserSearch } from "./user-search.ts";
 
 const sharesTrace = "shares a trace with records of the user, which stay";
 
@@ -30,8 +29,7 @@ export async function tracesWithoutPointers(
   for (const root of foldersOf(prefix)) {
     const traces = `${root}traces/`;
     if (traces.startsWith(prefix) || !port.mayReadWithin(traces)) continue;
-    for await (const id of listedIds(erasure, user, traces)) {
-      if (tracePrefixOf(id) !== root) continue;
+    for await (const id of listedTraces(erasure, user, root)) {
       const trace = await port.read((outlines) => readTrace(outlines, id));
       if (conversationsOfUser(trace, erasure.request).some((each) => !known.has(each.id)))
         found.push({ id, twins: [] });

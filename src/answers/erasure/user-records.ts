@@ -16,7 +16,7 @@ import { rangesOf } from "./ranges.ts";
 import { mayErase } from "./scopes.ts";
 import { leavesUsersWords } from "./shared-ids/leftovers.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "./traces-without-pointers.ts";
-import { hasRoom, listedIds, recordNaming, type UserSearch } from "./user-search.ts";
+import { hasRoom, listedTraces, recordNaming, type UserSearch } from "./user-search.ts";
 
 const outerSpanText =
   "a span that names the user above a conversation in a shared trace stays, because that conversation is not erased";
@@ -74,8 +74,8 @@ async function loneTraces(search: UserSearch): Promise<string[]> {
   const prefixes = new Set([beside, ...[...planned.keys()].flatMap((id) => tracePrefixOf(id) ?? [])]);
   const traces: string[] = [];
   for (const prefix of prefixes)
-    for await (const id of listedIds(search, user, `${prefix}traces/`))
-      if (tracePrefixOf(id) === prefix && !planned.has(id) && hasRoom(search, traces.length)) traces.push(id);
+    for await (const id of listedTraces(search, user, prefix))
+      if (!planned.has(id) && hasRoom(search, traces.length)) traces.push(id);
   return traces;
 }
 

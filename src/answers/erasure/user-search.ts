@@ -1,3 +1,4 @@
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { userOf } from "../../readers/formats/otel/span.ts";
 import { recordIn, type TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../readers/formats/values.ts";
@@ -41,6 +42,15 @@ export async function* listedIds(
     yield* page.chats.map(({ id }) => id);
     pageToken = page.nextPageToken;
   } while (pageToken !== "");
+}
+
+/** Yields the traces in `ROOT + traces/` that the list has for a user. */
+export async function* listedTraces(
+  erasure: Erasure,
+  user: string,
+  root: string,
+): AsyncGenerator<string, void> {
+  for await (const id of listedIds(erasure, user, `${root}traces/`)) if (tracePrefixOf(id) === root) yield id;
 }
 
 /** Returns the span or log record in a payload, if it names the user. */
