@@ -63,9 +63,7 @@ export class NoteTaker {
 
   /** For the erasure of one context. It also notes a lone stored half whose user may be the only way to spans that are yet to come. */
   async noteContext(id: string): Promise<void> {
-    const { ledger, scans } = this.#parts;
-    using slot = scans.open(this.#holder, this.#signal);
-    const call = { ...slot.reading, ledger };
+    using call = this.#openCall();
     if (!(await isMainContext(call, id))) return;
     const namesakes = await this.#namesakesOf(call, id);
     const row = namesakes?.find((each) => each.id === id);
@@ -73,16 +71,14 @@ export class NoteTaker {
       await this.#add(row, namesakes);
       return;
     }
-    const idleMs = this.#nowMs() - Number((await ledger.describe(id)).head.appendedAtNs) / 1e6;
+    const idleMs = this.#nowMs() - Number((await this.#parts.ledger.describe(id)).head.appendedAtNs) / 1e6;
     if (namesakes !== undefined && idleMs > lateSpansMs) return;
     await this.#addLone(call, id, namesakes);
   }
 
   /** Notes a stored half's users without a look at its namesakes, which a later erasure then compares with the note. */
   async noteContextAlone(id: string): Promise<void> {
-    const { ledger, scans } = this.#parts;
-    using slot = scans.open(this.#holder, this.#signal);
-    const call = { ...slot.reading, ledger };
+    using call = this.#openCall();
     if (await isMainContext(call, id)) await this.#addLone(call, id, undefined);
   }
 
@@ -92,9 +88,7 @@ export class NoteTaker {
     withOwn: boolean,
     visible: () => Promise<readonly Row[]>,
   ): Promise<readonly Row[]> {
-    const { ledger, scans } = this.#parts;
-    using slot = scans.open(this.#holder, this.#signal);
-    const call = { ...slot.reading, ledger };
+    using call = this.#openCall();
     const namesakes = (await this.#namesakesOf(call, id)) ?? (await visible());
     if (!withOwn || namesakes.some((row) => row.id === id)) return namesakes;
     return [...namesakes, (await readRow(call, id)).row];
@@ -106,6 +100,13 @@ export class NoteTaker {
     const row = namesakes.find((each) => each.id === id);
     if (row === undefined || row.twins.length + oppositesOf(row, namesakes).length === 0) return undefined;
     return await this.#add(row, namesakes);
+  }
+
+  /** The call holds a place among the scans until it is disposed of. */
+  #openCall(): ReadingCall & Disposable {
+    const { ledger, scans } = this.#parts;
+    const slot = scans.open(this.#holder, this.#signal);
+    return { ...slot.reading, ledger, [Symbol.dispose]: () => slot[Symbol.dispose]() };
   }
 
   async #addLone(call: ReadingCall, id: string, namesakes: readonly Row[] | undefined): Promise<void> {
