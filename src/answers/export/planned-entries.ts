@@ -7,8 +7,8 @@
 import type { ConversationPort } from "../../readers/conversation.ts";
 import type { Part } from "../erasure/parts.ts";
 import type { ErasurePort, Range } from "../erasure/port.ts";
-import { ConversationReader } from "../../readers/formats/conversation-reader.ts";
-import type { FormatReader, StoredValue } from "../../readers/formats/format-reader.ts";
+import type { StoredValue } from "../../readers/formats/format-reader.ts";
+import { valueReader } from "../../readers/formats/value-reader.ts";
 
 const lastSequence = 2n ** 63n;
 const batchBytes = 256 * 1024;
@@ -57,15 +57,7 @@ export async function* valuesIn(
   ranges: readonly Range[],
 ): AsyncGenerator<StoredValue, void> {
   const batch: StoredValue[] = [];
-  const collector: FormatReader = {
-    keptBytes: 0,
-    add(value) {
-      batch.push(value);
-      return "read";
-    },
-    history: () => ({ messages: [] }),
-  };
-  const reader = new ConversationReader(() => collector);
+  const reader = valueReader((value) => batch.push(value));
   let after = 0n;
   const readBatch = async (outlines: ConversationPort): Promise<boolean> => {
     let bytes = 0;
