@@ -7,6 +7,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { encodeName } from "../../../adapters/names.ts";
+import { projectNameOf } from "../../../readers/files/paths.ts";
 import { jsonContents, type Shape } from "../../../readers/formats/import-shape.ts";
 import { Fields } from "../../../readers/formats/record-fields.ts";
 
@@ -58,7 +59,7 @@ export async function geminiProjectOf(path: string): Promise<string | undefined>
 }
 
 function contextOf(project: string, root: string, own: string): string {
-  const names = [project.replaceAll(/[^a-zA-Z\d]/g, "-"), root];
+  const names = [projectNameOf(project), root];
   return [...names, ...(own === root ? [] : [`subagents/agent-${own}`])].map(encodeName).join("/");
 }
 

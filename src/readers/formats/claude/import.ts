@@ -5,6 +5,7 @@
  */
 
 import { encodeName } from "../../../adapters/names.ts";
+import { projectNameOf } from "../../files/paths.ts";
 import { Fields } from "../record-fields.ts";
 import { jsonContents, type Shape } from "../import-shape.ts";
 
@@ -39,7 +40,7 @@ export function claudeShape(path: string, firstTurn: Fields | undefined): Shape 
 }
 
 function contextOfTurn(turn: Fields): string {
-  const project = turn.text("cwd")?.replaceAll(/[^a-zA-Z\d]/g, "-") ?? "-";
+  const project = projectNameOf(turn.text("cwd") ?? "/");
   const agent = turn.text("isSidechain") === "true" ? turn.text("agentId") : undefined;
   return contextOf(project, turn.text("sessionId") ?? "-", agent && `subagents/agent-${agent}`);
 }
