@@ -6,7 +6,7 @@
  */
 
 import type { Conversation, PlacedMessage } from "./conversation.ts";
-import { isWorkspaceTool } from "./formats/coding-agents.ts";
+import { isRoutineError } from "./formats/coding-agents.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
 import { type Part, type Tokens, type ToolCall, toolDurationOf, type ToolResult } from "./message.ts";
 import { pairsOf } from "./pairs.ts";
@@ -150,7 +150,7 @@ function resultStep(
     kind: "tool",
     status: result.isError ? "error" : result.isRejected === true ? "rejected" : "ok",
     durationMs: toolDurationOf(message),
-    isRoutine: result.isRoutine && (called?.tool === undefined || isWorkspaceTool(source, called.tool)),
+    isRoutine: isRoutineError(source, result, called?.tool),
     message,
     result,
     tool: called?.tool ?? result.name,

@@ -6,7 +6,7 @@
  */
 
 import type { Caveat } from "../caveat.ts";
-import { dataPart, type Message, noticeOf, type Part } from "../message.ts";
+import { dataPart, type Message, noticeOf, type Part, type ToolResult } from "../message.ts";
 import { asRejected, prose } from "./parts.ts";
 
 export type ToolStatus = "ok" | "error" | "rejected";
@@ -126,9 +126,16 @@ export function isCodingAgent(source: string): boolean {
   return Object.hasOwn(workspaceTools, source);
 }
 
-/** Only their errors are routine. Those of other tools, such as an application's own, make a failed conversation. */
-export function isWorkspaceTool(source: string, name: string): boolean {
-  return workspaceTools[source]?.includes(name) === true;
+/**
+ * Of the errors that `withStatus` has marked, only those of workspace tools are routine, and those whose call is missing. Those of
+ * other tools, such as an application's own, make a failed conversation.
+ */
+export function isRoutineError(
+  source: string,
+  result: ToolResult,
+  tool: string | undefined,
+): boolean | undefined {
+  return result.isRoutine && (tool === undefined || workspaceTools[source]?.includes(tool) === true);
 }
 
 export function unknownMessage(value: unknown): Message {
