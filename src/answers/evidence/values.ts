@@ -5,7 +5,7 @@
  * @module
  */
 
-import { joinBytes, partListType, partsKeyPrefix } from "../../client/split-value.ts";
+import { joinBytes, partListType } from "../../client/split-value.ts";
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { digitsOf, parseExactJson } from "../../core/exact-json.ts";
 import { scanJson } from "../../core/json-scan.ts";
@@ -14,6 +14,7 @@ import { typeName } from "../../core/readable-payload.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { textIfUtf8 } from "../../core/utf8.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { isPartEntry } from "../../readers/formats/split-value.ts";
 
 /** A name of a member, an index of a list, or null to read a string as JSON. */
 export type Step = string | number | null;
@@ -67,7 +68,7 @@ export class ContextValues {
   parts(): Map<Entry, "joined" | "orphan"> {
     const joined = new Set(this.#entries.filter(isList).flatMap((list) => this.#partsOf(list)));
     return new Map(
-      this.#entries.filter(isPart).map((part) => [part, joined.has(part) ? "joined" : "orphan"]),
+      this.#entries.filter(isPartEntry).map((part) => [part, joined.has(part) ? "joined" : "orphan"]),
     );
   }
 
@@ -82,7 +83,7 @@ export class ContextValues {
       string,
       unknown
     >;
-    this.#parts ??= Map.groupBy(this.#entries.filter(isPart), ({ key }) => key);
+    this.#parts ??= Map.groupBy(this.#entries.filter(isPartEntry), ({ key }) => key);
     const parts = this.#parts.get(String(partsKey)) ?? [];
     const end = firstIndexWhere(parts.length, (at) => (parts[at]?.sequence ?? 0n) > list.sequence);
     return typeof count === "number" && count <= end ? parts.slice(end - count, end) : [];
@@ -91,10 +92,6 @@ export class ContextValues {
 
 function isList({ metadata }: Entry): boolean {
   return metadata[typeName] === partListType;
-}
-
-function isPart({ key, metadata }: Entry): boolean {
-  return key.startsWith(partsKeyPrefix) && "part" in metadata;
 }
 
 /** Returns undefined for text that is no JSON, or is past a limit. */
