@@ -114,7 +114,8 @@ async function prepare(id: string, options: Attempt & Choices): Promise<Prepared
   const { beyondPageLines } = await import("../../src/answers/evidence/beyond-page.ts");
   const { entryCountsOf } = await import("../../src/answers/evidence/page.ts");
   const made = await proveConversation(ledger, id, { ...options, hasher: await pageHasher() });
-  const { text, reading, contexts, missing, keys } = made;
+  const { text, reading, contexts, keys } = made;
+  const { missing } = reading;
   const { all, withheld } = entryCountsOf(made);
   const others = [...new Set(reading.members.flatMap(({ sharedWith }) => sharedWith))];
   const remarks = [

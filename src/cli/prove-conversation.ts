@@ -20,7 +20,8 @@ export async function conversationProof(
   options: ConversationOptions,
 ): Promise<WrittenText> {
   const made = await proveConversation(client, contextId, options);
-  const { text, reading, contexts, missing, keys, beyondPage, warnings } = made;
+  const { text, reading, contexts, keys, beyondPage, warnings } = made;
+  const { missing } = reading;
   const id = contexts[0]?.contextId ?? contextId;
   const said = reading.messages.filter((message) => !isGap(message)).length;
   const { all: entries, withheld, erased } = entryCountsOf(made);

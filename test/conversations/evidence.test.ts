@@ -245,7 +245,7 @@ test("a trace that begins while the conversation is signed is in the file", asyn
   const made = await proveConversation({ ...client, integrity: { ...client.integrity, proveCosigned } }, id, {
     hasher,
   });
-  expect(made.missing).toEqual([]);
+  expect(made.reading.missing).toEqual([]);
   expect(made.contexts).toHaveLength(4);
 });
 

@@ -44,8 +44,6 @@ export interface MadeConversation extends ProvenConversation {
   readonly text: string;
   /** The keys that have signed, as the server names them. The file is verified with them. */
   readonly keys: readonly string[];
-  /** The contexts that entries name, and that the file lacks. */
-  readonly missing: readonly string[];
   readonly beyondPage: BeyondPage;
   /** Sentences about the page itself, which its maker should know before handing it over. */
   readonly warnings: readonly string[];
@@ -59,7 +57,7 @@ interface Contents extends ProvenConversation {
   readonly keys: readonly string[];
 }
 
-/** Takes any context of the conversation. A part that the caller may not read is `missing`. */
+/** Takes any context of the conversation. A part that the caller may not read is in `reading.missing`. */
 export async function proveConversation(
   client: Signing["client"],
   contextId: string,
@@ -86,7 +84,7 @@ export async function proveConversation(
   ];
   const text = formatConversationFile({ ...file, page: pageOf({ reading, contexts }) });
   const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed: disclosedOf(contexts) });
-  return { text, reading, contexts, keys, missing: reading.missing, beyondPage, warnings };
+  return { text, reading, contexts, keys, beyondPage, warnings };
 }
 
 /** Returns the main contexts of the file, the stored one first. The server may know a join from traces that the caller may not read. */
