@@ -2,7 +2,7 @@
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
-import { type CostedStep, withCopiedCosts } from "../../src/readers/twins/copied-costs.ts";
+import { type CostedStep, withCopiedUsage } from "../../src/readers/twins/counted-usage.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 
@@ -70,7 +70,7 @@ test.each(["wholly", "partly"])(
 test("the total of a run is taken only if no traced call has its own cost", () => {
   const [included, total]: [CostedStep, CostedStep] = [{ isCostInTotal: true }, { cost: 3 }];
   const copiedBeside = (first: CostedStep): CostedStep[] => [
-    ...withCopiedCosts(new Map<CostedStep, CostedStep>().set(included, first).set(total, {})).values(),
+    ...withCopiedUsage(new Map<CostedStep, CostedStep>().set(included, first).set(total, {})).values(),
   ];
   expect(copiedBeside({})).toEqual([included, total]);
   expect(copiedBeside({ cost: 1 })).toEqual([]);

@@ -5,7 +5,7 @@
  */
 
 import { noUser } from "../message.ts";
-import { changed, type CostedStep, withCopiedCosts } from "./copied-costs.ts";
+import { changed, type CostedStep, withCopiedUsage } from "./counted-usage.ts";
 
 export interface UsersStep extends CostedStep {
   /** As in `Message`. */
@@ -24,7 +24,7 @@ export function completedSteps<Step extends UsersStep>(
   halves: readonly UsersHalf<Step>[],
   standIns: ReadonlyMap<Step, Step>,
 ): Map<Step, Step> {
-  const completed = withCopiedCosts(standIns);
+  const completed = withCopiedUsage(standIns);
   if (halves.every(({ steps }) => steps[0]?.user === undefined)) return completed;
   for (const [step, user] of usersOfSteps(halves, standIns))
     if (step.user !== user) completed.set(step, changed(completed.get(step) ?? step, { user }));

@@ -9,9 +9,9 @@ import type { Conversation, PlacedMessage } from "../conversation.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Message, Part } from "../message.ts";
 import { type Step, stepsOf } from "../steps.ts";
-import { lacksOutput } from "./copied-costs.ts";
+import { type CostedStep, withCopiedUsage } from "./counted-usage.ts";
 import { marksOf } from "./step-marks.ts";
-import { type MarkedStep, repeatedQuestions, tracedCopies } from "./step-pairs.ts";
+import { type MarkedStep, repeatedQuestions, standIns, tracedCopies } from "./step-pairs.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
 export type PairedStep = Step & MarkedStep;
@@ -28,12 +28,18 @@ export function markedStepsOf(conversation: Told): PairedStep[] {
 export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
   const [storedSteps, tracedSteps] = [markedStepsOf(stored), markedStepsOf(traced)];
   const copies = tracedCopies(storedSteps, tracedSteps);
+  const uncounted = standIns(storedSteps, tracedSteps, copies);
+  const completed = withCopiedUsage(uncounted);
+  const countedFor = (step: PairedStep): CostedStep => {
+    const counted = uncounted.get(step) ?? step;
+    return completed.get(counted) ?? counted;
+  };
   const join = new MessageJoin(stored.messages, traced.messages);
   for (const [step, copy] of copies)
     if (step.kind === "tool") join.pairTools(step, copy);
-    else join.pairMessages(step, copy);
+    else join.pairMessages(step, copy, countedFor(step));
   for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies))
-    join.pairMessages(question, repeat);
+    join.pairMessages(question, repeat, countedFor(question));
   join.omitRepeats(new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOf(step)))));
   return join.messages();
 }
@@ -60,17 +66,14 @@ class MessageJoin {
     this.#positions = new Map(stored.map((message, at) => [message, at]));
   }
 
-  pairMessages(step: PairedStep, copy: PairedStep): void {
+  /** The third argument is the step that the sums count for the two. */
+  pairMessages(step: PairedStep, copy: PairedStep, { tokens, cost }: CostedStep): void {
     const pieces = messagesOf(step);
-    this.#changedFacts.set(pieces.find(({ tokens }) => tokens !== undefined) ?? step.message, {
-      model: copy.model ?? step.model,
-      tokens:
-        (copy.tokens?.input ?? 0) > 0 && !lacksOutput(copy, step)
-          ? copy.tokens
-          : (step.tokens ?? copy.tokens),
-      cost: copy.cost ?? step.cost,
-      durationMs: copy.durationMs ?? step.durationMs,
-    });
+    const withTokens = pieces.find((piece) => piece.tokens !== undefined) ?? step.message;
+    const withCost = pieces.find((piece) => piece.cost !== undefined) ?? withTokens;
+    const [model, durationMs] = [copy.model ?? step.model, copy.durationMs ?? step.durationMs];
+    this.#changedFacts.set(withTokens, { model, tokens, durationMs });
+    this.#changedFacts.set(withCost, { ...this.#changedFacts.get(withCost), cost });
     if (step.agent !== undefined && copy.agent !== undefined) this.#agents.set(copy.agent, step.agent);
     const hasReasoning = pieces.some(({ parts }) => parts.some(({ kind }) => kind === "reasoning"));
     const isNew = (part: Part): boolean =>

@@ -8,6 +8,7 @@ import { firstIndexWhere } from "../../core/bisect.ts";
 import type { ConversationSource } from "../conversation.ts";
 import type { Step as WholeStep } from "../steps.ts";
 import { completedSteps, type UsersStep } from "./copied-users.ts";
+import { tellsMore } from "./counted-usage.ts";
 import { isDistinctive, markAt, type StepMarks } from "./step-marks.ts";
 import { alignedByTime } from "./time-alignment.ts";
 
@@ -210,12 +211,6 @@ function lacksText({ marks }: MarkedStep): boolean {
 
 function isBlank(step: MarkedStep): boolean {
   return lacksText(step) && step.marks[markAt.callId] === undefined;
-}
-
-function tellsMore(step: MarkedStep, copy: MarkedStep): boolean {
-  if (copy.status === "error" || (copy.tokens?.input ?? 0) > 0) return false;
-  const hasOutcome = step.status !== "pending" && step.status !== copy.status && step.status !== "ok";
-  return hasOutcome || (step.tokens?.input ?? 0) > 0 || (copy.status === "pending" && step.status === "ok");
 }
 
 /** In traces without text, each call of a model may seem to answer a question of its own. Returns the stored one for these. */

@@ -1,5 +1,5 @@
 /**
- * The costs and token counts of a chat's calls that only one of its halves reports.
+ * Whose tokens and cost count for a call that is both stored and traced. Transcripts and sums follow this rule.
  *
  * @module
  */
@@ -9,8 +9,17 @@ import type { Step as WholeStep } from "../steps.ts";
 
 export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal" | "tokens">;
 
+type EndedStep = Pick<WholeStep, "status" | "tokens">;
+
+/** Tells if a stored step counts in the place of its traced copy: only it has the tokens or the outcome. */
+export function tellsMore(step: EndedStep, copy: EndedStep): boolean {
+  if (copy.status === "error" || (copy.tokens?.input ?? 0) > 0) return false;
+  const hasOutcome = step.status !== "pending" && step.status !== copy.status && step.status !== "ok";
+  return hasOutcome || (step.tokens?.input ?? 0) > 0 || (copy.status === "pending" && step.status === "ok");
+}
+
 /** Takes the result of `standIns`. Returns for each stand-in that lacks the cost or the output tokens of its copy the same step with them. */
-export function withCopiedCosts<Step extends CostedStep>(standIns: ReadonlyMap<Step, Step>): Map<Step, Step> {
+export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<Step, Step>): Map<Step, Step> {
   const completed = new Map<Step, Step>();
   let hasTotals = false;
   let hasOwnCosts = false;
@@ -29,7 +38,7 @@ export function withCopiedCosts<Step extends CostedStep>(standIns: ReadonlyMap<S
 }
 
 /** A span at its limit of attributes may keep the count of its input, and lose that of its output. */
-export function lacksOutput({ tokens }: CostedStep, { tokens: ofCopy }: CostedStep): boolean {
+function lacksOutput({ tokens }: CostedStep, { tokens: ofCopy }: CostedStep): boolean {
   return tokens?.output === 0 && ofCopy !== undefined && ofCopy.input > 0 && ofCopy.output > 0;
 }
 
