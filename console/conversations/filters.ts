@@ -5,6 +5,8 @@
  */
 
 import type { ConversationsOptions } from "../../src/client/conversations.ts";
+import { type FilterTable, filtersOf, type OfferedFilter } from "../../src/core/filters/filter.ts";
+import { conversationFilters, countFilters } from "../../src/core/filters/tables.ts";
 import { parameter, period, timeZone } from "../shell/router.ts";
 
 /** The labels of the parameters that are shown as chips. `day` takes the place of the period. */
@@ -20,33 +22,45 @@ export const chipLabels = {
   feedback: "Feedback",
   since: "Changed since",
   until: "Changed before",
-} as const;
+} as const satisfies Partial<Record<keyof typeof conversationFilters | "day", string>>;
 
-const flagNames = ["failed", "waiting"] as const;
+/** The parameters that the page shows: as chips, as status tabs, and in the choice of an agent. */
+const shownNames = [...Object.keys(chipLabels), "failed", "waiting", "agent"];
+
+function shownFilters(table: FilterTable): OfferedFilter[] {
+  return filtersOf(table, "javascript").filter(({ name }) => shownNames.includes(name));
+}
+
+function optionsOf(table: FilterTable): ConversationsOptions {
+  const given = shownFilters(table).map(({ name, kind }) => [
+    name,
+    kind === "flag" ? parameter(name) !== "" : parameter(name) || undefined,
+  ]);
+  return {
+    ...(Object.fromEntries(given) as ConversationsOptions),
+    during: parameter("day") || period.value,
+    timeZone,
+  };
+}
 
 /** The filters that all status tabs share. */
 export function sharedFilters(): ConversationsOptions {
-  const names = ["text", "user", "agent", "tool", "model", "error", "prefix", "source", "since", "until"];
-  const given = Object.fromEntries(names.map((name) => [name, parameter(name) || undefined]));
-  return { ...given, during: parameter("day") || period.value, timeZone };
+  return optionsOf(countFilters);
 }
 
 export function listFilters(): ConversationsOptions {
-  return {
-    ...sharedFilters(),
-    failed: parameter("failed") !== "",
-    waiting: parameter("waiting") !== "",
-    feedback: parameter("feedback") || undefined,
-  };
+  return optionsOf(conversationFilters);
 }
 
 /** True if anything but the period narrows the list. */
 export function isFiltered(): boolean {
-  return [...Object.keys(chipLabels), ...flagNames, "agent"].some((name) => parameter(name) !== "");
+  return shownNames.some((name) => parameter(name) !== "");
 }
 
 /** The server checks all other parameters. */
 export function flagProblem(): string | undefined {
-  const wrong = flagNames.find((name) => !["", "true"].includes(parameter(name)));
+  const wrong = shownFilters(conversationFilters).find(
+    ({ name, kind }) => kind === "flag" && !["", "true"].includes(parameter(name)),
+  )?.name;
   return wrong && `${wrong} is "${parameter(wrong).slice(0, 40)}": give true, or leave it out.`;
 }

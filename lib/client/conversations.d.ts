@@ -5,6 +5,9 @@
  */
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
 import { type Client } from "@connectrpc/connect";
+import { type FilterTable, type FilterValues, type Without } from "../core/filters/filter.js";
+import { type FilterRequest } from "../core/filters/request.js";
+import { countFilters, listFilters } from "../core/filters/tables.js";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
 import type { SendCall } from "./integrity-calls.js";
 import { type PointInTime } from "./selection.js";
@@ -25,42 +28,11 @@ type ReadableField<Name, Value> = Name extends `${string}Ns` ? Date | undefined 
 export type Readable<Value> = Value extends readonly (infer Item)[] ? Readable<Item>[] : Value extends Message ? {
     readonly [Name in keyof Value as ReadableName<Exclude<Name, keyof Message>>]: ReadableField<Name, Value[Name]>;
 } : Value;
-export interface ConversationsOptions {
-    readonly prefix?: string | undefined;
-    /** Only the ids that also begin with one of these. Empty for all. */
-    readonly prefixes?: readonly string[] | undefined;
-    readonly user?: string | undefined;
-    /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `codex`, `gemini`, `plain` or `otel`. */
-    readonly source?: string | undefined;
-    /** Bounds of `updated`: inclusive and exclusive. */
-    readonly since?: PointInTime | undefined;
-    readonly until?: PointInTime | undefined;
-    /** Something was said or failed in this period: `7d`, `1w`, `yesterday`, `2026-03`, a day, or `A..B`, which ends before B. */
-    readonly during?: string | undefined;
-    /** Of `during`, such as `Europe/Berlin`. UTC unless given. */
-    readonly timeZone?: string | undefined;
-    /** Only conversations with an open approval or interrupt. */
-    readonly waiting?: boolean | undefined;
-    /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
-    readonly sort?: string | undefined;
-    /** An application, a service or a named agent, as `countConversations` lists them. */
-    readonly agent?: string | undefined;
-    /** Only conversations with a step, within `during`, that has this tool, this model and this error of a usage report. */
-    readonly tool?: string | undefined;
-    readonly model?: string | undefined;
-    readonly error?: string | undefined;
-    /** `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`. */
-    readonly feedback?: string | undefined;
-    /** One message has all these words and "quoted phrases". */
-    readonly text?: string | undefined;
-    /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
-    readonly changedFile?: string | readonly string[] | undefined;
-    /** False lists each half of a chat that is stored and traced by itself. */
-    readonly joinTwins?: boolean | undefined;
-    /** Only conversations with a failure. */
-    readonly failed?: boolean | undefined;
-    /** Lists in the order of ids, which misses no conversation that grows meanwhile. */
-    readonly byId?: boolean | undefined;
+/** The options that a table of filters gives. */
+export type FilterOptions<Table extends FilterTable> = FilterValues<Without<Table, {
+    field: false;
+}>, PointInTime>;
+export interface ConversationsOptions extends FilterOptions<typeof listFilters> {
     /** At most this many: 20 unless given. `Infinity` lists all. */
     readonly limit?: number | undefined;
     /** `nextPageToken` of the previous page. */
@@ -76,7 +48,7 @@ export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
-export type ConversationCountOptions = Omit<ConversationsOptions, "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress"> & {
+export type ConversationCountOptions = FilterOptions<typeof countFilters> & Pick<ConversationsOptions, "signal"> & {
     /** Stops early, and gives large numbers as lower bounds. */
     readonly quick?: boolean;
 };
@@ -103,6 +75,8 @@ export interface ConversationCalls {
     sealExtract(request: ExtractRequest, options?: Pick<ConversationsOptions, "signal">): Promise<SealedExtract>;
 }
 export declare function conversationCalls(service: Client<typeof wire.ConversationService>, call: SendCall): ConversationCalls;
+/** Returns the fields of a request for the filters among the options. Throws RangeError. */
+export declare function filterFields<Table extends FilterTable>(table: Table, options: object): FilterRequest<Table>;
 export declare function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript;
 export declare function readable<Value>(value: Value): Readable<Value>;
 export declare function readableName(name: string): string;

@@ -1,5 +1,8 @@
 import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
+import { emptyFilterOf, valuesOf, } from "../core/filters/filter.js";
+import { ignoredFilterOf, requestOf } from "../core/filters/request.js";
+import { countFilters, listFilters } from "../core/filters/tables.js";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
 import { explainUnimplemented, readFailure } from "./failure.js";
@@ -21,7 +24,7 @@ export function conversationCalls(service, call) {
             if (!(limit >= 1 && Math.floor(limit) === limit))
                 throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
             const { signal } = options;
-            const filters = listFiltersOf(options);
+            const filters = filterFields(listFilters, options);
             const conversations = [];
             const gaps = new Set();
             let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
@@ -29,8 +32,7 @@ export function conversationCalls(service, call) {
                 const size = Math.min(limit - conversations.length, limits.conversationsMax);
                 const request = { ...filters, limit: size, pageToken };
                 const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
-                if (page.revision === 0)
-                    refuseIgnored(filters);
+                refuseIgnored(filters, page.revision);
                 conversations.push(...readable(page.conversations));
                 for (const gap of page.gaps)
                     gaps.add(gap);
@@ -41,7 +43,7 @@ export function conversationCalls(service, call) {
             return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
         },
         async countConversations(options = {}) {
-            const request = { list: listFiltersOf(options), quick: options.quick ?? false };
+            const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
             const counts = call(options.signal, (how) => service.countConversations(request, how));
             return readable(await counts.catch(explainNoCounts));
         },
@@ -64,52 +66,20 @@ export function conversationCalls(service, call) {
         }).catch(explainNoExtracts),
     };
 }
-function listFiltersOf(options) {
-    if (options.user === "")
-        throw new RangeError("user is empty: give a user's id, or leave it out");
-    if (options.during === "")
-        throw new RangeError("during is empty: give a period such as 7d, or leave it out");
-    return {
-        prefix: options.prefix ?? "",
-        user: options.user ?? "",
-        source: options.source ?? "",
-        sinceNs: boundOf("since", options.since),
-        untilNs: boundOf("until", options.until),
-        during: options.during ?? "",
-        timeZone: options.timeZone ?? "",
-        failed: options.failed ?? false,
-        waiting: options.waiting ?? false,
-        sort: options.sort ?? "",
-        byId: options.byId ?? false,
-        joinTwins: options.joinTwins ?? true,
-        agent: options.agent ?? "",
-        tool: options.tool ?? "",
-        model: options.model ?? "",
-        error: options.error ?? "",
-        feedback: options.feedback ?? "",
-        text: options.text ?? "",
-        changedFiles: [options.changedFile ?? []].flat(),
-        prefixes: [...(options.prefixes ?? [])],
-    };
+export function filterFields(table, options) {
+    const given = options;
+    const empty = emptyFilterOf(table, "javascript", ({ name }) => given[name]);
+    if (empty !== undefined)
+        throw new RangeError(`${empty.name} is empty: ${empty.remedy}`);
+    const values = valuesOf(table, "javascript", ({ name, kind }) => kind === "time" ? boundOf(name, given[name]) : given[name]);
+    return requestOf(table, values);
 }
-function refuseIgnored(filters) {
-    const { during, waiting, sort, agent, tool, model, error, feedback, text } = filters;
-    const uses = {
-        during,
-        waiting,
-        sort: sort !== "changed" && sort,
-        agent,
-        tool,
-        model,
-        error,
-        feedback,
-        text,
-        changedFile: filters.changedFiles.length > 0,
-        prefixes: filters.prefixes.length > 0,
-    };
-    for (const [name, isUsed] of Object.entries(uses))
-        if (isUsed)
-            throw new ConnectError(`"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`, Code.Unimplemented);
+function refuseIgnored(filters, revision) {
+    const ignored = ignoredFilterOf(listFilters, filters, revision);
+    if (ignored === undefined)
+        return;
+    const { name, release } = ignored;
+    throw new ConnectError(`"${name}" needs a server newer than ${release}; update it, or leave "${name}" out`, Code.Unimplemented);
 }
 export function readableTranscript(responses) {
     const [first] = responses;

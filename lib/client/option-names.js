@@ -1,3 +1,5 @@
+import { filtersOf } from "../core/filters/filter.js";
+import { countFilters, listFilters, usageFilters } from "../core/filters/tables.js";
 export const clientNames = {
     url: true,
     token: true,
@@ -81,14 +83,14 @@ export const searchNames = {
     meaning: true,
     pageToken: true,
 };
+function filterNames(table) {
+    const names = filtersOf(table, "javascript").map(({ name }) => [name, true]);
+    return Object.fromEntries(names);
+}
 export const clientOptionTable = {
     // These have two forms.
     append: "checks itself",
     search: "checks itself",
-    // These take their names from the table of filters.
-    conversations: "checks itself",
-    countConversations: "checks itself",
-    usage: "checks itself",
     // These refuse unknown options.
     eraseConversation: "checks itself",
     eraseUser: "checks itself",
@@ -129,6 +131,11 @@ export const clientOptionTable = {
     snapshot: [null, call],
     snapshotStream: [null, call],
     load: [null, null, { ...call, failIfExists: true, expectedRoot: true, allowUnverified: true }],
+    conversations: [
+        { ...filterNames(listFilters), ...call, limit: true, pageToken: true, pagesMax: true, onProgress: true },
+    ],
+    countConversations: [{ ...filterNames(countFilters), ...call, quick: true }],
+    usage: [{ ...filterNames(usageFilters), ...call, onProgress: true }],
     conversation: [null, call],
     halves: [null, call],
     senders: [{ ...call, prefix: true, since: true }],

@@ -4,10 +4,11 @@
  * @module
  */
 import type { Client } from "@connectrpc/connect";
+import { usageFilters } from "../core/filters/tables.js";
 import type * as wire from "../gen/converge/ledger/v1/usage_pb.js";
-import { type ConversationsOptions, type Readable } from "./conversations.js";
+import { type ConversationsOptions, type FilterOptions, type Readable } from "./conversations.js";
 import type { SendCall } from "./integrity-calls.js";
-export interface UsageOptions extends Pick<ConversationsOptions, "prefix" | "user" | "agent" | "during" | "timeZone" | "signal"> {
+export interface UsageOptions extends FilterOptions<typeof usageFilters>, Pick<ConversationsOptions, "signal"> {
     /** Awaited whenever the server needs a further call, as while it builds its catalog. */
     readonly onProgress?: (() => unknown) | undefined;
 }

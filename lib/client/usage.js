@@ -1,15 +1,14 @@
-import { readable } from "./conversations.js";
+import { usageFilters } from "../core/filters/tables.js";
+import { filterFields, readable, } from "./conversations.js";
 import { explainUnimplemented } from "./failure.js";
 export function usageCalls(service, call) {
     return {
         async usage(options = {}) {
-            for (const name of ["user", "agent", "during"])
-                if (options[name] === "")
-                    throw new RangeError(`${name} is empty: give a value, or leave it out`);
-            const { prefix = "", user = "", agent = "", during = "", timeZone = "", signal } = options;
+            const { signal } = options;
+            const filters = filterFields(usageFilters, options);
             let pageToken = "";
             do {
-                const request = { prefix, user, agent, during, timeZone, pageToken };
+                const request = { ...filters, pageToken };
                 const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
                 const report = readable(response.report);
                 if (report?.totals !== undefined)

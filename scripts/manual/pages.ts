@@ -4,10 +4,12 @@
  * @module
  */
 
+import { listFilters, usageFilters } from "../../src/core/filters/tables.ts";
 import { commandsPage, commandsPagePath } from "../steps/commands-page.ts";
 import { bun, projectRoot } from "../steps/project.ts";
 import { apiLimitsPage } from "./api-limits-page.ts";
 import { errorsPage } from "./errors-page.ts";
+import { filterTable } from "./filter-tables.ts";
 import { libraryTables } from "./library-tables.ts";
 import { withTables } from "./markdown.ts";
 import { metricsPage } from "./metrics-page.ts";
@@ -26,6 +28,12 @@ export async function generatedPages(read: ReadPage = readCommitted): Promise<Ma
       await read("docs/reference/configuration.md"),
       settingsTables(),
     ),
+    "docs/reference/conversations.md": withTables(await read("docs/reference/conversations.md"), {
+      filters: filterTable(listFilters),
+    }),
+    "docs/guide/usage.md": withTables(await read("docs/guide/usage.md"), {
+      filters: filterTable(usageFilters),
+    }),
     "docs/reference/errors.md": await errorsPage(),
     "docs/reference/libraries.md": withTables(await read("docs/reference/libraries.md"), libraryTables()),
     "docs/operations/limits.md": withTables(await read("docs/operations/limits.md"), poolTables()),

@@ -5,6 +5,8 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { revisionOf } from "../core/filters/request.ts";
+import { listFilters } from "../core/filters/tables.ts";
 import type { Backlog } from "../indexes/catalog/catalog-port.ts";
 import { openRows, type RowSource } from "../indexes/catalog/row-source.ts";
 import type { RowPosition } from "../record/store/catalog-store.ts";
@@ -62,7 +64,7 @@ export async function listConversations(
     examined,
     nextPageToken: next === undefined ? "" : formatListToken(next, question.sort),
     gaps: [...listCall.gaps, ...unansweredGaps(reader)],
-    revision: 1,
+    revision: revisionOf(listFilters),
   });
 }
 

@@ -7,6 +7,15 @@
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
 import { type Client, Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
+import {
+  emptyFilterOf,
+  type FilterTable,
+  type FilterValues,
+  valuesOf,
+  type Without,
+} from "../core/filters/filter.ts";
+import { type FilterRequest, ignoredFilterOf, requestOf } from "../core/filters/request.ts";
+import { countFilters, listFilters } from "../core/filters/tables.ts";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
@@ -46,42 +55,13 @@ export type Readable<Value> = Value extends readonly (infer Item)[]
       }
     : Value;
 
-export interface ConversationsOptions {
-  readonly prefix?: string | undefined;
-  /** Only the ids that also begin with one of these. Empty for all. */
-  readonly prefixes?: readonly string[] | undefined;
-  readonly user?: string | undefined;
-  /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `codex`, `gemini`, `plain` or `otel`. */
-  readonly source?: string | undefined;
-  /** Bounds of `updated`: inclusive and exclusive. */
-  readonly since?: PointInTime | undefined;
-  readonly until?: PointInTime | undefined;
-  /** Something was said or failed in this period: `7d`, `1w`, `yesterday`, `2026-03`, a day, or `A..B`, which ends before B. */
-  readonly during?: string | undefined;
-  /** Of `during`, such as `Europe/Berlin`. UTC unless given. */
-  readonly timeZone?: string | undefined;
-  /** Only conversations with an open approval or interrupt. */
-  readonly waiting?: boolean | undefined;
-  /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
-  readonly sort?: string | undefined;
-  /** An application, a service or a named agent, as `countConversations` lists them. */
-  readonly agent?: string | undefined;
-  /** Only conversations with a step, within `during`, that has this tool, this model and this error of a usage report. */
-  readonly tool?: string | undefined;
-  readonly model?: string | undefined;
-  readonly error?: string | undefined;
-  /** `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`. */
-  readonly feedback?: string | undefined;
-  /** One message has all these words and "quoted phrases". */
-  readonly text?: string | undefined;
-  /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
-  readonly changedFile?: string | readonly string[] | undefined;
-  /** False lists each half of a chat that is stored and traced by itself. */
-  readonly joinTwins?: boolean | undefined;
-  /** Only conversations with a failure. */
-  readonly failed?: boolean | undefined;
-  /** Lists in the order of ids, which misses no conversation that grows meanwhile. */
-  readonly byId?: boolean | undefined;
+/** The options that a table of filters gives. */
+export type FilterOptions<Table extends FilterTable> = FilterValues<
+  Without<Table, { field: false }>,
+  PointInTime
+>;
+
+export interface ConversationsOptions extends FilterOptions<typeof listFilters> {
   /** At most this many: 20 unless given. `Infinity` lists all. */
   readonly limit?: number | undefined;
   /** `nextPageToken` of the previous page. */
@@ -99,13 +79,11 @@ export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversati
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 
-export type ConversationCountOptions = Omit<
-  ConversationsOptions,
-  "failed" | "waiting" | "feedback" | "sort" | "byId" | "limit" | "pageToken" | "pagesMax" | "onProgress"
-> & {
-  /** Stops early, and gives large numbers as lower bounds. */
-  readonly quick?: boolean;
-};
+export type ConversationCountOptions = FilterOptions<typeof countFilters> &
+  Pick<ConversationsOptions, "signal"> & {
+    /** Stops early, and gives large numbers as lower bounds. */
+    readonly quick?: boolean;
+  };
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 
 export type HalfList = Readable<wire.ListHalvesResponse>;
@@ -145,7 +123,7 @@ export function conversationCalls(
       if (!(limit >= 1 && Math.floor(limit) === limit))
         throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
       const { signal } = options;
-      const filters = listFiltersOf(options);
+      const filters = filterFields(listFilters, options);
       const conversations: ConversationSummary[] = [];
       const gaps = new Set<string>();
       let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
@@ -153,7 +131,7 @@ export function conversationCalls(
         const size = Math.min(limit - conversations.length, limits.conversationsMax);
         const request = { ...filters, limit: size, pageToken };
         const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
-        if (page.revision === 0) refuseIgnored(filters);
+        refuseIgnored(filters, page.revision);
         conversations.push(...readable(page.conversations));
         for (const gap of page.gaps) gaps.add(gap);
         pageToken = page.nextPageToken;
@@ -163,7 +141,7 @@ export function conversationCalls(
       return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
     },
     async countConversations(options = {}) {
-      const request = { list: listFiltersOf(options), quick: options.quick ?? false };
+      const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
       const counts = call(options.signal, (how) => service.countConversations(request, how));
       return readable(await counts.catch(explainNoCounts));
     },
@@ -189,57 +167,25 @@ export function conversationCalls(
   };
 }
 
-type ListFilters = Omit<wire.ListConversationsRequest, keyof Message | "limit" | "pageToken">;
-
-function listFiltersOf(options: ConversationsOptions): ListFilters {
-  if (options.user === "") throw new RangeError("user is empty: give a user's id, or leave it out");
-  if (options.during === "")
-    throw new RangeError("during is empty: give a period such as 7d, or leave it out");
-  return {
-    prefix: options.prefix ?? "",
-    user: options.user ?? "",
-    source: options.source ?? "",
-    sinceNs: boundOf("since", options.since),
-    untilNs: boundOf("until", options.until),
-    during: options.during ?? "",
-    timeZone: options.timeZone ?? "",
-    failed: options.failed ?? false,
-    waiting: options.waiting ?? false,
-    sort: options.sort ?? "",
-    byId: options.byId ?? false,
-    joinTwins: options.joinTwins ?? true,
-    agent: options.agent ?? "",
-    tool: options.tool ?? "",
-    model: options.model ?? "",
-    error: options.error ?? "",
-    feedback: options.feedback ?? "",
-    text: options.text ?? "",
-    changedFiles: [options.changedFile ?? []].flat(),
-    prefixes: [...(options.prefixes ?? [])],
-  };
+/** Returns the fields of a request for the filters among the options. Throws RangeError. */
+export function filterFields<Table extends FilterTable>(table: Table, options: object): FilterRequest<Table> {
+  const given = options as Readonly<Record<string, unknown>>;
+  const empty = emptyFilterOf(table, "javascript", ({ name }) => given[name]);
+  if (empty !== undefined) throw new RangeError(`${empty.name} is empty: ${empty.remedy}`);
+  const values = valuesOf(table, "javascript", ({ name, kind }) =>
+    kind === "time" ? boundOf(name, given[name] as PointInTime | undefined) : given[name],
+  );
+  return requestOf(table, values);
 }
 
-function refuseIgnored(filters: ListFilters): void {
-  const { during, waiting, sort, agent, tool, model, error, feedback, text } = filters;
-  const uses = {
-    during,
-    waiting,
-    sort: sort !== "changed" && sort,
-    agent,
-    tool,
-    model,
-    error,
-    feedback,
-    text,
-    changedFile: filters.changedFiles.length > 0,
-    prefixes: filters.prefixes.length > 0,
-  };
-  for (const [name, isUsed] of Object.entries(uses))
-    if (isUsed)
-      throw new ConnectError(
-        `"${name}" needs a server newer than 0.4.0; update it, or leave "${name}" out`,
-        Code.Unimplemented,
-      );
+function refuseIgnored(filters: FilterRequest<typeof listFilters>, revision: number): void {
+  const ignored = ignoredFilterOf(listFilters, filters, revision);
+  if (ignored === undefined) return;
+  const { name, release } = ignored;
+  throw new ConnectError(
+    `"${name}" needs a server newer than ${release}; update it, or leave "${name}" out`,
+    Code.Unimplemented,
+  );
 }
 
 export function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript {

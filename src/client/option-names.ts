@@ -4,6 +4,8 @@
  * @module
  */
 
+import { type FilterTable, filtersOf } from "../core/filters/filter.ts";
+import { countFilters, listFilters, usageFilters } from "../core/filters/tables.ts";
 import type {
   AppendOptions,
   CallOptions,
@@ -13,6 +15,7 @@ import type {
   LedgerClientOptions,
 } from "./ledger-client.ts";
 import type { ConsumeOptions } from "./consume.ts";
+import type { FilterOptions } from "./conversations.ts";
 import type { SearchOptions } from "./search.ts";
 import type { SelectionOptions } from "./selection.ts";
 import type { OptionNames, OptionTable } from "./unknown-options.ts";
@@ -110,14 +113,15 @@ export const searchNames: OptionNames<SearchOptions> = {
   pageToken: true,
 };
 
+function filterNames<Table extends FilterTable>(table: Table): OptionNames<FilterOptions<Table>> {
+  const names = filtersOf(table, "javascript").map(({ name }) => [name, true]);
+  return Object.fromEntries(names) as OptionNames<FilterOptions<Table>>;
+}
+
 export const clientOptionTable: OptionTable<LedgerClient> = {
   // These have two forms.
   append: "checks itself",
   search: "checks itself",
-  // These take their names from the table of filters.
-  conversations: "checks itself",
-  countConversations: "checks itself",
-  usage: "checks itself",
   // These refuse unknown options.
   eraseConversation: "checks itself",
   eraseUser: "checks itself",
@@ -159,6 +163,11 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   snapshot: [null, call],
   snapshotStream: [null, call],
   load: [null, null, { ...call, failIfExists: true, expectedRoot: true, allowUnverified: true }],
+  conversations: [
+    { ...filterNames(listFilters), ...call, limit: true, pageToken: true, pagesMax: true, onProgress: true },
+  ],
+  countConversations: [{ ...filterNames(countFilters), ...call, quick: true }],
+  usage: [{ ...filterNames(usageFilters), ...call, onProgress: true }],
   conversation: [null, call],
   halves: [null, call],
   senders: [{ ...call, prefix: true, since: true }],

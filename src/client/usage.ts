@@ -5,15 +5,20 @@
  */
 
 import type { Client } from "@connectrpc/connect";
+import { usageFilters } from "../core/filters/tables.ts";
 import type * as wire from "../gen/converge/ledger/v1/usage_pb.ts";
-import { type ConversationsOptions, type Readable, readable } from "./conversations.ts";
+import {
+  type ConversationsOptions,
+  filterFields,
+  type FilterOptions,
+  type Readable,
+  readable,
+} from "./conversations.ts";
 import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 
-export interface UsageOptions extends Pick<
-  ConversationsOptions,
-  "prefix" | "user" | "agent" | "during" | "timeZone" | "signal"
-> {
+export interface UsageOptions
+  extends FilterOptions<typeof usageFilters>, Pick<ConversationsOptions, "signal"> {
   /** Awaited whenever the server needs a further call, as while it builds its catalog. */
   readonly onProgress?: (() => unknown) | undefined;
 }
@@ -34,12 +39,11 @@ export interface UsageCalls {
 export function usageCalls(service: Client<typeof wire.UsageService>, call: SendCall): UsageCalls {
   return {
     async usage(options = {}) {
-      for (const name of ["user", "agent", "during"] as const)
-        if (options[name] === "") throw new RangeError(`${name} is empty: give a value, or leave it out`);
-      const { prefix = "", user = "", agent = "", during = "", timeZone = "", signal } = options;
+      const { signal } = options;
+      const filters = filterFields(usageFilters, options);
       let pageToken = "";
       do {
-        const request = { prefix, user, agent, during, timeZone, pageToken };
+        const request = { ...filters, pageToken };
         const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
         const report = readable(response.report);
         if (report?.totals !== undefined) return { ...report, totals: report.totals };

@@ -11,11 +11,13 @@ import { frameworks } from "../../readers/formats/formats.ts";
 import { parseReference } from "../../core/causes.ts";
 import { defined } from "../../core/defined.ts";
 import { quote } from "../../core/errors.ts";
+import { listFilters } from "../../core/filters/tables.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import { contentBytesMax, Page, sentBytes } from "./answer-size.ts";
 import { allItemsOf, type Detail, details, type Item, itemsInDetail } from "./conversation-items.ts";
 import { excerptOf } from "./excerpt.ts";
-import { prefixesOf, projectParameter } from "./project.ts";
+import { filterProperties, givenFilters } from "./filter-arguments.ts";
+import { prefixesOf } from "./project.ts";
 import { readingTurn } from "./reading-turns.ts";
 import { checkRef, firstRefs, refField } from "./refs.ts";
 import { shown } from "./shown-fields.ts";
@@ -31,57 +33,28 @@ export const conversationsTool = tool(
     description: `List the chats that agent frameworks, traces and imports have stored, newest first, each with its first question, last answer, user, turns, tokens, spend in USD and failures. Read one with the tool conversation. If the answer has next, there may be more: call again with those arguments. ${notice}`,
     annotations: reads,
     properties: {
-      prefix: { type: "string", description: "Only ids that begin with this. Empty for all." },
-      project: projectParameter,
-      changed_file: {
-        type: "string",
-        maxLength: 1000,
-        description:
-          "Only those in which a coding agent changed this file: an absolute path, which covers all worktrees, or the end of one, such as src/main.ts.",
-      },
-      user: { type: "string", maxLength: 1000, description: "Only those of this user id. Empty for all." },
+      ...filterProperties(listFilters),
+      // The table cannot import the formats.
       source: {
         type: "string",
         description: `${Object.keys(frameworks).join(", ")}, plain or otel. Empty for all.`,
-      },
-      during: {
-        type: "string",
-        description:
-          "When something was said or failed, in UTC: 7d, yesterday, 2026-03, 2026-03-14, or A..B, without B.",
-      },
-      since: {
-        type: "string",
-        description: "Only those last stored or imported since: 2h ago, or 2026-12-24T14:00 in UTC.",
-      },
-      until: { type: "string", description: "Only those last changed before a time, written like since." },
-      failed: { type: "boolean", description: "True for only those with a failure." },
-      waiting: { type: "boolean", description: "True for only those that wait for a person." },
-      agent: { type: "string", description: "An application, service or named agent." },
-      tool: { type: "string", description: "Only those that called this tool." },
-      model: { type: "string", description: "Only those that called this model." },
-      error: { type: "string", description: "An error as the tool usage words it." },
-      feedback: { type: "string", description: "flagged, any, up, down, note, or like relevance<0.5." },
-      text: { type: "string", maxLength: 1000, description: "One message has all these words." },
-      sort: {
-        type: "string",
-        description: "time, duration, tokens or cost, highest first. Empty: last change.",
       },
       limit: { type: "integer", maximum: 50, default: 20, description: "At most this many results." },
       page: { type: "string", maxLength: 4000, description: "The value from next." },
     },
   },
-  async ({ page: pageToken, ...filters }, call) => {
+  async ({ page: pageToken, ...given }, call) => {
     using _ = await readingTurn(call);
     const { client, signal } = call;
-    const { project, changed_file: file, ...plain } = filters;
-    const changedFile = file && (call.disk?.pathsInWorktrees(file) ?? file);
+    const { project, changedFile: file, ...plain } = givenFilters(listFilters, given);
+    const changedFile = typeof file === "string" ? (call.disk?.pathsInWorktrees(file) ?? file) : file;
     const options = { ...plain, changedFile, prefixes: await prefixesOf(call, project) };
     // A cursor stands for the end of the server's page, so a page that does not fit is asked for again with fewer rows.
-    for (let limit = Math.max(1, filters.limit); ; limit = Math.ceil(limit / 2)) {
+    for (let limit = Math.max(1, given.limit); ; limit = Math.ceil(limit / 2)) {
       const found = await client.conversations({ ...options, limit, pageToken, pagesMax: 4, signal });
       const answer = {
         conversations: found.conversations.map(shownSummary),
-        ...(found.nextPageToken !== "" && { next: { ...filters, page: found.nextPageToken } }),
+        ...(found.nextPageToken !== "" && { next: { ...given, page: found.nextPageToken } }),
         ...(file !== undefined && { caveat: unseenChangesText }),
         ...(found.gaps.length > 0 && {
           note: "Conversations may be lacking.",

@@ -7,14 +7,12 @@
 import { isAbsolutePath } from "../../readers/files/paths.ts";
 import { distantProject, prefixesOfProject } from "../../readers/files/project.ts";
 import { quote } from "../../core/errors.ts";
+import { conversationFilters } from "../../core/filters/tables.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
-export const projectParameter = {
-  type: "string",
-  maxLength: 1000,
-  description:
-    "Only coding agents' conversations in the repository of this folder, with its worktrees and subfolders: an absolute path, or . for the current one.",
-} as const;
+const { maxLength, help } = conversationFilters.project.mcp;
+
+export const projectParameter = { type: "string", maxLength, description: help } as const;
 
 export async function prefixesOf(call: Call, folder: string | undefined): Promise<string[] | undefined> {
   if (folder === undefined) return undefined;

@@ -40,7 +40,7 @@ export const dataNotice =
 /** The annotations of a tool that only reads. */
 export const reads = { readOnlyHint: true, openWorldHint: false };
 
-type Parameter = { description: string } & (
+export type Parameter = { description: string } & (
   | { type: "string"; default?: string; maxLength?: number }
   | { type: "integer"; default?: number; maximum?: number }
   | { type: "boolean"; default?: never }

@@ -6,9 +6,11 @@
 
 import { priceHints, type UsageOverview, usageOverview } from "../../client/usage-overview.ts";
 import type { CallUsage, Durations, UsageTotals } from "../../client/usage.ts";
+import { usageFilters } from "../../core/filters/tables.ts";
 import { moneyText, type SpendFigures, spendNote } from "../../core/money.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { notice } from "./conversations.ts";
+import { filterProperties, givenFilters } from "./filter-arguments.ts";
 import { readingTurn } from "./reading-turns.ts";
 import { firstRefs } from "./refs.ts";
 import { shown } from "./shown-fields.ts";
@@ -22,14 +24,7 @@ export const usageTool = tool(
     description: `Report on the stored chats of a period: totals against the period before, failures by tool and error, the slowest tools, models, days, and the dearest conversations and users. In a cost, ~ marks an estimate and + a partial sum. Unknown figures are left out. ${notice}`,
     annotations: reads,
     properties: {
-      during: {
-        type: "string",
-        description: "all, 24h, yesterday, 2026-03, 2026-03-14, or A..B, without B. Empty for 7d.",
-      },
-      time_zone: { type: "string", description: "Such as Europe/Berlin. Empty for UTC." },
-      prefix: { type: "string", description: "Only ids that begin with this. Empty for all." },
-      user: { type: "string", maxLength: 1000, description: "Only this user id. Empty for all." },
-      agent: { type: "string", description: "Only this application or agent. Empty for all." },
+      ...filterProperties(usageFilters),
       limit: {
         type: "integer",
         maximum: 100,
@@ -38,9 +33,10 @@ export const usageTool = tool(
       },
     },
   },
-  async ({ time_zone: timeZone, limit, ...filters }, call) => {
+  async ({ limit, ...given }, call) => {
     using _ = await readingTurn(call);
-    const overview = await usageOverview(call.client, { ...filters, timeZone, signal: call.signal });
+    const filters = givenFilters(usageFilters, given);
+    const overview = await usageOverview(call.client, { ...filters, signal: call.signal });
     for (let rowsMax = Math.max(1, limit); ; rowsMax >>= 1) {
       const answer = answerOf(overview, rowsMax);
       if (rowsMax === 0 || sentBytes(answer) <= contentBytesMax) return answer;

@@ -1,55 +1,29 @@
 import type { ConversationCountOptions } from "../../client/conversations.ts";
 import { unseenChangesText } from "../../readers/files/unseen-changes.ts";
+import { defined } from "../../core/defined.ts";
+import type { FilterValues } from "../../core/filters/filter.ts";
+import { conversationFilters, conversationOrders, countFilters } from "../../core/filters/tables.ts";
 import { limits } from "../../core/limits.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
-import { periodForms } from "../../core/period.ts";
 import { checkPeriod } from "../check-period.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
 import { UsageError } from "../errors.ts";
+import { filterOptions, givenFilters } from "../filter-options.ts";
 import { notify, notRecordedText } from "../notices.ts";
 import { countUpTo } from "../options.ts";
 import { BarLine } from "../progress.ts";
-import { pointInTime } from "../selection-options.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
 const grammar = {
   description: "list conversations, the newest first",
   takesLong: true,
-  arguments: [
-    ["[PREFIX]", "only conversations whose ids begin with this; 'PREFIX*' means the same", { default: "" }],
-  ],
+  arguments: [["[PREFIX]", `${conversationFilters.prefix.help}; 'PREFIX*' means the same`, { default: "" }]],
   options: {
-    "--user <ID>": "only those of this user",
-    "--source <SOURCE>":
-      "only those of this source, as the list names it: langgraph, claude, otel, plain and so on",
-    "--during <PERIOD>": `only those in which something was said or failed in ${periodForms}`,
-    "--time-zone <ZONE>": "of --during, such as Europe/Berlin or +05:30; UTC by default",
-    "--since <TIME>": {
-      help: "only those last changed since 2d, today or a time like 2026-12-24T18:30",
-      parse: pointInTime,
-    },
-    "--until <TIME>": { help: "only those last changed before this time", parse: pointInTime },
-    "--failed": "only those in which a tool call, a model call or a run has failed",
-    "--waiting": "only those with an open approval or interrupt",
-    "--flagged": "only those with a thumb down or a note",
-    "--feedback <TEST>":
-      "only those with such feedback: any, up, down, note, or a score as in 'relevance<0.5'",
-    "--agent <NAME>": "only those of this application, service or named agent",
-    "--tool <NAME>": "only those with a call of this tool",
-    "--model <NAME>": "only those with a call of this model",
-    "--error <TEXT>": 'only those with this error, as "converge-ledger usage" words it',
-    "--text <WORDS>": "only those with a message that has all these words",
-    "--changed-file <PATH>":
-      "only those in which a coding agent changed this file: /PATH or ./PATH in any worktree, or else the end of a path",
-    "--project <FOLDER>":
-      "only those of coding agents in this folder's repository, with its worktrees and subfolders",
+    ...filterOptions(conversationFilters),
     "--count": "print the numbers of all, failed, waiting and flagged ones, and the agents",
-    "--sort <ORDER>": {
-      help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost",
-      choices: ["changed", "time", "duration", "tokens", "cost"],
-    },
+    ...filterOptions(conversationOrders),
     "-n, --limit <N>": {
       help: "at most this many",
       parse: countUpTo("--limit", limits.conversationsMax),
@@ -75,48 +49,21 @@ first question. A terminal and --json also have the title, start, duration, cost
 /** `conversations [PREFIX]`: lists conversations. */
 export const conversationsCommand = serverCommand(grammar, async (session, given, flags) => {
   const { client, io, json, signal } = session;
-  const { user, source, since, until, during, timeZone, failed, waiting, sort } = flags;
-  const {
-    agent,
-    tool,
-    model,
-    error,
-    text,
-    feedback = flags.flagged === true ? "flagged" : undefined,
-  } = flags;
-  const contents = { agent, tool, model, error, text, feedback };
-  for (const [name, value] of Object.entries({
-    ...contents,
-    "changed-file": flags.changedFile,
-    project: flags.project,
-  }))
-    if (value === "") throw new UsageError(`--${name} is empty; give a value, or leave it out`);
-  if (flags.flagged === true && feedback !== "flagged")
+  const chosen = givenFilters(conversationFilters, flags);
+  const { flagged, project: _project, ...plain } = chosen;
+  const { since, until, during, timeZone, feedback = flagged === true ? "flagged" : undefined } = plain;
+  if (flagged === true && feedback !== "flagged")
     throw new UsageError("--flagged is short for --feedback flagged; give only one of them");
-  if (flags.count === true && [failed, waiting, feedback].some(Boolean))
+  if (flags.count === true && Object.entries(chosen).some(([key, value]) => value && !(key in countFilters)))
     throw new UsageError("--count has a line each for failed, waiting and flagged; leave out those filters");
   if (during !== undefined) checkPeriod(during, timeZone);
-  if (user === "") throw new UsageError("--user is empty; give a user's id, or leave it out");
   if (since !== undefined && until !== undefined && since > until)
     throw new UsageError("--since is later than --until; give the earlier time as --since");
   const { listedPrefix } = await import("../../client/context-pattern.ts");
   const prefix = await listedPrefix(session, given);
-  const filters = {
-    prefix,
-    user,
-    source,
-    since,
-    until,
-    during,
-    timeZone,
-    failed,
-    waiting,
-    sort,
-    ...contents,
-    ...(await repositoryFilters(session, flags)),
-    signal,
-  };
-  if (flags.count === true) return await printCounts(session, filters);
+  const filters = { ...plain, prefix, feedback, ...(await repositoryFilters(session, chosen)), signal };
+  if (flags.count === true) return await printCounts(session, defined(filters));
+  const order = givenFilters(conversationOrders, flags);
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;
@@ -125,7 +72,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
   const onProgress = (examined: number): Promise<void> =>
     progress.draw(() => `looked at ${examined} contexts`);
   do {
-    const page = await client.conversations({ ...filters, limit, pageToken, onProgress });
+    const page = await client.conversations({ ...filters, ...order, limit, pageToken, onProgress });
     const { conversations, gaps } = page;
     await progress.clear();
     if (json) await io.stdout.write(conversations.map((each) => `${JSON.stringify(each)}\n`).join(""));
@@ -136,22 +83,10 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     lacksText ||= conversations.some(({ firstQuestion }) => firstQuestion === "(not recorded)");
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
-  const isFiltered = [
-    given,
-    user,
-    source,
-    since,
-    until,
-    during,
-    failed,
-    waiting,
-    ...Object.values(contents),
-    flags.changedFile,
-    flags.project,
-    flags.pageToken,
-  ].some(Boolean);
+  // A time zone alone selects nothing.
+  const isFiltered = [given, flags.pageToken, ...Object.values({ ...chosen, timeZone: "" })].some(Boolean);
   if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
-  if (flags.changedFile !== undefined) await notify(session, "unseen-changes", unseenChangesText);
+  if (chosen.changedFile !== undefined) await notify(session, "unseen-changes", unseenChangesText);
   if (lacksText) await notify(session, "not-recorded", notRecordedText);
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
@@ -159,16 +94,13 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
 
 async function repositoryFilters(
   session: Session,
-  {
-    project,
-    changedFile,
-  }: { readonly project?: string | undefined; readonly changedFile?: string | undefined },
+  { project, changedFile }: FilterValues<typeof conversationFilters>,
 ): Promise<ConversationCountOptions> {
   if ((project ?? changedFile) === undefined) return {};
   const { localProject, pathsInWorktrees } = await import("../local-project.ts");
   const { prefixesOfProject } = await import("../../readers/files/project.ts");
   return {
-    changedFile: changedFile && pathsInWorktrees(changedFile),
+    changedFile: typeof changedFile === "string" ? pathsInWorktrees(changedFile) : changedFile,
     prefixes: project === undefined ? undefined : await prefixesOfProject(session, localProject(project)),
   };
 }

@@ -1,9 +1,10 @@
 import { allTime, isEmptyReport, priceHints, usageOverview } from "../../client/usage-overview.ts";
-import { periodForms } from "../../core/period.ts";
+import { usageFilters } from "../../core/filters/tables.ts";
 import { safeJson } from "../../core/utf8.ts";
 import { checkPeriod } from "../check-period.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
+import { filterOptions, givenFilters } from "../filter-options.ts";
 import { notify } from "../notices.ts";
 import { BarLine } from "../progress.ts";
 import { escapeText } from "../text.ts";
@@ -14,14 +15,9 @@ const tableRowsMax = 10;
 const grammar = {
   description: "report the failures, cost and durations of conversations",
   takesLong: true,
-  arguments: [
-    ["[PREFIX]", "only contexts whose ids begin with this; 'PREFIX*' means the same", { default: "" }],
-  ],
+  arguments: [["[PREFIX]", `${usageFilters.prefix.help}; 'PREFIX*' means the same`, { default: "" }]],
   options: {
-    "--during <PERIOD>": `${allTime}, ${periodForms}; by default 7d, or all if those have nothing`,
-    "--time-zone <ZONE>": "of --during, days and times, such as Europe/Berlin or +05:30; UTC by default",
-    "--user <ID>": "only the turns of this user",
-    "--agent <NAME>": "only the conversations of this application or agent",
+    ...filterOptions(usageFilters),
     "--prefix <PREFIX>": "the same as the argument",
     "--all": `print all rows of each table, not only ${tableRowsMax}`,
   },
@@ -38,10 +34,9 @@ In a cost, ~ marks an estimate, and + a sum that lacks calls without a price. A 
 /** `usage [PREFIX]`: prints the usage report of a period. */
 export const usageCommand = serverCommand(grammar, async (session, given, flags) => {
   const { client, io, json, signal } = session;
-  const { during, timeZone = "", user, agent } = flags;
+  const filters = givenFilters(usageFilters, flags);
+  const { during, timeZone = "" } = filters;
   checkPeriod(during === allTime ? undefined : during, timeZone);
-  for (const name of ["user", "agent"] as const)
-    if (flags[name] === "") throw new UsageError(`--${name} is empty; give a value, or leave it out`);
   if (given !== "" && flags.prefix !== undefined)
     throw new UsageError("the prefix is given twice; give the argument or --prefix");
   const { listedPrefix } = await import("../../client/context-pattern.ts");
@@ -49,7 +44,7 @@ export const usageCommand = serverCommand(grammar, async (session, given, flags)
 
   await using progress = new BarLine(io.stderr);
   const onProgress = (): Promise<void> => progress.draw(() => "reading conversations");
-  const overview = await usageOverview(client, { prefix, user, agent, during, timeZone, onProgress, signal });
+  const overview = await usageOverview(client, { ...filters, prefix, onProgress, signal });
   await progress.clear();
 
   const { report, emptyNote } = overview;

@@ -5,6 +5,7 @@ import { parseListToken } from "../../../../answers/list/page-token.ts";
 import type { ListRequest } from "../../../../answers/list/question.ts";
 import { streamConversation } from "../../../../answers/scan-reader.ts";
 import { listSenders } from "../../../../answers/senders/list-senders.ts";
+import { listFilters } from "../../../../core/filters/tables.ts";
 import { limits } from "../../../../core/limits.ts";
 import { encodeUtf8, safeJson } from "../../../../core/utf8.ts";
 import type {
@@ -14,7 +15,7 @@ import type {
 import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
 import { jsonAnswer, jsonHeaders } from "./answers.ts";
-import { wrongParameter } from "./parameters.ts";
+import { queriedFilters } from "./filter-parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
 
@@ -47,37 +48,12 @@ export async function answerCounts(asked: Asked): Promise<Response> {
 }
 
 async function listRequestOf({ query, ledger }: Asked): Promise<ListRequest> {
-  const [user, pageToken] = [query.text("user"), query.text("after") ?? ""];
-  if (user === "") throw wrongParameter("user", user, "is empty", "give a user's id, or leave it out");
-  if (query.text("during") === "")
-    throw wrongParameter("during", "", "is empty", "give a period such as 7d, or leave it out");
-  parseListToken(pageToken, query.text("sort") ?? "", "after");
-  // 0 would mean no bound.
-  const boundOf = (name: string): bigint => {
-    const ns = timeOf(query, name);
-    return ns === undefined ? 0n : ns < 1n ? 1n : ns;
-  };
+  const filters = queriedFilters(listFilters, query);
+  const pageToken = query.text("after") ?? "";
+  parseListToken(pageToken, filters.sort, "after");
   return {
-    prefix: await listedPrefix(ledger, query.text("prefix") ?? ""),
-    user: user ?? "",
-    source: query.text("source") ?? "",
-    sinceNs: boundOf("since"),
-    untilNs: boundOf("until"),
-    failed: query.text("failed") === "true",
-    during: query.text("during") ?? "",
-    timeZone: query.text("time_zone") ?? "",
-    waiting: query.text("waiting") === "true",
-    sort: query.text("sort") ?? "",
-    agent: query.text("agent") ?? "",
-    tool: query.text("tool") ?? "",
-    model: query.text("model") ?? "",
-    error: query.text("error") ?? "",
-    feedback: query.text("feedback") ?? "",
-    text: query.text("text") ?? "",
-    changedFiles: [query.text("changed_file") ?? []].flat(),
-    prefixes: [],
-    joinTwins: true,
-    byId: query.text("order") === "id",
+    ...filters,
+    prefix: await listedPrefix(ledger, filters.prefix),
     limit: query.number("limit") || limits.conversationsDefault,
     pageToken,
   };

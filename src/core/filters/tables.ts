@@ -1,0 +1,297 @@
+/**
+ * The filters of the list of conversations, of its counts and of usage. A row gives the command's option, the parameters of
+ * HTTP and MCP, the JavaScript client's option with the row's comment, the field of the request, and a line of the manual.
+ *
+ * @module
+ */
+
+import { periodForms } from "../period.ts";
+import type { FilterTable, Without } from "./filter.ts";
+
+const userGuesses = ["user_id", "userId"] as const;
+const zoneGuesses = ["tz", "timezone", "zone"] as const;
+
+export const conversationFilters = {
+  /** Only the ids that begin with this. */
+  prefix: {
+    kind: "text",
+    help: "only conversations whose ids begin with this",
+    command: { isArgument: true },
+    mcp: { help: "Only ids that begin with this. Empty for all." },
+  },
+  /** Only the conversations of this user. */
+  user: {
+    kind: "text",
+    help: "only those of this user",
+    refusesEmpty: ["command", "http", "javascript"],
+    wanted: "a user's id",
+    command: { placeholder: "ID" },
+    http: { guesses: userGuesses },
+    mcp: { help: "Only those of this user id. Empty for all.", maxLength: 1000 },
+  },
+  /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `codex`, `gemini`, `plain` or `otel`. */
+  source: {
+    kind: "text",
+    help: "only those of this source, such as langgraph or otel",
+    command: {
+      placeholder: "SOURCE",
+      help: "only those of this source, as the list names it: langgraph, claude, otel, plain and so on",
+    },
+  },
+  /** Something was said or failed in this period: `7d`, `1w`, `yesterday`, `2026-03`, a day, or `A..B`, which ends before B. */
+  during: {
+    kind: "text",
+    help: `only those in which something was said or failed in ${periodForms}`,
+    refusesEmpty: ["http", "javascript"],
+    wanted: "a period such as 7d",
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "PERIOD" },
+    http: { guesses: ["period"] },
+    mcp: {
+      help: "When something was said or failed, in UTC: 7d, yesterday, 2026-03, 2026-03-14, or A..B, without B.",
+    },
+  },
+  /** Of `during`, such as `Europe/Berlin`. UTC unless given. */
+  timeZone: {
+    kind: "text",
+    help: "of during, such as Europe/Berlin; UTC by default",
+    only: ["command", "http", "javascript", "python"],
+    command: { placeholder: "ZONE", help: "of --during, such as Europe/Berlin or +05:30; UTC by default" },
+    http: { guesses: zoneGuesses },
+  },
+  /** The lower bound of `updated`, inclusive. */
+  since: {
+    kind: "time",
+    field: "sinceNs",
+    help: "only those last changed since 2d ago, or a time like 2026-12-24T18:30",
+    command: {
+      placeholder: "TIME",
+      help: "only those last changed since 2d, today or a time like 2026-12-24T18:30",
+    },
+    mcp: { help: "Only those last stored or imported since: 2h ago, or 2026-12-24T14:00 in UTC." },
+  },
+  /** The upper bound of `updated`, exclusive. */
+  until: {
+    kind: "time",
+    field: "untilNs",
+    help: "only those last changed before this time",
+    command: { placeholder: "TIME" },
+    mcp: { help: "Only those last changed before a time, written like since." },
+  },
+  /** Only conversations with a failure. */
+  failed: {
+    kind: "flag",
+    help: "only those in which a tool call, a model call or a run has failed",
+    isCounted: false,
+    http: { help: "true: only those with a failure" },
+    mcp: { help: "True for only those with a failure." },
+  },
+  /** Only conversations with an open approval or interrupt. */
+  waiting: {
+    kind: "flag",
+    help: "only those with an open approval or interrupt",
+    isCounted: false,
+    ignoredUpTo: "0.4.0",
+    http: { help: "true: only those with an open approval or interrupt" },
+    mcp: { help: "True for only those that wait for a person." },
+  },
+  flagged: {
+    kind: "flag",
+    field: false,
+    help: "only those with a thumb down or a note",
+    only: ["command"],
+    isCounted: false,
+  },
+  /** `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`. */
+  feedback: {
+    kind: "text",
+    help: "only those with such feedback: any, up, down, note, or a score as in 'relevance<0.5'",
+    refusesEmpty: ["command"],
+    isCounted: false,
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "TEST" },
+    http: {
+      help: "flagged, any, up, down, note, or a test of a score such as `relevance<0.5`",
+      guesses: ["flagged"],
+      before: "failed",
+    },
+    mcp: { help: "flagged, any, up, down, note, or like relevance<0.5.", before: "text" },
+  },
+  /** An application, a service or a named agent, as `countConversations` lists them. */
+  agent: {
+    kind: "text",
+    help: "only those of this application, service or named agent",
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "NAME" },
+    http: { guesses: ["service"] },
+    mcp: { help: "An application, service or named agent." },
+  },
+  /** Only conversations with a step, within `during`, that has this tool, and also `model` and `error`. */
+  tool: {
+    kind: "text",
+    help: "only those with a call of this tool",
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "NAME" },
+    http: { help: "only those with a call of this tool, within during" },
+    mcp: { help: "Only those that called this tool." },
+  },
+  /** Like `tool`, for the model of the step. */
+  model: {
+    kind: "text",
+    help: "only those with a call of this model",
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "NAME" },
+    http: { help: "only those with a call of this model, within during" },
+    mcp: { help: "Only those that called this model." },
+  },
+  /** Like `tool`, for the error of the step as a usage report words it. */
+  error: {
+    kind: "text",
+    help: 'only those with this error, as "converge-ledger usage" words it',
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "TEXT" },
+    http: { help: "only those with this error, as /v1/usage words it" },
+    mcp: { help: "An error as the tool usage words it." },
+  },
+  /** One message has all these words and "quoted phrases". */
+  text: {
+    kind: "text",
+    help: "only those with a message that has all these words",
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.4.0",
+    command: { placeholder: "WORDS" },
+    http: { guesses: ["q", "query", "search"] },
+    mcp: { help: "One message has all these words.", maxLength: 1000 },
+  },
+  /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
+  changedFile: {
+    kind: "texts",
+    field: "changedFiles",
+    help: "only those in which a coding agent changed this file, other than by a shell command: an absolute path, or its end",
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.4.0",
+    command: {
+      placeholder: "PATH",
+      help: "only those in which a coding agent changed this file: /PATH or ./PATH in any worktree, or else the end of a path",
+    },
+    http: { guesses: ["file", "path", "changed"] },
+    mcp: {
+      help: "Only those in which a coding agent changed this file: an absolute path, which covers all worktrees, or the end of one, such as src/main.ts.",
+      maxLength: 1000,
+      before: "user",
+    },
+  },
+  project: {
+    kind: "text",
+    field: false,
+    help: "only those of coding agents in this folder's repository, with its worktrees and subfolders",
+    only: ["command", "mcp"],
+    refusesEmpty: ["command"],
+    command: { placeholder: "FOLDER" },
+    mcp: {
+      help: "Only coding agents' conversations in the repository of this folder, with its worktrees and subfolders: an absolute path, or . for the current one.",
+      maxLength: 1000,
+      before: "changedFile",
+    },
+  },
+  /** Only the ids that also begin with one of these. Empty for all. */
+  prefixes: {
+    kind: "list",
+    help: "only those whose ids also begin with one of these",
+    only: ["javascript"],
+    ignoredUpTo: "0.4.0",
+  },
+  /** False lists each half of a chat that is stored and traced by itself. */
+  joinTwins: {
+    kind: "flag",
+    help: "false lists each half of a stored and traced chat by itself",
+    only: ["javascript"],
+    default: true,
+  },
+} as const satisfies FilterTable;
+
+export const conversationOrders = {
+  /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
+  sort: {
+    kind: "text",
+    help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost",
+    choices: ["changed", "time", "duration", "tokens", "cost"],
+    ignoredUpTo: "0.4.0",
+    formerValue: "changed",
+    command: { placeholder: "ORDER" },
+    http: { help: "the highest first; time is that of the last message" },
+    mcp: { help: "time, duration, tokens or cost, highest first. Empty: last change." },
+  },
+  /** Lists in the order of ids, which misses no conversation that grows meanwhile. */
+  byId: {
+    kind: "flag",
+    help: "by id, which misses no conversation that grows between two pages",
+    only: ["http", "javascript", "python"],
+    http: {
+      name: "order",
+      words: ["recent", "id"],
+      help: "id: by id, which misses no conversation that grows between two pages",
+    },
+  },
+} as const satisfies FilterTable;
+
+/** All that a list takes, but for its size and page, which each interface has in its own way. */
+export const listFilters = { ...conversationFilters, ...conversationOrders } as const;
+
+export const countFilters = Object.fromEntries(
+  Object.entries(conversationFilters).filter(([, filter]) => !("isCounted" in filter)),
+) as Without<typeof conversationFilters, { isCounted: false }>;
+
+export const usageFilters = {
+  /** The period: `7d`, `1w`, `yesterday`, `2026-03`, a day, or `A..B`, which ends before B. All time unless given. */
+  during: {
+    kind: "text",
+    help: periodForms,
+    refusesEmpty: ["http", "javascript"],
+    command: {
+      placeholder: "PERIOD",
+      help: `all, ${periodForms}; by default 7d, or all if those have nothing`,
+    },
+    http: { help: `${periodForms}; all time by default`, guesses: ["period", "since", "until"] },
+    mcp: { help: "all, 24h, yesterday, 2026-03, 2026-03-14, or A..B, without B. Empty for 7d." },
+  },
+  /** Of `during` and the days, such as `Europe/Berlin`. UTC unless given. */
+  timeZone: {
+    kind: "text",
+    help: "of during and the days, such as Europe/Berlin; UTC by default",
+    command: {
+      placeholder: "ZONE",
+      help: "of --during, days and times, such as Europe/Berlin or +05:30; UTC by default",
+    },
+    http: { guesses: zoneGuesses },
+    mcp: { help: "Such as Europe/Berlin. Empty for UTC." },
+  },
+  /** Only the contexts whose ids begin with this. */
+  prefix: {
+    kind: "text",
+    help: "only contexts whose ids begin with this",
+    command: { isArgument: true },
+    mcp: { help: "Only ids that begin with this. Empty for all." },
+  },
+  /** Only the turns of this user. */
+  user: {
+    kind: "text",
+    help: "only the turns of this user",
+    refusesEmpty: ["command", "http", "javascript"],
+    command: { placeholder: "ID" },
+    http: { help: "only the conversations of this user", guesses: userGuesses },
+    mcp: { help: "Only this user id. Empty for all.", maxLength: 1000 },
+  },
+  /** An application, a service or a named agent, as `countConversations` lists them. */
+  agent: {
+    kind: "text",
+    help: "only the conversations of this application or agent",
+    refusesEmpty: ["command", "http", "javascript"],
+    command: { placeholder: "NAME" },
+    mcp: { help: "Only this application or agent. Empty for all." },
+  },
+} as const satisfies FilterTable;
