@@ -179,6 +179,23 @@ test("in an id that several users share, only the erased user's late records are
   expect(await shop.having(...words)).toEqual(words.filter((word) => word.startsWith("their")));
 });
 
+test("in a shared id, a late turn leaves the pointer that another user's part of its trace needs", async () => {
+  const shop = newShop();
+  const [mine, theirs] = [
+    { chat: "1", user: "u1" },
+    { chat: "1", user: "u2" },
+  ];
+  await shop.export(spanOf("myfirst", mine), spanOf("theirfirst", theirs));
+  const batch = spanOf("");
+  const [myPart, theirPart] = [spanOf("mypart", mine, batch), spanOf("theirpart", theirs, batch)];
+  const myChild = spanOf("mychild", { chat: "1" }, myPart);
+  await shop.forget("u1", `otel/${shop.name}/`);
+  await shop.export(myChild, myPart, theirPart);
+  expect(await shop.having("mychild", "mypart", "theirpart")).toEqual(["theirpart"]);
+  const pointers = await Array.fromAsync(shop.client.get(`otel/${shop.name}/1`, { key: "trace" }));
+  expect(pointers.filter((pointer) => pointer.text().includes(batch.traceId))).toHaveLength(1);
+});
+
 test("an erasure of only the traces keeps out the late ones", async () => {
   const shop = await shopWithChat();
   const turn = spanOf("third", { chat: "7" });

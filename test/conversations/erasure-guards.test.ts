@@ -8,6 +8,8 @@ import { ChatUsers } from "../../src/answers/erasure/chat-users.ts";
 import type { Chat } from "../../src/answers/erasure/chats.ts";
 import { reportHiddenTraces } from "../../src/answers/erasure/hidden-traces.ts";
 import { mentionInKey, mentionInNamespace } from "../../src/answers/erasure/item-owner.ts";
+import { claimOf } from "../../src/answers/erasure/late/claims.ts";
+import type { ErasedChat } from "../../src/answers/erasure/late/recent-marks.ts";
 import type { ErasurePort } from "../../src/answers/erasure/port.ts";
 import type { Erasure, ErasureRequest } from "../../src/answers/erasure/request.ts";
 import { Stays } from "../../src/answers/erasure/stays.ts";
@@ -123,4 +125,27 @@ test.each([
   const labels = labelsOf(`langgraph-store/${outer}`);
   const mentions = [mentionInNamespace([...labels, label], user), mentionInKey(labels, label, user)];
   expect(mentions).toMatchObject([{ isClear: false }, { isClear: false }]);
+});
+
+test.each([
+  ["acme/otel/shop/7", "certain"],
+  ["otel/shop/7", "doubtful"],
+  ["globex/otel/shop/7", undefined],
+] as const)("the erasure of acme/chats/7 has on a late trace of %s the claim %p", (id, claim) => {
+  const half = { firstMs: 0, lastMs: 10, marks: [], rivals: [], unrelated: [] };
+  const scopes = parseScopes(["erase:*"]);
+  const chat: ErasedChat = {
+    kind: "chat",
+    erasure: "1",
+    name: "7",
+    users: [],
+    traced: [],
+    stored: { id: "acme/chats/7", source: "plain", ...half },
+    isShared: false,
+    needsUser: false,
+    wholeTraces: [],
+    partTraces: [],
+    cause: { kind: "erasure", id: "1", atMs: 20, by: "", reason: "", scopes, prefix: "", folders: [] },
+  };
+  expect(claimOf(chat, id, { contextId: trace, beganMs: 5, users: new Set(), marks: new Set() })).toBe(claim);
 });

@@ -89,6 +89,22 @@ test("a message that a later list repeats keeps its note until that list goes", 
   expect(await notesOf("chats/5")).toEqual([]);
 });
 
+test("a rewritten message keeps its note when another with its first wording is erased", async () => {
+  const reply = { ...answer, id: "reply" };
+  const history = [{ ...question, id: "ask" }, reply];
+  await admin.append("chats/edited", "messages", history);
+  await note("chats/edited", 1, "kept");
+  const edited = history.with(1, { ...reply, content: "In York." });
+  await admin.append("chats/edited", "messages", edited);
+  const again = [
+    { role: "user", content: "And now?", id: "ask again" },
+    { ...answer, id: "second reply" },
+  ];
+  await admin.append("chats/edited", "messages", [...edited, ...again]);
+  await admin.eraseValue("chats/edited", 3);
+  expect(await notesOf("chats/edited")).toEqual(["kept"]);
+});
+
 test("the notes go first, and a refused range costs none", async () => {
   await storeNotedChat("chats/6");
   const refusal = admin.erase("chats/6", { from: 2, to: 9 }, { attachmentsOf: 2n });
