@@ -6,10 +6,9 @@ from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 from datetime import datetime
 
-from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
-from .entry import time_of
+from .decode import decode
 
 _SERVICE = "/converge.ledger.v1.ConsumerService/"
 
@@ -35,7 +34,8 @@ class Consumer:
 
 
 async def get_consumer(transport: Transport, name: str) -> Consumer:
-    return _read((await transport.call(_SERVICE + "GetConsumer", {"name": checked_text("name", name)}))["consumer"])
+    answer = await transport.call(_SERVICE + "GetConsumer", {"name": checked_text("name", name)})
+    return decode(Consumer, answer["consumer"])
 
 
 async def save_consumer(transport: Transport, name: str, prefix: str, key: str | None, cursor: str) -> None:
@@ -59,20 +59,6 @@ async def list_consumers(transport: Transport) -> AsyncGenerator[Consumer, None]
         page = await transport.call(_SERVICE + "ListConsumers", {"startAfter": start_after})
         for each in page.get("consumers", ()):
             start_after = each["name"]
-            yield _read(each)
+            yield decode(Consumer, each)
         if not page.get("more"):
             return
-
-
-def _read(message: Message) -> Consumer:
-    lag = message.get("lag")
-    return Consumer(
-        name=message["name"],
-        prefix=message.get("prefix", ""),
-        key=message.get("key", ""),
-        cursor=message.get("cursor", ""),
-        saved_at=time_of(message.get("savedAtNs", 0)),
-        lag=None
-        if lag is None
-        else ConsumerLag(int(lag.get("entries", 0)), lag.get("lowerBound", False), float(lag.get("seconds", 0))),
-    )

@@ -13,7 +13,7 @@ from .._wire.retry import logger
 from .._wire.schemas import LEDGER_SERVICE
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_text
-from .entry import time_of
+from .decode import decode
 
 _PAGE_MAX = 1000
 
@@ -37,7 +37,7 @@ class ContextInfo:
 
 async def describe(transport: Transport, context: str) -> ContextInfo:
     answer = await transport.call(LEDGER_SERVICE + "GetContext", {"contextId": checked_text("context", context)})
-    return _read_info(answer["context"])
+    return decode(ContextInfo, answer["context"])
 
 
 async def list_contexts(
@@ -52,7 +52,7 @@ async def list_contexts(
     left = _checked_limit(limit)
     while left > 0:
         page = await _page(transport, "ListContexts", request, prefix, left, on_unanswered)
-        contexts = [_read_info(each) for each in page.get("contexts", ())]
+        contexts = [decode(ContextInfo, each) for each in page.get("contexts", ())]
         for info in contexts:
             yield info
         if not contexts or not page.get("more"):
@@ -70,7 +70,7 @@ async def list_recent(
         page = await _page(transport, "ListRecentContexts", request, prefix, left, on_unanswered)
         for each in page.get("contexts", ()):
             left -= 1
-            yield _read_info(each)
+            yield decode(ContextInfo, each)
         if not page.get("nextPageToken"):
             return
         request["pageToken"] = page["nextPageToken"]
@@ -91,17 +91,3 @@ async def _page(
     elif nodes:
         logger.warning("%s did not answer; contexts stored only there are not listed", ", ".join(nodes))
     return page
-
-
-def _read_info(message: Message) -> ContextInfo:
-    erasure = message.get("wholeErasureSequence")
-    return ContextInfo(
-        context=message["contextId"],
-        latest_sequence=int(message.get("latestSequence", 0)),
-        entry_count=int(message.get("entryCount", 0)),
-        bytes=int(message.get("bytes", 0)),
-        created_at=time_of(message.get("createdAtNs", 0)),
-        last_appended_at=time_of(message.get("lastAppendedAtNs", 0)),
-        lamport=int(message.get("lamport", 0)),
-        whole_erasure_sequence=None if erasure is None else int(erasure),
-    )

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
+from .decode import decode
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,16 +31,4 @@ class ConversationCounts:
 
 async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:
     answer = await transport.call("/converge.ledger.v1.ConversationService/CountConversations", {"list": filters})
-    return ConversationCounts(
-        all=_read_tally(answer["all"]),
-        failed=_read_tally(answer["failed"]),
-        waiting=_read_tally(answer["waiting"]),
-        flagged=_read_tally(answer["flagged"]),
-        other_entries=_read_tally(answer["otherEntries"]) if "otherEntries" in answer else None,
-        agents=answer.get("agents", []),
-        gaps=answer.get("gaps", []),
-    )
-
-
-def _read_tally(message: Message) -> Tally:
-    return Tally(message.get("count", 0), message.get("atLeast", False))
+    return decode(ConversationCounts, answer)

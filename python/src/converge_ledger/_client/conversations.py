@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
-from dataclasses import KW_ONLY, dataclass, field, fields
+from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 
 from .._errors import client_error
@@ -13,12 +13,12 @@ from .._wire.protobuf import Message
 from .._wire.retry import logger
 from .._wire.transport import Transport, encode_request
 from .arguments import checked_number, checked_text, optional_text
-from .entry import time_of
-from .feedback import Feedback, read_feedback
-from .feedback_summary import FeedbackSummary, read_feedback_summary
+from .decode import decode
+from .feedback import Feedback
+from .feedback_summary import FeedbackSummary
 from .scan import GapTeller
 from .selection import PointInTime, bound_of
-from .spend import Spend, read_spend
+from .spend import Spend
 
 _SERVICE = "/converge.ledger.v1.ConversationService/"
 _READ = _SERVICE + "ReadConversation"
@@ -194,7 +194,7 @@ async def list_conversations(
         await gaps.tell(page)
         for each in page.get("conversations", ()):
             left -= 1
-            yield _read_summary(each)
+            yield decode(ConversationSummary, each)
         if not (token := page.get("nextPageToken", "")):
             return
 
@@ -208,13 +208,7 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
         return {**answers[0], "messages": [each for answer in answers for each in answer.get("messages", ())]}
 
     whole = await transport.retried(attempt)
-    summary = _read_summary(whole["summary"])
-    return Transcript(
-        **{each.name: getattr(summary, each.name) for each in fields(summary)},
-        members=[_read_member(each) for each in whole.get("members", ())],
-        messages=[_read_message(each) for each in whole["messages"]],
-        general_feedback=[read_feedback(each) for each in whole.get("generalFeedback", ())],
-    )
+    return decode(Transcript, {**whole["summary"], **whole})
 
 
 def _refuse_ignored(filters: Message) -> None:
@@ -230,106 +224,3 @@ def _refuse_ignored(filters: Message) -> None:
 
 def _log_gap(gap: str) -> None:
     logger.warning("conversations may be lacking: %s", gap)
-
-
-def _read_summary(message: Message) -> ConversationSummary:
-    return ConversationSummary(
-        id=message["id"],
-        source=message.get("source", ""),
-        user=message.get("user", ""),
-        first_question=message.get("firstQuestion", ""),
-        turns=message.get("turns", 0),
-        tool_calls=message.get("toolCalls", 0),
-        failures=message.get("failures", 0),
-        input_tokens=int(message.get("inputTokens", 0)),
-        output_tokens=int(message.get("outputTokens", 0)),
-        cost=_float_in(message, "cost"),
-        started=_time_in(message, "startedAtNs"),
-        updated=_time_in(message, "updatedAtNs"),
-        erased_entries=message.get("erasedEntries", 0),
-        problem=message.get("problem", ""),
-        title=message.get("title", ""),
-        failed=message.get("failed", False),
-        cached_tokens=int(message.get("cachedTokens", 0)),
-        cache_write_tokens=int(message.get("cacheWriteTokens", 0)),
-        reasoning_tokens=int(message.get("reasoningTokens", 0)),
-        twins=tuple(message.get("twins", ())),
-        ended=_time_in(message, "endedAtNs"),
-        duration_ms=_float_in(message, "durationMs"),
-        last_answer=message.get("lastAnswer", ""),
-        last_error=message.get("lastError", ""),
-        waits_for=message.get("waitsFor", ""),
-        spend=read_spend(message["spend"]) if "spend" in message else None,
-        changed_file=message.get("changedFile"),
-        feedback=read_feedback_summary(message["feedback"]) if "feedback" in message else None,
-        match=_read_match(message["match"]) if "match" in message else None,
-    )
-
-
-def _read_match(message: Message) -> ConversationMatch:
-    sequence = int(message.get("sequence", 0))
-    return ConversationMatch(message["contextId"], sequence, message.get("role", ""), message.get("excerpt", ""))
-
-
-def _read_member(message: Message) -> ConversationMember:
-    size = int(message.get("size", 0))
-    return ConversationMember(message["contextId"], message["role"], size, message.get("sharedWith", []))
-
-
-def _read_message(message: Message) -> TranscriptMessage:
-    return TranscriptMessage(
-        context=message.get("contextId", ""),
-        sequence=int(message.get("sequence", 0)),
-        role=message.get("role", ""),
-        parts=[_read_part(part) for part in message.get("parts", ())],
-        time=_time_in(message, "timeNs"),
-        model=message.get("model", ""),
-        agent=message.get("agent", ""),
-        dropped=message.get("dropped", ""),
-        input_tokens=int(message.get("inputTokens", 0)),
-        output_tokens=int(message.get("outputTokens", 0)),
-        cached_tokens=int(message.get("cachedTokens", 0)),
-        cache_write_tokens=int(message.get("cacheWriteTokens", 0)),
-        reasoning_tokens=int(message.get("reasoningTokens", 0)),
-        duration_ms=_float_in(message, "durationMs"),
-        side_call=message.get("sideCall", False),
-        earlier=[_read_wording(each) for each in message.get("earlier", ())],
-        index=message.get("index", 0),
-        feedback=[read_feedback(each) for each in message.get("feedback", ())],
-    )
-
-
-def _read_wording(message: Message) -> EarlierWording:
-    parts = [_read_part(part) for part in message.get("parts", ())]
-    return EarlierWording(message.get("contextId", ""), int(message.get("sequence", 0)), parts)
-
-
-def _read_part(message: Message) -> TranscriptPart:
-    result = message.get("result")
-    return TranscriptPart(
-        kind=message["kind"],
-        text=message.get("text", ""),
-        name=message.get("name", ""),
-        call_id=message.get("callId", ""),
-        failed=message.get("failed", False),
-        result=None if result is None else _read_result(result),
-        rejected=message.get("rejected", False),
-    )
-
-
-def _read_result(message: Message) -> ToolResult:
-    return ToolResult(
-        context=message.get("contextId", ""),
-        sequence=int(message.get("sequence", 0)),
-        text=message.get("text", ""),
-        duration_ms=_float_in(message, "durationMs"),
-    )
-
-
-def _float_in(message: Message, name: str) -> float | None:
-    return float(message[name]) if name in message else None
-
-
-def _time_in(message: Message, name: str) -> datetime | None:
-    nanoseconds = int(message.get(name, 0))
-    return time_of(nanoseconds) if nanoseconds else None

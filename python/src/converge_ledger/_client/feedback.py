@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Literal
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_text, optional_text
-from .entry import time_of
+from .decode import decode
 from .new_entry import random_key
 
 if TYPE_CHECKING:
@@ -74,26 +74,9 @@ def subject_of(context: str, message: MessagePlace | TranscriptMessage | None, r
 async def add_feedback(transport: Transport, request: Message, idempotency_key: str | None) -> Feedback:
     key = optional_text("idempotency_key", idempotency_key) or random_key()
     answer = await transport.call(_SERVICE + "AddFeedback", {**request, "idempotencyKey": key})
-    return read_feedback(answer["feedback"])
+    return decode(Feedback, answer["feedback"])
 
 
 async def list_feedback(transport: Transport, context: str) -> list[Feedback]:
     answer = await transport.call(_SERVICE + "ListFeedback", {"conversationId": checked_text("context", context)})
-    return [read_feedback(each) for each in answer.get("feedback", ())]
-
-
-def read_feedback(item: Message) -> Feedback:
-    place = item.get("message")
-    return Feedback(
-        context=item["contextId"],
-        sequence=int(item["sequence"]),
-        message=place and MessagePlace(place["contextId"], int(place["sequence"]), place.get("index", 0)),
-        thumb=item.get("thumb", ""),
-        name=item.get("name", ""),
-        score=float(item["score"]) if "score" in item else None,
-        label=item.get("label", ""),
-        note=item.get("note", ""),
-        author=item.get("author", ""),
-        source=item["source"],
-        time=time_of(int(item["timeNs"])),
-    )
+    return [decode(Feedback, each) for each in answer.get("feedback", ())]

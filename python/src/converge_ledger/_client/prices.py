@@ -10,6 +10,7 @@ from decimal import Decimal
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
+from .decode import decode
 
 _SERVICE = "/converge.ledger.v1.PriceService/"
 
@@ -39,22 +40,18 @@ class PriceList:
 
 async def list_prices(transport: Transport, model: str | None) -> PriceList:
     answer = await transport.call(_SERVICE + "ListPrices", {"model": optional_text("model", model)})
-    return PriceList(
-        prices=tuple(_read_price(each) for each in answer.get("prices", ())),
-        listed=_read_price(answer["listed"]) if "listed" in answer else None,
-        list_date=answer["listDate"],
-    )
+    return decode(PriceList, answer)
 
 
 async def set_price(transport: Transport, model: str, from_day: date | str | None, **rates: float | None) -> Price:
     given = {name: _checked_rate(name, rate) for name, rate in rates.items() if rate is not None}
     answer = await transport.call(_SERVICE + "SetPrice", {"price": {**_subject_of(model, from_day), **given}})
-    return _read_price(answer["price"])
+    return decode(Price, answer["price"])
 
 
 async def remove_prices(transport: Transport, model: str, from_day: date | str | None) -> list[Price]:
     answer = await transport.call(_SERVICE + "RemovePrices", _subject_of(model, from_day))
-    return [_read_price(each) for each in answer.get("removed", ())]
+    return [decode(Price, each) for each in answer.get("removed", ())]
 
 
 def _subject_of(model: str, from_day: date | str | None) -> Message:
@@ -68,14 +65,3 @@ def _checked_rate(name: str, rate: object) -> float:
     if isinstance(rate, bool) or not isinstance(rate, (int, float, Decimal)) or not math.isfinite(rate) or rate < 0:
         raise ValueError(f"{name} is {rate!r}: give US dollars for a million tokens, such as 2.5")
     return float(rate)
-
-
-def _read_price(message: Message) -> Price:
-    return Price(
-        model=message["model"],
-        from_day=date.fromisoformat(message["from"]) if "from" in message else None,
-        input=float(message["input"]),
-        output=float(message["output"]),
-        cached=float(message["cached"]) if "cached" in message else None,
-        cache_write=float(message["cacheWrite"]) if "cacheWrite" in message else None,
-    )

@@ -5,10 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text
-from .entry import time_of
+from .decode import decode
 from .selection import PointInTime, bound_of
 
 
@@ -62,36 +61,4 @@ class SenderList:
 async def list_senders(transport: Transport, prefix: str, since: PointInTime | None) -> SenderList:
     request = {"prefix": checked_text("prefix", prefix), "sinceNs": str(bound_of("since", since))}
     answer = await transport.call("/converge.ledger.v1.ConversationService/ListSenders", request)
-    return SenderList(
-        senders=[_read_sender(each) for each in answer.get("senders", ())],
-        sampled=answer.get("sampled", False),
-        contexts=answer.get("contexts", 0),
-        gaps=answer.get("gaps", []),
-    )
-
-
-def _read_sender(message: Message) -> Sender:
-    return Sender(
-        source=message.get("source", ""),
-        prefix=message.get("prefix", ""),
-        service=message.get("service", ""),
-        instrumentations=[
-            Instrumentation(each["name"], each.get("version", "")) for each in message.get("instrumentations", ())
-        ],
-        last_seen=time_of(int(message.get("lastSeenNs", 0))),
-        conversations=message.get("conversations", 0),
-        others=message.get("others", 0),
-        sampled=message.get("sampled", False),
-        lacks=[_read_lack(each) for each in message.get("lacks", ())],
-    )
-
-
-def _read_lack(message: Message) -> SenderLack:
-    return SenderLack(
-        kind=message["kind"],
-        count=message["count"],
-        cause=message["cause"],
-        remedy=message.get("remedy", ""),
-        example=message["example"],
-        last_seen=time_of(int(message.get("lastSeenNs", 0))),
-    )
+    return decode(SenderList, answer)

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from .._wire.protobuf import Message
-
 
 @dataclass(frozen=True, slots=True)
 class Spend:
@@ -20,14 +18,3 @@ class Spend:
     unpriced_calls: int
     list_date: str
     """Of the built-in price list; empty unless an estimate comes from it."""
-
-
-def read_spend(message: Message) -> Spend:
-    return Spend(
-        total=float(message["total"]) if "total" in message else None,
-        estimated=float(message.get("estimated", 0)),
-        calls=message.get("calls", 0),
-        estimated_calls=message.get("estimatedCalls", 0),
-        unpriced_calls=message.get("unpricedCalls", 0),
-        list_date=message.get("listDate", ""),
-    )

@@ -5,11 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
-from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
-from .entry import time_of
-from .spend import Spend, read_spend
+from .decode import decode
+from .spend import Spend
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,92 +104,5 @@ async def get_usage(
     while True:
         answer = await transport.call("/converge.ledger.v1.UsageService/GetUsageReport", request)
         if "report" in answer:
-            return _read_report(answer["report"])
+            return decode(UsageReport, answer["report"])
         request["pageToken"] = answer["nextPageToken"]
-
-
-def _read_report(message: Message) -> UsageReport:
-    return UsageReport(
-        since=_time(message, "sinceNs"),
-        until=_time(message, "untilNs"),
-        totals=_read_totals(message["totals"]),
-        previous=_read_totals(message["previous"]) if "previous" in message else None,
-        days=[_read_day(each) for each in message.get("days", ())],
-        failures=[_read_failure(each) for each in message.get("failures", ())],
-        tools=[_read_call(each) for each in message.get("tools", ())],
-        models=[_read_call(each) for each in message.get("models", ())],
-        conversations=[_read_spender(each) for each in message.get("conversations", ())],
-        users=[_read_spender(each) for each in message.get("users", ())],
-        gaps=message.get("gaps", []),
-        notices=message.get("notices", []),
-    )
-
-
-def _read_totals(message: Message) -> UsageTotals:
-    return UsageTotals(
-        since=_time(message, "sinceNs"),
-        until=_time(message, "untilNs"),
-        conversations=message.get("conversations", 0),
-        failed_conversations=message.get("failedConversations", 0),
-        spend=read_spend(message.get("spend", {})),
-        input_tokens=_count(message, "inputTokens"),
-        output_tokens=_count(message, "outputTokens"),
-        time_to_answer=_read_durations(message.get("timeToAnswer")),
-    )
-
-
-def _read_day(message: Message) -> DayUsage:
-    return DayUsage(
-        day=message["day"],
-        model=message.get("model", ""),
-        spend=read_spend(message.get("spend", {})),
-        tokens=_count(message, "tokens"),
-    )
-
-
-def _read_failure(message: Message) -> FailureGroup:
-    return FailureGroup(
-        kind=message["kind"],
-        name=message.get("name", ""),
-        error=message.get("error", ""),
-        count=message["count"],
-        first_seen=_time(message, "firstSeenNs"),
-        last_seen=_time(message, "lastSeenNs"),
-        routine=message.get("routine", False),
-    )
-
-
-def _read_call(message: Message) -> CallUsage:
-    return CallUsage(
-        name=message.get("name", ""),
-        calls=message["calls"],
-        failures=message.get("failures", 0),
-        durations=_read_durations(message.get("durations")),
-        spend=read_spend(message.get("spend", {})),
-        tokens=_count(message, "tokens"),
-    )
-
-
-def _read_spender(message: Message) -> Spender:
-    return Spender(
-        id=message.get("id", ""),
-        title=message.get("title", ""),
-        user=message.get("user", ""),
-        conversations=message.get("conversations", 0),
-        spend=read_spend(message.get("spend", {})),
-        tokens=_count(message, "tokens"),
-    )
-
-
-def _read_durations(message: Message | None) -> Durations | None:
-    if message is None:
-        return None
-    return Durations(message["measured"], float(message.get("medianMs", 0)), float(message.get("p95Ms", 0)))
-
-
-def _count(message: Message, name: str) -> int | None:
-    return int(message[name]) if name in message else None
-
-
-def _time(message: Message, name: str) -> datetime | None:
-    return time_of(int(message[name])) if name in message else None
