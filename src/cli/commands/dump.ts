@@ -62,7 +62,9 @@ For a folder with evidence for an auditor, see "converge-ledger help export".`,
 
 /** `dump [CTX]`: prints the selected entries of many contexts. */
 export const dumpCommand = serverCommand(grammar, async (session, contexts, options) => {
-  await printEntries(session, contexts, options, (selection) => session.client.scan(selection));
+  await printEntries(session, contexts, options, (selection) =>
+    session.client.scan({ ...selection, keepParts: options.keepParts }),
+  );
 });
 
 /** Prints the entries that `read` yields for the selection of the options. */
@@ -70,7 +72,7 @@ export async function printEntries(
   session: Session,
   contexts: string | undefined,
   options: DumpOptions,
-  read: (selection: ScanOptions) => AsyncIterable<ScannedEntry>,
+  read: (selection: Omit<ScanOptions, "keepParts">) => AsyncIterable<ScannedEntry>,
 ): Promise<void> {
   const { io, signal } = session;
   const { output = "-", force = false, keepParts = false } = options;
@@ -94,7 +96,7 @@ export async function printEntries(
     text = "";
     await (file ?? io.stdout).write(bytes);
   };
-  for await (const scanned of read({ ...selection, keepParts, signal })) {
+  for await (const scanned of read({ ...selection, signal })) {
     const { entry } = scanned;
     if (!keepParts && entry.metadata[typeName] === partListType) await tellUnjoined(session, scanned);
     text += format.line({
