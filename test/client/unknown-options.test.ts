@@ -165,7 +165,7 @@ test.each([
   ["id", undefined],
   ["", undefined],
 ])("%p is taken for %p", (given, meant) => {
-  expect<unknown>(likelyOption(given, Object.keys({ ...searchNames, ...clientNames }))).toBe(meant);
+  expect([likelyOption(given, Object.keys({ ...searchNames, ...clientNames }))]).toEqual([meant]);
 });
 
 test("a refusal names the likely option too", () => {
