@@ -12,6 +12,9 @@ export function warnOfUnknownOptions(call, options, names) {
 export function withOptionWarnings(calls, table, path = "") {
     const members = Object.entries(calls).map(([name, member]) => {
         const row = table[name];
+        // The console's build leaves out the calls that it does not use.
+        if (member === undefined)
+            return [name, member];
         if (typeof member !== "function")
             return [name, withOptionWarnings(member, row, `${path}${name}.`)];
         if (!Array.isArray(row))

@@ -47,6 +47,8 @@ export function withOptionWarnings<Calls extends object>(
 ): Calls {
   const members = Object.entries(calls).map(([name, member]: [string, unknown]) => {
     const row: unknown = table[name as keyof Calls];
+    // The console's build leaves out the calls that it does not use.
+    if (member === undefined) return [name, member];
     if (typeof member !== "function")
       return [name, withOptionWarnings(member as object, row as object, `${path}${name}.`)];
     if (!Array.isArray(row)) return [name, member];
