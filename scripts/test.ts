@@ -18,16 +18,14 @@
 
 import { barePath } from "./steps/bare-path.ts";
 import { chooseChangedTests } from "./steps/changed-tests.ts";
-import { executable } from "./steps/executable.ts";
-import { isFresh } from "./steps/fresh.ts";
+import { buildUnlessCurrent } from "./steps/current-build.ts";
 import { buildGoPrograms, goCache } from "./steps/go-programs.ts";
 import { installDependencies, installFrameworks } from "./steps/install.ts";
 import { peerDependent } from "./steps/peer-dependence.ts";
 import { bun } from "./steps/project.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
-import { capture, mustRun, run } from "./steps/run.ts";
+import { run } from "./steps/run.ts";
 import { runWithoutSkips } from "./steps/skipped-tests.ts";
-import { readStamp } from "./steps/stamp.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
 import { samplesOf } from "./steps/test-samples.ts";
 import { patternsBeyond, runsIn, testFiles, type Tier, timingsFile } from "./steps/test-tiers.ts";
@@ -94,12 +92,6 @@ async function testsOfChanges(flag: string): Promise<string[]> {
     console.error(`--changed: ${(error as Error).message}`);
     return process.exit(2);
   }
-}
-
-/** A second run on the same sources and commit uses the executable of the first. */
-async function buildUnlessCurrent(): Promise<void> {
-  const version = (await isFresh(executable)) ? (await capture([executable, "--version"])).out : "";
-  if (!version.includes(`(${(await readStamp()).commit})`)) await mustRun([bun, "scripts/build.ts"]);
 }
 
 /** A failure is left to the tests that need the packages: they try again and report it, and the other tests still run. */

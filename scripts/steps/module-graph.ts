@@ -18,11 +18,11 @@ export interface Module {
 
 const relativePath = /["'`]((?:\.{1,2}\/)*[\w./-]+\.(?:tsx?|mjs))["'`]/g;
 
-export function readModules(): Module[] {
-  return [...new Bun.Glob("{test,scripts}/**/*.{ts,tsx,mjs}").scanSync(projectRoot)]
+export function readModules(root = projectRoot): Module[] {
+  return [...new Bun.Glob("{test,scripts}/**/*.{ts,tsx,mjs}").scanSync(root)]
     .filter((path) => !path.includes("/node_modules/"))
     .map((path) => {
-      const source = readFileSync(`${projectRoot}/${path}`, "utf8");
+      const source = readFileSync(`${root}/${path}`, "utf8");
       const targets = [...source.matchAll(relativePath)].map((match) => join(dirname(path), match[1] ?? ""));
       return { path, source, targets: new Set(targets) };
     });

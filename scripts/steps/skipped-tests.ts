@@ -6,31 +6,12 @@
 
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
+import { labelOf, resultsOf, type TestName } from "./junit.ts";
 import { projectRoot } from "./project.ts";
 import { run, type RunOptions } from "./run.ts";
 
-interface TestName {
-  /** From the project's root. */
-  readonly file: string;
-  /** With the names of its `describe` blocks before it, joined by " > ". */
-  readonly name: string;
-}
-
 export interface AllowedSkip extends TestName {
   readonly reason: string;
-}
-
-interface TestResult extends TestName {
-  readonly isSkipped: boolean;
-}
-
-/** An element of a JUnit report, as `Bun.XML` reads it: a child that occurs once is no array. */
-interface ReportElement {
-  readonly "@name": string;
-  readonly "@file": string;
-  readonly testsuite?: ReportElement | ReportElement[];
-  readonly testcase?: ReportElement | ReportElement[];
-  readonly skipped?: unknown;
 }
 
 const allowedSkipsFile = "test/allowed-skips.json";
@@ -53,7 +34,7 @@ export async function runWithoutSkips(command: readonly string[], options: RunOp
     if (exitCode !== 0 && !(await Bun.file(report).exists())) return exitCode;
     const results = resultsOf(await Bun.file(report).text());
     const allowed = new Set((await readAllowedSkips()).map(labelOf));
-    const skipped = results.filter(({ isSkipped }) => isSkipped);
+    const skipped = results.filter(({ outcome }) => outcome === "skipped");
     const forbidden = skipped.filter((test) => !allowed.has(labelOf(test)));
     if (forbidden.length > 0) console.error(complaintAbout(forbidden));
     // The report lacks files that failed to load, so after a failure only the runner's own counts are right.
@@ -64,23 +45,6 @@ export async function runWithoutSkips(command: readonly string[], options: RunOp
   } finally {
     await rm(folder, { recursive: true });
   }
-}
-
-function resultsOf(junit: string): TestResult[] {
-  const { testsuites } = Bun.XML.parse(junit) as unknown as { testsuites: ReportElement };
-  return [testsuites.testsuite ?? []].flat().flatMap((file) => resultsIn(file, []));
-}
-
-function resultsIn(suite: ReportElement, blocks: readonly string[]): TestResult[] {
-  const own = [suite.testcase ?? []].flat().map((test): TestResult => ({
-    file: test["@file"],
-    name: [...blocks, test["@name"]].join(" > "),
-    isSkipped: "skipped" in test,
-  }));
-  const inner = [suite.testsuite ?? []]
-    .flat()
-    .flatMap((block) => resultsIn(block, [...blocks, block["@name"]]));
-  return [...own, ...inner];
 }
 
 /** A test names the program that it lacks as "(needs PROGRAM)". */
@@ -95,8 +59,4 @@ function complaintAbout(tests: readonly TestName[]): string {
     ...[...new Set(needs)].map((need) => `  needed: ${need}`),
     "Install the missing programs with `npm run setup:peers`, as root.\n",
   ].join("\n");
-}
-
-function labelOf({ file, name }: TestName): string {
-  return `${file}: ${name}`;
 }

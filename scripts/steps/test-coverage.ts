@@ -90,6 +90,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/start.ts": ["project/start"],
   "scripts/steps/pytest_cases.py": ["python/runner"],
   "scripts/test.ts": ["project/{changed-tests,skipped-tests,tiers}"],
+  "scripts/{test-released,test-released.ts}": ["project/released-verdict", "released/previous/its-tests"],
   "scripts/wasm.ts": ["hash", "search/vectors"],
 
   src: sourceRules,

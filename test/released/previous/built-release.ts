@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { Release } from "../../../scripts/record-release/release.ts";
 import { exclusively } from "../../../scripts/steps/exclusively.ts";
 import { bun, projectRoot } from "../../../scripts/steps/project.ts";
-import { capture, outputOf } from "../../../scripts/steps/run.ts";
+import { outputOf } from "../../../scripts/steps/run.ts";
+import { findCommit } from "../../../scripts/test-released/last-release.ts";
 
 export interface BuiltRelease {
   readonly release: Release;
@@ -21,8 +22,7 @@ export async function builtRelease({
 }): Promise<BuiltRelease> {
   const checkout = `${projectRoot}/dist/.releases/${commit}`;
   const release = new Release(version, checkout, `${checkout}/dist/converge-ledger`);
-  const isLacking =
-    Bun.which("git") === null || (await capture(["git", "cat-file", "-e", commit])).exitCode !== 0;
+  const isLacking = (await findCommit(commit)) === undefined;
   if (!isLacking) await build(release, commit);
   return { release, isLacking, needs: `(needs git, and commit ${commit.slice(0, 7)} in the history)` };
 }

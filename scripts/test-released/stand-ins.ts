@@ -1,0 +1,70 @@
+/**
+ * The modules of a release's tree through which its tests reach the product, and the text that leads each to this checkout instead.
+ *
+ * @module
+ */
+
+import { pathToFileURL } from "node:url";
+import { projectRoot } from "../steps/project.ts";
+import { outputOf } from "../steps/run.ts";
+
+/** Returns the text of each stand-in by its path in a tree that is still as released. */
+export async function standInsFor(tree: string): Promise<Map<string, string>> {
+  return new Map([
+    ...(await packageModules(tree)).map(
+      (name) => [`src/${name}.ts`, `export * from ${JSON.stringify(`${tree}/lib/${name}.js`)};`] as const,
+    ),
+    // The npm package's launcher starts this file.
+    ["src/main.ts", `import ${own("src/main.ts")};`],
+    // Tests run commands and servers in their own process through these.
+    ...["src/cli/cli.ts", "src/cli/cli-io.ts", "test/support/ledger-listeners.ts"].map(
+      (path) => [path, `export * from ${own(path)};`] as const,
+    ),
+    ["test/support/in-process-server.ts", inProcessServer(tree)],
+    ["scripts/build.ts", `throw new Error("A test tried to build the executable of the release.");`],
+  ]);
+}
+
+/**
+ * Returns the modules of the release's npm package that the new one replaces, such as `client/index`: tests import their sources.
+ * Every exported module is among them. So are inner ones with a class such as LedgerError, which `instanceof` must find in both.
+ */
+async function packageModules(tree: string): Promise<string[]> {
+  const git = (...words: string[]): Promise<string> => outputOf(["git", ...words], { cwd: tree });
+  const manifest = JSON.parse(await git("show", "HEAD:package.json")) as {
+    exports: Record<string, string | { default: string }>;
+  };
+  const exported = Object.values(manifest.exports).flatMap((target) =>
+    typeof target === "string" ? [] : new Bun.Glob(target.default),
+  );
+  const modules: string[] = [];
+  for (const name of (await git("ls-files", "lib")).match(/(?<=^lib\/).*(?=\.js$)/gm) ?? []) {
+    const path = `lib/${name}.js`;
+    if (exported.some((glob) => glob.match(`./${path}`)) || (await sharesClass(tree, path)))
+      modules.push(name);
+  }
+  return modules;
+}
+
+/** Tells whether a module exports a class, and still has all its exports in this checkout. */
+async function sharesClass(tree: string, path: string): Promise<boolean> {
+  const [released, current] = [Bun.file(`${tree}/${path}`), Bun.file(`${projectRoot}/${path}`)];
+  const source = await released.text();
+  if (!/^export class /m.test(source) || !(await current.exists())) return false;
+  return exportsOf(source).isSubsetOf(exportsOf(await current.text()));
+}
+
+function exportsOf(source: string): Set<string> {
+  return new Set(new Bun.Transpiler({ loader: "js" }).scan(source).exports);
+}
+
+/** A test names the file of the storage's Worker, which must be this checkout's too. */
+function inProcessServer(tree: string): string {
+  const [from, to] = [tree, projectRoot].map((folder) => JSON.stringify(pathToFileURL(folder).href));
+  return `import { startInProcessServer as start } from ${own("test/support/in-process-server.ts")};
+export const startInProcessServer = (worker, ...rest) => start(new URL(worker.href.replace(${from}, () => ${to})), ...rest);`;
+}
+
+function own(path: string): string {
+  return JSON.stringify(`${projectRoot}/${path}`);
+}

@@ -1,0 +1,80 @@
+import { describe, expect, test } from "bun:test";
+import type { TestResult } from "../../scripts/steps/junit.ts";
+import { readModules } from "../../scripts/steps/module-graph.ts";
+import { blackBoxFiles } from "../../scripts/test-released/chosen-files.ts";
+import { runFile } from "../../scripts/test-released/run-file.ts";
+import {
+  type Difference,
+  isAccepted,
+  readDifferences,
+  reportOf,
+  verdictOf,
+} from "../../scripts/test-released/verdict.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+
+const file = "test/a.test.ts";
+const result = (name: string, outcome: TestResult["outcome"]): TestResult => ({ file, name, outcome });
+const listed = (name: string): Difference => ({ file, name, reason: "corrected" });
+const [passes, fails, skips] = [result("p", "passed"), result("f", "failed"), result("s", "skipped")];
+
+describe("the verdict", () => {
+  test.each<[string, boolean, TestResult[], Difference[]]>([
+    ["passes alone", true, [passes], []],
+    ["a listed failure", true, [passes, fails], [listed("f")]],
+    ["a listed test that is skipped", true, [passes, skips], [listed("s")]],
+    ["an unlisted failure", false, [passes, fails], []],
+    [
+      "a failure that is listed for another file",
+      false,
+      [fails],
+      [{ ...listed("f"), file: "test/b.test.ts" }],
+    ],
+    ["two failures of one name that is listed once", false, [fails, fails], [listed("f")]],
+    ["a listed test that passes", false, [passes], [listed("p")]],
+    ["a listed test that does not exist", false, [passes], [listed("gone")]],
+    ["skips alone", false, [skips], []],
+    ["no tests", false, [], []],
+  ])("for %s is %p", (_, accepted, results, differences) => {
+    expect(isAccepted(verdictOf(results, differences))).toBe(accepted);
+  });
+
+  test("names each test that did not pass, and ends with the counts", () => {
+    const results = [passes, fails, skips, result("g", "failed")];
+    const report = reportOf(verdictOf(results, [listed("f"), listed("p")]));
+    expect(report).toMatch(/^Skipped.*\n.*: s\n\nAllowed.*\n.*: f\n\nListed.*\n.*: p\n\nFailed.*\n.*: g\n\n/);
+    expect(report).toEndWith("\n1 passed, 1 failed, 1 skipped; differences: 1 allowed, 1 outdated");
+    expect(reportOf(verdictOf([skips], []))).toContain("No test ran.");
+  });
+});
+
+test("every allowed difference is a corrected result or an addition", async () => {
+  const differences = await readDifferences();
+  expect(differences.filter(({ reason }) => !/^(?:Corrected|Added): \S/.test(reason))).toEqual([]);
+});
+
+test.each([
+  [
+    `describe("d", () => { test("p", () => {}); test("f", () => { throw 1; }); }); test.skip("s", () => {});`,
+    ["d > f: failed", "d > p: passed", "s: skipped"],
+  ],
+  [`import "./missing.ts";`, ["(outside its tests): failed"]],
+  [`test("p", () => process.exit(0));`, ["(outside its tests): failed"]],
+  [
+    `test("f", () => { throw 1; }); describe("d", () => { throw new Error("no tests"); });`,
+    ["(outside its tests): failed", "f: failed"],
+  ],
+])("the results of a file with %s", async (source, expected) => {
+  using tree = temporaryDirectory();
+  await Bun.write(`${tree.path}/${file}`, `import { describe, test } from "bun:test";\n${source}`);
+  const results = await runFile(tree.path, file, {});
+  expect(results.map(({ name, outcome }) => `${name}: ${outcome}`).toSorted()).toEqual(expected);
+});
+
+test("the rule chooses the tests of the executable, the packages, the manual, erase and import", () => {
+  const chosen = blackBoxFiles(readModules()).map((path) => path.replaceAll(/^test\/|\.test\.ts$/g, ""));
+  expect(chosen).toContainValues([
+    ...["e2e/watch", "examples/delete-chats", "docs/examples", "cli/executable", "python/client"],
+    ...["conversations/erase", "conversations/servers/twins", "cli/import/chat-tables", "cli/import/import"],
+  ]);
+  expect(chosen).not.toContainAnyValues(["store/migrations", "package/package", "server/stop-bound"]);
+});
