@@ -87,6 +87,23 @@ function filterNames(table) {
     const names = filtersOf(table, "javascript").map(({ name }) => [name, true]);
     return Object.fromEntries(names);
 }
+const position = {
+    prefix: true,
+    key: true,
+    cursor: true,
+    name: false,
+    savedAtNs: false,
+    lag: false,
+    $typeName: false,
+};
+const price = {
+    input: true,
+    output: true,
+    cached: true,
+    cacheWrite: true,
+    from: true,
+    model: false,
+};
 export const clientOptionTable = {
     // These have two forms.
     append: "checks itself",
@@ -161,10 +178,11 @@ export const clientOptionTable = {
     integrity: {
         checkpoint: [null, call],
         treeHead: [null, { treeSize: true, profile: true }, call],
-        proveInclusion: [null, { sequence: true, treeSize: true, profile: true, checkpoint: true }, call],
+        // Programs give the entry itself as the second argument of proveInclusion and proveCosigned.
+        proveInclusion: [null, null, call],
         proveConsistency: [null, { firstSize: true, secondSize: true, knownCheckpoint: true }, call],
         proveContext: [null, call],
-        proveCosigned: [null, { sequence: true, unwitnessed: true, cosignContext: true }, call],
+        proveCosigned: [null, null, call],
         verifyContext: [null, call],
         verifierKeys: [null, call],
     },
@@ -187,12 +205,12 @@ export const clientOptionTable = {
     consumers: {
         list: [call],
         get: [null, call],
-        save: [null, { prefix: true, key: true, cursor: true }, call],
+        save: [null, position, call],
         delete: [null, call],
     },
     prices: {
         list: [{ ...call, model: true }],
-        set: [null, { input: true, output: true, cached: true, cacheWrite: true, from: true }, call],
+        set: [null, price, call],
         remove: [null, { ...call, from: true }],
     },
     access: {

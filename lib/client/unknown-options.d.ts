@@ -8,7 +8,7 @@ type NameOf<Options> = Options extends unknown ? keyof Options : never;
 export type OptionNames<Options> = {
     readonly [Name in NameOf<Options>]: true;
 };
-/** False marks a name that the call refuses with an error of its own. */
+/** False marks a name that is no option and gets no warning: the call refuses it itself, or it comes with a value of the client. */
 type Names = Readonly<Record<string, boolean>>;
 /** Null for an argument that is no options object. One that takes a `signal` is. */
 type ArgumentNames<Arguments> = {

@@ -1,13 +1,20 @@
 import { quote } from "../core/errors.js";
+import { unlessThrown } from "../core/unless-thrown.js";
 import { likelyOption } from "./likely-option.js";
 const warningsMax = 200;
 const warned = new Set();
 export function warnOfUnknownOptions(call, options, names) {
-    if (typeof options !== "object" || options === null || Symbol.iterator in options)
+    if (typeof options !== "object" || options === null)
         return;
-    for (const name of Object.keys(options))
+    // A proxy may throw.
+    for (const name of unlessThrown(() => givenNames(options)) ?? [])
         if (typeof names[name] !== "boolean")
             warnOnce(call, name, names);
+}
+function givenNames(options) {
+    const prototype = Object.getPrototypeOf(options);
+    // The literals of another realm have another `Object.prototype`.
+    return prototype === null || Object.getPrototypeOf(prototype) === null ? Object.keys(options) : [];
 }
 export function withOptionWarnings(calls, table, path = "") {
     const members = Object.entries(calls).map(([name, member]) => {
@@ -26,7 +33,10 @@ export function withOptionWarnings(calls, table, path = "") {
                     warnOfUnknownOptions(call, given[at], names);
             return member(...given);
         };
-        return [name, checked];
+        return [
+            name,
+            Object.defineProperties(checked, { name: { value: name }, length: { value: member.length } }),
+        ];
     });
     return Object.fromEntries(members);
 }

@@ -118,6 +118,25 @@ function filterNames<Table extends FilterTable>(table: Table): OptionNames<Filte
   return Object.fromEntries(names) as OptionNames<FilterOptions<Table>>;
 }
 
+/** A consumer or a price that the client has returned can be given back. */
+const position = {
+  prefix: true,
+  key: true,
+  cursor: true,
+  name: false,
+  savedAtNs: false,
+  lag: false,
+  $typeName: false,
+} as const;
+const price = {
+  input: true,
+  output: true,
+  cached: true,
+  cacheWrite: true,
+  from: true,
+  model: false,
+} as const;
+
 export const clientOptionTable: OptionTable<LedgerClient> = {
   // These have two forms.
   append: "checks itself",
@@ -193,10 +212,11 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   integrity: {
     checkpoint: [null, call],
     treeHead: [null, { treeSize: true, profile: true }, call],
-    proveInclusion: [null, { sequence: true, treeSize: true, profile: true, checkpoint: true }, call],
+    // Programs give the entry itself as the second argument of proveInclusion and proveCosigned.
+    proveInclusion: [null, null, call],
     proveConsistency: [null, { firstSize: true, secondSize: true, knownCheckpoint: true }, call],
     proveContext: [null, call],
-    proveCosigned: [null, { sequence: true, unwitnessed: true, cosignContext: true }, call],
+    proveCosigned: [null, null, call],
     verifyContext: [null, call],
     verifierKeys: [null, call],
   },
@@ -219,12 +239,12 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   consumers: {
     list: [call],
     get: [null, call],
-    save: [null, { prefix: true, key: true, cursor: true }, call],
+    save: [null, position, call],
     delete: [null, call],
   },
   prices: {
     list: [{ ...call, model: true }],
-    set: [null, { input: true, output: true, cached: true, cacheWrite: true, from: true }, call],
+    set: [null, price, call],
     remove: [null, { ...call, from: true }],
   },
   access: {

@@ -5,6 +5,7 @@
  */
 
 import { quote } from "../core/errors.ts";
+import { unlessThrown } from "../core/unless-thrown.ts";
 import { likelyOption } from "./likely-option.ts";
 
 type NameOf<Options> = Options extends unknown ? keyof Options : never;
@@ -12,7 +13,7 @@ type NameOf<Options> = Options extends unknown ? keyof Options : never;
 /** Every name of `Options`. The compiler refuses a literal that lacks one, or has another. */
 export type OptionNames<Options> = { readonly [Name in NameOf<Options>]: true };
 
-/** False marks a name that the call refuses with an error of its own. */
+/** False marks a name that is no option and gets no warning: the call refuses it itself, or it comes with a value of the client. */
 type Names = Readonly<Record<string, boolean>>;
 
 /** Null for an argument that is no options object. One that takes a `signal` is. */
@@ -35,8 +36,17 @@ const warned = new Set<string>();
 
 /** Warns once for each call and name. It reads no value, and accepts anything as `options`. */
 export function warnOfUnknownOptions(call: string, options: unknown, names: Names): void {
-  if (typeof options !== "object" || options === null || Symbol.iterator in options) return;
-  for (const name of Object.keys(options)) if (typeof names[name] !== "boolean") warnOnce(call, name, names);
+  if (typeof options !== "object" || options === null) return;
+  // A proxy may throw.
+  for (const name of unlessThrown(() => givenNames(options)) ?? [])
+    if (typeof names[name] !== "boolean") warnOnce(call, name, names);
+}
+
+/** An instance of a class, such as an array, has fields that are not meant as options. */
+function givenNames(options: object): string[] {
+  const prototype: unknown = Object.getPrototypeOf(options);
+  // The literals of another realm have another `Object.prototype`.
+  return prototype === null || Object.getPrototypeOf(prototype) === null ? Object.keys(options) : [];
 }
 
 /** Returns methods that warn, and then call those of `calls`. What `calls` pass to each other is not checked again. */
@@ -58,7 +68,10 @@ export function withOptionWarnings<Calls extends object>(
         if (names !== null) warnOfUnknownOptions(call, given[at], names);
       return (member as (...given: unknown[]) => unknown)(...given);
     };
-    return [name, checked];
+    return [
+      name,
+      Object.defineProperties(checked, { name: { value: name }, length: { value: member.length } }),
+    ];
   });
   return Object.fromEntries(members) as Calls;
 }

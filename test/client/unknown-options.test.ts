@@ -56,6 +56,19 @@ test("no warning comes for an option that is refused, for what is no options obj
   expect(warnings).toEqual([expect.stringContaining('put has no option "prove"')]);
 });
 
+test("no warning comes for the client's own values or an instance of a class, and no object makes a call throw", async () => {
+  const { output, warnings } = await run(`
+    class Filters { _user = "u"; get user() { return this._user; } }
+    await attempt(() => client.conversations(new Filters()));
+    await attempt(() => client.consumers.save("n", { $typeName: "", name: "n", prefix: "", key: "", cursor: "", savedAtNs: 1n, lag: {} }));
+    await attempt(() => client.prices.set("m", { model: "m", from: "", input: 1, output: 2 }));
+    await attempt(() => client.integrity.proveInclusion("c", { sequence: 1n, key: "k" }));
+    const closed = new Proxy({}, { ownKeys() { throw new Error("closed"); } });
+    console.log(await client.describe("c", closed).catch(({ message }) => message), client.get.name);`);
+  expect(output).toMatch(/away.* get\n$/);
+  expect(warnings).toEqual([]);
+});
+
 test("names that come from data end the warnings, and fill no memory", async () => {
   const { warnings } = await run(
     `for (let at = 0; at < 1000; at += 1) client.list({ [at + "\\n".repeat(10_000)]: 1 });`,
