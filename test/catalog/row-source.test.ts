@@ -43,7 +43,6 @@ test("the catalog and the entries give the same conversations", async () => {
   for (const catalog of [call.catalog, undefined, behindFor(1)]) {
     const source = await openRows(call, catalog, brief);
     origins.push([source.view !== undefined, source.isBehind]);
-    expect(await idsIn(source.pages(query))).toEqual(chats);
     expect(await idsIn(source.listedPages(query))).toEqual(chats);
   }
   expect(origins).toEqual([
@@ -55,8 +54,9 @@ test("the catalog and the entries give the same conversations", async () => {
 
 test("stored pages begin after the query's position", async () => {
   const source = await openRows(call, call.catalog, brief);
-  const pages = source.pages({ ...query, limit: 1, after: { id: "a/1", rank: 0n } });
-  expect(await idsIn(pages)).toEqual(["a/2", "a/3"]);
+  const later = { ...query, limit: 1, after: { id: "a/1", rank: 0n } };
+  for (const pages of [source.listedPages(later), source.view?.pages(later)])
+    expect(pages && (await idsIn(pages))).toEqual(["a/2", "a/3"]);
 });
 
 test("without the catalog, a caller can spare contexts their reading", async () => {

@@ -5,6 +5,7 @@
  */
 
 import type { CatalogView } from "../../src/indexes/catalog/catalog-port.ts";
+import { pagesOf } from "../../src/indexes/catalog/pages.ts";
 import { emptyRow } from "../../src/indexes/catalog/read-row.ts";
 import type { ListedRow } from "../../src/readers/rows/row.ts";
 import type { ScanCall } from "../../src/answers/scan/scan.ts";
@@ -46,6 +47,10 @@ export function callWithRows(count: number, valuesAt: (at: number) => Partial<Li
     kind: "view",
     readsAll: true,
     rows,
+    async *pages(query) {
+      for await (const page of pagesOf((after) => rows({ ...query, after }), query.after))
+        yield page.rows.map(({ row }) => row);
+    },
     listedRows: rows,
     rowsOf,
     listedRowsOf: rowsOf,

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
+import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import { openRows } from "../../indexes/catalog/row-source.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { readLean } from "../../readers/lean-reading.ts";
@@ -25,13 +26,13 @@ export async function questionsOf(call: ConversationCall, id: string): Promise<Q
   const reading = { ...reader.slot.reading, ledger: call.ledger };
   const request = { prefix, by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
   const source = await openRows(reading, call.catalog, request);
-  if (source.view !== undefined && !(await hasRows(source))) return [];
+  if (source.view !== undefined && !(await hasRows(source.view))) return [];
   const { conversation } = await readLean(reader, id, { cutsAtLimit: true });
   return conversation === undefined ? [] : questionsIn(conversation);
 }
 
-async function hasRows(source: RowSource): Promise<boolean> {
-  for await (const page of source.pages({ order: "id", limit: 1 })) if (page.length > 0) return true;
+async function hasRows(view: CatalogView): Promise<boolean> {
+  for await (const page of view.pages({ order: "id", limit: 1 })) if (page.length > 0) return true;
   return false;
 }
 

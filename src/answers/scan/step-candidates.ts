@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
-import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
+import type { CallerCatalog, CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import { openRows } from "../../indexes/catalog/row-source.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { limits } from "../../core/limits.ts";
@@ -44,7 +44,7 @@ export function stepLookUp(
         waitMs: catalogWaitMs,
         onBacklog: "read-entries",
       });
-      const located = source.view && (await stepCandidates(source, filter, prefix, slot));
+      const located = source.view && (await stepCandidates(source.view, filter, prefix, slot));
       // A step's words may be in another entry: that of its call, or of its twin.
       return located ?? (index && (await indexCandidates(index, { ...entries, text: "" }, slot.signal)));
     },
@@ -53,14 +53,14 @@ export function stepLookUp(
 
 /** Returns one range for each context; undefined if they are too many, or take too long to find. */
 async function stepCandidates(
-  source: RowSource,
+  view: CatalogView,
   filter: StepFilter,
   prefix: string,
   slot: ScanSlot,
 ): Promise<Located | undefined> {
   const query = { ...filter.narrowing(), order: "id", limit: pageRows } as const;
   const ranges = new Map<string, SequenceRange>();
-  for await (const page of source.pages(query)) {
+  for await (const page of view.pages(query)) {
     for (const row of page) {
       if (slot.mustPause) await slot.pause();
       for (const range of rangesOf(row, filter))

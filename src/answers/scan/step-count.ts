@@ -62,7 +62,7 @@ export class StepCount {
     const source = await this.#open();
     if (source.kind === "backlog") return { ...this.#from, waitToken: source.waitToken };
     const { view } = source;
-    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(source, view));
+    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
     if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
     if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
     if (cut === undefined) return undefined;
@@ -87,7 +87,7 @@ export class StepCount {
     });
   }
 
-  async #countRows(source: RowSource, view: CatalogView): Promise<CountPlace | undefined> {
+  async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
     const [part, matcher] = [this.#part, this.#matcher];
     const { slot } = part.options;
     let { afterRow } = this.#from;
@@ -98,7 +98,7 @@ export class StepCount {
       after: afterRow === undefined ? undefined : { id: afterRow, rank: 0n },
       limit: pageRows,
     } as const;
-    for await (const page of source.pages(query)) {
+    for await (const page of view.pages(query)) {
       const rows = page.filter((row) => matcher.filter.hasMemberOf(row));
       const relatives = await this.#relativesOf(rows, view);
       for (const row of rows) {

@@ -56,6 +56,8 @@ export interface CatalogView {
   /** True if the caller may read all contexts. Otherwise a rank may come from contexts that the row lacks. */
   readonly readsAll: boolean;
   rows(query: ViewQuery): Promise<ViewPage<Row>>;
+  /** Yields all rows from `query.after` on, in pages that may be empty. The call pauses after each. */
+  pages(query: ViewQuery): AsyncGenerator<Row[], void>;
   listedRows(query: ViewQuery): Promise<ViewPage<ListedRow>>;
   /** For relatives, which may lie outside the prefix. */
   rowsOf(ids: readonly string[]): Promise<Row[]>;

@@ -6,15 +6,8 @@
 
 import { isOwnContext } from "../../core/own-contexts.ts";
 import { LedgerPort, type ReadingCall } from "../../readers/ledger-port.ts";
-import type { ListedRow, Row } from "../../readers/rows/row.ts";
-import type {
-  Backlog,
-  CallerCatalog,
-  CatalogView,
-  ViewPage,
-  ViewQuery,
-  ViewRequest,
-} from "./catalog-port.ts";
+import type { ListedRow } from "../../readers/rows/row.ts";
+import type { Backlog, CallerCatalog, CatalogView, ViewQuery, ViewRequest } from "./catalog-port.ts";
 import { pagesOf } from "./pages.ts";
 import { readRow } from "./read-row.ts";
 
@@ -99,38 +92,24 @@ export class RowSource {
 
   /**
    * Yields the rows of a query in pages, which may be empty. Without a view the query is ignored: all conversations come in the order
-   * of their ids, without relatives.
+   * of their ids, without relatives, except those for which `isWorthReading` is false.
    */
-  pages(query: ViewQuery): AsyncGenerator<Row[], void> {
-    const { view } = this;
-    return view === undefined ? this.#readPages() : this.#storedPages(query, (each) => view.rows(each));
-  }
-
-  /** Like `pages`, with the rows' lines. Without a view, `isWorthReading` can spare the reading of a context. */
-  listedPages(
+  async *listedPages(
     query: ViewQuery,
     isWorthReading?: (contextId: string) => Promise<boolean>,
   ): AsyncGenerator<ListedRow[], void> {
     const { view } = this;
-    return view === undefined
-      ? this.#readPages(isWorthReading)
-      : this.#storedPages(query, (each) => view.listedRows(each));
+    if (view === undefined) return yield* this.#readPages(isWorthReading);
+    for await (const { rows } of pagesOf((after) => view.listedRows({ ...query, after }), query.after)) {
+      yield rows.map(({ row }) => row);
+      await this.#pause();
+    }
   }
 
   /** Yields the ids of the rows of a query; without a view, those of all contexts, which it does not read. */
   async *ids(query: ViewQuery): AsyncGenerator<string, void> {
     if (this.view === undefined) yield* this.#contextIds();
-    else for await (const page of this.pages(query)) yield* page.map(({ id }) => id);
-  }
-
-  async *#storedPages<Found>(
-    query: ViewQuery,
-    read: (query: ViewQuery) => Promise<ViewPage<Found>>,
-  ): AsyncGenerator<Found[], void> {
-    for await (const { rows } of pagesOf((after) => read({ ...query, after }), query.after)) {
-      yield rows.map(({ row }) => row);
-      await this.#pause();
-    }
+    else for await (const page of this.view.pages(query)) yield* page.map(({ id }) => id);
   }
 
   async *#readPages(

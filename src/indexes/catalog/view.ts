@@ -19,6 +19,7 @@ import {
   type TallyQuery,
 } from "../../record/store/catalog-store.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
+import { pagesOf } from "./pages.ts";
 import { readRow } from "./read-row.ts";
 import type { Rights } from "./rights.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
@@ -56,6 +57,13 @@ export class View implements CatalogView {
 
   rows(query: ViewQuery): Promise<ViewPage<Row>> {
     return this.#page(query, bodies);
+  }
+
+  async *pages(query: ViewQuery): AsyncGenerator<Row[], void> {
+    for await (const { rows } of pagesOf((after) => this.rows({ ...query, after }), query.after)) {
+      yield rows.map(({ row }) => row);
+      await this.#parts.call.pause();
+    }
   }
 
   listedRows(query: ViewQuery): Promise<ViewPage<ListedRow>> {

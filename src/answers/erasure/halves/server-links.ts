@@ -74,7 +74,7 @@ export class ServerHalfLinks implements HalfLinks {
     if (source.view === undefined && !source.isBehind) source = await openAs(pass.readingAll());
     if (source.view === undefined) return undefined;
     const ids: string[] = [];
-    for await (const page of source.pages({ users: [user], order: "id", limit: pageRows }))
+    for await (const page of source.view.pages({ users: [user], order: "id", limit: pageRows }))
       for (const row of page)
         if (
           isTraced(row) &&

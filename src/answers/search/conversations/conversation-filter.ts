@@ -53,7 +53,7 @@ export class ConversationFilter {
     else {
       const source = await this.#parts.rows.source();
       const { view } = source;
-      if (view !== undefined && usedUp === 0) await this.#findUser(source, view, user);
+      if (view !== undefined && usedUp === 0) await this.#findUser(view, user);
       if (view === undefined && usedUp >= checkedCandidatesMax) await this.#readAll(source);
     }
     return this.#hasAll ? this.#members : undefined;
@@ -91,8 +91,8 @@ export class ConversationFilter {
       if (chatNameOf(id) === chatNameOf(name)) yield id;
   }
 
-  async #findUser(source: RowSource, view: CatalogView, user: string): Promise<void> {
-    for await (const page of source.pages({ users: [user], ...searchPaging })) {
+  async #findUser(view: CatalogView, user: string): Promise<void> {
+    for await (const page of view.pages({ users: [user], ...searchPaging })) {
       const twins = await view.rowsOf([...new Set(page.flatMap((row) => row.twins))]);
       const byId = new Map(twins.map((row) => [row.id, row]));
       for (const row of page) this.#check([row, ...row.twins.flatMap((id) => byId.get(id) ?? [])]);

@@ -50,7 +50,7 @@ export class StepPlaces {
     if (source.view === undefined) return undefined;
     const sequences = new Map<string, number[]>();
     let steps = 0;
-    for await (const page of source.pages({ ...filter.narrowing(), ...searchPaging })) {
+    for await (const page of source.view.pages({ ...filter.narrowing(), ...searchPaging })) {
       for (const row of page.filter((each) => this.#mayBeSelected(each))) {
         if (row.gap !== undefined)
           for (const member of row.members) {
