@@ -87,6 +87,16 @@ describe.each([
   });
 });
 
+test("Python knows each release that ignores a filter", async () => {
+  const path = "python/src/converge_ledger/_client/conversations.py";
+  const source = await read(path);
+  const releases = new Set(
+    Object.values<Filter>(listFilters).flatMap(({ ignoredUpTo }) => ignoredUpTo ?? []),
+  );
+  const lacking = [...releases].filter((release) => !source.includes(`    "${release}": "`));
+  expect(lacking.map((release) => `add the fields of ${release} to _ADDED_FIELDS in ${path}`)).toEqual([]);
+});
+
 test("the comparisons say what to add", async () => {
   const { agent: _, ...others } = usageFilters;
   const table: FilterTable = { ...others, isLong: { kind: "flag", help: "only long ones" } };

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
 from dataclasses import KW_ONLY, dataclass, field
@@ -23,6 +24,12 @@ from .spend import Spend
 _SERVICE = "/converge.ledger.v1.ConversationService/"
 _READ = _SERVICE + "ReadConversation"
 _PAGE_MAX = 1000
+
+_ADDED_FIELDS = {
+    "0.4.0": "prefix user source sinceNs untilNs timeZone failed byId joinTwins",
+    "0.5.0": "during waiting feedback agent tool model error text changedFiles sort",
+}
+"""The last release of each revision of the list, with the fields that are safe to send from that revision on."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,8 +196,7 @@ async def list_conversations(
     while left > 0:
         request = {**filters, "limit": min(left, _PAGE_MAX), "pageToken": token}
         page = await transport.call(_SERVICE + "ListConversations", request)
-        if not page.get("revision"):
-            _refuse_ignored(filters)
+        _refuse_ignored(filters, page.get("revision", 0))
         await gaps.tell(page)
         for each in page.get("conversations", ()):
             left -= 1
@@ -211,15 +217,15 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
     return decode(Transcript, {**whole["summary"], **whole})
 
 
-def _refuse_ignored(filters: Message) -> None:
-    uses = {
-        name: filters[name] for name in ("during", "waiting", "agent", "tool", "model", "error", "feedback", "text")
-    }
-    uses["changed_file"] = filters["changedFiles"]
-    uses["sort"] = filters["sort"] not in ("", "changed")
-    for name, is_used in uses.items():
-        if is_used:
-            raise client_error("UNIMPLEMENTED", f"{name} needs a server newer than 0.4.0", "update it")
+def _refuse_ignored(filters: Message, revision: int) -> None:
+    if revision >= len(_ADDED_FIELDS):
+        return
+    releases = list(_ADDED_FIELDS)[: revision + 1]
+    known = {name for release in releases for name in _ADDED_FIELDS[release].split()}
+    for name, value in filters.items():
+        if value and name not in known and (name, value) != ("sort", "changed"):
+            keyword = "changed_file" if name == "changedFiles" else re.sub("[A-Z]", r"_\g<0>", name).lower()
+            raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than {releases[-1]}", "update it")
 
 
 def _log_gap(gap: str) -> None:

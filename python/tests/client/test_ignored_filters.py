@@ -1,0 +1,34 @@
+"""A list is refused if its server is too old for one of its filters."""
+
+from __future__ import annotations
+
+import pytest
+
+from converge_ledger import LedgerError
+from converge_ledger._client.conversations import _refuse_ignored
+
+
+@pytest.mark.parametrize(
+    ("filters", "revision"),
+    [
+        ({"user": "u", "sinceNs": "0", "joinTwins": True, "tool": "", "changedFiles": [], "sort": "changed"}, 0),
+        ({"tool": "search", "changedFiles": ["a.py"], "sort": "cost", "minTurns": 0}, 1),
+        ({"minTurns": 3}, 2),
+    ],
+)
+def test_a_known_or_unused_filter_passes(filters: dict[str, object], revision: int) -> None:
+    _refuse_ignored(filters, revision)
+
+
+@pytest.mark.parametrize(
+    ("filters", "revision", "text"),
+    [
+        ({"tool": "search"}, 0, "tool needs a server newer than 0.4.0"),
+        ({"sort": "cost"}, 0, "sort needs a server newer than 0.4.0"),
+        ({"changedFiles": ["a.py"]}, 0, "changed_file needs a server newer than 0.4.0"),
+        ({"minTurns": 3}, 1, "min_turns needs a server newer than 0.5.0"),
+    ],
+)
+def test_a_later_filter_is_refused(filters: dict[str, object], revision: int, text: str) -> None:
+    with pytest.raises(LedgerError, match=text):
+        _refuse_ignored(filters, revision)
