@@ -136,6 +136,11 @@ test.each<[string, Turn[], ReturnType<typeof sumOf>]>([
     { ...tokens, cost: 8 },
   ],
   [
+    "a failed span without tokens takes none, since its retry may count them",
+    [{ stored: { tokens }, traced: { hasFailed: true } }],
+    { input: 0, output: 0, cost: 0 },
+  ],
+  [
     "a stored total is not added to the costs of its spans",
     [
       { stored: {}, traced: { tokens, cost: 1 } },
