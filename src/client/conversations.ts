@@ -114,6 +114,8 @@ export interface ConversationCalls {
   ): Promise<SealedExtract>;
 }
 
+const firstCountingRevision = 1;
+
 export function conversationCalls(
   service: Client<typeof wire.ConversationService>,
   call: SendCall,
@@ -142,6 +144,13 @@ export function conversationCalls(
     },
     async countConversations(options = {}) {
       const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
+      // A count does not name its server's revision, so a list is asked if that matters.
+      if (ignoredFilterOf(listFilters, request.list, firstCountingRevision) !== undefined) {
+        const probe = call(options.signal, (how) =>
+          service.listConversations({ ...request.list, limit: 1 }, how),
+        );
+        refuseIgnored(request.list, (await probe.catch(explain)).revision);
+      }
       const counts = call(options.signal, (how) => service.countConversations(request, how));
       return readable(await counts.catch(explainNoCounts));
     },
@@ -178,7 +187,7 @@ export function filterFields<Table extends FilterTable>(table: Table, options: o
   return requestOf(table, values);
 }
 
-function refuseIgnored(filters: FilterRequest<typeof listFilters>, revision: number): void {
+function refuseIgnored(filters: Readonly<Record<string, unknown>>, revision: number): void {
   const ignored = ignoredFilterOf(listFilters, filters, revision);
   if (ignored === undefined) return;
   const { name, release } = ignored;

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
+from unittest.mock import AsyncMock
+
 import pytest
 
 from converge_ledger import LedgerError
+from converge_ledger._client.conversation_counts import count_conversations
 from converge_ledger._client.conversations import _refuse_ignored
 
 
@@ -32,3 +36,12 @@ def test_a_known_or_unused_filter_passes(filters: dict[str, object], revision: i
 def test_a_later_filter_is_refused(filters: dict[str, object], revision: int, text: str) -> None:
     with pytest.raises(LedgerError, match=text):
         _refuse_ignored(filters, revision)
+
+
+def test_a_count_asks_for_the_revision_only_with_a_later_filter() -> None:
+    transport = AsyncMock()
+    transport.call.return_value = {"revision": 1}
+    asyncio.run(count_conversations(transport, {"tool": "search"}))
+    assert transport.call.await_count == 1
+    with pytest.raises(LedgerError, match="min_turns needs a server newer than"):
+        asyncio.run(count_conversations(transport, {"minTurns": 3}))

@@ -56,6 +56,7 @@ export function ignoredFilterOf(
   for (const [name, { kind, field, ignoredUpTo: release, formerValue }] of Object.entries(table)) {
     if (field === false || release === undefined || !ignoring.includes(release)) continue;
     const value = request[field ?? name];
+    if (value === undefined) continue;
     const isList = kind === "texts" || kind === "list";
     if (isList ? (value as readonly string[]).length > 0 : Boolean(value) && value !== formerValue)
       return { name, release };

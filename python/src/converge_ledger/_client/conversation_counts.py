@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
+from .conversations import refuse_ignored_by_count
 from .decode import decode
 
 
@@ -30,5 +31,6 @@ class ConversationCounts:
 
 
 async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:
+    await refuse_ignored_by_count(transport, filters)
     answer = await transport.call("/converge.ledger.v1.ConversationService/CountConversations", {"list": filters})
     return decode(ConversationCounts, answer)

@@ -217,15 +217,26 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
     return decode(Transcript, {**whole["summary"], **whole})
 
 
+async def refuse_ignored_by_count(transport: Transport, filters: Message) -> None:
+    """A count does not name its server's revision, which is at least 1. So a list is asked if that matters."""
+    if _ignored_filter(filters, 1) is not None:
+        page = await transport.call(_SERVICE + "ListConversations", {**filters, "limit": 1})
+        _refuse_ignored(filters, page.get("revision", 0))
+
+
 def _refuse_ignored(filters: Message, revision: int) -> None:
+    if (name := _ignored_filter(filters, revision)) is not None:
+        keyword = "changed_file" if name == "changedFiles" else re.sub("[A-Z]", r"_\g<0>", name).lower()
+        release = list(_ADDED_FIELDS)[revision]
+        raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than {release}", "update it")
+
+
+def _ignored_filter(filters: Message, revision: int) -> str | None:
     if revision >= len(_ADDED_FIELDS):
-        return
-    releases = list(_ADDED_FIELDS)[: revision + 1]
-    known = {name for release in releases for name in _ADDED_FIELDS[release].split()}
-    for name, value in filters.items():
-        if value and name not in known and (name, value) != ("sort", "changed"):
-            keyword = "changed_file" if name == "changedFiles" else re.sub("[A-Z]", r"_\g<0>", name).lower()
-            raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than {releases[-1]}", "update it")
+        return None
+    known = " ".join(list(_ADDED_FIELDS.values())[: revision + 1]).split()
+    used = (name for name, value in filters.items() if value and (name, value) != ("sort", "changed"))
+    return next((name for name in used if name not in known), None)
 
 
 def _log_gap(gap: str) -> None:
