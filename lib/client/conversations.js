@@ -18,6 +18,7 @@ const renamed = {
     sinceNs: "since",
     untilNs: "until",
 };
+const firstCountingRevision = 1;
 export function conversationCalls(service, call) {
     return {
         async conversations({ limit = limits.conversationsDefault, pageToken = "", ...options } = {}) {
@@ -44,6 +45,11 @@ export function conversationCalls(service, call) {
         },
         async countConversations(options = {}) {
             const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
+            // A count does not name its server's revision, so a list is asked if that matters.
+            if (ignoredFilterOf(listFilters, request.list, firstCountingRevision) !== undefined) {
+                const probe = call(options.signal, (how) => service.listConversations({ ...request.list, limit: 1 }, how));
+                refuseIgnored(request.list, (await probe.catch(explain)).revision);
+            }
             const counts = call(options.signal, (how) => service.countConversations(request, how));
             return readable(await counts.catch(explainNoCounts));
         },

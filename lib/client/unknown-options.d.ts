@@ -20,6 +20,8 @@ export type OptionTable<Calls> = {
 };
 /** Warns once for each call and name. It reads no value, and accepts anything as `options`. */
 export declare function warnOfUnknownOptions(call: string, options: unknown, names: Names): void;
+/** For data, which may have any further fields: warns only of a name that is like one of `names`. */
+export declare function warnOfMisspeltFields(subject: string, fields: object, names: readonly string[]): void;
 /** Returns methods that warn, and then call those of `calls`. What `calls` pass to each other is not checked again. */
 export declare function withOptionWarnings<Calls extends object>(calls: Calls, table: NoInfer<OptionTable<Calls>>, path?: string): Calls;
 export {};

@@ -3,13 +3,26 @@ import { unlessThrown } from "../core/unless-thrown.js";
 import { likelyOption } from "./likely-option.js";
 const warningsMax = 200;
 const warned = new Set();
+const checkedFields = new Set();
 export function warnOfUnknownOptions(call, options, names) {
+    if (typeof options === "string")
+        warnOnce(`${call} ignores a text in the place of its options`, () => takes(names));
     if (typeof options !== "object" || options === null)
         return;
     // A proxy may throw.
     for (const name of unlessThrown(() => givenNames(options)) ?? [])
         if (typeof names[name] !== "boolean")
-            warnOnce(call, name, names);
+            warnOfName(call, name, names);
+}
+export function warnOfMisspeltFields(subject, fields, names) {
+    for (const name in fields) {
+        if (names.includes(name) || checkedFields.has(name) || checkedFields.size === warningsMax)
+            continue;
+        checkedFields.add(name);
+        const likely = likelyOption(name, names);
+        if (likely !== undefined)
+            warnOnce(`${subject} has no field ${quote(name)}, so it is ignored`, () => `did you mean ${likely}?`);
+    }
 }
 function givenNames(options) {
     const prototype = Object.getPrototypeOf(options);
@@ -40,15 +53,23 @@ export function withOptionWarnings(calls, table, path = "") {
     });
     return Object.fromEntries(members);
 }
-function warnOnce(call, name, names) {
-    const problem = `${call} has no option ${quote(name)}, so it is ignored`;
+function warnOfName(call, name, names) {
+    warnOnce(`${call} has no option ${quote(name)}, so it is ignored`, () => {
+        const likely = likelyOption(name, optionsIn(names));
+        return likely === undefined ? takes(names) : `did you mean ${likely}?`;
+    });
+}
+function takes(names) {
+    return `it takes ${optionsIn(names).join(", ")}`;
+}
+function optionsIn(names) {
+    return Object.keys(names).filter((name) => names[name]);
+}
+function warnOnce(problem, adviceOf) {
     if (warned.size === warningsMax || warned.has(problem))
         return;
     warned.add(problem);
-    const known = Object.keys(names).filter((other) => names[other]);
-    const likely = likelyOption(name, known);
-    const advice = likely === undefined ? `it takes ${known.join(", ")}` : `did you mean ${likely}?`;
     const last = warned.size === warningsMax ? " (further unknown options are not reported)" : "";
     // oxlint-disable-next-line no-console -- released programs pass such options, and must not begin to throw
-    console.warn(`converge-ledger: ${problem}; ${advice}${last}`);
+    console.warn(`converge-ledger: ${problem}; ${adviceOf()}${last}`);
 }

@@ -4,6 +4,7 @@ import type { NewEntrySchema } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { type CauseMessage, causeMessages, type EntryReference } from "./causes.ts";
 import { type Payload, payloadOf } from "./entry.ts";
 import { randomKey } from "./random-id.ts";
+import { warnOfMisspeltFields } from "./unknown-options.ts";
 
 /** An entry as it is sent. */
 export type EntryMessage = Omit<MessageInitShape<typeof NewEntrySchema>, "$typeName" | "causes"> & {
@@ -16,6 +17,8 @@ export type NewEntry = Omit<EntryMessage, "payload" | "causes"> & {
   /** Up to 64 entries that led to this one. */
   readonly causes?: readonly EntryReference[] | undefined;
 };
+
+const fieldNames = ["key", "payload", "metadata", "idempotencyKey", "causes"];
 
 /**
  * Returns an entry as it is sent, with `sharedCauses` after its own. Throws TypeError for a payload that is none or is in another
@@ -36,6 +39,7 @@ export function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryRefer
     metadata: { ...type, ...metadata },
     idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
   };
+  warnOfMisspeltFields("an entry", message, fieldNames);
   // The causes of an entry that was read are a getter, and name entries of its own ledger: a copy does not take them.
   const ownCauses = Object.hasOwn(entry, "causes") ? entry.causes : undefined;
   if (ownCauses === undefined && sharedCauses === undefined && metadata?.[causesMetadataName] === undefined)

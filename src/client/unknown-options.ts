@@ -33,13 +33,27 @@ export type OptionTable<Calls> = {
 /** Names can come from data, such as the query of a request. */
 const warningsMax = 200;
 const warned = new Set<string>();
+const checkedFields = new Set<string>();
 
 /** Warns once for each call and name. It reads no value, and accepts anything as `options`. */
 export function warnOfUnknownOptions(call: string, options: unknown, names: Names): void {
+  if (typeof options === "string")
+    warnOnce(`${call} ignores a text in the place of its options`, () => takes(names));
   if (typeof options !== "object" || options === null) return;
   // A proxy may throw.
   for (const name of unlessThrown(() => givenNames(options)) ?? [])
-    if (typeof names[name] !== "boolean") warnOnce(call, name, names);
+    if (typeof names[name] !== "boolean") warnOfName(call, name, names);
+}
+
+/** For data, which may have any further fields: warns only of a name that is like one of `names`. */
+export function warnOfMisspeltFields(subject: string, fields: object, names: readonly string[]): void {
+  for (const name in fields) {
+    if (names.includes(name) || checkedFields.has(name) || checkedFields.size === warningsMax) continue;
+    checkedFields.add(name);
+    const likely = likelyOption(name, names);
+    if (likely !== undefined)
+      warnOnce(`${subject} has no field ${quote(name)}, so it is ignored`, () => `did you mean ${likely}?`);
+  }
 }
 
 /** An instance of a class, such as an array, has fields that are not meant as options. */
@@ -76,14 +90,25 @@ export function withOptionWarnings<Calls extends object>(
   return Object.fromEntries(members) as Calls;
 }
 
-function warnOnce(call: string, name: string, names: Names): void {
-  const problem = `${call} has no option ${quote(name)}, so it is ignored`;
+function warnOfName(call: string, name: string, names: Names): void {
+  warnOnce(`${call} has no option ${quote(name)}, so it is ignored`, () => {
+    const likely = likelyOption(name, optionsIn(names));
+    return likely === undefined ? takes(names) : `did you mean ${likely}?`;
+  });
+}
+
+function takes(names: Names): string {
+  return `it takes ${optionsIn(names).join(", ")}`;
+}
+
+function optionsIn(names: Names): string[] {
+  return Object.keys(names).filter((name) => names[name]);
+}
+
+function warnOnce(problem: string, adviceOf: () => string): void {
   if (warned.size === warningsMax || warned.has(problem)) return;
   warned.add(problem);
-  const known = Object.keys(names).filter((other) => names[other]);
-  const likely = likelyOption(name, known);
-  const advice = likely === undefined ? `it takes ${known.join(", ")}` : `did you mean ${likely}?`;
   const last = warned.size === warningsMax ? " (further unknown options are not reported)" : "";
   // oxlint-disable-next-line no-console -- released programs pass such options, and must not begin to throw
-  console.warn(`converge-ledger: ${problem}; ${advice}${last}`);
+  console.warn(`converge-ledger: ${problem}; ${adviceOf()}${last}`);
 }

@@ -50,7 +50,7 @@ test("no warning comes for an option that is refused, for what is no options obj
   const { output, warnings } = await run(`
     console.log(await attempt(() => client.put("c", "k", 1, { cause: "c@1" })));
     console.log(await attempt(() => client.consume("n", { after: "" }, () => {})));
-    for (const options of [null, 7, "text", [1], new Uint8Array(9)]) await attempt(() => client.describe("c", options));
+    for (const options of [null, 7, [1], new Uint8Array(9)]) await attempt(() => client.describe("c", options));
     await attempt(() => client.put("c", "k", 1, { metadata: {}, prove: true }));`);
   expect(output).toMatch(/^an append has no option cause.*\nconsume takes/);
   expect(warnings).toEqual([expect.stringContaining('put has no option "prove"')]);
@@ -67,6 +67,19 @@ test("no warning comes for the client's own values or an instance of a class, an
     console.log(await client.describe("c", closed).catch(({ message }) => message), client.get.name);`);
   expect(output).toMatch(/away.* get\n$/);
   expect(warnings).toEqual([]);
+});
+
+test("a text in the place of the options, and a misspelt field of an entry, get a warning too", async () => {
+  const { warnings } = await run(`
+    await attempt(() => client.conversations("chats/"));
+    const read = { id: "a", sequence: 1n, appendedAtNs: 1n, lamport: 1n, contentHash: "", context: "c", colour: "red" };
+    await attempt(() => client.append("c", { ...read, key: "k", idempotency_key: "a" }));
+    await attempt(() => client.appendBatch("c", [{ key: "k", idempotency_key: "a" }, { key: "k", meta: {} }]));`);
+  expect(warnings).toEqual([
+    expect.stringMatching(/: conversations ignores a text in the place of its options; it takes .*prefix/),
+    'converge-ledger: an entry has no field "idempotency_key", so it is ignored; did you mean idempotencyKey?',
+    'converge-ledger: an entry has no field "meta", so it is ignored; did you mean metadata?',
+  ]);
 });
 
 test("names that come from data end the warnings, and fill no memory", async () => {
@@ -174,6 +187,7 @@ test.each([
   ["author", "by"],
   ["timeout", "timeoutMs"],
   ["baseURL", "url"],
+  ["retries", "attemptsMax"],
   ["colour", undefined],
   ["id", undefined],
   ["", undefined],

@@ -18,6 +18,8 @@ export function ignoredFilterOf(table, request, revision) {
         if (field === false || release === undefined || !ignoring.includes(release))
             continue;
         const value = request[field ?? name];
+        if (value === undefined)
+            continue;
         const isList = kind === "texts" || kind === "list";
         if (isList ? value.length > 0 : Boolean(value) && value !== formerValue)
             return { name, release };
