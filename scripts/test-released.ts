@@ -146,13 +146,15 @@ async function runFiles(
   const waiting = files.values();
   const work = async (): Promise<void> => {
     for (const file of waiting) {
-      let own = await runFile(tree, file, env);
-      const isRepeated = hasUnlisted(own) && !interrupt.signal.aborted;
-      if (isRepeated) own = await runFile(tree, file, env);
+      const first = await runFile(tree, file, env);
+      const isRepeated = hasUnlisted(first) && !interrupt.signal.aborted;
+      const own = isRepeated ? await runFile(tree, file, env) : first;
       if (interrupt.signal.aborted) return;
       results.push(...own);
       const state = hasUnlisted(own) ? "FAILED" : isRepeated ? "ok at the second try" : "ok";
       console.error(`[${(done += 1)}/${files.length}] ${file}: ${state}`);
+      for (const { name } of verdictOf(first, differences).unlisted)
+        console.error(`  failed at first: ${name}`);
       if (hasUnlisted(own)) console.error(await Bun.file(logOf(tree, file)).text());
     }
   };

@@ -13,15 +13,18 @@ const entrances = ["test/support/built-executable.ts", "test/support/in-process-
 const ofOtherSubjects =
   /^test\/(?:console|deploy|package|project|trials)\/|^test\/python\/(?:project|wheels)\./;
 
-/** Replaces a method of one of the release's classes, which this checkout's server does not have. */
-const patchesSource = /\bspyOn\(\w+\.prototype\b/;
+/** Patches a class or a limit of the release's sources, or gives the server parts of them. This checkout's server has neither. */
+const reachesInside =
+  /\bspyOn\(\w+\.prototype\b|\b(?:withValues|Object\.assign)\(\w*[lL]imits\b|\bstartListeners\(\{/;
 
 /** Returns the test files among the modules of a release that drive the product from outside. */
 export function blackBoxFiles(modules: readonly Module[]): string[] {
   const driving = withDependents(entrances, modules);
+  const reaching = modules.filter(({ source }) => reachesInside.test(source)).map(({ path }) => path);
+  const inside = withDependents(reaching, modules);
   return modules
     .filter(({ path }) => /\.test\.tsx?$/.test(path) && driving.has(path) && !ofOtherSubjects.test(path))
-    .filter(({ source }) => !patchesSource.test(source))
+    .filter(({ path }) => !inside.has(path))
     .map(({ path }) => path)
     .toSorted();
 }
