@@ -28,6 +28,7 @@ export function conversationCalls(service, call) {
             const filters = filterFields(listFilters, options);
             const conversations = [];
             const gaps = new Set();
+            let behind;
             let [pagesLeft, examined] = [options.pagesMax ?? Infinity, 0];
             do {
                 const size = Math.min(limit - conversations.length, limits.conversationsMax);
@@ -37,11 +38,12 @@ export function conversationCalls(service, call) {
                 conversations.push(...readable(page.conversations));
                 for (const gap of page.gaps)
                     gaps.add(gap);
+                behind ??= readable(page.behind);
                 pageToken = page.nextPageToken;
                 examined += page.examined;
                 await options.onProgress?.(examined);
             } while (pageToken !== "" && conversations.length < limit && (pagesLeft -= 1) > 0);
-            return { conversations, nextPageToken: pageToken, gaps: [...gaps] };
+            return { conversations, nextPageToken: pageToken, gaps: [...gaps], ...defined({ behind }) };
         },
         async countConversations(options = {}) {
             const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };

@@ -9,6 +9,7 @@ import { revisionOf } from "../core/filters/request.ts";
 import { listFilters } from "../core/filters/tables.ts";
 import type { Backlog } from "../indexes/catalog/catalog-port.ts";
 import { openRows, type RowSource } from "../indexes/catalog/row-source.ts";
+import { rowsBehindOf } from "../indexes/catalog/rows-behind.ts";
 import type { RowPosition } from "../record/store/catalog-store.ts";
 import {
   type ListConversationsResponse,
@@ -64,6 +65,7 @@ export async function listConversations(
     examined,
     nextPageToken: next === undefined ? "" : formatListToken(next, question.sort),
     gaps: [...listCall.gaps, ...unansweredGaps(reader)],
+    behind: rows.kind === "rows" ? rowsBehindOf(rows.view?.behind) : undefined,
     revision: revisionOf(listFilters),
   });
 }

@@ -5,6 +5,7 @@
  */
 
 import type { CatalogView } from "../../src/indexes/catalog/catalog-port.ts";
+import { noneBehind } from "../../src/indexes/catalog/rows-behind.ts";
 import { pagesOf } from "../../src/indexes/catalog/pages.ts";
 import { emptyRow } from "../../src/indexes/catalog/read-row.ts";
 import type { ListedRow } from "../../src/readers/rows/row.ts";
@@ -46,6 +47,7 @@ export function callWithRows(count: number, valuesAt: (at: number) => Partial<Li
   const view: CatalogView = {
     kind: "view",
     readsAll: true,
+    behind: noneBehind,
     rows,
     async *pages(query) {
       for await (const page of pagesOf((after) => rows({ ...query, after }), query.after))

@@ -11,6 +11,7 @@ import {
   ListConversationsRequestSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { openRows } from "../../indexes/catalog/row-source.ts";
+import { rowsBehindOf } from "../../indexes/catalog/rows-behind.ts";
 import { withoutEstimates } from "../../readers/prices/pricer.ts";
 import { type ListRequest, questionOf } from "../list/question.ts";
 import { listCallOf } from "../list/source.ts";
@@ -71,5 +72,6 @@ export async function countConversations(
     ...(text && { otherEntries: await countOtherEntries(listCall, text, list.prefix) }),
     agents: await counter.agents(question),
     gaps: [...listCall.gaps, ...unansweredGaps(reader)],
+    behind: rowsBehindOf(view?.behind),
   });
 }

@@ -6,6 +6,7 @@
  */
 
 import { limits } from "../../core/limits.ts";
+import type { Behind } from "../../indexes/catalog/rows-behind.ts";
 import type { ChatObserver } from "./chat-observer.ts";
 import type { CountBounds, CountRequest } from "./count-request.ts";
 import type { Counter } from "./counter.ts";
@@ -40,6 +41,8 @@ export class CountPart {
   readonly reader: SelectionReader;
   readonly joiner: ValueJoiner;
   readonly notices = new Set<string>();
+  /** Of the view whose rows it has counted. */
+  behind: Behind | undefined;
   #entries = 0;
   #bytes = 0;
   #heldBytes = 0;

@@ -62,6 +62,7 @@ export class StepCount {
     const source = await this.#open();
     if (source.kind === "backlog") return { ...this.#from, waitToken: source.waitToken };
     const { view } = source;
+    this.#part.behind = view?.behind;
     const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
     if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
     if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);

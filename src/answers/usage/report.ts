@@ -15,6 +15,8 @@ import {
   type UsageReport,
   UsageReportSchema,
 } from "../../gen/converge/ledger/v1/usage_pb.ts";
+import type { RowsBehind } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { rowsBehindOf } from "../../indexes/catalog/rows-behind.ts";
 import { type Pricer, unreadPrices } from "../../readers/prices/pricer.ts";
 import { continuedCount } from "../scan/continued-count.ts";
 import { CountPart } from "../scan/count-part.ts";
@@ -64,6 +66,7 @@ class UsageCount {
   readonly #previous: PeriodUsage | undefined;
   readonly #gaps = new Set<string>();
   readonly #notices = new Set<string>();
+  #behind: RowsBehind | undefined;
   /** The period that is being counted; undefined at the end. */
   #running: PeriodUsage | undefined;
   #place: CountPlace = {};
@@ -108,6 +111,7 @@ class UsageCount {
         if (this.#gaps.size <= limits.scanGapsMax) this.#gaps.add(gap);
       for (const notice of part.notices)
         if (this.#notices.size < limits.scanGapsMax) this.#notices.add(notice);
+      this.#behind = rowsBehindOf(this.#behind, part.behind);
       this.#place = next ?? {};
       if (next !== undefined) return undefined;
       this.#running = observer === this.#current ? this.#previous : undefined;
@@ -130,6 +134,7 @@ class UsageCount {
       previous: this.#previous?.toTotals(),
       ...(await this.#breakdown.toLists(slot)),
       gaps: [...this.#gaps],
+      behind: this.#behind,
       // Those about approximate figures come first, because MCP cuts a long list.
       notices: [
         ...this.#breakdown.notices,

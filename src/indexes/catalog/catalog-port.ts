@@ -7,6 +7,7 @@
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import type { RowGroup, RowPosition, RowQuery, TallyQuery } from "../../record/store/catalog-store.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
+import type { Behind } from "./rows-behind.ts";
 
 export interface ViewRequest {
   readonly prefix: string;
@@ -48,13 +49,14 @@ export interface ViewPage<Found> {
 }
 
 /**
- * Has every append and erasure that was acknowledged before it was asked for. A row has only what the caller may read, and names
- * only relatives whose main context the caller may read.
+ * Has every erasure that was acknowledged before it was asked for, and every such append unless `behind` says otherwise. A row has only
+ * what the caller may read, and names only relatives whose main context the caller may read.
  */
 export interface CatalogView {
   readonly kind: "view";
   /** True if the caller may read all contexts. Otherwise a rank may come from contexts that the row lacks. */
   readonly readsAll: boolean;
+  readonly behind: Behind;
   rows(query: ViewQuery): Promise<ViewPage<Row>>;
   /** Yields all rows from `query.after` on, in pages that may be empty. The call pauses after each. */
   pages(query: ViewQuery): AsyncGenerator<Row[], void>;

@@ -22,6 +22,7 @@ import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { pagesOf } from "./pages.ts";
 import { readRow } from "./read-row.ts";
 import type { Rights } from "./rights.ts";
+import { type Behind, noneBehind } from "./rows-behind.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import { findStored, listedRowOf, rowOf } from "./stored-rows.ts";
 
@@ -33,6 +34,7 @@ export interface ViewParts {
   readonly call: ReadingCall;
   /** The ids of the selected rows; undefined for all. */
   readonly ranges: readonly IdRange[] | undefined;
+  readonly behind?: Behind | undefined;
 }
 
 interface Decoding<Found extends Row> {
@@ -48,11 +50,13 @@ const askAgain = { remedy: "ask again", retryAfterMs: 100 };
 export class View implements CatalogView {
   readonly kind = "view";
   readonly readsAll: boolean;
+  readonly behind: Behind;
   readonly #parts: ViewParts;
 
   constructor(parts: ViewParts) {
     this.#parts = parts;
     this.readsAll = parts.rights.readsAll;
+    this.behind = parts.behind ?? noneBehind;
   }
 
   rows(query: ViewQuery): Promise<ViewPage<Row>> {

@@ -205,12 +205,40 @@ export type CountConversationsResponse = Message<"converge.ledger.v1.CountConver
      * @generated from field: repeated string gaps = 7;
      */
     gaps: string[];
+    /**
+     * @generated from field: converge.ledger.v1.RowsBehind behind = 8;
+     */
+    behind?: RowsBehind | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.CountConversationsResponse.
  * Use `create(CountConversationsResponseSchema)` to create a new message.
  */
 export declare const CountConversationsResponseSchema: GenMessage<CountConversationsResponse>;
+/**
+ * The stored rows that an answer has used, or lacks, although they are not up to date. It is missing from an exact answer.
+ *
+ * @generated from message converge.ledger.v1.RowsBehind
+ */
+export type RowsBehind = Message<"converge.ledger.v1.RowsBehind"> & {
+    /**
+     * The contexts whose latest entries the answer may lack.
+     *
+     * @generated from field: uint32 changed = 1;
+     */
+    changed: number;
+    /**
+     * The conversations that an earlier version of the server has read, and that wait to be read again.
+     *
+     * @generated from field: uint32 outdated = 2;
+     */
+    outdated: number;
+};
+/**
+ * Describes the message converge.ledger.v1.RowsBehind.
+ * Use `create(RowsBehindSchema)` to create a new message.
+ */
+export declare const RowsBehindSchema: GenMessage<RowsBehind>;
 /**
  * @generated from message converge.ledger.v1.Tally
  */
@@ -297,6 +325,10 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
      * @generated from field: uint32 revision = 5;
      */
     revision: number;
+    /**
+     * @generated from field: converge.ledger.v1.RowsBehind behind = 6;
+     */
+    behind?: RowsBehind | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsResponse.

@@ -1,4 +1,5 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import type { RowsBehind } from "./conversations_pb.js";
 import type { Spend } from "./prices_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -133,6 +134,10 @@ export type UsageReport = Message<"converge.ledger.v1.UsageReport"> & {
      * @generated from field: repeated string notices = 12;
      */
     notices: string[];
+    /**
+     * @generated from field: converge.ledger.v1.RowsBehind behind = 13;
+     */
+    behind?: RowsBehind | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.UsageReport.

@@ -11,6 +11,7 @@ import { encodeUtf8, safeJson } from "../../../../core/utf8.ts";
 import type {
   ConversationSummary,
   ReadConversationResponse,
+  RowsBehind,
 } from "../../../../gen/converge/ledger/v1/conversations_pb.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
@@ -27,11 +28,13 @@ export async function answerList(asked: Asked): Promise<Response> {
   const conversations: ConversationSummary[] = [];
   const gaps = new Set<string>();
   const endMs = performance.now() + fillMs;
+  let behind: RowsBehind | undefined;
   let { pageToken, limit } = request;
   do {
     const page = await listConversations(asked.scanCall(), { ...request, pageToken, limit });
     conversations.push(...page.conversations);
     for (const gap of page.gaps) gaps.add(gap);
+    behind ??= page.behind;
     pageToken = page.nextPageToken;
     limit -= page.conversations.length;
   } while (pageToken !== "" && limit > 0 && gaps.size < limits.conversationsMax && performance.now() < endMs);
@@ -39,6 +42,7 @@ export async function answerList(asked: Asked): Promise<Response> {
   return jsonAnswer({
     conversations: readable(conversations),
     gaps: [...gaps],
+    behind: readable(behind),
     next: pageToken === "" ? undefined : `/v1/conversations?${next.toString()}`,
   });
 }

@@ -131,7 +131,7 @@ function readableFields({ fields }: DescMessage): Json {
   return Object.fromEntries(properties);
 }
 
-const { conversations, gaps } = readableFields(wire.ListConversationsResponseSchema);
+const { conversations, gaps, behind } = readableFields(wire.ListConversationsResponseSchema);
 const { members, generalFeedback, messages } = readableFields(wire.ReadConversationResponseSchema);
 
 export const schemas = {
@@ -166,7 +166,7 @@ export const schemas = {
     "next?": next,
   }),
   Latest: object({ entries: list(extension("Entry", { contextId: text })), gaps: list(text), "next?": next }),
-  Conversations: object({ conversations, gaps, "next?": next }),
+  Conversations: object({ conversations, gaps, "behind?": behind, "next?": next }),
   ConversationCounts: { type: "object", properties: readableFields(wire.CountConversationsResponseSchema) },
   Feedback: { type: "object", properties: readableFields(FeedbackSchema) },
   FeedbackList: object(readableFields(ListFeedbackResponseSchema)),

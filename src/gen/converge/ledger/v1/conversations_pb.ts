@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIogDChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkiZgoZQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBI6CgRsaXN0GAEgASgLMiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBINCgVxdWljaxgCIAEoCCKXAgoaQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2USJgoDYWxsGAEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EikKBmZhaWxlZBgCIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIqCgd3YWl0aW5nGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB2ZsYWdnZWQYBCABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSMAoNb3RoZXJfZW50cmllcxgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIOCgZhZ2VudHMYBiADKAkSDAoEZ2FwcxgHIAMoCSIoCgVUYWxseRINCgVjb3VudBgBIAEoDRIQCghhdF9sZWFzdBgCIAEoCCJYChFDb252ZXJzYXRpb25NYXRjaBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSDwoHZXhjZXJwdBgEIAEoCSKmAQoZTGlzdENvbnZlcnNhdGlvbnNSZXNwb25zZRI+Cg1jb252ZXJzYXRpb25zGAEgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEgwKBGdhcHMYAyADKAkSEAoIZXhhbWluZWQYBCABKA0SEAoIcmV2aXNpb24YBSABKA0i5QUKE0NvbnZlcnNhdGlvblN1bW1hcnkSCgoCaWQYASABKAkSDgoGc291cmNlGAIgASgJEgwKBHVzZXIYAyABKAkSFgoOZmlyc3RfcXVlc3Rpb24YBCABKAkSDQoFdHVybnMYBSABKA0SEgoKdG9vbF9jYWxscxgGIAEoDRIQCghmYWlsdXJlcxgHIAEoDRIUCgxpbnB1dF90b2tlbnMYCCABKAQSFQoNb3V0cHV0X3Rva2VucxgJIAEoBBIRCgRjb3N0GAogASgBSACIAQESFQoNc3RhcnRlZF9hdF9ucxgLIAEoBBIVCg11cGRhdGVkX2F0X25zGAwgASgEEhYKDmVyYXNlZF9lbnRyaWVzGA0gASgNEg8KB3Byb2JsZW0YDiABKAkSDQoFdGl0bGUYDyABKAkSDgoGZmFpbGVkGBAgASgIEhUKDWNhY2hlZF90b2tlbnMYESABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGBIgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYEyABKAQSDQoFdHdpbnMYFCADKAkSEwoLZW5kZWRfYXRfbnMYFSABKAQSGAoLZHVyYXRpb25fbXMYFiABKAFIAYgBARITCgtsYXN0X2Fuc3dlchgXIAEoCRISCgpsYXN0X2Vycm9yGBggASgJEhEKCXdhaXRzX2ZvchgZIAEoCRIoCgVzcGVuZBgaIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBI1CghmZWVkYmFjaxgbIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFja1N1bW1hcnkSNAoFbWF0Y2gYHCABKAsyJS5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWF0Y2gSGQoMY2hhbmdlZF9maWxlGB0gASgJSAKIAQFCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zQg8KDV9jaGFuZ2VkX2ZpbGUiLQoXUmVhZENvbnZlcnNhdGlvblJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSKAAgoYUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlEjgKB3N1bW1hcnkYASABKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRI3CgdtZW1iZXJzGAIgAygLMiYuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lbWJlchI5CghtZXNzYWdlcxgDIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZXNzYWdlEjYKEGdlbmVyYWxfZmVlZGJhY2sYBCADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2siJwoRTGlzdEhhbHZlc1JlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJYChJMaXN0SGFsdmVzUmVzcG9uc2USNAoGaGFsdmVzGAEgAygLMiQuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbkhhbGYSDAoEZ2FwcxgCIAMoCSJGChBDb252ZXJzYXRpb25IYWxmEgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIWCg5tYXRjaGluZ190cmFjZRgDIAEoCSKzAQoSU2VhbEV4dHJhY3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSNgoMbGFzdF9lbnRyaWVzGAIgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIyCgh3aXRoaG9sZBgDIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSHQoVd2l0aF9lYXJsaWVyX3dvcmRpbmdzGAQgASgIIjQKDEV4dHJhY3RFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEIksKE1NlYWxFeHRyYWN0UmVzcG9uc2USDwoHcmVhZGluZxgBIAEoCRIMCgRzZWFsGAIgASgJEhUKDXZlcmlmaWVyX2tleXMYAyADKAkiWQoSQ29udmVyc2F0aW9uTWVtYmVyEhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIMCgRzaXplGAMgASgEEhMKC3NoYXJlZF93aXRoGAQgAygJIo4EChNDb252ZXJzYXRpb25NZXNzYWdlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIuCgVwYXJ0cxgEIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydBIPCgd0aW1lX25zGAUgASgEEg0KBW1vZGVsGAYgASgJEg0KBWFnZW50GAcgASgJEg8KB2Ryb3BwZWQYCCABKAkSFAoMaW5wdXRfdG9rZW5zGAkgASgEEhUKDW91dHB1dF90b2tlbnMYCiABKAQSFQoNY2FjaGVkX3Rva2VucxgLIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYDCABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgNIAEoBBIYCgtkdXJhdGlvbl9tcxgOIAEoAUgAiAEBEhEKCXNpZGVfY2FsbBgPIAEoCBIzCgdlYXJsaWVyGBAgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVhcmxpZXJXb3JkaW5nEigKBXNwZW5kGBEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEg0KBWluZGV4GBIgASgNEi4KCGZlZWRiYWNrGBMgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrQg4KDF9kdXJhdGlvbl9tcyJmCg5FYXJsaWVyV29yZGluZxISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEi4KBXBhcnRzGAMgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IpoBCgtNZXNzYWdlUGFydBIMCgRraW5kGAEgASgJEgwKBHRleHQYAiABKAkSDAoEbmFtZRgDIAEoCRIPCgdjYWxsX2lkGAQgASgJEg4KBmZhaWxlZBgFIAEoCBIuCgZyZXN1bHQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuVG9vbFJlc3VsdBIQCghyZWplY3RlZBgHIAEoCCJqCgpUb29sUmVzdWx0EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEdGV4dBgDIAEoCRIYCgtkdXJhdGlvbl9tcxgEIAEoAUgAiAEBQg4KDF9kdXJhdGlvbl9tcyI2ChJMaXN0U2VuZGVyc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEhAKCHNpbmNlX25zGAIgASgEInMKE0xpc3RTZW5kZXJzUmVzcG9uc2USKwoHc2VuZGVycxgBIAMoCzIaLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXISDwoHc2FtcGxlZBgCIAEoCBIQCghjb250ZXh0cxgDIAEoDRIMCgRnYXBzGAQgAygJIvUBCgZTZW5kZXISDgoGc291cmNlGAEgASgJEg4KBnByZWZpeBgCIAEoCRIPCgdzZXJ2aWNlGAMgASgJEj0KEGluc3RydW1lbnRhdGlvbnMYBCADKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuSW5zdHJ1bWVudGF0aW9uEhQKDGxhc3Rfc2Vlbl9ucxgFIAEoBBIVCg1jb252ZXJzYXRpb25zGAYgASgNEg4KBm90aGVycxgHIAEoDRIPCgdzYW1wbGVkGAggASgIEi0KBWxhY2tzGAkgAygLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlckxhY2siMAoPSW5zdHJ1bWVudGF0aW9uEgwKBG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoCSJvCgpTZW5kZXJMYWNrEgwKBGtpbmQYASABKAkSDQoFY291bnQYAiABKA0SDQoFY2F1c2UYAyABKAkSDgoGcmVtZWR5GAQgASgJEg8KB2V4YW1wbGUYBSABKAkSFAoMbGFzdF9zZWVuX25zGAYgASgEMqAFChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESeAoSQ291bnRDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEmAKCkxpc3RIYWx2ZXMSJS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuTGlzdEhhbHZlc1Jlc3BvbnNlIgOQAgESYAoLU2VhbEV4dHJhY3QSJi5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVzcG9uc2UwARJjCgtMaXN0U2VuZGVycxImLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1JlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXNwb25zZSIDkAIBYgZwcm90bzM", [file_converge_ledger_v1_feedback, file_converge_ledger_v1_prices]);
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIogDChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkiZgoZQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBI6CgRsaXN0GAEgASgLMiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBINCgVxdWljaxgCIAEoCCLHAgoaQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2USJgoDYWxsGAEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EikKBmZhaWxlZBgCIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIqCgd3YWl0aW5nGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB2ZsYWdnZWQYBCABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSMAoNb3RoZXJfZW50cmllcxgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIOCgZhZ2VudHMYBiADKAkSDAoEZ2FwcxgHIAMoCRIuCgZiZWhpbmQYCCABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCIvCgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0iKAoFVGFsbHkSDQoFY291bnQYASABKA0SEAoIYXRfbGVhc3QYAiABKAgiWAoRQ29udmVyc2F0aW9uTWF0Y2gSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgRyb2xlGAMgASgJEg8KB2V4Y2VycHQYBCABKAki1gEKGUxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2USPgoNY29udmVyc2F0aW9ucxgBIAMoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIMCgRnYXBzGAMgAygJEhAKCGV4YW1pbmVkGAQgASgNEhAKCHJldmlzaW9uGAUgASgNEi4KBmJlaGluZBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Sb3dzQmVoaW5kIuUFChNDb252ZXJzYXRpb25TdW1tYXJ5EgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIMCgR1c2VyGAMgASgJEhYKDmZpcnN0X3F1ZXN0aW9uGAQgASgJEg0KBXR1cm5zGAUgASgNEhIKCnRvb2xfY2FsbHMYBiABKA0SEAoIZmFpbHVyZXMYByABKA0SFAoMaW5wdXRfdG9rZW5zGAggASgEEhUKDW91dHB1dF90b2tlbnMYCSABKAQSEQoEY29zdBgKIAEoAUgAiAEBEhUKDXN0YXJ0ZWRfYXRfbnMYCyABKAQSFQoNdXBkYXRlZF9hdF9ucxgMIAEoBBIWCg5lcmFzZWRfZW50cmllcxgNIAEoDRIPCgdwcm9ibGVtGA4gASgJEg0KBXRpdGxlGA8gASgJEg4KBmZhaWxlZBgQIAEoCBIVCg1jYWNoZWRfdG9rZW5zGBEgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgSIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGBMgASgEEg0KBXR3aW5zGBQgAygJEhMKC2VuZGVkX2F0X25zGBUgASgEEhgKC2R1cmF0aW9uX21zGBYgASgBSAGIAQESEwoLbGFzdF9hbnN3ZXIYFyABKAkSEgoKbGFzdF9lcnJvchgYIAEoCRIRCgl3YWl0c19mb3IYGSABKAkSKAoFc3BlbmQYGiABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSNQoIZmVlZGJhY2sYGyABKAsyIy5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2tTdW1tYXJ5EjQKBW1hdGNoGBwgASgLMiUuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1hdGNoEhkKDGNoYW5nZWRfZmlsZRgdIAEoCUgCiAEBQgcKBV9jb3N0Qg4KDF9kdXJhdGlvbl9tc0IPCg1fY2hhbmdlZF9maWxlIi0KF1JlYWRDb252ZXJzYXRpb25SZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkigAIKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRI2ChBnZW5lcmFsX2ZlZWRiYWNrGAQgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrIicKEUxpc3RIYWx2ZXNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiWAoSTGlzdEhhbHZlc1Jlc3BvbnNlEjQKBmhhbHZlcxgBIAMoCzIkLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25IYWxmEgwKBGdhcHMYAiADKAkiRgoQQ29udmVyc2F0aW9uSGFsZhIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSFgoObWF0Y2hpbmdfdHJhY2UYAyABKAkiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSKOBAoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZxIoCgVzcGVuZBgRIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBINCgVpbmRleBgSIAEoDRIuCghmZWVkYmFjaxgTIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFja0IOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMiNgoSTGlzdFNlbmRlcnNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBCJzChNMaXN0U2VuZGVyc1Jlc3BvbnNlEisKB3NlbmRlcnMYASADKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyEg8KB3NhbXBsZWQYAiABKAgSEAoIY29udGV4dHMYAyABKA0SDAoEZ2FwcxgEIAMoCSL1AQoGU2VuZGVyEg4KBnNvdXJjZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSDwoHc2VydmljZRgDIAEoCRI9ChBpbnN0cnVtZW50YXRpb25zGAQgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkluc3RydW1lbnRhdGlvbhIUCgxsYXN0X3NlZW5fbnMYBSABKAQSFQoNY29udmVyc2F0aW9ucxgGIAEoDRIOCgZvdGhlcnMYByABKA0SDwoHc2FtcGxlZBgIIAEoCBItCgVsYWNrcxgJIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXJMYWNrIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBDKgBQoTQ29udmVyc2F0aW9uU2VydmljZRJ1ChFMaXN0Q29udmVyc2F0aW9ucxIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QaLS5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEngKEkNvdW50Q29udmVyc2F0aW9ucxItLmNvbnZlcmdlLmxlZGdlci52MS5Db3VudENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi4uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESbwoQUmVhZENvbnZlcnNhdGlvbhIrLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVxdWVzdBosLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkQ29udmVyc2F0aW9uUmVzcG9uc2UwARJgCgpMaXN0SGFsdmVzEiUuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RIYWx2ZXNSZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RIYWx2ZXNSZXNwb25zZSIDkAIBEmAKC1NlYWxFeHRyYWN0EiYuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlc3BvbnNlMAESYwoLTGlzdFNlbmRlcnMSJi5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_converge_ledger_v1_feedback, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -251,6 +251,11 @@ export type CountConversationsResponse = Message<"converge.ledger.v1.CountConver
    * @generated from field: repeated string gaps = 7;
    */
   gaps: string[];
+
+  /**
+   * @generated from field: converge.ledger.v1.RowsBehind behind = 8;
+   */
+  behind?: RowsBehind | undefined;
 };
 
 /**
@@ -259,6 +264,34 @@ export type CountConversationsResponse = Message<"converge.ledger.v1.CountConver
  */
 export const CountConversationsResponseSchema: GenMessage<CountConversationsResponse> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 2);
+
+/**
+ * The stored rows that an answer has used, or lacks, although they are not up to date. It is missing from an exact answer.
+ *
+ * @generated from message converge.ledger.v1.RowsBehind
+ */
+export type RowsBehind = Message<"converge.ledger.v1.RowsBehind"> & {
+  /**
+   * The contexts whose latest entries the answer may lack.
+   *
+   * @generated from field: uint32 changed = 1;
+   */
+  changed: number;
+
+  /**
+   * The conversations that an earlier version of the server has read, and that wait to be read again.
+   *
+   * @generated from field: uint32 outdated = 2;
+   */
+  outdated: number;
+};
+
+/**
+ * Describes the message converge.ledger.v1.RowsBehind.
+ * Use `create(RowsBehindSchema)` to create a new message.
+ */
+export const RowsBehindSchema: GenMessage<RowsBehind> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 3);
 
 /**
  * @generated from message converge.ledger.v1.Tally
@@ -282,7 +315,7 @@ export type Tally = Message<"converge.ledger.v1.Tally"> & {
  * Use `create(TallySchema)` to create a new message.
  */
 export const TallySchema: GenMessage<Tally> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 3);
+  messageDesc(file_converge_ledger_v1_conversations, 4);
 
 /**
  * The message of a conversation that has the words of a search.
@@ -320,7 +353,7 @@ export type ConversationMatch = Message<"converge.ledger.v1.ConversationMatch"> 
  * Use `create(ConversationMatchSchema)` to create a new message.
  */
 export const ConversationMatchSchema: GenMessage<ConversationMatch> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 4);
+  messageDesc(file_converge_ledger_v1_conversations, 5);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsResponse
@@ -360,6 +393,11 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
    * @generated from field: uint32 revision = 5;
    */
   revision: number;
+
+  /**
+   * @generated from field: converge.ledger.v1.RowsBehind behind = 6;
+   */
+  behind?: RowsBehind | undefined;
 };
 
 /**
@@ -367,7 +405,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
  * Use `create(ListConversationsResponseSchema)` to create a new message.
  */
 export const ListConversationsResponseSchema: GenMessage<ListConversationsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 5);
+  messageDesc(file_converge_ledger_v1_conversations, 6);
 
 /**
  * @generated from message converge.ledger.v1.ConversationSummary
@@ -572,7 +610,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
  * Use `create(ConversationSummarySchema)` to create a new message.
  */
 export const ConversationSummarySchema: GenMessage<ConversationSummary> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 6);
+  messageDesc(file_converge_ledger_v1_conversations, 7);
 
 /**
  * @generated from message converge.ledger.v1.ReadConversationRequest
@@ -591,7 +629,7 @@ export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversati
  * Use `create(ReadConversationRequestSchema)` to create a new message.
  */
 export const ReadConversationRequestSchema: GenMessage<ReadConversationRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 7);
+  messageDesc(file_converge_ledger_v1_conversations, 8);
 
 /**
  * @generated from message converge.ledger.v1.ReadConversationResponse
@@ -631,7 +669,7 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
  * Use `create(ReadConversationResponseSchema)` to create a new message.
  */
 export const ReadConversationResponseSchema: GenMessage<ReadConversationResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 8);
+  messageDesc(file_converge_ledger_v1_conversations, 9);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesRequest
@@ -650,7 +688,7 @@ export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> 
  * Use `create(ListHalvesRequestSchema)` to create a new message.
  */
 export const ListHalvesRequestSchema: GenMessage<ListHalvesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 9);
+  messageDesc(file_converge_ledger_v1_conversations, 10);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesResponse
@@ -676,7 +714,7 @@ export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"
  * Use `create(ListHalvesResponseSchema)` to create a new message.
  */
 export const ListHalvesResponseSchema: GenMessage<ListHalvesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 10);
+  messageDesc(file_converge_ledger_v1_conversations, 11);
 
 /**
  * @generated from message converge.ledger.v1.ConversationHalf
@@ -709,7 +747,7 @@ export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & 
  * Use `create(ConversationHalfSchema)` to create a new message.
  */
 export const ConversationHalfSchema: GenMessage<ConversationHalf> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 11);
+  messageDesc(file_converge_ledger_v1_conversations, 12);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractRequest
@@ -749,7 +787,7 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
  * Use `create(SealExtractRequestSchema)` to create a new message.
  */
 export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 12);
+  messageDesc(file_converge_ledger_v1_conversations, 13);
 
 /**
  * @generated from message converge.ledger.v1.ExtractEntry
@@ -771,7 +809,7 @@ export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
  * Use `create(ExtractEntrySchema)` to create a new message.
  */
 export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 13);
+  messageDesc(file_converge_ledger_v1_conversations, 14);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractResponse
@@ -804,7 +842,7 @@ export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractRespons
  * Use `create(SealExtractResponseSchema)` to create a new message.
  */
 export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 14);
+  messageDesc(file_converge_ledger_v1_conversations, 15);
 
 /**
  * A context that belongs to a conversation.
@@ -844,7 +882,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 15);
+  messageDesc(file_converge_ledger_v1_conversations, 16);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -971,7 +1009,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 16);
+  messageDesc(file_converge_ledger_v1_conversations, 17);
 
 /**
  * @generated from message converge.ledger.v1.EarlierWording
@@ -998,7 +1036,7 @@ export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
  * Use `create(EarlierWordingSchema)` to create a new message.
  */
 export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 17);
+  messageDesc(file_converge_ledger_v1_conversations, 18);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -1058,7 +1096,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 18);
+  messageDesc(file_converge_ledger_v1_conversations, 19);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -1094,7 +1132,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 19);
+  messageDesc(file_converge_ledger_v1_conversations, 20);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersRequest
@@ -1120,7 +1158,7 @@ export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"
  * Use `create(ListSendersRequestSchema)` to create a new message.
  */
 export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 20);
+  messageDesc(file_converge_ledger_v1_conversations, 21);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersResponse
@@ -1160,7 +1198,7 @@ export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersRespons
  * Use `create(ListSendersResponseSchema)` to create a new message.
  */
 export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 21);
+  messageDesc(file_converge_ledger_v1_conversations, 22);
 
 /**
  * A traced service, or a format below a prefix.
@@ -1233,7 +1271,7 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
  * Use `create(SenderSchema)` to create a new message.
  */
 export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 22);
+  messageDesc(file_converge_ledger_v1_conversations, 23);
 
 /**
  * An instrumentation scope of OpenTelemetry.
@@ -1257,7 +1295,7 @@ export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
  * Use `create(InstrumentationSchema)` to create a new message.
  */
 export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 23);
+  messageDesc(file_converge_ledger_v1_conversations, 24);
 
 /**
  * @generated from message converge.ledger.v1.SenderLack
@@ -1305,7 +1343,7 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 24);
+  messageDesc(file_converge_ledger_v1_conversations, 25);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
