@@ -166,6 +166,7 @@ export async function ownsMembers(
   return true;
 }
 
+/** A new way to be a conversation or a member must also be known to `isInert`. */
 async function identityOf(
   port: ConversationPort,
   contextId: string,

@@ -120,8 +120,8 @@ test("the notice of a full disk ends with the first rows, before the build does"
     get: (request) => (request.contextId === "slow" ? new Promise(() => {}) : inner.ledger.get(request)),
   };
   const world = catalogWorld(inner, undefined, { ledger });
-  await Promise.all(Array.from({ length: 70 }, (_, at) => append(world.ledger, `notes/${at}`)));
-  await append(world.ledger, "slow");
+  await Promise.all(Array.from({ length: 70 }, (_, at) => say(world.ledger, `chats/${at}`, "hello")));
+  await say(world.ledger, "slow", "hello");
   world.catalogStore.isFull = true;
   await using running = start(world);
   await running.wait(10);
@@ -165,7 +165,7 @@ test("the job marks few contexts in a transaction, until a backlog turns out to 
   await using running = start(world);
   const marksOfWrites = async (contexts: number): Promise<number[]> => {
     write.mockClear();
-    await Promise.all(Array.from({ length: contexts }, (_, at) => append(world.ledger, `notes/${at}`)));
+    await Promise.all(Array.from({ length: contexts }, (_, at) => say(world.ledger, `chats/${at}`, "hello")));
     await running.wait(20);
     return write.mock.calls.flatMap(([{ marks }]) => marks?.length || []);
   };

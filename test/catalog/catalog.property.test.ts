@@ -10,9 +10,10 @@ import { StoreError } from "../../src/record/ledger/store-port.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
-import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { appendMany, entriesOf, ledgerWorld } from "../support/ledger-world.ts";
 import { sized, sizedLimitMs } from "../support/sized.ts";
 import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
+import { say } from "./chats.ts";
 import { appendEntries, freshRows, rowsIn, viewOf, wholeLedger } from "./fresh-reading.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
 
@@ -29,6 +30,7 @@ const target = { context: fc.nat(20), count: fc.nat(12), server: fc.nat(1) };
 const kind = fc.oneof(
   { weight: 8, arbitrary: fc.constant("append") },
   { weight: 4, arbitrary: fc.constantFrom("ask", "mark") },
+  { weight: 4, arbitrary: fc.constantFrom("inert", "inert", "say") },
   { weight: 2, arbitrary: fc.constantFrom("erase", "erase-one") },
   fc.constantFrom("kill", "rebuild"),
 );
@@ -54,6 +56,7 @@ class Servers {
   constructor(seed: number, contexts: readonly [string, Entry[]][]) {
     this.#random = new SeededRandom(seed);
     this.#unsent = contexts.map(([contextId, entries]) => [contextId, [...entries]]);
+    this.#unsent.unshift(["log", []]);
     // A third server erases, and the two hear nothing of it.
     const { erasures } = this.#world.ledger;
     erasures.addDerived(catalogWorld(ledgerWorld(), this.store).catalog);
@@ -72,7 +75,9 @@ class Servers {
     if (kind === "append") {
       await appendEntries(ledger, contextId, entries.splice(0, count + 1));
       if (count % 2 === 0) await catalog.writer.follow("small").catch(unlessKilled);
-    } else if (kind === "ask") await call().catalog.view(call(), wholeLedger);
+    } else if (kind === "inert") await appendMany(ledger, contextId, count % 3 === 0 ? 3 * count : 1);
+    else if (kind === "say") await say(ledger, "log", "hello");
+    else if (kind === "ask") await call().catalog.view(call(), wholeLedger);
     else if (kind === "mark") await catalog.writer.follow().catch(unlessKilled);
     else if (kind === "rebuild") await catalog.writer.clear().catch(unlessKilled);
     else if (kind === "kill") this.#restart(server);
@@ -153,6 +158,7 @@ test(
       rounds,
       async (seed, recording, all) => {
         const servers = new Servers(seed, recordings[recording] ?? []);
+        await servers.run({ kind: "inert", context: 0, count: seed % 13 || 1, server: 0 });
         await servers.run({ kind: "append", context: seed, count: 1, server: 0 });
         for (const { actions, next } of [...all, { actions: [], next: "compare" }]) {
           await Promise.all(actions.map((each) => servers.run(each)));

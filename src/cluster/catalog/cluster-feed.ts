@@ -5,6 +5,7 @@
  */
 
 import type { CatalogFeed, FeedPage } from "../../indexes/catalog/catalog-parts.ts";
+import { catalogRevision } from "../../indexes/catalog/manifest.ts";
 import { asError } from "../../core/errors.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
@@ -41,6 +42,7 @@ interface NodeStep {
   readonly place: FollowedPlace;
   readonly changed: readonly string[];
   readonly erased: readonly string[];
+  readonly inert: readonly string[];
 }
 
 const unfollowed: FollowedPlace = { ...nodeStart, behind: 0, isSilent: false, keepsAlone: false };
@@ -71,8 +73,12 @@ export class ClusterFeed implements CatalogFeed {
     const members = steps.filter(({ outcome }) => outcome !== "gone");
     const nodes = Object.fromEntries(members.map(({ nodeId, place }) => [nodeId, place]));
     const behind = behindOf(Object.values(nodes));
+    const contextIds = new Set(steps.flatMap(({ changed }) => changed));
+    const notInert = steps.flatMap(({ changed, inert }) => [...new Set(changed).difference(new Set(inert))]);
+    const inert = contextIds.difference(new Set(notInert));
     const page: FeedPage = {
-      contextIds: [...new Set(steps.flatMap(({ changed }) => changed))],
+      contextIds: [...contextIds],
+      inertAmong: async (asked) => asked.filter((id) => inert.has(id)),
       position: encodePosition({ nodes, owesWipe: wipe.isOwed }),
       behind,
       failure: behind > 0 ? undefined : await this.#checkSilent(members).then(() => undefined, asError),
@@ -105,12 +111,14 @@ export class ClusterFeed implements CatalogFeed {
       const doubtful = before.isSilent ? [] : before.unsettled.map(({ contextId }) => contextId);
       const place = { ...before, behind: 0, isSilent: true };
       const outcome = isMember ? "silent" : "gone";
-      return { nodeId, outcome, before, place, changed: doubtful, erased: doubtful };
+      return { nodeId, outcome, before, place, changed: doubtful, erased: doubtful, inert: [] };
     }
     const { position, unsettled, behind, changed, erased, isReplaced } = changes;
     const keepsAlone = copiesRequired(rules.writeCopies, rules.replicas) < 2 || view.mayKeepAlone(nodeId);
     const place = { position, unsettled, behind, isSilent: false, keepsAlone };
-    return { nodeId, outcome: isReplaced ? "replaced" : "answered", before, place, changed, erased };
+    // Other readers may know other formats.
+    const inert = changes.catalogRevision === catalogRevision ? changes.inert : [];
+    return { nodeId, outcome: isReplaced ? "replaced" : "answered", before, place, changed, erased, inert };
   }
 
   /** Rejects unless the nodes that have answered show every acknowledged entry. */

@@ -5,12 +5,15 @@
  * @module
  */
 
+import { inertContexts } from "../../indexes/catalog/inert-changes.ts";
+import { catalogRevision } from "../../indexes/catalog/manifest.ts";
 import { changesAfter } from "../../indexes/catalog/store-feed.ts";
 import { erasureKey } from "../../core/erasure.ts";
 import { refused } from "../../core/reasons.ts";
 import { isRemoval } from "../../indexes/derived/change-ranges.ts";
 import { orDamaged } from "../../indexes/derived/entry-reader.ts";
 import type { IndexSource } from "../../indexes/derived/index-parts.ts";
+import type { SequenceRange } from "../../indexes/derived/segments.ts";
 import { timeSlices } from "../../indexes/derived/time-slices.ts";
 import { NodeChangesSchema, NodePlaceSchema } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { type ForwardedCall, plain } from "../forwarding/call-codecs.ts";
@@ -34,6 +37,9 @@ export interface NodeChanges extends NodePlace {
   readonly changed: readonly string[];
   /** Those that have lost entries on the node, by an erasure or a removal. */
   readonly erased: readonly string[];
+  /** Those of `changed` whose new entries are inert for the readers of `catalogRevision`. Servers up to 0.5.0 name none. */
+  readonly inert: readonly string[];
+  readonly catalogRevision: number;
   readonly behind: number;
   /** True if the place was not of the node's history. The position is then its start. */
   readonly isReplaced: boolean;
@@ -47,6 +53,8 @@ interface Settlement {
   readonly hasErasure: boolean;
   /** Undefined if the context is settled. */
   readonly unsettledAfter: number | undefined;
+  /** The last sequence on the disk. */
+  readonly latest: number;
 }
 
 export const forwardedNodeChanges: ForwardedCall<NodePlace, NodeChanges> = {
@@ -69,18 +77,23 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
   if (page === undefined) {
     const changed = [...settled.keys()];
     const { end: behind } = await parts.store.order();
-    return { ...nodeStart, changed, erased: changed, behind, isReplaced: true };
+    return { ...nodeStart, changed, erased: changed, inert: [], catalogRevision, behind, isReplaced: true };
   }
   const erased = new Set(page.changes.filter(isRemoval).map(({ contextId }) => contextId));
   for (const { contextId, after, through } of page.changes)
     settled.set(contextId, Math.min(settled.get(contextId) ?? after, after, through));
   const unsettled: UnsettledContext[] = [];
+  const added: SequenceRange[] = [];
   const pause = timeSlices(parts.clock, sliceMs);
   for (const [contextId, after] of settled) {
     await pause();
-    const damaged: Settlement = { hasErasure: false, unsettledAfter: after };
-    const { hasErasure, unsettledAfter } = await orDamaged(settlementOf(parts, contextId, after), damaged);
+    const damaged: Settlement = { hasErasure: false, unsettledAfter: after, latest: 0 };
+    const { hasErasure, unsettledAfter, latest } = await orDamaged(
+      settlementOf(parts, contextId, after),
+      damaged,
+    );
     if (hasErasure) erased.add(contextId);
+    if (!erased.has(contextId)) added.push({ contextId, from: after + 1, through: latest });
     if (unsettledAfter !== undefined) unsettled.push({ contextId, after: unsettledAfter });
   }
   if (unsettled.length > unsettledMax)
@@ -91,6 +104,8 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
     unsettled,
     changed: [...settled.keys()],
     erased: [...erased],
+    inert: await inertContexts(parts, added, sliceMs),
+    catalogRevision,
     behind,
     isReplaced: false,
   };
@@ -102,7 +117,7 @@ async function settlementOf(
   after: number,
 ): Promise<Settlement> {
   const head = await store.head(contextId);
-  if (head === undefined) return { hasErasure: false, unsettledAfter: undefined };
+  if (head === undefined) return { hasErasure: false, unsettledAfter: undefined, latest: 0 };
   const { log, latest } = head;
   const [visible] = await local.visible([{ contextId, head }]);
   const through = Math.max(after, visible?.head.latest ?? 0);
@@ -110,6 +125,6 @@ async function settlementOf(
   const hasErasure = through > after && (await store.read(firstRecord)).length > 0;
   const [pending] = hasErasure ? await store.pendingErasures({ log, sequence: after }, 1) : [];
   if (pending?.log === log && pending.sequence <= through)
-    return { hasErasure: false, unsettledAfter: after };
-  return { hasErasure, unsettledAfter: through < latest ? through : undefined };
+    return { hasErasure: false, unsettledAfter: after, latest };
+  return { hasErasure, unsettledAfter: through < latest ? through : undefined, latest };
 }

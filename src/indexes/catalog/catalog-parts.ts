@@ -6,6 +6,8 @@ import type { CatalogStore } from "../../record/store/catalog-store.ts";
 export interface FeedPage {
   /** A read that begins now sees their changes. */
   readonly contextIds: readonly string[];
+  /** Returns those of the contexts whose new entries are known to be inert (`readers/inert-entries.ts`). */
+  readonly inertAmong?: (contextIds: readonly string[]) => Promise<readonly string[]>;
   /** The `after` of the next page. It stays the same while nothing changes. */
   readonly position: string;
   /** About the number of entries after `position`. 0 means that no change which was acknowledged before the call is left. */

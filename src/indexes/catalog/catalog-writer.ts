@@ -9,6 +9,7 @@ import { randomId } from "../derived/manifest.ts";
 import { SerialQueue, singleFlight } from "../../system/tasks/serial.ts";
 import type { CatalogParts, FeedPage, PageSize } from "./catalog-parts.ts";
 import type { CatalogState, CatalogWrite } from "../../record/store/catalog-store.ts";
+import { withoutInert } from "./inert-changes.ts";
 import { Keys, withFeedbackOwners } from "./keys.ts";
 import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
 
@@ -116,10 +117,11 @@ export class CatalogWriter {
       const { position } = page;
       if (position === base.manifest.position && page.contextIds.length === 0) return followedTo(page, base);
       const ids = page.contextIds.filter((id) => !isOwnContext(id));
+      const stale = await withoutInert(this.#parts.store, base.keys, page, ids);
       const marked = await this.edit(async ({ version, manifest, keys }) => {
         if (manifest.seed !== base.manifest.seed || manifest.position !== base.manifest.position)
           return undefined;
-        const marks = withFeedbackOwners(ids).map((id) => keys.mark(id, version + 1, version + 1));
+        const marks = withFeedbackOwners(stale).map((id) => keys.mark(id, version + 1, version + 1));
         return { manifest: { ...manifest, position }, marks, staleKeys: keys.dependents(ids) };
       });
       if (marked?.manifest.position === position) return followedTo(page, marked);

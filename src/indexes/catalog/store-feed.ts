@@ -6,11 +6,13 @@
 
 import { hex } from "../../core/hex.ts";
 import { refused } from "../../core/reasons.ts";
+import { changedRanges } from "../derived/change-ranges.ts";
 import type { IndexSource } from "../derived/index-parts.ts";
 import { fitsOrder, followsOrder, markAt, type OrderPlace } from "../derived/position-mark.ts";
 import type { CommitOrder, OrderedChange } from "../../record/ledger/store-port.ts";
 import { delay } from "../../system/tasks/delay.ts";
 import type { CatalogFeed, FeedPage, PageSize } from "./catalog-parts.ts";
+import { inertContexts } from "./inert-changes.ts";
 
 export interface StoreFeedParts extends IndexSource {
   /** As `Ledger.readableSizeOf`. */
@@ -38,7 +40,12 @@ export class StoreFeed implements CatalogFeed {
     if (page === undefined) return undefined;
     const latest = new Map(page.changes.map((change) => [change.contextId, change]));
     await this.#untilVisible([...latest.values()]);
-    return { contextIds: [...latest.keys()], position: page.position, behind: page.behind };
+    const inertAmong = (contextIds: readonly string[]): Promise<string[]> => {
+      const asked = new Set(contextIds);
+      const changes = page.changes.filter(({ contextId }) => asked.has(contextId));
+      return inertContexts(this.#parts, changedRanges(changes).added);
+    };
+    return { contextIds: [...latest.keys()], inertAmong, position: page.position, behind: page.behind };
   }
 
   replay(after: string): Promise<FeedPage | undefined> {

@@ -33,6 +33,8 @@ export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
   /** For stored segments, which outlast a repair: damage that nobody has found yet may give an entry other terms. */
   readonly checksHashes?: boolean;
+  /** The work between two turns of the event loop. */
+  readonly sliceMs?: number | undefined;
 }
 
 /** Reads at once from a database elsewhere. Reads of the file gain nothing from that. */
@@ -46,10 +48,10 @@ export async function readEntries(
   source: IndexSource,
   ranges: readonly SequenceRange[],
   bytesMax: number,
-  { signal, checksHashes = false }: ReadOptions = {},
+  { signal, checksHashes = false, sliceMs }: ReadOptions = {},
 ): Promise<ReadEntries> {
   const { store } = source;
-  const pause = timeSlices(source.clock);
+  const pause = timeSlices(source.clock, sliceMs);
   const entries: LedgerEntry[] = [];
   const logs = new Map<string, number>();
   let [bytes, isWhole] = [0, true];

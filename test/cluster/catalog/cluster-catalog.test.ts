@@ -60,6 +60,18 @@ test.each([
   expect(await rowsIn(await viewOf(third.call))).toEqual(expected);
 });
 
+test("no node marks a context of inert entries, and each finds its first message", async () => {
+  using cluster = new CatalogCluster();
+  const { second } = await cluster.begin();
+  await second.ledger.append("orders", input({ payload: "paid" }), { minCopies: 0 });
+  for (const { catalog, rows } of cluster.nodes) {
+    await catalog.writer.follow();
+    expect(await rows.marksOf(["orders"])).toEqual([]);
+  }
+  await second.say("orders", "user-2");
+  for (const node of cluster.nodes) expect(await node.users()).toEqual(["user-1", "user-2"]);
+});
+
 test("an entry that all replicas had stored before a question counts once it is committed", async () => {
   using cluster = new CatalogCluster();
   const { leader, second, third, outsider } = await cluster.begin();
