@@ -380,3 +380,17 @@ test("a context that is read once takes no memory, and a long one a bounded part
   for (let key = 0; key < 100; key += 1) await read(ledger, { key: `key ${key}` });
   expect(ledger.cached.bytes).toBeWithin(1, shares.readCacheBytes / 32 + 1);
 });
+
+test("a context that is appended to and no longer read leaves the cache", async () => {
+  const { ledger } = ledgerWorld();
+  const isCachedAfter = async (appends: number): Promise<boolean> => {
+    const batch = Array.from({ length: 100 }, () => ({ payload: "p" }));
+    for (let left = appends; left > 0; left -= batch.length) await appendBatch(ledger, "c", batch);
+    return ledger.inside.cache.reading.bytes > 0;
+  };
+  await appendMany(ledger, "c", 1);
+  await reread(ledger);
+  expect(await isCachedAfter(1000)).toBe(true);
+  await get(ledger, "c", { limit: 1 });
+  expect([await isCachedAfter(1000), await isCachedAfter(200)]).toEqual([true, false]);
+});

@@ -26,6 +26,8 @@ interface CachedContext {
   readonly runs: Map<string | undefined, EntryRun>;
   /** The sequence at which all its runs end. */
   through: number;
+  /** The value of `through` at the last Get. */
+  readThrough: number;
   share: Share;
   /** Gets the share at the first hit. */
   heir: Holder | undefined;
@@ -37,6 +39,8 @@ interface CacheParts extends Pick<LedgerInside, "store" | "repairOrder"> {
 
 const contextBytes = 1024;
 const runsMax = 64;
+/** Each append to a cached context is decoded and copied, so the context goes after so many without a Get. */
+const unreadEntriesMax = 1024;
 /** The parts of the cache that one run and one context may take. */
 const partMax = { run: 1 / 64, context: 1 / 32 };
 /** A context comes in if it is read twice before about as many others as the cache has room for at this size. */
@@ -66,6 +70,7 @@ export class ReadCache {
   prepare(state: ContextState, holder = noHolder): Promise<void> | undefined {
     const { head } = state;
     const cached = this.#valid(state);
+    if (cached !== undefined) cached.readThrough = cached.through;
     if (head === undefined || cached?.through === head.latest) return undefined;
     if (cached === undefined && !this.#candidates.delete(head.log)) return undefined;
     const preparing = cached === undefined ? this.#admit(state, head, holder) : this.#catchUp(cached, head);
@@ -101,7 +106,8 @@ export class ReadCache {
   advanced(state: ContextState, rows: readonly StoredEntry[]): void {
     const cached = this.#valid(state);
     if (cached === undefined) return;
-    if (rows.length > limits.readPageEntries) return this.forget(state.id);
+    if (rows.length > limits.readPageEntries || cached.through - cached.readThrough >= unreadEntriesMax)
+      return this.forget(state.id);
     for (const row of rows) {
       if (row.sequence !== cached.through + 1) continue;
       const { key } = decodeStored(row);
@@ -144,7 +150,16 @@ export class ReadCache {
     this.forget(state.id);
     // Contexts without a hit count like a token of their caller, so a scan displaces at most half of the caller's others.
     const share = this.#memory.open({ id: "", maker: holder });
-    const cached = { state, log, rewrites, runs: new Map(), through: latest, share, heir: holder };
+    const cached = {
+      state,
+      log,
+      rewrites,
+      runs: new Map(),
+      through: latest,
+      readThrough: latest,
+      share,
+      heir: holder,
+    };
     this.#contexts.set(state.id, cached);
     share.onCut(() => this.forget(state.id));
     this.#count(cached);
