@@ -83,6 +83,7 @@ const longFiles = [
   "catalog/catalog.property",
   "catalog/counts",
   "catalog/read-row",
+  "catalog/shared-reading.property",
   "causes/servers",
   "causes/walker",
   "chains/commands",

@@ -5,6 +5,7 @@
  */
 
 import type { Catalog } from "../indexes/catalog/catalog.ts";
+import type { KeptReaders } from "../readers/kept-readers.ts";
 import type { PriceSource } from "../readers/prices/pricer.ts";
 import type { Pass } from "../record/access/pass.ts";
 import type { LedgerApi } from "../record/ledger/ledger-api.ts";
@@ -14,6 +15,7 @@ import type { Searcher } from "./search/searcher.ts";
 
 export interface ConversationCall extends ScanCall {
   readonly ledger: LedgerApi;
+  readonly readers?: KeptReaders | undefined;
 }
 
 export interface CallParts {
@@ -29,6 +31,7 @@ export function conversationCall(parts: CallParts, pass: Pass, signal: AbortSign
     ledger: pass.ledger,
     index: parts.searcher.indexOf(pass),
     catalog: parts.catalog?.of(pass),
+    readers: parts.catalog?.refresher.readers,
     prices: parts.prices,
     holder: pass.caller,
     signal,

@@ -18,7 +18,7 @@ import type { Conversation } from "../readers/conversation.ts";
 import { LedgerPort, type ReadingCall } from "../readers/ledger-port.ts";
 import { conversationIdOf, noConversation } from "../readers/members.ts";
 import { responsesOf } from "../readers/transcript.ts";
-import { readHalves } from "../readers/twins/chat.ts";
+import { readWhole } from "../readers/shared-reading.ts";
 import { orderedHalves } from "../readers/twins/step-pairs.ts";
 
 export class ScanReader extends LedgerPort {
@@ -29,11 +29,11 @@ export class ScanReader extends LedgerPort {
   readonly #related: RelatedRows;
 
   /** Throws UNAVAILABLE if the caller has no room. */
-  constructor({ pool, ledger, catalog, holder, signal }: ConversationCall) {
+  constructor({ pool, ledger, catalog, readers, holder, signal }: ConversationCall) {
     const slot = pool.open(holder, signal);
     const onUnanswered = (nodes: readonly string[]): void =>
       nodes.forEach((node) => this.unanswered.add(node));
-    const reading = { ...slot.reading, ledger, onUnanswered };
+    const reading = { ...slot.reading, ledger, readers, onUnanswered };
     super(reading);
     this.#related = new RelatedRows(reading, catalog);
     this.slot = slot;
@@ -56,10 +56,11 @@ export class ScanReader extends LedgerPort {
     contextId: string,
   ): Promise<{ readonly halves: Conversation[]; readonly keptBytes: number }> {
     const { id, halves: rows } = await this.chatOf(contextId);
-    const reads = this.reads(contextId);
-    const read = await readHalves(reads, rows.length === 0 ? [id] : rows.map((row) => row.id), this.options);
+    const ids = rows.length === 0 ? [id] : rows.map((row) => row.id);
+    const readings = await readWhole(this, ids, { isShown: true });
+    const read = readings.flatMap(({ conversation }) => conversation ?? []);
     const halves = await Array.fromAsync(read, (half) => withFeedback(this, half, { acceptsGaps: true }));
-    return { halves, keptBytes: reads.keptBytes };
+    return { halves, keptBytes: readings.reduce((sum, { kept }) => sum + kept.bytes, 0) };
   }
 
   override [Symbol.dispose](): void {

@@ -66,7 +66,7 @@ export function sharesOf(limitBytes: number) {
     // Caches
     tailBytes: share(limits.tailBytesMax, 4),
     readCacheBytes: share(64 * MiB, 16),
-    /** The readers of large active conversations, counted like `conversationBytes`. */
+    /** The readers of active conversations, counted like `conversationBytes`. */
     keptReadersBytes: share(128 * MiB, 8),
     contextsCached: share(limits.contextsCachedMax, 8),
     writerCacheBytes: share(16 * MiB, 4),

@@ -82,3 +82,6 @@ export interface Conversation {
   /** The paths of the files that a coding agent's editing tools have changed. */
   readonly changedFiles?: readonly string[] | undefined;
 }
+
+/** What the entries of its members tell. */
+export type Told = Omit<Conversation, "id" | "source" | "user" | "members">;

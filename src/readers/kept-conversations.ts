@@ -7,10 +7,9 @@
 import { LedgerError } from "../core/errors.ts";
 import type { Conversation } from "./conversation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
-import { type LeanReading, readLean } from "./lean-reading.ts";
+import { readLean, readWhole } from "./shared-reading.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
 import { conversationIdOf, ownsMembers } from "./members.ts";
-import { readConversation } from "./read-conversation.ts";
 
 type Sized<Value> = readonly [Value, bytes: number];
 
@@ -95,21 +94,16 @@ export class KeptConversations<Value> {
 
   async #read(id: string): Promise<Kept<Value> | undefined> {
     if (this.#lastOwner !== id) this.#release();
-    const { conversation, reads } = await (this.#call.isLean === true
-      ? readLean(this.#port, id)
-      : this.#readWhole(id));
-    if (conversation === undefined) return undefined;
+    const [reading] =
+      this.#call.isLean === true ? [await readLean(this.#port, id)] : await readWhole(this.#port, [id]);
+    if (reading?.conversation === undefined) return undefined;
+    const { conversation, reads, kept } = reading;
     const { members } = conversation;
     if (await ownsMembers(this.#port.outlines(reads), conversation))
       for (const { contextId } of members) this.#owners.set(contextId, id);
-    const [value, bytes] = await this.#derive(conversation, reads.keptBytes);
+    const [value, bytes] = await this.#derive(conversation, kept.bytes);
     const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
     return { value, bytes: bytes + members.length * memberBytes, sharers };
-  }
-
-  async #readWhole(id: string): Promise<Pick<LeanReading, "conversation" | "reads">> {
-    const reads = this.#port.reads(id);
-    return { conversation: await readConversation(reads, id, this.#port.options), reads };
   }
 
   async #derive(conversation: Conversation, keptBytes: number): Promise<Sized<Value>> {

@@ -14,6 +14,7 @@ import { decodeStored } from "../record/ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../record/ledger/ledger-api.ts";
 import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
 import { readLimits } from "./formats/conversation-reader.ts";
+import { type KeptReaders, type Loan, noLoan } from "./kept-readers.ts";
 import { type ContextReadOptions, ContextReads } from "./read-context.ts";
 import { type HoldingCall, ReadMemory } from "./read-memory.ts";
 
@@ -22,6 +23,8 @@ export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswere
   readonly ledger: Pick<LedgerApi, "get" | "list">;
   /** Awaited before the work on each entry. */
   readonly pause: () => Promise<void> | undefined;
+  /** Without them, each conversation is read from its start. */
+  readonly readers?: KeptReaders | undefined;
   /** Is told the size of each entry. */
   readonly onRead?: (bytes: number) => void;
   /** Is told how much of each entry the readers keep. */
@@ -55,8 +58,11 @@ export class LedgerPort implements ConversationPort, Disposable {
   /** The beginning of a context tells its format and its owner, and is then read again. */
   readonly #firstPages = new Map<string, Page>();
   #firstPagesBytes = 0;
+  /** As `KeptReaders.erasures`, before the first pages were read. */
+  #erasures: number | undefined;
 
   constructor(call: ReadingCall) {
+    this.#erasures = call.readers?.erasures;
     this.#call = call;
     this.#memory = new ReadMemory(call);
   }
@@ -64,6 +70,26 @@ export class LedgerPort implements ConversationPort, Disposable {
   /** True if other large reads wait until `release`. */
   get hasTurn(): boolean {
     return this.#memory.hasTurn;
+  }
+
+  get hasEnded(): boolean {
+    return this.#call.signal?.aborted === true;
+  }
+
+  /** True if it has passed over entries, so that no other call may go on with its readers. */
+  get hasSkippedEntries(): boolean {
+    return false;
+  }
+
+  /** A port that has the turn of large reads does not wait, because the other borrower may be waiting for that turn. */
+  async borrow(id: string): Promise<Loan> {
+    const { readers, signal, isAlwaysSmall } = this.#call;
+    if (readers === undefined) return noLoan;
+    const loan = await readers.borrow(id, { signal, mayWait: !this.hasTurn && isAlwaysSmall !== true });
+    // The loan knows only of later erasures.
+    if (this.#erasures !== readers.erasures) this.#dropFirstPages();
+    this.#erasures = readers.erasures;
+    return loan;
   }
 
   /** Begins the reads for a conversation, within the limits of the server. */

@@ -11,7 +11,7 @@ import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import type { ConversationPort, ConversationSource } from "./conversation.ts";
+import type { ConversationPort, ConversationSource, Told } from "./conversation.ts";
 import {
   type Conversation as Contents,
   ConversationReader,
@@ -48,6 +48,8 @@ export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   readonly known?: ContextReads | undefined;
   /** The readers to go on with. Reads throw `OutdatedProgress` if entries that these have got no longer stand. */
   readonly progress?: ReadProgress;
+  /** What other reads have used of the limits. */
+  readonly used?: ReadLimits;
   /** The last part of a traced conversation's id. Its spans stay its own, even below a turn of another conversation. */
   readonly apart?: string | undefined;
   /** Awaited before the work on each entry, so that a server can do other work in between. */
@@ -100,6 +102,27 @@ export class ContextReads implements ConversationPort {
     return this.#port.splitSamples;
   }
 
+  /** Counts what the readers have kept from earlier readings. */
+  async holdKept(): Promise<void> {
+    this.#checkLimits();
+    await this.#options.hold?.(this.#kept.bytes);
+  }
+
+  /** Tells the traces of the conversation, unless the last reading has told the same ones. */
+  async toldOnce(
+    traces: readonly ReadTrace[],
+    tell: (traces: readonly ReadTrace[]) => Promise<Told>,
+  ): Promise<Told> {
+    const { progress } = this.#options;
+    if (progress === undefined) return await tell(traces);
+    const last = progress.told;
+    if (last?.traces.length === traces.length && last.traces.every((trace, at) => trace === traces[at]))
+      return last.told;
+    progress.told = undefined;
+    progress.told = { traces, told: await tell(traces) };
+    return progress.told.told;
+  }
+
   entries(contextId: string, after: bigint, isProbe?: boolean): AsyncIterable<Entry> {
     return this.#port.entries(contextId, after, isProbe);
   }
@@ -120,8 +143,8 @@ export class ContextReads implements ConversationPort {
       reader: readerOf(source, { isExtract, wholeBytes: this.#options.wholeBytes }, abridgers?.stored),
       pointers: new Map<string, Candidate>(),
     };
-    await this.#advance(contextId, progress, pointerIn);
     if (this.#options.progress !== undefined) contexts.set(key, progress);
+    await this.#advance(contextId, progress, pointerIn);
     return { contents: progress.reader.conversation(), pointers: [...progress.pointers.values()] };
   }
 
@@ -140,10 +163,10 @@ export class ContextReads implements ConversationPort {
       ),
       pointers: new Map(),
     };
-    await this.#advance(contextId, progress);
-    if (progress.trace === undefined || progress.trace.size !== progress.last?.sequence)
-      progress.trace = await this.#traceOf(contextId, progress.reader);
     if (this.#options.progress !== undefined) this.#progress.traces.set(contextId, progress);
+    await this.#advance(contextId, progress);
+    if (progress.trace === undefined || progress.trace.size !== (progress.last?.sequence ?? 0n))
+      progress.trace = await this.#traceOf(contextId, progress.reader);
     this.#traces.set(contextId, progress.trace);
     return progress.trace;
   }
@@ -169,14 +192,16 @@ export class ContextReads implements ConversationPort {
   ): Promise<void> {
     const before = { ...this.#kept };
     const isResumed = progress.last !== undefined;
-    if (!isResumed) await this.#count(0, contextBytes);
+    const isCounted = this.#options.progress?.contextIds.has(contextId) === true;
+    this.#options.progress?.contextIds.add(contextId);
+    if (!isCounted) await this.#count(0, contextBytes);
     if (!this.isCut) await this.#addEntries(contextId, progress, pointerIn);
     const { isStale } = progress.reader.conversation();
     if (isStale && isResumed) throw new OutdatedProgress();
     if (isStale || this.#options.isOutline === true)
       await this.#count(before.entries - this.#kept.entries, before.bytes - this.#kept.bytes);
     if (!isStale) return;
-    this.#progress.hasErasedContents = true;
+    this.#progress.isResumable = false;
     progress.reader = progress.reader.restarted();
     progress.last = undefined;
     await this.#advance(contextId, progress, pointerIn);
@@ -187,23 +212,26 @@ export class ContextReads implements ConversationPort {
     let { last } = progress;
     const entries =
       last === undefined ? this.#port.entries(contextId, 0n) : this.#entriesAfter(contextId, last);
-    for await (const entry of entries) {
-      // An await for each of many small entries adds up.
-      const paused = this.#options.pause?.();
-      if (paused !== undefined) await paused;
-      const { keptBytes, keptEntries } = reader;
-      reader.add(entry);
-      last = entry;
-      this.#progress.readBytes += entry.payload.length;
-      const pointer = pointerIn?.(entry);
-      if (pointer !== undefined) pointers.set(pointer.contextId, pointer);
-      if (reader.keptBytes === keptBytes) continue;
-      const held = this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
-      if (held !== undefined) await held;
-      if (this.isCut) break;
+    try {
+      for await (const entry of entries) {
+        // An await for each of many small entries adds up.
+        const paused = this.#options.pause?.();
+        if (paused !== undefined) await paused;
+        const { keptBytes, keptEntries } = reader;
+        reader.add(entry);
+        last = entry;
+        this.#progress.readBytes += entry.payload.length;
+        const pointer = pointerIn?.(entry);
+        if (pointer !== undefined) pointers.set(pointer.contextId, pointer);
+        if (reader.keptBytes === keptBytes) continue;
+        const held = this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
+        if (held !== undefined) await held;
+        if (this.isCut) break;
+      }
+    } finally {
+      // The hash may be a view of its whole page.
+      progress.last = last && { sequence: last.sequence, contentHash: new Uint8Array(last.contentHash) };
     }
-    // The hash may be a view of its whole page.
-    progress.last = last && { sequence: last.sequence, contentHash: new Uint8Array(last.contentHash) };
   }
 
   /** A replaced history has another entry in the place of `last`, or none. */
@@ -223,14 +251,19 @@ export class ContextReads implements ConversationPort {
   #count(entries: number, bytes: number): Promise<void> | undefined {
     this.#kept.entries += entries;
     this.#kept.bytes += bytes;
+    this.#checkLimits();
+    return this.#options.hold?.(bytes);
+  }
+
+  #checkLimits(): void {
     for (const unit of ["entries", "bytes"] as const) {
       const limit = this.#options[unit];
-      if (this.#kept[unit] <= limit) continue;
+      if (this.#kept[unit] + (this.#options.used?.[unit] ?? 0) <= limit) continue;
       const text = `the conversation ${quote(this.#id)} has more than ${limit} ${unit} without its repeats`;
       this.#excess = text;
+      this.#progress.isResumable = false;
       if (this.#options.cutsAtLimit !== true) throw refused("CONVERSATION_TOO_LARGE", text, { limit });
     }
-    return this.#options.hold?.(bytes);
   }
 }
 

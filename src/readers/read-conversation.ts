@@ -7,7 +7,14 @@
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { evaluationsOfTrace } from "./feedback/evaluations.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
-import type { Conversation, ConversationPort, Member, PlacedMessage, ReadMember } from "./conversation.ts";
+import type {
+  Conversation,
+  ConversationPort,
+  Member,
+  PlacedMessage,
+  ReadMember,
+  Told,
+} from "./conversation.ts";
 import { joinedFiles } from "./files/changed-files.ts";
 import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
@@ -30,8 +37,6 @@ export type ReadOptions = ContextReadOptions & Pick<MemberOptions, "marksWithhel
 interface MemberContents extends Contents {
   readonly member: ReadMember;
 }
-
-type Told = Omit<Conversation, "id" | "source" | "user" | "members">;
 
 /** Returns undefined unless `id` is the main context of a conversation. Throws CONVERSATION_TOO_LARGE past a limit. */
 export async function readConversation(
@@ -66,7 +71,9 @@ export async function readConversation(
     read.push({ ...contents, member: { ...member, size, updatedAtNs, erased, gaps, unreadable, foreign } });
   }
   const told =
-    source === "otel" ? await toldByTraces(id, [...traces.values()], options) : toldByStore(id, source, read);
+    source === "otel"
+      ? await reads.toldOnce([...traces.values()], (all) => toldByTraces(id, all, options))
+      : toldByStore(id, source, read);
   return { id, source, user: told.users[0], members: read.map(({ member }) => member), ...told };
 }
 

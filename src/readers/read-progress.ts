@@ -5,6 +5,7 @@
  */
 
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
+import type { Told } from "./conversation.ts";
 import type { Abridgers } from "./formats/abridger.ts";
 import type { Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
 import type { FormatReader } from "./formats/format-reader.ts";
@@ -33,20 +34,29 @@ export class ReadProgress {
   readonly kept = { entries: 0, bytes: 0 };
   /** Of all payloads, with their repeats. */
   readBytes = 0;
-  /** True if the readers may have contents of entries that were erased while they were read. */
-  hasErasedContents = false;
+  /** Of all contexts that a reader was made for. */
+  readonly contextIds = new Set<string>();
+  /** False if the readers lack entries, are past a limit, or may have contents of entries that are erased or replaced. */
+  isResumable = true;
+  /** What the traces told at the last reading. */
+  told: { readonly traces: readonly Trace[]; readonly told: Told } | undefined;
+  readonly #packsSpans: boolean;
   #shared: SharedContents | undefined;
 
-  constructor(abridgers?: Abridgers) {
+  /** `packsSpans` is for readers that will be kept: it takes more time and less memory. */
+  constructor(abridgers?: Abridgers, { packsSpans = false } = {}) {
+    this.#packsSpans = packsSpans;
     this.abridgers = abridgers;
   }
 
   get shared(): SharedContents {
-    return (this.#shared ??= new SharedContents(this.abridgers?.traced));
+    return (this.#shared ??= new SharedContents(this.abridgers?.traced, this.#packsSpans));
   }
 
   /** Frees the readers, whoever still refers to this object. */
   discard(): void {
+    this.isResumable = false;
+    this.told = undefined;
     this.contexts.clear();
     this.traces.clear();
     this.#shared = undefined;

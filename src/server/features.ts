@@ -91,6 +91,6 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     prices,
     conversationErasures: erasure.conversations,
     catalog: conversations.catalog,
-    walker: new Walker({ index, clock: server.clock }),
+    walker: new Walker({ index, readers: conversations.catalog.refresher.readers, clock: server.clock }),
   };
 }

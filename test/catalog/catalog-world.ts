@@ -80,6 +80,7 @@ export function catalogWorld(
       prices,
       ledger: pass.ledger,
       catalog: catalog.of(pass),
+      readers: catalog.refresher.readers,
       holder: caller,
       signal,
     };

@@ -45,7 +45,7 @@ export async function freshRows(call: CatalogCall): Promise<ListedRow[]> {
   const rows: ListedRow[] = [];
   for (const { contextId } of (await call.ledger.list({ prefix: "", startAfter: "", limit: 1000 }))
     .contexts) {
-    const { row } = await readRow(call, contextId);
+    const { row } = await readRow({ ...call, readers: undefined }, contextId);
     if (row.kind === "conversation") rows.push(row);
   }
   const namesakes = Map.groupBy(rows, ({ id }) => chatNameOf(id)).values();

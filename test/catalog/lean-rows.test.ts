@@ -2,10 +2,11 @@ import { expect, test } from "bun:test";
 import { dirname } from "node:path";
 import { lineOf } from "../../src/indexes/catalog/line.ts";
 import type { Conversation } from "../../src/readers/conversation.ts";
-import { type Detail, startWith } from "../../src/readers/lean-reading.ts";
+import { abridgersOf } from "../../src/readers/shared-reading.ts";
+import type { Detail } from "../../src/readers/kept-readers.ts";
 import { conversationIdOf, ownsMembers } from "../../src/readers/members.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
-import type { ReadProgress } from "../../src/readers/read-progress.ts";
+import { ReadProgress } from "../../src/readers/read-progress.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { conversationSteps } from "../../src/readers/rows/step-rows.ts";
 import { portOf } from "../conversations/contexts-port.ts";
@@ -42,7 +43,7 @@ async function factsOf(conversation: Conversation | undefined) {
 }
 
 async function read(contexts: Contexts, id: string, how: Detail | ReadProgress): ReturnType<typeof factsOf> {
-  const progress = typeof how === "string" ? startWith(how).progress : how;
+  const progress = typeof how === "string" ? new ReadProgress(abridgersOf[how]()) : how;
   return await factsOf(await readConversation(portOf(contexts), id, { progress }));
 }
 
@@ -65,7 +66,7 @@ for (const file of files) {
 
   test(`${name} has the same row when its readers go on`, async () => {
     const { head, contexts } = loadRecording(file);
-    const { progress } = startWith("lossless");
+    const progress = new ReadProgress(abridgersOf.lossless());
     for (const part of [0.3, 0.7, 1])
       await read(
         changed(contexts, (all) => all.slice(0, Math.ceil(all.length * part))),

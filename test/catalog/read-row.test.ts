@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, spyOn, test } from "bun:test";
-import { KeptReaders, keptReadersIdleMs } from "../../src/indexes/catalog/kept-readers.ts";
+import { KeptReaders } from "../../src/readers/kept-readers.ts";
 import { readRow } from "../../src/indexes/catalog/read-row.ts";
 import type { ListedRow } from "../../src/readers/rows/row.ts";
 import { MessageLog } from "../../src/readers/formats/plain/message-log.ts";
@@ -35,12 +35,12 @@ async function storeChat(ledger: Ledger, turns: number, answerBytes = 10, id = "
 }
 
 async function rowOf(ledger: Reads, id = "chat", readers?: KeptReaders): Promise<ListedRow> {
-  return (await readRow(callOn(ledger), id, readers)).row;
+  return (await readRow(callOn(ledger, { readers }), id)).row;
 }
 
 async function bytesRead(ledger: Reads, id: string, readers: KeptReaders): Promise<number> {
   let total = 0;
-  await readRow(callOn(ledger, { onRead: (bytes) => void (total += bytes) }), id, readers);
+  await readRow(callOn(ledger, { readers, onRead: (bytes) => void (total += bytes) }), id);
   return total;
 }
 
@@ -204,7 +204,7 @@ describe("kept readers", () => {
 
   async function warmWorld() {
     const world = ledgerWorld();
-    const readers = new KeptReaders(world.clock);
+    const readers = new KeptReaders();
     await storeChat(world.ledger, 100, chatBytes / 100);
     await rowOf(world.ledger, "chat", readers);
     const isKept = async (): Promise<boolean> =>
@@ -220,8 +220,8 @@ describe("kept readers", () => {
   });
 
   test("read only the new trace", async () => {
-    const { ledger, clock } = ledgerWorld();
-    const readers = new KeptReaders(clock);
+    const { ledger } = ledgerWorld();
+    const readers = new KeptReaders();
     const chat: LongChat = { name: "long", form: "json", turns: 30, sentences: 100 };
     const [id, contexts] = [conversationIdOf(chat), [...contextsOfChat(chat)]];
     await storeEntries(ledger, contexts.slice(0, -1));
@@ -244,17 +244,17 @@ describe("kept readers", () => {
   });
 
   test("count the objects of short messages", async () => {
-    const { ledger, clock } = ledgerWorld();
-    const readers = new KeptReaders(clock);
+    const { ledger } = ledgerWorld();
+    const readers = new KeptReaders();
     await storeChat(ledger, 1, chatBytes);
     await storeChat(ledger, 200);
     Object.assign(shares, { smallReadBytes: 100_000, keptReadersBytes: 100_000 });
     await rowOf(ledger, "chat", readers);
-    expect(readers.borrow("chat").readers).toBeUndefined();
+    expect((await readers.borrow("chat", { mayWait: true })).readers).toBeUndefined();
   });
 
-  test("leave when they are forgotten, idle or crowded out", async () => {
-    const { ledger, clock, readers, isKept } = await warmWorld();
+  test("leave when they are forgotten or crowded out", async () => {
+    const { ledger, readers, isKept } = await warmWorld();
     readers.forget(["another"]);
     expect(await isKept()).toBe(true);
     readers.forget(["chat"]);
@@ -262,8 +262,6 @@ describe("kept readers", () => {
     const running = rowOf(ledger, "chat", readers);
     readers.clear();
     await running;
-    expect(await isKept()).toBe(false);
-    await clock.advance(keptReadersIdleMs);
     expect(await isKept()).toBe(false);
     Object.assign(shares, { keptReadersBytes: 1.5 * chatBytes });
     await storeChat(ledger, 100, chatBytes / 100, "another");

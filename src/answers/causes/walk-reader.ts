@@ -9,6 +9,7 @@ import { onContext } from "../../record/access/scopes.ts";
 import type { LinkNode } from "./link-node.ts";
 import type { Recalled } from "./links-recall.ts";
 import { wordsOfNode } from "./links-words.ts";
+import type { KeptReaders } from "../../readers/kept-readers.ts";
 import { unsigned } from "../../readers/summary.ts";
 import { type Cause, causesOf, type EntryReference, referenceText } from "../../core/causes.ts";
 import { authorMetadataName, type Entry, entryBytes } from "../../core/entry.ts";
@@ -26,6 +27,7 @@ import type { EntrySummary, WalkRequest } from "./walk-port.ts";
 export interface WalkReaderParts extends Pick<WalkRequest, "hold" | "effects" | "inferred"> {
   readonly pass: Pick<Pass, "ledger" | "caller" | "may" | "demand">;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
+  readonly readers?: KeptReaders | undefined;
   readonly graph: WalkGraph;
   readonly signal: AbortSignal;
 }
@@ -50,8 +52,15 @@ export class WalkReader {
   constructor(parts: WalkReaderParts) {
     this.#parts = parts;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
-    const { pass, graph, hold, signal, effects, inferred } = parts;
-    const call = { ledger: pass.ledger, holder: pass.caller, hold, signal, pause: () => this.pause() };
+    const { pass, readers, graph, hold, signal, effects, inferred } = parts;
+    const call = {
+      ledger: pass.ledger,
+      holder: pass.caller,
+      readers,
+      hold,
+      signal,
+      pause: () => this.pause(),
+    };
     this.inference = inferred === true ? new Inference(call, graph, effects) : undefined;
   }
 

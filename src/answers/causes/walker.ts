@@ -13,6 +13,7 @@ import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
 import { checkContextId } from "../../core/validate.ts";
 import type { EntryIndex } from "../../indexes/search/index-port.ts";
+import type { KeptReaders } from "../../readers/kept-readers.ts";
 import { RunningCalls } from "../search/running-calls.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { WalkGraph } from "./walk-graph.ts";
@@ -23,6 +24,7 @@ import { walkToEffects } from "./walk-to-effects.ts";
 
 export interface WalkerParts {
   readonly index: EntryIndex;
+  readonly readers?: KeptReaders | undefined;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
 }
 
@@ -44,10 +46,10 @@ export class Walker {
     const depth = checkRange("depth", request.depth || limits.walkDepthDefault, limits.walkDepthMax);
     const limit = checkRange("limit", request.limit || limits.walkEntriesDefault, limits.walkEntriesMax);
     return await this.#running.run(pass.caller, signal, async (ended) => {
-      const { index } = this.#parts;
+      const { index, readers } = this.#parts;
       const clock = this.#turns.clockOf(pass.caller);
       const graph = new WalkGraph(depth, limit, request.hold);
-      const reader = new WalkReader({ ...request, pass, clock, graph, signal: ended });
+      const reader = new WalkReader({ ...request, pass, readers, clock, graph, signal: ended });
       const first = await reader.first(request);
       if (request.effects) {
         const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };

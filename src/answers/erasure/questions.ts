@@ -8,7 +8,7 @@ import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
 import { openRows } from "../../indexes/catalog/row-source.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation } from "../../readers/conversation.ts";
-import { readLean } from "../../readers/lean-reading.ts";
+import { readLean } from "../../readers/shared-reading.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
 import type { Question } from "./port.ts";

@@ -41,6 +41,7 @@ export class ClusterCatalog implements CatalogSource {
   readonly #wipe: OwedWipe;
   readonly #listeners = new Set<() => void>();
   #catalog: Catalog | undefined;
+  #seed: number | undefined;
   #hasEmptied = false;
 
   constructor(parts: ClusterCatalogParts) {
@@ -102,8 +103,11 @@ export class ClusterCatalog implements CatalogSource {
   async #follow(signal: AbortSignal): Promise<void> {
     if (this.#parts.isPaused()) return await this.#emptyOnce();
     try {
-      for (let behind = 1; behind > 0 && !signal.aborted; await this.#parts.cluster.clock.yield())
-        behind = (await this.#catalog?.writer.follow())?.behind ?? 0;
+      for (let behind = 1; behind > 0 && !signal.aborted; await this.#parts.cluster.clock.yield()) {
+        const followed = await this.#catalog?.writer.follow();
+        this.#noteBuild(followed?.manifest.seed);
+        behind = followed?.behind ?? 0;
+      }
     } catch (error) {
       if (!(error instanceof NoRoomError) && !isBadPage(error)) throw error;
       // A position that cannot move would never reach later erasures.
@@ -111,8 +115,15 @@ export class ClusterCatalog implements CatalogSource {
     }
   }
 
+  /** The kept readers learn of other nodes' erasures only while one build of the catalog follows them. */
+  #noteBuild(seed: number | undefined): void {
+    if (seed === undefined || seed !== this.#seed) this.#catalog?.refresher.readers.clear();
+    this.#seed = seed;
+  }
+
   /** The first call also finishes the work of a process that was killed while it emptied the catalog. */
   async #emptyOnce(): Promise<void> {
+    this.#noteBuild(undefined);
     const state = await this.#catalog?.parts.store.state();
     if (this.#hasEmptied && state?.manifest.length === 0) return;
     this.#hasEmptied = false;

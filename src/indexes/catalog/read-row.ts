@@ -8,7 +8,7 @@ import { tracedAgentsOf } from "../../readers/agents.ts";
 import { outlineOf } from "../../readers/conversation-users.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { copyOfData } from "../../readers/formats/otel/plain-data.ts";
-import { type LeanReading, readLean } from "../../readers/lean-reading.ts";
+import { type Reading, readLean } from "../../readers/shared-reading.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import {
   conversationIdOf,
@@ -25,7 +25,6 @@ import { LedgerError } from "../../core/errors.ts";
 import { withFeedback } from "../../readers/feedback/read.ts";
 import { conversationSteps } from "../../readers/rows/step-rows.ts";
 import { userValueOf } from "../../readers/rows/step-values.ts";
-import type { KeptReaders } from "./kept-readers.ts";
 import { isStoreContext } from "./labels.ts";
 import { emptyLine, lineOf } from "./line.ts";
 import { RowPort } from "./row-port.ts";
@@ -40,8 +39,6 @@ export interface RowReading {
   readonly isStore?: boolean;
 }
 
-/** Less is read again quickly. The traces of a long chat are large too, but few of them grow. */
-const keptFromBytes = { conversation: 2 ** 20, part: 8 * 2 ** 20 };
 /** So many intact entries without a message show that a damaged context is no conversation. */
 const convincingEntries = 8;
 
@@ -49,12 +46,12 @@ const undecodable: RowGap = { cause: "undecodable", text: "its entries cannot be
 
 /**
  * A fault of the conversation becomes the row's gap, and the row has all that can still be read. Rejects with any other failure,
- * such as that of the store. `keptReaders` is only for calls that may read all contexts.
+ * such as that of the store.
  */
-export async function readRow(call: ReadingCall, id: string, keptReaders?: KeptReaders): Promise<RowReading> {
+export async function readRow(call: ReadingCall, id: string): Promise<RowReading> {
   using port = new RowPort(call);
   try {
-    const read = await unlessUndecodable(readEntries(port, id, keptReaders));
+    const read = await unlessUndecodable(readEntries(port, id));
     const reading = read ?? alone(withGap(emptyRow("conversation", id), undecodable));
     const row = await completed(port, reading.row);
     const isStore = isStoreContext(id) && (await sampleOf(port, id)).length > 0;
@@ -75,25 +72,18 @@ export function emptyRow(kind: Row["kind"], id: string): ListedRow {
   return { kind, id, source: undefined, ...lists, ...noRelatives, line };
 }
 
-async function readEntries(port: RowPort, id: string, keptReaders?: KeptReaders): Promise<RowReading> {
-  const loan = keptReaders?.borrow(id);
-  const lean = await readLean(port, id, { from: loan?.readers, cutsAtLimit: true });
-  const { conversation, reads, detail, progress } = lean;
+async function readEntries(port: RowPort, id: string): Promise<RowReading> {
+  const lean = await readLean(port, id, { cutsAtLimit: true });
+  const { conversation, reads } = lean;
   if (reads.excess !== undefined) {
     const text = `${reads.excess}, and only its beginning was read`;
     return alone(withGap(await beginningOf(port, id, lean), { cause: "too-large", text }));
   }
-  const reading =
-    conversation === undefined
-      ? alone(emptyRow("part", id))
-      : {
-          row: await rowOf(port, conversation, reads),
-          ownsMembers: await ownsMembers(port.outlines(reads), conversation),
-        };
-  const isLarge = progress.readBytes >= keptFromBytes[conversation === undefined ? "part" : "conversation"];
-  if (isLarge && port.damage.size === 0 && !progress.hasErasedContents)
-    loan?.keep({ detail, progress }, port.probed);
-  return reading;
+  if (conversation === undefined) return alone(emptyRow("part", id));
+  return {
+    row: await rowOf(port, conversation, reads),
+    ownsMembers: await ownsMembers(port.outlines(reads), conversation),
+  };
 }
 
 async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextReads): Promise<ListedRow> {
@@ -118,7 +108,7 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
 }
 
 /** The result of a tool call may come after the cut. */
-async function beginningOf(port: RowPort, id: string, { conversation }: LeanReading): Promise<ListedRow> {
+async function beginningOf(port: RowPort, id: string, { conversation }: Reading): Promise<ListedRow> {
   if (conversation === undefined) return emptyRow("conversation", id);
   const row = await rowOf(port, conversation);
   return { ...row, steps: row.steps.filter(({ status }) => status !== "pending") };

@@ -12,7 +12,7 @@ import { inLanes } from "../../system/in-lanes.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
 import type { CatalogParts } from "./catalog-parts.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
-import { KeptReaders } from "./kept-readers.ts";
+import { KeptReaders } from "../../readers/kept-readers.ts";
 import { readRow } from "./read-row.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
 
@@ -40,12 +40,13 @@ export class Refresher {
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
     this.#parts = parts;
     this.#writer = writer;
-    const readers = new KeptReaders(parts.clock);
+    const readers = new KeptReaders();
     this.readers = readers;
     stopped.addEventListener("abort", () => readers.clear());
     gauge.whenShort(() => readers.clear());
     this.#call = {
       ledger: parts.ledger,
+      readers,
       signal: stopped,
       pause: timeSlices(parts.clock),
       // The lanes bound the small reads, and large ones take turns.
@@ -87,7 +88,7 @@ export class Refresher {
   #readOnce(id: string, begun: Snapshot): Promise<void> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
-        const reading = await readRow(this.#call, id, this.readers);
+        const reading = await readRow(this.#call, id);
         this.#unstored.push({ ...reading, begun });
       } catch (error) {
         this.#begun.delete(id);

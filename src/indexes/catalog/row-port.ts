@@ -36,6 +36,10 @@ export class RowPort extends LedgerPort {
     this.acceptsGaps = call.onUnanswered !== undefined;
   }
 
+  override get hasSkippedEntries(): boolean {
+    return this.damage.size > 0;
+  }
+
   override async *contexts(prefix: string): AsyncGenerator<string, void> {
     this.listed.add(prefix);
     try {

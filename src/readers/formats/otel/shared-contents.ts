@@ -26,10 +26,12 @@ export class SharedContents {
   /** The log records that repeat a message, by all that they say besides their span and their time. */
   readonly repeatedLogs = new Map<string, { readonly head: RecordHead; readonly message: Message }>();
   readonly #rests = new Map<number, SpanContents>();
+  readonly #packsSpans: boolean;
   #unpackedRoom: number;
   #ownBytes = 0;
 
-  constructor(abridger?: Abridger) {
+  constructor(abridger?: Abridger, packsSpans = false) {
+    this.#packsSpans = packsSpans;
     this.abridger = abridger && new ContentsAbridger(abridger);
     // A whole message would not equal its abridged copy.
     this.#unpackedRoom = abridger === undefined ? unpackedLimit.bytes : 0;
@@ -40,9 +42,10 @@ export class SharedContents {
   }
 
   /** Tells if a record of this size may stay unpacked, and counts it then. */
-  takesUnpacked(bytes: number): boolean {
+  takesUnpacked(bytes: number, isSpan: boolean): boolean {
     this.#unpackedRoom -= bytes;
-    if (this.#unpackedRoom < 0) return false;
+    // Packed log records may be joined, which changes the places of their messages.
+    if (this.#unpackedRoom < 0 || (isSpan && this.#packsSpans)) return false;
     this.#ownBytes += bytes;
     return true;
   }

@@ -99,7 +99,7 @@ export class TraceReader implements FormatReader {
     if (stored === undefined) return "unreadable";
     const before = this.#shared.keptBytes + this.#headBytes;
     if (this.#isOutline) this.#outline(headOf(stored, value));
-    else if (this.#shared.takesUnpacked(payload.length)) {
+    else if (this.#shared.takesUnpacked(payload.length, key === "span")) {
       const head = headOf(stored, value);
       this.#records.push({ ...head, readContents: whenNeeded(stored, head) });
     } else withRepeatedItems(this.#shared.items, () => this.#pack(stored, value));

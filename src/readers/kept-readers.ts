@@ -1,0 +1,168 @@
+/**
+ * The readers of the conversations that are going on or being looked at, for all calls of a server. A borrower confirms the last entry
+ * of each context through its own ledger, and reads what follows. So it gets nothing that is erased or that it may not read, and
+ * `forget` only takes erased texts out of the memory.
+ *
+ * @module
+ */
+
+import { shares } from "../core/memory-shares.ts";
+import { orAborted } from "../system/tasks/or-aborted.ts";
+import type { ReadProgress } from "./read-progress.ts";
+
+export type Detail = "whole" | "lossless" | "brief";
+
+/** The state from which a later reading of the same conversation can go on. */
+export interface Readers {
+  readonly detail: Detail;
+  readonly progress: ReadProgress;
+  /** True if a caller has needed the texts, so that they stay whole at any size. */
+  readonly needsTexts?: boolean;
+}
+
+/** `part`: the context is not the main one of a conversation. `shown`: somebody looks at this conversation. */
+export type Use = "part" | "conversation" | "shown";
+
+/** Only its holder uses the readers. They go back when it is disposed of, unless they are discarded. */
+export interface Loan extends Disposable {
+  readonly readers: Readers | undefined;
+  /** True if the conversation was read not long ago, so that new readers will probably be kept. */
+  readonly isKnown: boolean;
+  /** Offers readers that have read to the end, in the place of the borrowed ones. */
+  keep(readers: Readers, use: Use): void;
+}
+
+export interface Borrower {
+  readonly signal?: AbortSignal | undefined;
+  /** False to get a loan without readers if another has them. */
+  readonly mayWait: boolean;
+}
+
+interface Kept {
+  readonly readers: Readers;
+  readonly bytes: number;
+  /** True if it has grown since its first reading, or was shown. Only such a one displaces others. */
+  readonly isActive: boolean;
+}
+
+interface Lending {
+  readonly returned: Promise<void>;
+  /** The contexts that were erased during the loan; undefined if any may have been. */
+  erased: Set<string> | undefined;
+}
+
+export const noLoan: Loan = { readers: undefined, isKnown: false, keep() {}, [Symbol.dispose]() {} };
+
+/** Less is read again quickly. The traces of a long chat are large too, but few of them grow. */
+const keptFromBytes = { active: 2 ** 14, conversation: 2 ** 20, part: 8 * 2 ** 20 };
+/** The objects of a short message take far more memory than its contents. */
+const entryBytesMin = 512;
+const rememberedSizesMax = 16_384;
+const erasedPerLoanMax = 10_000;
+
+export class KeptReaders {
+  /** By the id of the conversation, the longest unused first. */
+  readonly #kept = new Map<string, Kept>();
+  readonly #lent = new Map<string, Lending>();
+  /** The bytes that were read of conversations that are not kept, by the hash of the id, the oldest first. */
+  readonly #sizes = new Map<number, number>();
+  #bytes = 0;
+  #erasures = 0;
+
+  /** Grows with each `forget` and `clear`. */
+  get erasures(): number {
+    return this.#erasures;
+  }
+
+  /** Waits for an earlier borrower. Rejects with the reason of the signal. */
+  async borrow(id: string, { signal, mayWait }: Borrower): Promise<Loan> {
+    for (let other = this.#lent.get(id); other !== undefined; other = this.#lent.get(id)) {
+      if (!mayWait) return noLoan;
+      await (signal === undefined ? other.returned : orAborted(other.returned, signal));
+    }
+    const { promise: returned, resolve } = Promise.withResolvers<void>();
+    const lending: Lending = { returned, erased: new Set() };
+    this.#lent.set(id, lending);
+    const borrowed = this.#remove(id);
+    const sizeBefore = borrowed?.readers.progress.readBytes ?? this.#sizes.get(hashOf(id));
+    let offer: { readonly readers: Readers; readonly use: Use } | undefined;
+    const isSound = ({ progress }: Readers): boolean =>
+      progress.isResumable && lending.erased?.isDisjointFrom(progress.contextIds) === true;
+    const takeOffer = ({ readers, use }: NonNullable<typeof offer>): boolean => {
+      const { readBytes } = readers.progress;
+      const hasGrown = use === "conversation" && readBytes > (sizeBefore ?? Infinity);
+      const isActive = use === "shown" || hasGrown || borrowed?.isActive === true;
+      if (use !== "part") this.#rememberSize(id, readBytes);
+      const isLarge = readBytes >= keptFromBytes[isActive ? "active" : use];
+      return isLarge && isSound(readers) && this.#add(id, readers, isActive);
+    };
+    return {
+      readers: borrowed?.readers,
+      isKnown: sizeBefore !== undefined,
+      keep: (readers, use) => (offer = { readers, use }),
+      [Symbol.dispose]: () => {
+        this.#lent.delete(id);
+        resolve();
+        if (offer !== undefined && takeOffer(offer)) return;
+        if (borrowed !== undefined && isSound(borrowed.readers))
+          this.#add(id, borrowed.readers, borrowed.isActive);
+      },
+    };
+  }
+
+  /** Drops the readers of each conversation that has one of the contexts. Those on loan are not taken back. */
+  forget(contextIds: Iterable<string>): void {
+    this.#erasures += 1;
+    const erased = new Set(contextIds);
+    for (const [id, { readers }] of this.#kept)
+      if (!readers.progress.contextIds.isDisjointFrom(erased)) this.#remove(id);
+    for (const lending of this.#lent.values()) {
+      for (const contextId of erased) lending.erased?.add(contextId);
+      if ((lending.erased?.size ?? 0) > erasedPerLoanMax) lending.erased = undefined;
+    }
+  }
+
+  clear(): void {
+    this.#erasures += 1;
+    for (const id of this.#kept.keys()) this.#remove(id);
+    for (const lending of this.#lent.values()) lending.erased = undefined;
+  }
+
+  /** Returns false if there is no room. */
+  #add(id: string, readers: Readers, isActive: boolean): boolean {
+    const { kept } = readers.progress;
+    const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
+    const othersBytesMax = shares.keptReadersBytes - bytes;
+    if (othersBytesMax < 0) return false;
+    for (const displacesActive of isActive ? [false, true] : [false])
+      for (const [otherId, other] of this.#kept) {
+        if (this.#bytes <= othersBytesMax) break;
+        if (other.isActive === displacesActive) this.#remove(otherId);
+      }
+    if (this.#bytes > othersBytesMax) return false;
+    this.#kept.set(id, { readers, bytes, isActive });
+    this.#bytes += bytes;
+    return true;
+  }
+
+  #remove(id: string): Kept | undefined {
+    const kept = this.#kept.get(id);
+    this.#kept.delete(id);
+    this.#bytes -= kept?.bytes ?? 0;
+    return kept;
+  }
+
+  #rememberSize(id: string, bytes: number): void {
+    const hash = hashOf(id);
+    this.#sizes.delete(hash);
+    this.#sizes.set(hash, bytes);
+    for (const oldest of this.#sizes.keys()) {
+      if (this.#sizes.size <= rememberedSizesMax) break;
+      this.#sizes.delete(oldest);
+    }
+  }
+}
+
+function hashOf(id: string): number {
+  return Bun.hash.xxHash32(id);
+}

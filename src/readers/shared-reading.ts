@@ -1,0 +1,134 @@
+/**
+ * The two ways in which a server reads a conversation. Both go on with its kept readers, if the call has `readers`.
+ *
+ * @module
+ */
+
+import { LedgerError } from "../core/errors.ts";
+import { shares } from "../core/memory-shares.ts";
+import { briefAbridgers, losslessAbridgers } from "./abridgement.ts";
+import type { Caveat } from "./caveat.ts";
+import type { Conversation } from "./conversation.ts";
+import type { Detail, Loan, Readers } from "./kept-readers.ts";
+import type { LedgerPort } from "./ledger-port.ts";
+import type { ContextReadOptions, ContextReads } from "./read-context.ts";
+import { readConversation } from "./read-conversation.ts";
+import { OutdatedProgress, ReadProgress } from "./read-progress.ts";
+
+export interface Reading {
+  /** Undefined unless the context is the main one of a conversation. It is only the beginning if `reads.isCut`. */
+  readonly conversation: Conversation | undefined;
+  readonly reads: ContextReads;
+  readonly detail: Detail;
+  /** What the readers keep. The port holds it until its release. */
+  readonly kept: Readonly<ReadProgress["kept"]>;
+}
+
+interface Attempt extends ContextReadOptions {
+  /** The conversation that a refusal names. */
+  readonly name?: string | undefined;
+  readonly isShown?: boolean;
+}
+
+export const abridgersOf = { whole: () => undefined, lossless: losslessAbridgers, brief: briefAbridgers };
+/** The memory for the objects and the step of an entry or a message. It only raises the number of entries that any server reads. */
+const entryBytesMin = 256;
+
+const comparedByEnds: Caveat = {
+  kind: "cut",
+  text: "it is so large that edits and quotations were found only by the ends of long texts: give the server more memory",
+  affectsSums: true,
+};
+
+/**
+ * Reads a conversation of any size for its steps and the beginnings of its texts. It is read whole if it is small, and otherwise
+ * again with less of each message, until it fits. With `cutsAtLimit`, one of too many messages is cut. Otherwise
+ * CONVERSATION_TOO_LARGE is thrown.
+ */
+export async function readLean(port: LedgerPort, id: string, { cutsAtLimit = false } = {}): Promise<Reading> {
+  using loan = await port.borrow(id);
+  const { bytes, entries } = port.options;
+  for (let readers = loan.readers ?? newReaders("whole", loan); ;) {
+    const { detail, needsTexts } = readers;
+    try {
+      return await readWith(port, id, loan, readers, {
+        bytes: detail === "whole" && needsTexts !== true ? Math.min(shares.smallReadBytes, bytes) : bytes,
+        entries: Math.max(entries, Math.floor(bytes / entryBytesMin)),
+        cutsAtLimit: cutsAtLimit && detail === "brief",
+      });
+    } catch (error) {
+      if (error instanceof OutdatedProgress) readers = newReaders("whole", loan);
+      else if (!isTooLarge(error) || detail === "brief") throw error;
+      else readers = newReaders(detail === "whole" ? "lossless" : "brief", loan);
+      if (!port.hasTurn) port.release();
+    }
+  }
+}
+
+/** Reads conversations with all their texts, such as the halves of a chat. Throws CONVERSATION_TOO_LARGE past the limits for all together. */
+export async function readWhole(
+  port: LedgerPort,
+  ids: readonly string[],
+  { isShown = false } = {},
+): Promise<Reading[]> {
+  using stack = new DisposableStack();
+  const loans = new Map<string, Loan>();
+  // All loans come before the turn of large reads, and in one order, so that no two calls wait for each other.
+  for (const id of new Set(ids.toSorted())) loans.set(id, stack.use(await port.borrow(id)));
+  const readings: Reading[] = [];
+  const used = { entries: 0, bytes: 0 };
+  for (const [id, loan] of [...loans].toSorted(([a], [b]) => ids.indexOf(a) - ids.indexOf(b))) {
+    const reading = await readTexts(port, id, loan, { name: ids[0], isShown, used: { ...used } });
+    used.entries += reading.kept.entries;
+    used.bytes += reading.kept.bytes;
+    readings.push(reading);
+  }
+  return readings;
+}
+
+async function readTexts(port: LedgerPort, id: string, loan: Loan, attempt: Attempt): Promise<Reading> {
+  for (let readers = loan.readers?.detail === "whole" ? loan.readers : newReaders("whole", loan); ;) {
+    try {
+      return await readWith(port, id, loan, { ...readers, needsTexts: true }, attempt);
+    } catch (error) {
+      // Kept readers may have more than this caller needs, such as members that it may not read.
+      const mayFitAnew = readers === loan.readers && isTooLarge(error) && !readers.progress.isResumable;
+      if (!mayFitAnew && !(error instanceof OutdatedProgress)) throw error;
+      await port.options.hold(-readers.progress.kept.bytes);
+      readers = newReaders("whole", loan);
+    }
+  }
+}
+
+function newReaders(detail: Detail, { isKnown }: Loan): Readers {
+  return { detail, progress: new ReadProgress(abridgersOf[detail](), { packsSpans: isKnown }) };
+}
+
+async function readWith(
+  port: LedgerPort,
+  id: string,
+  loan: Loan,
+  readers: Readers,
+  { name = id, isShown, ...options }: Attempt,
+): Promise<Reading> {
+  const { detail, progress } = readers;
+  const reads = port.reads(name, { ...options, progress });
+  try {
+    await reads.holdKept();
+    const read = await readConversation(reads, id, port.options);
+    loan.keep(readers, read === undefined ? "part" : isShown === true ? "shown" : "conversation");
+    const conversation =
+      read && detail === "brief" ? { ...read, caveats: [...read.caveats, comparedByEnds] } : read;
+    return { conversation, reads, detail, kept: { ...progress.kept } };
+  } catch (error) {
+    // A refusal or the end of the call comes between two entries, and leaves the readers fit for the next borrower.
+    if (!progress.isResumable || !(error instanceof LedgerError || port.hasEnded)) progress.discard();
+    throw error;
+  } finally {
+    if (port.hasSkippedEntries) progress.isResumable = false;
+  }
+}
+
+function isTooLarge(error: unknown): boolean {
+  return error instanceof LedgerError && error.facts.reason === "CONVERSATION_TOO_LARGE";
+}

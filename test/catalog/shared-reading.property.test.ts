@@ -1,0 +1,114 @@
+/** After random turns, late spans, erasures and broken-off calls, each caller gets from kept readers what a fresh reading gives it. */
+
+import { afterEach, expect, test } from "bun:test";
+import fc from "fast-check";
+import { erasureKey } from "../../src/core/erasure.ts";
+import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
+import { refused } from "../../src/core/reasons.ts";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { readWhole } from "../../src/readers/shared-reading.ts";
+import { LedgerPort } from "../../src/readers/ledger-port.ts";
+import { contextsOfChat, conversationIdOf, historyForms } from "../conversations/long-chat.ts";
+import { loadRecording } from "../recordings/recordings.ts";
+import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { sized, sizedLimitMs } from "../support/sized.ts";
+import { type CatalogCall, catalogWorld } from "./catalog-world.ts";
+import { appendEntries, freshRows, rowsIn, viewOf } from "./fresh-reading.ts";
+import { halvesOf, plain, shown, shownAfresh } from "./shown-chats.ts";
+
+interface Chat {
+  readonly id: string;
+  readonly contexts: ReadonlyMap<string, readonly Entry[]>;
+}
+
+const recorded = (scenario: string, name: string): [string, Chat] => {
+  const { head, contexts } = loadRecording({ scenario, name });
+  return [`${scenario}/${name}`, { id: head.context, contexts }];
+};
+const chats = [
+  recorded("orders", "openai+genai"),
+  recorded("orders", "ai-sdk+current"),
+  recorded("chat", "claude"),
+  recorded("chat", "langgraph"),
+  recorded("twins", "openai-agents"),
+  ...historyForms.map((form): [string, Chat] => {
+    const chat = { name: "long", form, turns: 6, sentences: 80 };
+    return [form, { id: conversationIdOf(chat), contexts: contextsOfChat(chat) }];
+  }),
+];
+
+const kind = fc.oneof(
+  { weight: 6, arbitrary: fc.constant("append") },
+  { weight: 6, arbitrary: fc.constantFrom("show", "show-as-tenant", "list", "break-off") },
+  fc.constantFrom("erase", "erase-one"),
+);
+const action = fc.record({ kind, context: fc.nat(20), count: fc.nat(12) });
+type Action = typeof action extends fc.Arbitrary<infer Value> ? Value : never;
+
+afterEach(() => divideMemory(ampleMemoryBytes));
+
+async function play({ id, contexts }: Chat, hearsErasures: boolean, rounds: Action[][]): Promise<void> {
+  const inner = ledgerWorld();
+  const { ledger } = inner;
+  const world = catalogWorld(inner);
+  if (!hearsErasures) world.catalog.refresher.readers.forget = () => {};
+  const unsent = [...contexts].map(([contextId, entries]) => ({ contextId, entries: [...entries] }));
+  const tenantWithout = (context: number): CatalogCall =>
+    world.call(
+      "feedback/*",
+      ...unsent.filter((_, at) => at !== context % unsent.length).map(({ contextId }) => contextId),
+    );
+  const erase = async (contextId: string, nth: number | undefined): Promise<void> => {
+    const entries = (await entriesOf(ledger, contextId)).filter(
+      ({ key }) => key !== "" && key !== erasureKey,
+    );
+    const entry = entries[(nth ?? 0) % entries.length];
+    if (entry === undefined) return;
+    const from = nth === undefined ? undefined : BigInt(entry.sequence);
+    const input = { contextId, from, to: from, by: "", reason: "", idempotencyKey: "" };
+    await ledger.erasures.erase(input, new AbortController().signal);
+  };
+  const breakOff = async (pauses: number): Promise<void> => {
+    let left = pauses;
+    const pause = (): Promise<void> | undefined =>
+      (left -= 1) < 0 ? Promise.reject(refused("OVERLOADED", "not now")) : undefined;
+    using port = new LedgerPort({ ...world.call(), pause });
+    await readWhole(port, [id]).catch((error: unknown) =>
+      expect(error).toHaveProperty("code", "UNAVAILABLE"),
+    );
+  };
+  const run = async ({ kind, context, count }: Action): Promise<unknown> => {
+    const { contextId, entries } = unsent[context % unsent.length] ?? expect.unreachable();
+    if (kind === "append") return await appendEntries(ledger, contextId, entries.splice(0, count + 1));
+    if (kind === "show") return await shown(world.call(), id);
+    if (kind === "show-as-tenant") return await shown(tenantWithout(context), id);
+    if (kind === "list") return await viewOf(world.call());
+    if (kind === "break-off") return await breakOff(context * count);
+    return await erase(contextId, kind === "erase" ? undefined : count);
+  };
+  for (const { contextId, entries } of unsent)
+    await appendEntries(ledger, contextId, entries.splice(0, Math.ceil(entries.length / 2)));
+  for (const [at, actions] of rounds.entries()) {
+    const earlier = await halvesOf(world.call(), id).catch(() => []);
+    const earlierCopy = plain(earlier);
+    await Promise.all(actions.map(run));
+    for (const call of [tenantWithout(at), world.call()])
+      expect(await shown(call, id)).toEqual(await shownAfresh(call, id));
+    expect(await rowsIn(await viewOf(world.call()))).toEqual(await freshRows(world.call()));
+    // A slow client still has the result when the next borrower goes on.
+    expect(plain(earlier)).toEqual(earlierCopy);
+  }
+}
+
+test.each(chats)(
+  "a kept reading of %s equals a fresh one",
+  async (_, chat) => {
+    const rounds = fc.array(fc.array(action, { minLength: 1, maxLength: 5 }), { minLength: 3, maxLength: 8 });
+    const property = fc.asyncProperty(fc.boolean(), fc.boolean(), rounds, async (hears, isScarce, all) => {
+      Object.assign(shares, { smallReadBytes: isScarce ? 20_000 : 2 ** 23 });
+      await play(chat, hears, all);
+    });
+    await fc.assert(property, { numRuns: sized(3, 30) });
+  },
+  sizedLimitMs(120_000),
+);

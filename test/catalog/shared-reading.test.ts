@@ -1,0 +1,199 @@
+/** Who shares the readers of a conversation, and which readers are kept. */
+
+import { afterEach, expect, test } from "bun:test";
+import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
+import { largeReads } from "../../src/readers/large-reads.ts";
+import { LedgerPort } from "../../src/readers/ledger-port.ts";
+import { readLean, readWhole } from "../../src/readers/shared-reading.ts";
+import { contextsOfChat, conversationIdOf, type LongChat, saidIn } from "../conversations/long-chat.ts";
+import { append } from "../support/ledger-world.ts";
+import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
+import { eraseAll, say } from "./chats.ts";
+import { storeEntries } from "./entries-call.ts";
+import { viewOf } from "./fresh-reading.ts";
+import { decodedBy, halvesOf, shown, shownAfresh } from "./shown-chats.ts";
+
+afterEach(() => divideMemory(ampleMemoryBytes));
+
+const long: LongChat = { name: "long", form: "json", turns: 12, sentences: 30 };
+const longId = conversationIdOf(long);
+const longContexts = contextsOfChat(long);
+const traceIds = [...longContexts.keys()].filter((id) => id !== longId);
+const text = "fern ".repeat(4000);
+
+async function shownWorld(): Promise<CatalogWorld> {
+  const world = catalogWorld();
+  await storeEntries(world.ledger, longContexts);
+  await shown(world.call(), longId);
+  return world;
+}
+
+async function isKept({ catalog }: CatalogWorld, id: string): Promise<boolean> {
+  using loan = await catalog.refresher.readers.borrow(id, { mayWait: true });
+  return loan.readers !== undefined;
+}
+
+async function whole(call: CatalogCall, ...ids: string[]): Promise<void> {
+  using port = new LedgerPort(call);
+  await readWhole(port, ids, { isShown: true });
+}
+
+test("the catalog and show decode a turn once between them", async () => {
+  const world = catalogWorld();
+  await say(world.ledger, "chat", text);
+  await shown(world.call(), "chat");
+  for (const order of [
+    ["list", "show"],
+    ["show", "list"],
+  ]) {
+    await say(world.ledger, "chat", "more");
+    const decoded: number[] = [];
+    for (const ask of order)
+      decoded.push(
+        await decodedBy(() => (ask === "list" ? viewOf(world.call()) : shown(world.call(), "chat"))),
+      );
+    expect(decoded).toEqual([1, 0]);
+  }
+});
+
+test("a tenant goes on with the kept readers, and neither sees nor spoils a member that it may not read", async () => {
+  const world = await shownWorld();
+  const tenant = world.call("otel/garden/*", "feedback/*", ...traceIds.slice(0, -1));
+  expect(await decodedBy(() => whole(tenant, longId))).toBe(0);
+  const [half] = await halvesOf(tenant, longId);
+  expect(half?.members.filter(({ isWithheld }) => isWithheld)).toHaveLength(1);
+  expect(JSON.stringify(half?.messages.flatMap(({ parts }) => parts))).not.toContain("bed 11");
+  expect(await shown(tenant, longId)).toEqual(await shownAfresh(tenant, longId));
+  await expect(whole(world.call("other/*"), longId)).rejects.toHaveProperty("code", "PERMISSION_DENIED");
+  expect(await decodedBy(() => whole(world.call(), longId))).toBe(0);
+  expect(await shown(world.call(), longId)).toEqual(await shownAfresh(world.call(), longId));
+});
+
+test("both halves of a stored and traced chat are kept", async () => {
+  const world = catalogWorld();
+  await storeEntries(world.ledger, longContexts);
+  for (let turn = 0; turn < long.turns; turn += 1)
+    for (const said of saidIn(long, turn))
+      await append(world.ledger, "chats/long", { payload: JSON.stringify({ ...said, padding: text }) });
+  const ids = (await halvesOf(world.call(), longId)).map(({ id }) => id);
+  expect(ids).toEqual(["chats/long", longId]);
+  expect(await decodedBy(() => whole(world.call(), ...ids))).toBe(0);
+});
+
+test("the limit is for all halves together, also if they are kept", async () => {
+  const world = catalogWorld();
+  for (const id of ["a", "b"]) await say(world.ledger, id, text);
+  await whole(world.call(), "a", "b");
+  Object.assign(shares, { conversationBytes: 1.5 * text.length });
+  await expect(whole(world.call(), "a", "b")).rejects.toHaveProperty(
+    "facts.reason",
+    "CONVERSATION_TOO_LARGE",
+  );
+});
+
+test("a second borrower waits, until its own call ends", async () => {
+  const world = catalogWorld();
+  await storeEntries(world.ledger, longContexts);
+  const once = await decodedBy(() => whole({ ...world.call(), readers: undefined }, longId));
+  expect(await decodedBy(() => Promise.all([1, 2, 3].map(() => whole(world.call(), longId))))).toBe(once);
+  using _ = await world.catalog.refresher.readers.borrow(longId, { mayWait: true });
+  const ended = new AbortController();
+  const waiting = whole({ ...world.call(), signal: ended.signal }, longId);
+  ended.abort(new Error("gone"));
+  await expect(waiting).rejects.toThrow("gone");
+});
+
+test("a loan counts in the memory of its call, and a large one takes the turn", async () => {
+  const world = await shownWorld();
+  let held = 0;
+  using port = new LedgerPort({ ...world.call(), hold: (bytes) => void (held += bytes) });
+  const { kept } = await readLean(port, longId);
+  expect(held).toBeGreaterThanOrEqual(kept.bytes);
+  Object.assign(shares, { smallReadBytes: kept.bytes - 1 });
+  using large = new LedgerPort(world.call());
+  await readLean(large, longId);
+  expect(large.hasTurn).toBe(true);
+});
+
+test("the holder of the turn does not wait for a borrower that waits for the turn", async () => {
+  const world = await shownWorld();
+  await say(world.ledger, "other", text);
+  Object.assign(shares, { smallReadBytes: 1000 });
+  using port = new LedgerPort(world.call());
+  await readWhole(port, ["other"]);
+  const waiting = whole(world.call(), longId);
+  expect((await readWhole(port, [longId]))[0]?.conversation?.id).toBe(longId);
+  port.release();
+  await waiting;
+  await Promise.all([whole(world.call(), "other", longId), whole(world.call(), longId, "other")]);
+  using _ = await largeReads.take({});
+});
+
+test("abridged readers do not answer show, whose readers then serve the catalog", async () => {
+  const world = catalogWorld();
+  Object.assign(shares, { smallReadBytes: 10_000 });
+  for (const _ of [1, 2]) {
+    await say(world.ledger, "chat", text);
+    await viewOf(world.call());
+  }
+  expect(await isKept(world, "chat")).toBe(true);
+  expect(await shown(world.call(), "chat")).toEqual(await shownAfresh(world.call(), "chat"));
+  await say(world.ledger, "chat", "more");
+  expect(await decodedBy(() => viewOf(world.call()))).toBe(1);
+  expect(await decodedBy(() => shown(world.call(), "chat"))).toBe(0);
+});
+
+test("an erasure drops the readers of its chat, also on loan, and no others", async () => {
+  const world = await shownWorld();
+  const { readers } = world.catalog.refresher;
+  for (const id of ["erased", "other"]) {
+    await say(world.ledger, id, text);
+    await shown(world.call(), id);
+  }
+  {
+    using loans = new DisposableStack();
+    for (const id of ["erased", "other"]) loans.use(await readers.borrow(id, { mayWait: true }));
+    await eraseAll(world.ledger, "erased");
+    await eraseAll(world.ledger, traceIds[3] ?? "");
+  }
+  expect(await Promise.all(["erased", longId, "other"].map((id) => isKept(world, id)))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+});
+
+test("a page that was read before an erasure does not get into kept readers", async () => {
+  const world = catalogWorld();
+  await say(world.ledger, "chat", text);
+  using port = new LedgerPort(world.call());
+  await Array.fromAsync(port.entries("chat", 0n));
+  await eraseAll(world.ledger, "chat");
+  await readWhole(port, ["chat"], { isShown: true });
+  expect(await isKept(world, "chat")).toBe(false);
+});
+
+test("a chat is kept once it has grown again, and an import displaces none", async () => {
+  const world = catalogWorld();
+  Object.assign(shares, { keptReadersBytes: 2 ** 20 + 3 * text.length });
+  const kept: boolean[] = [];
+  for (const _ of [1, 2, 3, 4]) {
+    await say(world.ledger, "live", text);
+    await viewOf(world.call());
+    kept.push(await isKept(world, "live"));
+  }
+  expect(kept).toEqual([false, true, true, true]);
+  for (const id of ["a", "b"]) await say(world.ledger, id, id === "a" ? text : "x".repeat(2 ** 20 - 60));
+  for (const id of ["b", "c"]) await say(world.ledger, id, text);
+  await viewOf(world.call());
+  expect(await Promise.all(["live", "a", "b"].map((id) => isKept(world, id)))).toEqual([true, false, false]);
+});
+
+test("the chat that was used longest ago makes room", async () => {
+  const world = catalogWorld();
+  Object.assign(shares, { keptReadersBytes: 2.5 * text.length });
+  for (const id of ["a", "b", "c"]) await say(world.ledger, id, text);
+  for (const id of ["a", "b", "a", "c"]) await shown(world.call(), id);
+  await world.clock.advance(3_600_000);
+  expect(await Promise.all(["a", "b", "c"].map((id) => isKept(world, id)))).toEqual([true, false, true]);
+});
