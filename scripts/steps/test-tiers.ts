@@ -84,6 +84,8 @@ const longFiles = [
   "catalog/counts",
   "catalog/read-row",
   "catalog/shared-reading.property",
+  "catalog/user-wait",
+  "catalog/user-wait.property",
   "causes/servers",
   "causes/walker",
   "chains/commands",

@@ -19,7 +19,7 @@ import { catalogSource } from "./list/catalog-source.ts";
 import { isSmallPrefix, liveSource } from "./list/live-source.ts";
 import { checkPrices, formatListToken, type ListToken } from "./list/page-token.ts";
 import { Page } from "./list/page.ts";
-import { type ListRequest, needsRows, type Question, questionOf } from "./list/question.ts";
+import { type ListRequest, needsRows, type Question, questionOf, usersOf } from "./list/question.ts";
 import { Ranking } from "./list/ranking.ts";
 import { type ListCall, listCallOf } from "./list/source.ts";
 import { TextFilter } from "./list/text-filter.ts";
@@ -30,6 +30,11 @@ import { ScanReader, unansweredGaps } from "./scan-reader.ts";
 interface Answer extends Pick<ListConversationsResponse, "conversations" | "examined"> {
   /** Undefined for the last page. */
   readonly next: ListToken | undefined;
+}
+
+interface ListOptions {
+  /** True to bring other users' chats up to date too. An erasure or an export goes on to use their rows. */
+  readonly waitsForAll?: boolean;
 }
 
 /** The waits for the catalog: of a list that the entries can answer quickly, and of any other. */
@@ -47,11 +52,12 @@ const keptRankings = new PageStates<Ranking>({ bytesMax: 8 * 2 ** 20 });
 export async function listConversations(
   call: ConversationCall,
   request: ListRequest,
+  { waitsForAll = false }: ListOptions = {},
 ): Promise<ListConversationsResponse> {
   const question = questionOf(request);
   using reader = new ScanReader(call);
   const listCall = listCallOf(call, reader, await call.prices.load());
-  const rows = await rowsFor(listCall, question);
+  const rows = await rowsFor(listCall, question, waitsForAll);
   const { conversations, examined, next }: Answer =
     rows.kind === "backlog"
       ? {
@@ -70,13 +76,14 @@ export async function listConversations(
   });
 }
 
-function rowsFor(call: ListCall, question: Question): Promise<RowSource | Backlog> {
+function rowsFor(call: ListCall, question: Question, waitsForAll: boolean): Promise<RowSource | Backlog> {
   const { prefix, token } = question;
   const areEntriesQuick = async (): Promise<boolean> =>
     asksForFirstFew(question) || (await isSmallPrefix(call, prefix));
   return openRows(call, call.catalog, {
     prefix,
     by: "main",
+    users: waitsForAll ? undefined : usersOf(question),
     waitMs: longWaitMs,
     waitToken: token.waitToken,
     onBacklog: "ask-again",

@@ -40,7 +40,7 @@ export async function untilSearchable(session: Session, hasAdded: boolean): Prom
 async function untilCatalogued({ client, io, signal }: Session): Promise<void> {
   await using progress = new BarLine(io.stderr);
   const onProgress = (): Promise<void> => progress.draw(() => "reading conversations");
-  await client.conversations({ user: absent, limit: 1, onProgress, signal });
+  await client.conversations({ failed: true, limit: 1, onProgress, signal });
 }
 
 /** Returns what a search still lacks. */

@@ -68,6 +68,8 @@ export function sharesOf(limitBytes: number) {
     readCacheBytes: share(64 * MiB, 16),
     /** The readers of active conversations, counted like `conversationBytes`. */
     keptReadersBytes: share(128 * MiB, 8),
+    /** The users that the new entries of stale conversations name. In full, for about 20,000 contexts. */
+    staleUsersBytes: share(32 * MiB, 8),
     contextsCached: share(limits.contextsCachedMax, 8),
     writerCacheBytes: share(16 * MiB, 4),
     keyTablesBytes: share(64 * MiB, 8),

@@ -7,6 +7,7 @@
 import { erasesMetadataName } from "../core/erasure.ts";
 import { shares } from "../core/memory-shares.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
+import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { ConversationPort, Member } from "./conversation.ts";
 import type { Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
@@ -61,11 +62,16 @@ export async function* stretchesOf(
     // The record of a running erasure would make the reader forget the users of the other entries too.
     if (erasesMetadataName in entry.metadata) continue;
     reader.add(entry);
-    // Other entries may stand between the parts of a value, but an interrupted one never ends.
-    const bytesMax = reader.awaitsParts ? shares.conversationBytes : stretchBytes;
-    if (reader.keptBytes < bytesMax || isPartEntry(entry)) continue;
+    if (!endsStretch(reader, entry)) continue;
     yield reader.conversation();
     reader = newReader();
   }
   yield reader.conversation();
+}
+
+/** Tells if a new reader takes over after the entry that was added last. */
+export function endsStretch(reader: ConversationReader, last: Entry): boolean {
+  // Other entries may stand between the parts of a value, but an interrupted one never ends.
+  const bytesMax = reader.awaitsParts ? shares.conversationBytes : stretchBytes;
+  return reader.keptBytes >= bytesMax && !isPartEntry(last);
 }

@@ -63,6 +63,22 @@ const layouts = (Object.keys(frameworks) as Framework[]).flatMap((source) => {
   return layout === undefined ? [] : [{ source, layout }];
 });
 
+export function layoutOf(source: ConversationSource): Layout | undefined {
+  return source === "otel" ? tracePointers : layouts.find((each) => each.source === source)?.layout;
+}
+
+/** Returns the source that a context has if it is the main one of a conversation. */
+export function ownSourceOf(contextId: string, sample: readonly Entry[]): ConversationSource | undefined {
+  if (isTrace(contextId, sample)) return "otel";
+  const isTraced = (entry: Entry): boolean =>
+    pointedTrace(contextId, entry) !== undefined || isCallWithoutTrace(entry);
+  return formatOf(sample) ?? (sample.some(isTraced) ? "otel" : undefined);
+}
+
+function isTrace(contextId: string, sample: readonly Entry[]): boolean {
+  return tracePrefixOf(contextId) !== undefined && sample.some(({ key }) => key === "span" || key === "log");
+}
+
 /** Returns the conversation that a context belongs to. Of other contexts than traces it reads only the first entries. */
 export async function identify(port: ConversationPort, contextId: string): Promise<Identity | undefined> {
   return await identityOf(port, contextId, await sampleOf(port, contextId));
@@ -93,7 +109,7 @@ export async function membersOfKnown(
   onTrace?: (trace: ReadTrace) => void,
 ): Promise<Member[]> {
   const members: Member[] = [{ contextId: id, role: "main", sharedWith: [] }];
-  const layout = source === "otel" ? tracePointers : layouts.find((each) => each.source === source)?.layout;
+  const layout = layoutOf(source);
   if (layout === undefined) return members;
   const seen = new Set([id]);
   const tracesOfInnerIds = new Map<string, Set<string>>();
@@ -180,7 +196,7 @@ async function identityOf(
     const owner = await identityOf(port, ownerId, await readableSampleOf(port, ownerId));
     if (owner?.source === source) return owner;
   }
-  if (tracePrefixOf(contextId) !== undefined && sample.some(({ key }) => key === "span" || key === "log")) {
+  if (isTrace(contextId, sample)) {
     const { conversations, spans } = await readTrace(port, contextId);
     const [named] = conversations;
     const mayLackPointer = spans.find((span) => span.named !== undefined)?.isNamedByTracer === true;
@@ -188,12 +204,9 @@ async function identityOf(
     const isListed = !mayLackPointer || (await unlessDenied(lists(port, named, contextId, first)));
     return { id: (isListed ? await tracedMainOf(port, named) : undefined) ?? contextId, source: "otel" };
   }
-  const source = formatOf(sample);
-  if (source !== undefined) return { id: contextId, source };
-  const isTraced = sample.some(
-    (entry) => pointedTrace(contextId, entry) !== undefined || isCallWithoutTrace(entry),
-  );
-  return isTraced ? { id: (await tracedMainOf(port, contextId)) ?? contextId, source: "otel" } : undefined;
+  const source = ownSourceOf(contextId, sample);
+  if (source !== "otel") return source && { id: contextId, source };
+  return { id: (await tracedMainOf(port, contextId)) ?? contextId, source };
 }
 
 /** A trace that is newer than a pointer came after the upgrade from 0.3.0, so its own pointer need not be looked for. */

@@ -23,7 +23,8 @@ export async function appendEntries(
   contextId: string,
   entries: readonly Entry[],
 ): Promise<void> {
-  const inputs = entries.map(({ key, payload, metadata }) => {
+  const kept = entries.filter(({ erased }) => erased === undefined);
+  const inputs = kept.map(({ key, payload, metadata }) => {
     const own = Object.entries(metadata).filter(([name]) => !name.startsWith(reservedMetadataPrefix));
     return { key, payload, metadata: own };
   });

@@ -12,7 +12,7 @@ import { limits } from "../../core/limits.ts";
 import { offeredAgentsOf } from "../../readers/agents.ts";
 import { catalogSource } from "../list/catalog-source.ts";
 import { liveSource } from "../list/live-source.ts";
-import type { Question } from "../list/question.ts";
+import { type Question, usersOf } from "../list/question.ts";
 import type { Chat, ChatSource, ListCall } from "../list/source.ts";
 import type { TextFilter } from "../list/text-filter.ts";
 import { isFailed, verdictOf } from "../list/verdict.ts";
@@ -87,9 +87,9 @@ export class ChatCounter {
   }
 
   /** The most frequent first. Without a catalog, they are those of the chats that `walk` has read. */
-  async agents({ user, during }: Question): Promise<string[]> {
+  async agents(question: Question): Promise<string[]> {
     await this.#call.pause();
-    const users = user === "" ? undefined : [user];
+    const [users, { during }] = [usersOf(question), question];
     const sample = await this.#view?.rows({ users, during, order: "lastMs", limit: agentSampleRows });
     this.#noteAgents(sample?.rows.map(({ row }) => row) ?? []);
     const ranked = [...this.#agents].toSorted(([a, ofA], [b, ofB]) => ofB - ofA || (a < b ? -1 : 1));

@@ -13,7 +13,7 @@ import {
 import { openRows } from "../../indexes/catalog/row-source.ts";
 import { rowsBehindOf } from "../../indexes/catalog/rows-behind.ts";
 import { withoutEstimates } from "../../readers/prices/pricer.ts";
-import { type ListRequest, questionOf } from "../list/question.ts";
+import { type ListRequest, questionOf, usersOf } from "../list/question.ts";
 import { listCallOf } from "../list/source.ts";
 import { TextFilter } from "../list/text-filter.ts";
 import type { ConversationCall } from "../conversation-call.ts";
@@ -46,6 +46,7 @@ export async function countConversations(
   const { view } = await openRows(listCall, call.catalog, {
     prefix: list.prefix,
     by: "main",
+    users: usersOf(question),
     waitMs: catalogWaitMs,
     onBacklog: "read-entries",
   });

@@ -244,7 +244,9 @@ export class ServerErasurePort implements ErasurePort {
 
   async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {
     const request = { ...query, byId: true, joinTwins: true, limit: limits.conversationsMax };
-    const page = await listConversations(this.call, create(ListConversationsRequestSchema, request));
+    const page = await listConversations(this.call, create(ListConversationsRequestSchema, request), {
+      waitsForAll: true,
+    });
     this.#addGaps(page.gaps);
     return { chats: page.conversations, examined: page.examined, nextPageToken: page.nextPageToken };
   }

@@ -10,7 +10,7 @@ import { chatIdOf } from "../../indexes/catalog/relatives.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import { hasWantedSteps, spendOfChat } from "./chat-steps.ts";
 import { rankOfSpend } from "./order.ts";
-import type { Question } from "./question.ts";
+import { type Question, usersOf } from "./question.ts";
 import { type Chat, type ChatSource, chatsOfRows, type ListCall, listedUnder } from "./source.ts";
 
 const rowsPerRead = 200;
@@ -30,9 +30,9 @@ export function catalogSource(call: ListCall, view: CatalogView, question: Quest
 }
 
 function narrowingOf(question: Question): Omit<ViewQuery, "order" | "limit"> {
-  const { user, failed, waiting, error, feedback, sinceNs, during } = question;
+  const { failed, waiting, error, feedback, sinceNs, during } = question;
   return {
-    users: user === "" ? undefined : [user],
+    users: usersOf(question),
     flags:
       (failed ? rowFlags.failed : 0) |
       (waiting ? rowFlags.waiting : 0) |

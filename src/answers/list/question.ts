@@ -63,6 +63,11 @@ export function needsRows(question: Question): boolean {
   );
 }
 
+/** Returns the value of `ViewQuery.users`. */
+export function usersOf({ user }: Question): string[] | undefined {
+  return user === "" ? undefined : [user];
+}
+
 function orderOf({ sort, byId }: ListRequest): ListOrder {
   if (sort === "") return byId ? "id" : "updatedAtNs";
   const order = ordersBySort.get(sort);

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Backlog, CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import type { Backlog, CatalogView, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
 import { chatIdOf } from "../../indexes/catalog/relatives.ts";
 import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import type { ListedRow, Row, RowGap } from "../../readers/rows/row.ts";
@@ -73,6 +73,10 @@ export class StepCount {
       : { ...cut, unread: { ...cut.unread, afterHash: key } };
   }
 
+  get #narrowing(): Omit<ViewQuery, "order" | "limit"> {
+    return { ...this.#matcher.filter.narrowing(), ...this.#observer?.narrowing };
+  }
+
   /** A count that has begun to read contexts goes on so. */
   #open(): Promise<RowSource | Backlog> {
     const { call, slot, request } = this.#part.options;
@@ -82,6 +86,7 @@ export class StepCount {
     return openRows({ ...slot.reading, ledger: call.ledger }, usesCatalog ? call.catalog : undefined, {
       prefix,
       by: "member",
+      users: this.#narrowing.users,
       waitMs: catalogWaitMs,
       waitToken,
       onBacklog: "ask-again",
@@ -93,8 +98,7 @@ export class StepCount {
     const { slot } = part.options;
     let { afterRow } = this.#from;
     const query = {
-      ...matcher.filter.narrowing(),
-      ...this.#observer?.narrowing,
+      ...this.#narrowing,
       order: "id",
       after: afterRow === undefined ? undefined : { id: afterRow, rank: 0n },
       limit: pageRows,

@@ -19,6 +19,7 @@ import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
 import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
 import { findRows, findStored } from "./stored-rows.ts";
+import { scopeOfUsers } from "./user-scope.ts";
 import { View } from "./view.ts";
 import { countWithoutUser } from "./without-user.ts";
 
@@ -91,7 +92,12 @@ export class GuardedCatalog implements CallerCatalog {
 
   async #view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
     const rights = this.#rights;
-    const snapshot = await this.#catchUp(call, scopeOfView(this.#catalog.parts, rights, request), request);
+    const { parts, staleUsers } = this.#catalog;
+    const whole = scopeOfView(parts, rights, request);
+    const scope = request.users
+      ? scopeOfUsers({ store: parts.store, staleUsers }, whole, request.users)
+      : whole;
+    const snapshot = await this.#catchUp(call, scope, request);
     if (snapshot === undefined || "kind" in snapshot) return snapshot;
     const { keys } = snapshot;
     if (await this.#splitsConversations(keys, request.prefix)) return undefined;

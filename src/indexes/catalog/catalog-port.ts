@@ -13,6 +13,8 @@ export interface ViewRequest {
   readonly prefix: string;
   /** `main`: the conversations whose ids have the prefix, with their twins. `member`: those of which any context has it. */
   readonly by: "main" | "member";
+  /** Only the chats of these users are brought up to date, so the question must use no others. */
+  readonly users?: readonly string[] | undefined;
   /** The longest wait for stale rows. */
   readonly waitMs: number;
   /** Of the `Backlog` that the same question got before. Changes that came after its first call are not waited for. */

@@ -14,11 +14,13 @@ import { CatalogWriter } from "./catalog-writer.ts";
 import { forgetContexts } from "./forget.ts";
 import { Refresher } from "./refresher.ts";
 import { type CatalogPass, Rights } from "./rights.ts";
+import { StaleUsers } from "./stale-users.ts";
 
 export class Catalog implements DerivedData {
   readonly parts: CatalogParts;
   readonly writer: CatalogWriter;
   readonly refresher: Refresher;
+  readonly staleUsers: StaleUsers;
   readonly #erased: (readonly SequenceRange[])[] = [];
   readonly #forgetSoon = singleFlight(() => this.#forgetWaiting());
 
@@ -27,6 +29,7 @@ export class Catalog implements DerivedData {
     this.parts = parts;
     this.writer = new CatalogWriter(parts);
     this.refresher = new Refresher(parts, this.writer, stopped);
+    this.staleUsers = new StaleUsers(parts, this.writer, stopped);
   }
 
   of(pass: CatalogPass): CallerCatalog {

@@ -10,7 +10,7 @@ import type { Keys } from "./keys.ts";
 import type { Refresher } from "./refresher.ts";
 
 /** Yields the marks that matter to a question, in pages. */
-export type StaleScope = (keys: Keys) => AsyncIterable<readonly StaleMark[]>;
+export type StaleScope = (keys: Keys, signal: AbortSignal) => AsyncIterable<readonly StaleMark[]>;
 
 /** A version of one build of the catalog. */
 interface Target {
@@ -50,7 +50,7 @@ export class CatchUp {
     // A new row may mark its former members.
     for (let isFresh = false; !isFresh;) {
       isFresh = true;
-      for await (const marks of scope(keys)) {
+      for await (const marks of scope(keys, signal)) {
         signal.throwIfAborted();
         const ids = marks.filter(({ first }) => first <= target).map(({ id }) => id);
         if (ids.length === 0) continue;

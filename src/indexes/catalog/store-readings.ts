@@ -74,7 +74,14 @@ class Plan {
       return;
     }
     const settled = new Set(ownsMembers ? row.members : [row.id]);
+    // The scores of a session find its row by the name, which an emptied row lacks.
+    if (row.source === "otel" && before?.source !== "otel") newKeys.push(keys.name("traced", row.id));
+    const staysStale = isMarkedAgain || (await this.#haveChanged(newKeys, begun));
     for (const id of settled) {
+      // `possible-users.ts` finds the members that a row is behind on by their marks and rows.
+      const mayHaveChanged =
+        (this.#marks.get(id)?.last ?? 0) > begun.version || this.#rows.get(id) !== undefined;
+      if (staysStale && (id === row.id || mayHaveChanged)) this.#mark(id, begun.version + 1);
       this.#rows.delete(id);
       if (this.#marks.delete(id)) this.#unmarked.push(id);
     }
@@ -82,9 +89,6 @@ class Plan {
     // A former member may be a conversation of its own now.
     for (const id of before?.members ?? [])
       if (!settled.has(id) && this.#rows.get(id) === undefined) this.#mark(id, mark.first);
-    // The scores of a session find its row by the name, which an emptied row lacks.
-    if (row.source === "otel" && before?.source !== "otel") newKeys.push(keys.name("traced", row.id));
-    if (isMarkedAgain || (await this.#haveChanged(newKeys, begun))) this.#mark(row.id, begun.version + 1);
   }
 
   async edit(): Promise<Edit | undefined> {
