@@ -17,12 +17,18 @@ export function ConversationList({ listing, isLoading, loadMore }: ListState): J
       </p>
     ) : null;
   const { conversations, gaps, sort, isOfAllTime } = listing;
+  const upgradeNotice = listing.behind?.notice ?? "";
   const hasRows = conversations.length > 0;
   const hasMore = listing.nextPageToken !== "";
   const during = parameter("day") || period.value;
   const allTimeLink = <a href={changedLink({ during: allTime, day: "" })}>Show all time</a>;
   return (
     <>
+      {upgradeNotice !== "" && (
+        <p class="list-notice warn" role="status">
+          <Text of={`Note: ${upgradeNotice}.`} />
+        </p>
+      )}
       {gaps.length > 0 && (
         <p class="list-notice warn" role="status">
           <Text of={`The list may be incomplete: ${gaps.slice(0, gapsShownMax).join("; ")}.`} />

@@ -91,8 +91,9 @@ function Activity({ person }: { readonly person: Person }): JSX.Element {
         Loading…
       </p>
     );
-  const isWhole = list.gaps.length === 0 && list.nextPageToken === "";
+  const isWhole = list.gaps.length === 0 && list.nextPageToken === "" && !list.behind?.notice;
   const gaps = new Set([...list.gaps, ...(usage.value?.gaps ?? [])]);
+  if (list.behind?.notice) gaps.add(list.behind.notice);
   return (
     <>
       <Problem text={usage.problem} />

@@ -84,6 +84,7 @@ const longFiles = [
   "catalog/counts",
   "catalog/read-row",
   "catalog/shared-reading.property",
+  "catalog/upgrade",
   "catalog/user-wait",
   "catalog/user-wait.property",
   "causes/servers",

@@ -30,7 +30,7 @@ export function conversationCall(parts: CallParts, pass: Pass, signal: AbortSign
     pool: parts.scans,
     ledger: pass.ledger,
     index: parts.searcher.indexOf(pass),
-    catalog: parts.catalog?.of(pass),
+    catalog: parts.catalog?.forQuestionsOf(pass),
     readers: parts.catalog?.refresher.readers,
     prices: parts.prices,
     holder: pass.caller,

@@ -86,6 +86,8 @@ function rowsFor(call: ListCall, question: Question, waitsForAll: boolean): Prom
     users: waitsForAll ? undefined : usersOf(question),
     waitMs: longWaitMs,
     waitToken: token.waitToken,
+    // Clients plan the erasure of a user from such a list.
+    acceptsOutdated: question.order !== "id" || question.user === "",
     onBacklog: "ask-again",
     shortcut: { waitMs: shortWaitMs, areEntriesQuick },
   });

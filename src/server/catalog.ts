@@ -100,6 +100,10 @@ function fileCatalogOf({ storage, notices }: Foundation): SqliteCatalog {
 export function catalogLines(reading: CatalogReading | undefined): string {
   return metricLines({
     catalog_lag: ["Contexts and entries that the catalog has yet to read.", reading?.lag],
+    catalog_outdated_rows: [
+      "Conversations that an earlier version has read, and that wait to be read again.",
+      reading && (reading.outdated ?? 0),
+    ],
   });
 }
 
@@ -110,5 +114,6 @@ function withProgress(check: Check, reading: CatalogReading | undefined): Check 
     reading.state === "paused"
       ? "paused during an upgrade, or after leaving a cluster: questions about conversations read the entries"
       : `catching up: ${reading.percent}% read, ${reading.lag} to go`;
-  return { ...check, detail };
+  const upgrade = `; after an upgrade, ${reading.outdated} conversations are still as the earlier version read them`;
+  return { ...check, detail: reading.outdated === undefined ? detail : detail + upgrade };
 }

@@ -79,7 +79,7 @@ export function catalogWorld(
       pool,
       prices,
       ledger: pass.ledger,
-      catalog: catalog.of(pass),
+      catalog: catalog.forQuestionsOf(pass),
       readers: catalog.refresher.readers,
       holder: caller,
       signal,

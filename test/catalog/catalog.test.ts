@@ -2,7 +2,12 @@
 
 import { describe, expect, spyOn, test } from "bun:test";
 import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
-import { catalogRevision, decodeManifest, encodeManifest } from "../../src/indexes/catalog/manifest.ts";
+import {
+  catalogRevision,
+  decodeManifest,
+  encodeManifest,
+  oldestDecodableRevision,
+} from "../../src/indexes/catalog/manifest.ts";
 import { isFeedbackContext } from "../../src/readers/feedback/contexts.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import { ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
@@ -249,7 +254,7 @@ describe("the catalog is mended", () => {
     expect([old.reads, young.reads]).toEqual([["a"], ["a"]]);
   });
 
-  test("for an earlier revision; that of a later one is not used, and an erasure deletes it", async () => {
+  test("for a form that cannot be decoded; that of a later revision is not used, and an erasure deletes it", async () => {
     const world = catalogWorld();
     const { ledger, call, catalogStore, reads } = world;
     const revise = (revision: number): void => {
@@ -258,7 +263,7 @@ describe("the catalog is mended", () => {
     };
     await say(ledger, "a", "wombat");
     await viewOf(call());
-    revise(catalogRevision - 1);
+    revise(oldestDecodableRevision - 1);
     await viewOf(call());
     revise(catalogRevision + 1);
     expect([await call().catalog.view(call(), wholeLedger), reads]).toEqual([undefined, ["a", "a"]]);

@@ -48,6 +48,7 @@ export async function countConversations(
     by: "main",
     users: usersOf(question),
     waitMs: catalogWaitMs,
+    acceptsOutdated: true,
     onBacklog: "read-entries",
   });
   const text = question.words && (await TextFilter.open(listCall, question.words));

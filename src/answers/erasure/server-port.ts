@@ -86,7 +86,8 @@ export class ServerErasurePort implements ErasurePort {
     this.unconfirmed = new ServerUnconfirmedErasures(parts.notes, pass, signal, this.gaps);
     this.#parts = parts;
     this.#pass = pass;
-    this.call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
+    const call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
+    this.call = { ...call, catalog: parts.catalog?.of(pass) };
   }
 
   may(scope: Scope): boolean {

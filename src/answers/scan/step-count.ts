@@ -62,9 +62,12 @@ export class StepCount {
     const source = await this.#open();
     if (source.kind === "backlog") return { ...this.#from, waitToken: source.waitToken };
     const { view } = source;
-    this.#part.behind = view?.behind;
     const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
     if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
+    this.#part.behind = view?.behind;
+    // The number changes from part to part, so only the first has the notice. An observer reports `behind` itself.
+    const notice = this.#from.afterRow === undefined && this.#observer === undefined && view?.behind.notice;
+    if (notice) this.#part.notices.add(notice);
     if (this.#origins.notice !== undefined) this.#part.notices.add(this.#origins.notice);
     if (cut === undefined) return undefined;
     const key = this.#origins.suspend();
@@ -89,6 +92,7 @@ export class StepCount {
       users: this.#narrowing.users,
       waitMs: catalogWaitMs,
       waitToken,
+      acceptsOutdated: true,
       onBacklog: "ask-again",
     });
   }

@@ -24,7 +24,7 @@ import { type RunParts, SearchRun } from "./search-run.ts";
 import { type ContextPart, isInPart } from "../../indexes/search/selection.ts";
 
 export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
-  readonly catalog?: Pick<Catalog, "of"> | undefined;
+  readonly catalog?: Pick<Catalog, "forQuestionsOf"> | undefined;
   readonly prices?: PriceSource;
 }
 
@@ -52,7 +52,11 @@ export class Searcher {
     const readable =
       request.current && id !== "" ? readableParts(pass, { id: "", isPrefix: true }) : undefined;
     const clock = this.#turns.clockOf(pass.caller);
-    const ofCaller = { ledger: pass.ledger, catalog: this.#parts.catalog?.of(pass), holder: pass.caller };
+    const ofCaller = {
+      ledger: pass.ledger,
+      catalog: this.#parts.catalog?.forQuestionsOf(pass),
+      holder: pass.caller,
+    };
     const pricer = isAboutSteps(request.selection) ? await this.#parts.prices?.load() : undefined;
     const parts = { ...this.#parts, ...ofCaller, pricer, clock, contexts, readable };
     return await this.#running.run(pass.caller, signal, (ended) =>

@@ -137,6 +137,7 @@ class UsageCount {
       behind: this.#behind,
       // Those about approximate figures come first, because MCP cuts a long list.
       notices: [
+        ...(this.#behind?.notice ? [this.#behind.notice] : []),
         ...this.#breakdown.notices,
         ...(isExact ? [] : [roundedNotice]),
         ...this.#notices,

@@ -56,6 +56,7 @@ export const conversationsTool = tool(
         conversations: found.conversations.map(shownSummary),
         ...(found.nextPageToken !== "" && { next: { ...given, page: found.nextPageToken } }),
         ...(file !== undefined && { caveat: unseenChangesText }),
+        ...(found.behind?.notice && { outdated: found.behind.notice }),
         ...(found.gaps.length > 0 && {
           note: "Conversations may be lacking.",
           gaps: firstRefs(found.gaps, 4000),

@@ -68,6 +68,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
   let { pageToken = "" } = flags;
   let isEmpty = true;
   let lacksText = false;
+  let upgradeNotice = "";
   await using progress = new BarLine(io.stderr);
   const onProgress = (examined: number): Promise<void> =>
     progress.draw(() => `looked at ${examined} contexts`);
@@ -79,10 +80,12 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     else if (!io.stdout.isTerminal) await io.stdout.write(conversations.map(pipedLineOf).join(""));
     else if (conversations.length > 0) await io.stdout.write(terminalTableOf(conversations));
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+    upgradeNotice ||= page.behind?.notice ?? "";
     isEmpty &&= conversations.length === 0;
     lacksText ||= conversations.some(({ firstQuestion }) => firstQuestion === "(not recorded)");
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
+  if (upgradeNotice !== "") await notify(session, "outdated", escapeText(upgradeNotice));
   // A time zone alone selects nothing.
   const isFiltered = [given, flags.pageToken, ...Object.values({ ...chosen, timeZone: "" })].some(Boolean);
   if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
@@ -108,6 +111,7 @@ async function repositoryFilters(
 async function printCounts(session: Session, filters: ConversationCountOptions): Promise<void> {
   const { gaps, ...counts } = await session.client.countConversations(filters);
   await session.io.stdout.write(session.json ? `${JSON.stringify(counts)}\n` : countsTextOf(counts));
+  if (counts.behind?.notice) await notify(session, "outdated", escapeText(counts.behind.notice));
   for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
 }
 

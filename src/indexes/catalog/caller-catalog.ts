@@ -15,10 +15,13 @@ import { CatchUp, type StaleScope } from "./catch-up.ts";
 import { rangesOutside } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
 import { labelledInCatalog, labelledInFolders } from "./labelled-contexts.ts";
+import type { UpgradeState } from "./manifest.ts";
+import type { RefreshOptions } from "./refresher.ts";
 import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
 import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
 import { findRows, findStored } from "./stored-rows.ts";
+import { finishesSoon, withoutUpgradeMarks } from "./upgrade.ts";
 import { scopeOfUsers } from "./user-scope.ts";
 import { View } from "./view.ts";
 import { countWithoutUser } from "./without-user.ts";
@@ -32,8 +35,10 @@ const marksWait: Wait = { waitMs: 50 };
 export class GuardedCatalog implements CallerCatalog {
   readonly #catalog: Catalog;
   readonly #rights: Rights;
+  readonly #isExact: boolean;
 
-  constructor(catalog: Catalog, rights: Rights) {
+  constructor(catalog: Catalog, rights: Rights, use: "exact" | "questions") {
+    this.#isExact = use === "exact";
     this.#catalog = catalog;
     this.#rights = rights;
   }
@@ -97,7 +102,10 @@ export class GuardedCatalog implements CallerCatalog {
     const scope = request.users
       ? scopeOfUsers({ store: parts.store, staleUsers }, whole, request.users)
       : whole;
-    const snapshot = await this.#catchUp(call, scope, request);
+    const snapshot =
+      request.acceptsOutdated === true && !this.#isExact
+        ? await this.#catchUp(call, withoutUpgradeMarks(scope), request)
+        : await this.#afterUpgrade(call, scope, request, () => true);
     if (snapshot === undefined || "kind" in snapshot) return snapshot;
     const { keys } = snapshot;
     if (await this.#splitsConversations(keys, request.prefix)) return undefined;
@@ -113,11 +121,7 @@ export class GuardedCatalog implements CallerCatalog {
 
   async #relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#freshSnapshot(
-      call,
-      scopeOfRelatives(store, this.#rights, ids),
-      relativesWait,
-    );
+    const snapshot = await this.#withFreshNamesakes(call, ids);
     if (snapshot === undefined) return undefined;
     const related = (await findRows(store, { ids }).catch(rethrowForClient)).flatMap((row) => {
       const others = relativeIdsOf(this.#rights.withReadableRelatives(row));
@@ -132,11 +136,7 @@ export class GuardedCatalog implements CallerCatalog {
 
   async #namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#freshSnapshot(
-      call,
-      scopeOfRelatives(store, this.#rights, [id]),
-      relativesWait,
-    );
+    const snapshot = await this.#withFreshNamesakes(call, [id]);
     if (snapshot === undefined) return undefined;
     const filter = { keys: snapshot.keys.names(id), ranges: this.#rights.rangesIn(""), withLines: false };
     const found = await findStored(store, filter).catch(rethrowForClient);
@@ -179,8 +179,36 @@ export class GuardedCatalog implements CallerCatalog {
     scope: StaleScope | undefined,
     wait: Wait,
   ): Promise<Snapshot | undefined> {
-    const snapshot = await this.#catchUp(call, scope, wait);
+    const snapshot = await this.#afterUpgrade(call, scope, wait, finishesSoon);
     return snapshot === undefined || "kind" in snapshot ? undefined : snapshot;
+  }
+
+  /** During an upgrade a question has outdated rows read again, but misses a namesake that was no conversation before. */
+  async #withFreshNamesakes(call: ReadingCall, ids: readonly string[]): Promise<Snapshot | undefined> {
+    const { parts, upgrade } = this.#catalog;
+    const scope = scopeOfRelatives(parts.store, this.#rights, ids);
+    if (this.#isExact) return await this.#freshSnapshot(call, scope, relativesWait);
+    let snapshot = await this.#catchUp(call, scope, relativesWait);
+    if (snapshot !== undefined && !("kind" in snapshot) && snapshot.manifest.upgrade !== undefined)
+      snapshot = await this.#catchUp(call, scope, relativesWait, () => upgrade.markNamesakes(ids));
+    return snapshot === undefined || "kind" in snapshot ? undefined : snapshot;
+  }
+
+  /** Like `#catchUp`, but it helps an upgrade to its end, or else leaves the question to the entries. */
+  async #afterUpgrade(
+    call: ReadingCall,
+    scope: StaleScope | undefined,
+    { waitMs, waitToken }: Wait,
+    isWorthWaiting: (upgrade: UpgradeState) => boolean,
+  ): Promise<Snapshot | Backlog | undefined> {
+    const isUpgrading = (found: Snapshot | Backlog | undefined): UpgradeState | undefined =>
+      found === undefined || "kind" in found ? undefined : found.manifest.upgrade;
+    const first = await this.#catchUp(call, scope, { waitMs, waitToken });
+    const upgrade = isUpgrading(first);
+    if (upgrade === undefined) return first;
+    if (!isWorthWaiting(upgrade)) return undefined;
+    const second = await this.#catchUp(call, scope, { waitMs }, (work) => this.#catalog.upgrade.finish(work));
+    return isUpgrading(second) === undefined ? second : undefined;
   }
 
   /** A failure leaves the question to the entries. The job meets it too, and reports it. */
@@ -188,6 +216,7 @@ export class GuardedCatalog implements CallerCatalog {
     { signal }: ReadingCall,
     scope: StaleScope | undefined,
     { waitMs, waitToken }: Wait,
+    prepare?: (work: RefreshOptions) => Promise<void>,
   ): Promise<Snapshot | Backlog | undefined> {
     const { parts, writer, refresher } = this.#catalog;
     if (parts.store.isDamaged === true) return undefined;
@@ -196,6 +225,7 @@ export class GuardedCatalog implements CallerCatalog {
     const cancel = parts.clock.after(waitMs, () => late.abort());
     const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
     try {
+      if (prepare) await orAborted(prepare({ signal: ended, onRead: () => (catchUp.examined += 1) }), ended);
       return await orAborted(catchUp.run(scope, ended), ended);
     } catch {
       signal?.throwIfAborted();

@@ -142,12 +142,22 @@ export class CatalogJob {
     const { clock, store } = this.#catalog.parts;
     if (this.#pass === undefined || clock.monotonicMs() - this.#followedMs >= idleMs) {
       const outcome = await this.#follow();
+      // The server on duty may be of the earlier version.
+      if (outcome === "idle" && (await this.#upgrade(signal))) return "more";
       if (outcome !== undefined) return outcome;
     }
     if (this.#quiet.isLedgerIdle || clock.monotonicMs() - this.#passEndedMs >= passEveryMs)
       this.#pass ??= this.#passOverMarks(signal);
     if ((await this.#pass?.next())?.done === false) return "more";
+    if (await this.#upgrade(signal)) return "more";
     return (await store.marks(allIds, 1)).length > 0 ? "waiting" : "idle";
+  }
+
+  #upgrade(signal: AbortSignal): Promise<boolean> {
+    return this.#catalog.upgrade.step(
+      { signal },
+      contextsPerStep[this.#pace.isFull ? "underFullLoad" : "usual"],
+    );
   }
 
   /** Returns undefined once all changes are marked. */

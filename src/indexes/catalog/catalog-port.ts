@@ -19,6 +19,8 @@ export interface ViewRequest {
   readonly waitMs: number;
   /** Of the `Backlog` that the same question got before. Changes that came after its first call are not waited for. */
   readonly waitToken?: string | undefined;
+  /** True if the answer tells of `CatalogView.behind`. Otherwise the view waits for the end of an upgrade. */
+  readonly acceptsOutdated?: boolean | undefined;
 }
 
 /** Stale rows are left. The work that was done is stored, so the question gets further when it is asked again. */
@@ -58,6 +60,7 @@ export interface CatalogView {
   readonly kind: "view";
   /** True if the caller may read all contexts. Otherwise a rank may come from contexts that the row lacks. */
   readonly readsAll: boolean;
+  /** Read it after the rows. */
   readonly behind: Behind;
   rows(query: ViewQuery): Promise<ViewPage<Row>>;
   /** Yields all rows from `query.after` on, in pages that may be empty. The call pauses after each. */

@@ -11,7 +11,14 @@ import type { CatalogParts, FeedPage, PageSize } from "./catalog-parts.ts";
 import type { CatalogState, CatalogWrite } from "../../record/store/catalog-store.ts";
 import { withoutInert } from "./inert-changes.ts";
 import { Keys, withFeedbackOwners } from "./keys.ts";
-import { type CatalogManifest, catalogRevision, decodeManifest, encodeManifest } from "./manifest.ts";
+import {
+  type CatalogManifest,
+  catalogRevision,
+  decodeManifest,
+  encodeManifest,
+  firstOfOutdated,
+  oldestDecodableRevision,
+} from "./manifest.ts";
 
 /** One version of a catalog that this server can read and write. */
 export interface Snapshot {
@@ -27,7 +34,18 @@ export interface Followed extends Snapshot {
 
 export interface Edit extends Omit<CatalogWrite, "version" | "manifest"> {
   readonly manifest?: CatalogManifest;
+  readonly outdated?: OutdatedRows;
 }
+
+/** What an edit does to rows of an earlier revision. */
+export interface OutdatedRows {
+  /** The number of conversations that it replaces or deletes. */
+  readonly replaced: number;
+  /** The rows that it writes again, because a relative has changed. They must be read again too. */
+  readonly rewritten: readonly string[];
+}
+
+const allRows = { flags: 0, during: { firstMs: 0, lastMs: Number.MAX_SAFE_INTEGER }, limit: 2 ** 31 - 1 };
 
 /** Methods reject with StoreError or LedgerError, and resolve with undefined if there is no catalog that this server can use. */
 export class CatalogWriter {
@@ -43,7 +61,7 @@ export class CatalogWriter {
     this.#parts = parts;
   }
 
-  /** Marks the next page of changes. It begins a new catalog if the stored one is missing or outdated. */
+  /** Marks the next page of changes. It upgrades the stored catalog, or begins a new one, if this server cannot use it. */
   follow(size: PageSize = "large"): Promise<Followed | undefined> {
     if (size === "large") this.#nextPageSize = size;
     return this.#sharedFollow();
@@ -60,19 +78,19 @@ export class CatalogWriter {
     const { version, manifest: bytes, isUsable } = await this.state();
     const manifest = decodeManifest(bytes);
     if (!isUsable || manifest?.revision !== catalogRevision || this.#isOutdated(manifest)) return undefined;
-    return { version, manifest, keys: new Keys(manifest.seed) };
+    return { version, manifest, keys: new Keys(manifest.keySeed ?? manifest.seed) };
   }
 
   /** Writes what `plan` returns, if anything. Calls it again after each conflict with another server. */
   edit(plan: (snapshot: Snapshot) => Promise<Edit | undefined>): Promise<Snapshot | undefined> {
     return this.#queue.run(async () => {
       for (;;) {
-        const snapshot = await this.snapshot();
+        const snapshot = (await this.snapshot()) ?? (await this.#beginUpgrade());
         const edit = snapshot && (await plan(snapshot));
         if (snapshot === undefined || edit === undefined) return snapshot;
         const { version, keys } = snapshot;
-        const { manifest = snapshot.manifest } = edit;
-        if (await this.#parts.store.write({ ...edit, version, manifest: encodeManifest(manifest) }))
+        const { manifest = snapshot.manifest, ...write } = withOutdatedRows(snapshot, edit);
+        if (await this.#parts.store.write({ ...write, version, manifest: encodeManifest(manifest) }))
           return { version: version + 1, manifest, keys };
       }
     });
@@ -130,6 +148,8 @@ export class CatalogWriter {
 
   async #begin(): Promise<Snapshot | undefined> {
     const { store, feed, generation, random, log } = this.#parts;
+    const upgraded = await this.#beginUpgrade();
+    if (upgraded !== undefined) return upgraded;
     const { version, manifest: bytes, isUsable } = await this.state();
     if (!isUsable || (version === 0 && (await feed.behind("")) === 0)) return undefined;
     const stored = decodeManifest(bytes);
@@ -144,12 +164,57 @@ export class CatalogWriter {
     return await this.snapshot();
   }
 
+  /**
+   * Takes over the catalog of an earlier revision, if its rows can be decoded. The new seed tells a running server of that revision to
+   * leave it alone.
+   */
+  async #beginUpgrade(): Promise<Snapshot | undefined> {
+    const { store, generation, random, log } = this.#parts;
+    let total: number | undefined;
+    for (;;) {
+      const { version, manifest: bytes, isUsable } = await this.state();
+      const stored = isUsable ? decodeManifest(bytes) : undefined;
+      if (stored?.generation !== generation || stored.revision < oldestDecodableRevision) return undefined;
+      if (stored.revision >= catalogRevision) return await this.snapshot();
+      // A busy server of the earlier revision would write again during each count.
+      if (total === undefined) {
+        total = (await store.tally(allRows)).reduce((sum, { count }) => sum + count, 0);
+        continue;
+      }
+      const manifest = encodeManifest({
+        ...stored,
+        revision: catalogRevision,
+        seed: randomId(random),
+        keySeed: stored.keySeed ?? stored.seed,
+        upgrade: stored.position === "" ? undefined : { total, left: total, place: { walk: "rows" } },
+      });
+      if (await store.write({ version, manifest }))
+        log.info("the catalog is upgraded in the background", {
+          from: stored.revision,
+          conversations: total,
+        });
+    }
+  }
+
   /** Servers that differ must not rebuild in turns. */
   #isOutdated({ seed, revision, generation }: CatalogManifest): boolean {
     this.#foundSeed ??= seed;
     const differs = revision !== catalogRevision || generation !== this.#parts.generation;
     return revision < catalogRevision || (differs && seed === this.#foundSeed);
   }
+}
+
+function withOutdatedRows({ manifest: before, keys }: Snapshot, { outdated, ...edit }: Edit): Edit {
+  const { manifest = before, marks = [] } = edit;
+  const { upgrade } = manifest;
+  if (upgrade === undefined || outdated === undefined) return edit;
+  const unmarked = outdated.rewritten.filter((id) => !marks.some((mark) => mark.id === id));
+  return {
+    ...edit,
+    manifest: { ...manifest, upgrade: { ...upgrade, left: Math.max(0, upgrade.left - outdated.replaced) } },
+    // The question that waits for the changed half waits for these too.
+    marks: [...marks, ...unmarked.map((id) => keys.mark(id, firstOfOutdated, firstOfOutdated))],
+  };
 }
 
 function followedTo({ behind, failure }: FeedPage, snapshot: Snapshot): Followed {

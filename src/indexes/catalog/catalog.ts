@@ -15,12 +15,14 @@ import { forgetContexts } from "./forget.ts";
 import { Refresher } from "./refresher.ts";
 import { type CatalogPass, Rights } from "./rights.ts";
 import { StaleUsers } from "./stale-users.ts";
+import { CatalogUpgrade } from "./upgrade.ts";
 
 export class Catalog implements DerivedData {
   readonly parts: CatalogParts;
   readonly writer: CatalogWriter;
   readonly refresher: Refresher;
   readonly staleUsers: StaleUsers;
+  readonly upgrade: CatalogUpgrade;
   readonly #erased: (readonly SequenceRange[])[] = [];
   readonly #forgetSoon = singleFlight(() => this.#forgetWaiting());
 
@@ -30,10 +32,17 @@ export class Catalog implements DerivedData {
     this.writer = new CatalogWriter(parts);
     this.refresher = new Refresher(parts, this.writer, stopped);
     this.staleUsers = new StaleUsers(parts, this.writer, stopped);
+    this.upgrade = new CatalogUpgrade(parts, this.writer, this.refresher);
   }
 
+  /** Never answers from rows of an earlier revision. */
   of(pass: CatalogPass): CallerCatalog {
-    return new GuardedCatalog(this, new Rights(pass));
+    return new GuardedCatalog(this, new Rights(pass), "exact");
+  }
+
+  /** Does not wait for the end of an upgrade to find relatives, nor for a view that accepts outdated rows. */
+  forQuestionsOf(pass: CatalogPass): CallerCatalog {
+    return new GuardedCatalog(this, new Rights(pass), "questions");
   }
 
   /** Calls that wait share their writes. */

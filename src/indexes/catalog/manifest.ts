@@ -7,14 +7,37 @@
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
 
-/** Raise it when the stored form or the reading of any conversation changes. The catalog is then built again. */
+/** Raise it when the reading of any conversation changes, or rows get a new field. Earlier rows answer until they are replaced. */
 export const catalogRevision: number = 6;
+
+/**
+ * The rows, keys and columns of this revision and all later ones can be decoded. Set it to `catalogRevision` if a change of the
+ * stored form ends that. An earlier catalog is emptied.
+ */
+export const oldestDecodableRevision: number = 5;
+
+/** The `first` of the mark of an outdated row, which is older than any question or reading that is going on. */
+export const firstOfOutdated: number = 1;
+
+/** The replacement of the rows that earlier revisions have read. */
+export interface UpgradeState {
+  /** The conversations at its beginning, and those of them that are left. */
+  readonly total: number;
+  readonly left: number;
+  readonly place:
+    | { readonly walk: "rows"; readonly after?: { readonly id: string; readonly rank: string } }
+    | { readonly walk: "contexts"; readonly after: string }
+    | { readonly walk: "marks" };
+}
 
 export interface CatalogManifest {
   readonly revision: number;
   readonly generation: number;
-  /** Random for each build. */
+  /** Random for each build and each upgrade. */
   readonly seed: number;
+  /** The seed of the keys, if it is that of an earlier revision's build. */
+  readonly keySeed?: number;
+  readonly upgrade?: UpgradeState | undefined;
   /** Each change up to this position of the feed is in a row, or has a mark. */
   readonly position: string;
   /** The keys of the contexts that were erased last, with the version of the catalog that has forgotten them. */

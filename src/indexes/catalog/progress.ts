@@ -5,12 +5,15 @@
  */
 
 import type { Catalog } from "./catalog.ts";
+import type { UpgradeState } from "./manifest.ts";
 
 export interface CatalogReading {
-  /** `catching-up` if the lag is more than a few seconds of work. `paused` if the store cannot keep a catalog now. */
+  /** `catching-up` during an upgrade, and if the lag is more than a few seconds of work. `paused` if the store cannot keep a catalog now. */
   readonly state: "paused" | "current" | "catching-up";
-  /** The stale contexts, and the entries whose contexts are not marked yet. */
+  /** The stale contexts, and the entries whose contexts are not marked yet, and `outdated`. At least 1 during an upgrade. */
   readonly lag: number;
+  /** The conversations that an earlier version has read. Only set during an upgrade. */
+  readonly outdated?: number;
   /** The part of the present backlog that is done, rounded down. */
   readonly percent: number;
 }
@@ -41,6 +44,8 @@ export class CatalogProgress {
       return (this.reading = { state: "paused", lag: 0, percent: 0 });
     const behind = await parts.feed.behind(snapshot?.manifest.position ?? "");
     const stale = snapshot === undefined ? 0 : await parts.store.countMarks();
+    const upgrade = snapshot?.manifest.upgrade;
+    if (upgrade !== undefined) return (this.reading = readingOfUpgrade(upgrade, stale + behind));
     const lag = stale + behind;
     const isCurrent = lag < catchingUpFrom;
     this.#backlog = isCurrent ? 0 : Math.max(this.#backlog, stale);
@@ -64,4 +69,10 @@ export class CatalogProgress {
       this.#loggedMs = undefined;
     }
   }
+}
+
+/** After the last row, the other contexts are still to be looked at. */
+function readingOfUpgrade({ total, left }: UpgradeState, lag: number): CatalogReading {
+  const percent = Math.min(99, Math.floor((100 * (total - left)) / Math.max(1, total)));
+  return { state: "catching-up", lag: Math.max(1, lag + left), percent, outdated: left };
 }

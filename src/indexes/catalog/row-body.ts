@@ -1,11 +1,12 @@
 /**
  * The stored form of a row, without its line: a short head, and then its stand-in, users, contexts, steps and marks. The last
- * four are decoded at their first use.
+ * four are decoded at their first use. A new field gets a bit of its own, here or in a line or step, so that earlier rows still decode.
  *
  * @module
  */
 
 import type { StepCursor, StepRow } from "../../readers/rows/step-rows.ts";
+import { catalogRevision } from "./manifest.ts";
 import {
   copyOfStep,
   type PackedCursor,
@@ -31,6 +32,8 @@ const hasRelatives = 1 << 4;
 const hasNotices = 1 << 5;
 const hasStandIn = 1 << 6;
 const hasAgents = 1 << 7;
+/** The bits from here on are the revision that has read the row, or 0 for an earlier one. */
+const revisionShift = 14;
 const none: readonly string[] = [];
 
 export function encodeBody(row: Row, standIn?: Row): Uint8Array {
@@ -44,7 +47,8 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
       (isRelated ? hasRelatives : 0) |
       (notices.length === 0 ? 0 : hasNotices) |
       (standIn === undefined ? 0 : hasStandIn) |
-      (agents === undefined ? 0 : hasAgents),
+      (agents === undefined ? 0 : hasAgents) |
+      (row.isOutdated === true ? 0 : catalogRevision << revisionShift),
   );
   if (source !== undefined) packer.text(source);
   if (gap !== undefined) for (const text of [gap.cause, gap.text]) packer.text(text);
@@ -103,6 +107,7 @@ class PackedRow implements Row, StepDetails {
   readonly doubtful: readonly string[];
   readonly notices: readonly string[];
   readonly agents: Row["agents"];
+  readonly isOutdated: true | undefined;
   readonly #bytes: Uint8Array;
   readonly #standIn: Row | undefined;
   readonly #usersAt: number;
@@ -126,6 +131,7 @@ class PackedRow implements Row, StepDetails {
     this.doubtful = bits & hasRelatives ? unpacker.ids(id) : none;
     this.notices = bits & hasNotices ? unpacker.texts() : none;
     this.agents = bits & hasAgents ? unpacker.texts() : undefined;
+    this.isOutdated = bits >> revisionShift < catalogRevision ? true : undefined;
     this.#bytes = bytes;
     this.#standIn =
       bits & hasStandIn ? new PackedRow(this.twins[0] ?? id, bytes, unpacker.skipSection()) : undefined;

@@ -7,7 +7,7 @@
 import { timeSlices } from "../derived/time-slices.ts";
 import type { CatalogParts } from "./catalog-parts.ts";
 import type { CatalogStore, WrittenRow } from "../../record/store/catalog-store.ts";
-import type { Edit } from "./catalog-writer.ts";
+import type { Edit, OutdatedRows } from "./catalog-writer.ts";
 import { rangeOf } from "./id-ranges.ts";
 import { foldersOf, type Keys, sideOf } from "./keys.ts";
 import { chatNameOf, relativesAmong } from "./relatives.ts";
@@ -59,7 +59,16 @@ export class RowChanges {
       if (row === undefined) deleted.push(id);
       else rows.push(writtenRow(row, await this.#rowsOf(row.twins), this.#keys));
     }
-    return { rows, deleted };
+    return { rows, deleted, outdated: this.#outdatedRows() };
+  }
+
+  #outdatedRows(): OutdatedRows {
+    const rewritten = [...this.#changed].flatMap(([id, row]) => (row?.isOutdated === true ? id : []));
+    const replaced = [...this.#changed].filter(([id, row]) => {
+      const before = this.#stored.get(id);
+      return before?.isOutdated === true && before.kind !== "part" && row?.isOutdated !== true;
+    });
+    return { replaced: replaced.length, rewritten };
   }
 
   /** Returns the changed conversations that have a namesake on the other side, those that are gone as they were. */

@@ -49,10 +49,10 @@ export async function openRows(
   catalog: CallerCatalog | undefined,
   request: RowsRequest,
 ): Promise<RowSource | Backlog> {
-  const { prefix, by, users, waitMs } = request;
+  const { prefix, by, users, acceptsOutdated, waitMs } = request;
   const open = async (ms: number, earlier?: Backlog): Promise<Opened> => {
     const { waitToken } = earlier ?? request;
-    const opened = await catalog?.view(call, { prefix, by, users, waitMs: ms, waitToken });
+    const opened = await catalog?.view(call, { prefix, by, users, acceptsOutdated, waitMs: ms, waitToken });
     if (opened?.kind !== "backlog") return opened;
     return { ...opened, examined: opened.examined + (earlier?.examined ?? 0) };
   };

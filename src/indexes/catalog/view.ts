@@ -22,7 +22,7 @@ import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { pagesOf } from "./pages.ts";
 import { readRow } from "./read-row.ts";
 import type { Rights } from "./rights.ts";
-import { type Behind, noneBehind } from "./rows-behind.ts";
+import { type Behind, behindInUpgrade, noneBehind } from "./rows-behind.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import { findStored, listedRowOf, rowOf } from "./stored-rows.ts";
 
@@ -45,18 +45,29 @@ interface Decoding<Found extends Row> {
 const bodies: Decoding<Row> = { withLines: false, decode: rowOf };
 const lines: Decoding<ListedRow> = { withLines: true, decode: listedRowOf };
 const contextsPerLookUp = 64;
+const countedOutdatedMax = 10_000;
 const askAgain = { remedy: "ask again", retryAfterMs: 100 };
 
 export class View implements CatalogView {
   readonly kind = "view";
   readonly readsAll: boolean;
-  readonly behind: Behind;
   readonly #parts: ViewParts;
+  /** The outdated rows that a caller with limited rights has got. The number of all would tell of other tenants. */
+  readonly #outdatedIds = new Set<string>();
 
   constructor(parts: ViewParts) {
     this.#parts = parts;
     this.readsAll = parts.rights.readsAll;
-    this.behind = parts.behind ?? noneBehind;
+  }
+
+  get behind(): Behind {
+    const { behind = noneBehind, snapshot } = this.#parts;
+    const { upgrade } = snapshot.manifest;
+    if (upgrade === undefined) return behind;
+    return {
+      ...behind,
+      ...behindInUpgrade(this.readsAll ? upgrade.left : this.#outdatedIds.size, this.readsAll),
+    };
   }
 
   rows(query: ViewQuery): Promise<ViewPage<Row>> {
@@ -148,6 +159,8 @@ export class View implements CatalogView {
       const answers =
         found.kind === "conversation" && found.gap?.cause !== "damaged" && rights.mayReadWhole(found);
       const row = answers ? found : await this.#readInstead(found);
+      if (row.isOutdated === true && !this.readsAll && this.#outdatedIds.size < countedOutdatedMax)
+        this.#outdatedIds.add(row.id);
       if (row.kind === "conversation")
         rows.push({ row: rights.withReadableRelatives(row), rank: stored.rank });
     }

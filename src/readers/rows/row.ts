@@ -51,6 +51,8 @@ export interface Row extends Relatives {
   /** Why steps or their tokens may be lacking. */
   readonly notices: readonly string[];
   readonly gap?: RowGap | undefined;
+  /** Set on a stored row that an earlier revision of the catalog has read. */
+  readonly isOutdated?: true | undefined;
   /**
    * The only twin, if its steps count in the place of all of this row. It has the steps that count, with the origins of the
    * stored ones and without marks. Only a row from the store has it.

@@ -192,12 +192,14 @@ async def list_conversations(
 ) -> AsyncGenerator[ConversationSummary, None]:
     gaps = GapTeller(on_gap or _log_gap)
     left = 2**63 if limit is None else checked_number("limit", limit)
-    token = ""
+    token = notice = ""
     while left > 0:
         request = {**filters, "limit": min(left, _PAGE_MAX), "pageToken": token}
         page = await transport.call(_SERVICE + "ListConversations", request)
         _refuse_ignored(filters, page.get("revision", 0))
         await gaps.tell(page)
+        if not notice and (notice := page.get("behind", {}).get("notice", "")):
+            logger.warning("%s", notice)
         for each in page.get("conversations", ()):
             left -= 1
             yield decode(ConversationSummary, each)

@@ -228,11 +228,18 @@ export type RowsBehind = Message<"converge.ledger.v1.RowsBehind"> & {
      */
     changed: number;
     /**
-     * The conversations that an earlier version of the server has read, and that wait to be read again.
+     * The conversations that an earlier version of the server has read, and that wait to be read again: those of the whole ledger, or
+     * for a caller who may not read all, those that the answer has met.
      *
      * @generated from field: uint32 outdated = 2;
      */
     outdated: number;
+    /**
+     * A sentence for people, until the upgrade has ended. Conversations that only this version finds may be lacking even if outdated is 0.
+     *
+     * @generated from field: string notice = 3;
+     */
+    notice: string;
 };
 /**
  * Describes the message converge.ledger.v1.RowsBehind.
